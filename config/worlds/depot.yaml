@@ -25,6 +25,8 @@ places:
   rack_south: {x: 4.6, y: -2.0, kind: station}
   dispatch: {x: -5.0, y: 2.0, yaw: 3.142, kind: station}
   workshop: {x: -5.0, y: -2.0, yaw: 3.142, kind: station}
+  assembly_north: {x: -3.0, y: 3.2, kind: evacuation}
+  assembly_south: {x: -3.0, y: -3.2, kind: evacuation}
 lanes:
   - [hall_north, store_north]
   - [hall_south, store_south]
@@ -39,3 +41,5 @@ lanes:
   - [store_north, rack_north]
   - [store_south, rack_south]
   - [rack_north, rack_south]
+  - [dispatch, assembly_north]
+  - [workshop, assembly_south]

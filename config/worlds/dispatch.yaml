@@ -17,9 +17,9 @@ places:
   south_east: {x: 5.0, y: -1.8}
   store: {x: -5.0, y: 1.0, yaw: 3.142, kind: station}
   packing: {x: 5.0, y: 1.0, kind: station}
-  north_west: {x: -5.0, y: 2.8}
-  north_mid: {x: 0.0, y: 2.8}
-  north_east: {x: 5.0, y: 2.8}
+  north_west: {x: -5.0, y: 2.8, kind: evacuation}
+  north_mid: {x: 0.0, y: 2.8, kind: evacuation}
+  north_east: {x: 5.0, y: 2.8, kind: evacuation}
 lanes:
   - [garage, south_mid]
   - [south_west, load]

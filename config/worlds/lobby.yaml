@@ -16,14 +16,14 @@ people:
   - {places: [north_mid, middle_east, south_mid, middle_west], speed: 0.7, rests_s: 1.0}
   - {places: [lift, entrance], speed: 1.0, rests_s: 4.0}
 places:
-  north_west: {x: -5.2, y: 3.0}
+  north_west: {x: -5.2, y: 3.0, kind: evacuation}
   north_mid: {x: 0.0, y: 3.0}
-  north_east: {x: 5.2, y: 3.0}
+  north_east: {x: 5.2, y: 3.0, kind: evacuation}
   middle_west: {x: -5.2, y: 0.0}
   middle_east: {x: 5.2, y: 0.0}
-  south_west: {x: -5.2, y: -3.0}
+  south_west: {x: -5.2, y: -3.0, kind: evacuation}
   south_mid: {x: 0.0, y: -3.0}
-  south_east: {x: 5.2, y: -3.0}
+  south_east: {x: 5.2, y: -3.0, kind: evacuation}
   reception: {x: -2.6, y: 1.3, yaw: -1.571, kind: station}
   post_room: {x: 2.6, y: -1.3, yaw: 1.571, kind: station}
   lift: {x: 2.6, y: 3.4, yaw: 1.571, kind: station}

@@ -26,6 +26,8 @@ places:
   goods_out: {x: 6.0, y: 0.0, kind: station}
   tools: {x: -4.8, y: -2.6, yaw: -1.571, kind: station}
   scales: {x: 4.8, y: 2.6, yaw: 1.571, kind: station}
+  assembly_west: {x: -4.8, y: 2.6, kind: evacuation}
+  assembly_east: {x: 4.8, y: -2.6, kind: evacuation}
 lanes:
   - [north_west, north_east]
   - [south_west, south_east]
@@ -37,3 +39,5 @@ lanes:
   - [middle_east, goods_out]
   - [middle_west, tools]
   - [middle_east, scales]
+  - [middle_west, assembly_west]
+  - [middle_east, assembly_east]

@@ -18,14 +18,14 @@ parcels:
   - {name: parcel_3, place: pick_middle, mass_kg: 1.0}
 places:
   # junctions, west to east, on the three aisles: north (y = 3.4), middle (0), south (-3.4)
-  north_west: {x: -4.8, y: 3.4}
-  north_mid: {x: 0.2, y: 3.4}
+  north_west: {x: -4.8, y: 3.4, kind: evacuation}
+  north_mid: {x: 0.2, y: 3.4, kind: evacuation}
   north_east: {x: 5.2, y: 3.4}
   middle_west: {x: -4.8, y: 0.0}
   middle_mid: {x: 0.2, y: 0.0}
   middle_east: {x: 5.2, y: 0.0}
-  south_west: {x: -4.8, y: -3.4}
-  south_mid: {x: 0.2, y: -3.4}
+  south_west: {x: -4.8, y: -3.4, kind: evacuation}
+  south_mid: {x: 0.2, y: -3.4, kind: evacuation}
   south_east: {x: 5.2, y: -3.4}
   # shelf faces, seen from the aisles
   shelf_a_north: {x: -2.2, y: 3.2, yaw: -1.571, kind: shelf}

@@ -7,12 +7,12 @@ parcels:
   - {name: beam_1, place: store_north, mass_kg: 6.0, size: [2.2, 0.12, 0.12], carriers: 2}
   - {name: beam_2, place: store_south, mass_kg: 8.0, size: [2.2, 0.12, 0.12], carriers: 2}
 places:
-  north_west: {x: -4.5, y: 2.4}
+  north_west: {x: -4.5, y: 2.4, kind: evacuation}
   north_mid: {x: 0.0, y: 2.4}
-  north_east: {x: 4.5, y: 2.4}
-  south_west: {x: -4.5, y: -2.4}
+  north_east: {x: 4.5, y: 2.4, kind: evacuation}
+  south_west: {x: -4.5, y: -2.4, kind: evacuation}
   south_mid: {x: 0.0, y: -2.4}
-  south_east: {x: 4.5, y: -2.4}
+  south_east: {x: 4.5, y: -2.4, kind: evacuation}
   store_north: {x: -2.2, y: 2.4, kind: station}
   store_south: {x: -2.2, y: -2.4, kind: station}
   frame: {x: 4.0, y: 0.0, yaw: 0.0, kind: station}

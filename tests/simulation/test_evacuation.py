@@ -10,6 +10,7 @@ from dataclasses import replace
 
 import pytest
 
+from muster.core.coordinator.base.effects import Warn
 from muster.core.types import (
     Pause,
     PauseRobot,
@@ -22,6 +23,7 @@ from muster.core.types import (
     TaskState,
     separation,
 )
+from muster.core.waits import WaitKind
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
@@ -104,6 +106,101 @@ def test_robots_leave_their_work_gather_at_the_marked_place_and_resume(squads, k
     for pose, task in seen[129.0].values():
         assert (task, separation(pose, Pose2D(10.0, -5.0)) < 5.0) == ('', True)
     assert states(run) == {(TaskState.DONE, 0)}
+
+
+def hall_with(**places):
+    """The hall with more places, each as x, y, the place that it is joined to, and its kind."""
+    fields = hall().model_dump()
+    for name, (x, y, joined, kind) in places.items():
+        fields['places'][name] = {'x': x, 'y': y, 'kind': kind}
+        fields['lanes'] = [*fields['lanes'], (joined, name)]
+    return World.model_validate(fields)
+
+
+def alerts_of(run, code):
+    """Every alert with this code that any robot raises or clears, in turn."""
+    seen = []
+    for robot in run.robots.values():
+
+        def perform(effects, perform=robot._perform):
+            seen.extend(x for x in effects if isinstance(x, Warn) and x.code == code)
+            perform(effects)
+
+        robot._perform = perform
+    return seen
+
+
+def waits(run):
+    hosts = {name: one.host for name, one in run.robots.items() if one.host is not None}
+    return {name: host.robot_view(host.time.now).wait for name, host in hosts.items()}
+
+
+def places_taken(run, world):
+    poses = [one.body.pose for one in run.robots.values()]
+    marked = [name for name, one in world.places.items() if one.kind == 'evacuation']
+    return {x for x in marked if any(separation(at, world.pose_of(x)) < 0.6 for at in poses)}
+
+
+@pytest.mark.sweep
+@pytest.mark.parametrize('squads', [1, 2])
+def test_each_robot_gets_a_place_of_its_own_through_a_change_of_leader(squads):
+    more = {f'e{n}': (5 * n, -5, f'p{5 * n}', 'evacuation') for n in (0, 1, 3, 4, 5)}
+    world = hall_with(**more)
+    run, leaders = team_run(75.0, squads, world), []
+    alerts = alerts_of(run, 'evacuation_incomplete')
+
+    def controller():
+        return next(n for n, x in run.robots.items() if x.host and x.host.traffic.controller)
+
+    def crash():
+        leaders.append(controller())
+        run.inflict(Crash(run.agenda.now, 6.0, (controller(),)))
+
+    ask(run, 8.0, SetEvacuation('alarm', True))
+    run.agenda.at(13.0, crash)
+    assert run.run().violation == ''
+    assert controller() != leaders[0]
+    assert len(places_taken(run, world)) == 3 * squads
+    assert not (alerts and alerts[-1].is_active)
+
+
+def corridor(**places):
+    """The hall, in which nobody can pass a robot between x = 6 and x = 9."""
+    walls = [{'center': (7.5, y), 'size': (3, 8, 2), 'name': f'w{y}'} for y in (4.7, -4.7)]
+    return World.model_validate(hall_with(**places).model_dump() | {'boxes': walls})
+
+
+@pytest.mark.parametrize('has_other', [True, False])
+def test_a_robot_takes_another_place_or_names_the_paused_one_that_bars_its_way(has_other):
+    world = corridor(**({'far': (-2, -8, 'p0', 'evacuation')} if has_other else {}))
+    run = team_run(95.0, world=world)
+    alerts = alerts_of(run, 'evacuation_incomplete')
+    stop = Stop(pose=Pose2D(7.5, 0.0))
+    ask(run, 3.0, Submit('in', TaskSpec(kind='go_to', stops=(stop,), robot='r2')))
+    ask(run, 22.0, PauseRobot('pause', 'r2', True))
+    ask(run, 24.0, SetEvacuation('alarm', True))
+    told = []
+    run.agenda.at(60.0, lambda: told.extend((alerts[-1], places_taken(run, world))))
+    ask(run, 60.0, PauseRobot('resume', 'r2', False))
+    assert run.run().violation == ''
+    alert, taken = told
+    assert alert.is_active
+    assert [(x.operation, x.arguments) for x in alert.remedies] == [
+        ('resume_robot', {'robot': 'r2'})
+    ]
+    assert taken == ({'far'} if has_other else set())
+    assert ('r0' in alert.text, 'r1' in alert.text) == (not has_other, not has_other)
+    assert not alerts[-1].is_active
+
+
+def test_operators_learn_of_robots_without_a_place_and_of_silent_ones():
+    run = team_run(25.0, world=hall('station'), faults=(Crash(7.0, 1e6, ('r2',)),))
+    alerts = alerts_of(run, 'evacuation_incomplete')
+    ask(run, 12.0, SetEvacuation('alarm', True))
+    assert run.run().violation == ''
+    assert {one.kind for one in waits(run).values()} == {WaitKind.EVACUATION_PLACE}
+    assert all(name in alerts[-1].text for name in run.robots)
+    assert [x.operation for x in alerts[-1].remedies] == ['clear_floor']
 
 
 def test_an_evacuation_outranks_a_pause_and_leaves_it_in_place():

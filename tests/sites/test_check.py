@@ -29,6 +29,7 @@ WALL = {'start': [7.55, -3], 'end': [7.55, 9], 'thickness': 0.002}
 UPSTAIRS = {'a2': {'x': 0, 'y': 0, 'level': 'up'}, 'c2': {'x': 10, 'y': 0, 'level': 'up'}}
 TWO_LEVELS = {'levels': {'down': {}, 'up': {'elevation': 3}}, 'places': PLACES | UPSTAIRS}
 TWO_LEVELS |= {'lanes': [*LINE['lanes'], ['a2', 'c2']]}
+EXIT = {'a': PLACES['a'] | {'kind': 'evacuation'}}
 LIFT = {'lifts': {'lift': {'places': ['c', 'c2']}}}
 
 
@@ -142,14 +143,28 @@ def test_all_problems_of_all_files_are_reported_at_once(tmp_path: Path) -> None:
         ('scenario.yaml', 'task_impossible'),
     ]
     assert 'cannot be read' in missing['findings'][0]['message']
-    assert {one['rule'] for one in building['findings']} == {'left_out'}
+    assert {one['rule'] for one in building['findings']} == {'left_out', 'no_evacuation_place'}
 
 
 def test_warnings_fail_only_a_strict_check(tmp_path: Path) -> None:
-    path = str(scenario(tmp_path, gap(-0.3, 1.0)))
+    path = str(scenario(tmp_path, gap(-0.3, 1.0) | {'places': PLACES | EXIT}))
     result = CliRunner().invoke(cli, ['check', path])
     assert (result.exit_code, result.output.splitlines()[-1]) == (0, f'{path}: 1 warning')
     assert CliRunner().invoke(cli, ['check', path, '--strict']).exit_code == 2
+
+
+@pytest.mark.parametrize(
+    ('world', 'words'),
+    [
+        ({}, 'marks no place'),
+        (TWO_LEVELS | LIFT | {'places': PLACES | UPSTAIRS | EXIT}, 'without a lift from a2,'),
+    ],
+)
+def test_a_site_or_level_without_an_evacuation_place_is_named(world, words, tmp_path):
+    for path in (scenario(tmp_path, world), tmp_path / 'world.yaml'):
+        (finding,) = check_file(path).findings
+        assert (finding.severity, finding.rule) == ('warning', 'no_evacuation_place')
+        assert words in finding.message
 
 
 def test_the_shipped_files_have_no_findings() -> None:

@@ -137,7 +137,8 @@ def test_check_names_what_a_rule_does(changes: dict, rule: str, words: str) -> N
 
 def test_check_finds_robots_and_tasks_that_the_rules_rule_out(tmp_path: Path) -> None:
     def found(world: dict, robot: dict) -> set[str]:
-        return {one.rule for one in check_file(scenario(tmp_path, world, robot)).findings}
+        findings = check_file(scenario(tmp_path, world, robot)).findings
+        return {one.rule for one in findings} - {'no_evacuation_place'}
 
     door = {'restrictions': {'door': DOOR}}
     assert found(door, {}) == {'cut_off', 'nobody_admitted', 'task_impossible'}

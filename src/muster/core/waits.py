@@ -30,6 +30,7 @@ class WaitKind(str, enum.Enum):
     LEADER = 'leader'
     PAUSE = 'pause'
     EVACUATION = 'evacuation'
+    EVACUATION_PLACE = 'evacuation_place'
     HELP = 'help'
     CONFIRMATION = 'confirmation'
     RESUMPTION = 'resumption'
@@ -63,6 +64,7 @@ _WORDS = {
     WaitKind.LEADER: 'the leader',
     WaitKind.PAUSE: '{by} to go on: it is paused',
     WaitKind.EVACUATION: 'an operator to end the evacuation',
+    WaitKind.EVACUATION_PLACE: 'an evacuation place',
     WaitKind.HELP: '{by} to help {detail}',
     WaitKind.CONFIRMATION: 'an operator to confirm it',
     WaitKind.RESUMPTION: 'an operator to resume {detail}',

@@ -29,7 +29,14 @@ from muster.sites.document import Element, read_document
 from muster.sites.loading import load_site
 from muster.sites.team_checks import check_tasks, check_team
 from muster.sites.vehicle_checks import check_vehicles
-from muster.sites.world_checks import BAD_NUMBER, PREVENT_RUN, Finding, Severity, check_world
+from muster.sites.world_checks import (
+    BAD_NUMBER,
+    PREVENT_RUN,
+    Finding,
+    Severity,
+    check_evacuation,
+    check_world,
+)
 
 KINDS = {
     'scenario': {'tasks', 'time_limit_s', 'faults'},
@@ -84,7 +91,7 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
             kind = site.format
             left_out = (f'left out on import: {one}' for one in site.left_out)
             findings += _in(path, (Finding(Severity.WARNING, 'left_out', one) for one in left_out))
-            findings += _in(path, check_world(site.world))
+            findings += _in(path, _check_site(site.world))
     except ConfigurationError as error:
         findings += _invalid(path, error)
     ordered = sorted(dict.fromkeys(findings), key=lambda one: one.severity is Severity.WARNING)
@@ -104,6 +111,12 @@ def require_runnable(world: World, name: str) -> list[str]:
     if any(finding.rule in PREVENT_RUN for finding in errors):
         raise ConfigurationError('\n'.join(lines))
     return lines
+
+
+def _check_site(world: World, body: FloorConfig = FloorConfig()) -> list[Finding]:
+    findings = check_world(world, body)
+    is_usable = all(one.severity is Severity.WARNING for one in findings)
+    return [*findings, *(check_evacuation(world) if is_usable else ())]
 
 
 def _kind_of(path: Path) -> str:
@@ -138,7 +151,7 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
     world_file = find_config(team.world, 'worlds', beside=path.parent)
     try:
         world = read_world(world_file)
-        findings += _in(world_file, check_world(world, FloorConfig(**team.body.model_dump())))
+        findings += _in(world_file, _check_site(world, FloorConfig(**team.body.model_dump())))
     except ConfigurationError as error:
         findings += _invalid(world_file, error)
         return

@@ -16,7 +16,7 @@ import numpy as np
 
 from muster.core.floor.config import FloorConfig
 from muster.runtime.files.floor import BODY_M, Floor, floor_of
-from muster.runtime.files.world_file import WAYPOINT, Point, World
+from muster.runtime.files.world_file import EVACUATION, PARKING, WAYPOINT, Point, World
 from muster.sites.clearance import MAX_PROBES, ROUNDING_M, bottlenecks
 from muster.sites.connectivity import largest_component, travel_graph
 from muster.sites.rule_checks import rule_problems
@@ -66,6 +66,26 @@ def check_world(world: World, body: FloorConfig = FloorConfig()) -> list[Finding
     findings += [*_doors(world), *_stacked(world, graph), *_reachability(world, graph)]
     rules = (Finding(Severity.WARNING, *one) for one in rule_problems(world, body))
     return [*findings, *_docks(world), *rules]
+
+
+def check_evacuation(world: World) -> Iterator[Finding]:
+    """The places from which a robot could not evacuate, because it may use no lift for that."""
+    graph = travel_graph(world)
+    level = {name: world.level_of(place.level) for name, place in world.places.items()}
+    graph.remove_edges_from([(a, b) for a, b in graph.edges if level[a] != level[b]])
+    marked = [name for name, place in world.places.items() if place.kind in (EVACUATION, PARKING)]
+    served = set(marked)
+    for name in marked:
+        served |= nx.ancestors(graph, name)
+    cabins = {name for lift in world.lifts.values() for name in lift.places}
+    left = [name for name in world.places if name not in served and name not in cabins]
+    if left:
+        cause = 'the site marks no place for evacuations'
+        if marked:
+            cause = f'no evacuation place can be reached without a lift from {listed(left)}'
+        remedy = 'give some places `kind: evacuation`, on every level and away from doors'
+        message = f'places: {cause}, so robots would stay where they are; {remedy}'
+        yield Finding(Severity.WARNING, 'no_evacuation_place', message)
 
 
 def _numbers(world: World) -> Iterator[Finding]:

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.execution.skill_parameters import YAW, final_yaw
 from muster.execution.skills import BodyView, PathWithStops, SkillStep, Trouble
-from muster.runtime.files.world_file import WAYPOINT, World
+from muster.runtime.files.world_file import EVACUATION, WAYPOINT, World
 from muster.skills.arrival import Arrival, tolerance_m
 from muster.skills.fitness import failed, unfit_step
 from muster.skills.navigation import OCCUPIED_M, Getting, Navigator
@@ -45,7 +45,7 @@ class GoTo:
         self._total_m = 0.0
         self._progress = 0.0
         last = world.places.get(spec.stops[-1].place)
-        is_passed = last is not None and last.kind == WAYPOINT and not last.yaw
+        is_passed = last is not None and last.kind in (WAYPOINT, EVACUATION) and not last.yaw
         self._arrival = Arrival(self._goals[-1], faces=yaw is not None or not is_passed)
         self._there_s: float | None = None
         self._tolerance_m = 0.0

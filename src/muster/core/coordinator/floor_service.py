@@ -28,6 +28,7 @@ from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.alerts import BLOCKED_S, TEXTS, floor_alerts
 from muster.core.floor.config import LAPSE_S
 from muster.core.floor.controller import TrafficController
+from muster.core.floor.evacuation import RollCall
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport, FloorRequest, Intent
 from muster.core.ledger.commands import SetFloor
@@ -114,6 +115,7 @@ class FloorService:
         self._unanswered: set[RobotId] = set()
         """The robots whose answers may have changed: by their own report, or by a round."""
         self._round_at = self._decided_at = -math.inf
+        self._roll_call = RollCall()
         self._missing_since = math.inf
         self._alerts: dict[str, str] = {}
 
@@ -217,7 +219,14 @@ class FloorService:
             request = replace(request, goals=None, path=None, needs_floor=walks, is_working=False)
         is_answered = self._grant is not None and now < self._grant.heard_at + LAPSE_S
         coordinator.departure.is_controlled = is_answered or not request.senses_others
-        report = FloorReport(self._life, now, request, coordinator.can_make_room, self.intent)
+        report = FloorReport(
+            self._life,
+            now,
+            request,
+            coordinator.can_make_room,
+            self.intent,
+            evacuee=coordinator.evacuee,
+        )
         contact = self._find_controller(now)
         is_busy = request.goals or request.needs_floor or len(request.held.centimetres) > 2
         period_s = MOVING_S if is_busy else STANDING_S
@@ -281,7 +290,7 @@ class FloorService:
             top.is_awake and top.is_settled and top.ledger.all_have(Feature.FLOOR)
         ):
             self.controller, self._clients = None, {}
-            for code in filter(self._alerts.get, TEXTS):
+            for code in filter(self._alerts.get, (*TEXTS, 'evacuation_incomplete')):
                 self._warn(Warn(code, False, ''))
             return None
         graph, is_new = self._current(), self._term != top.raft.term
@@ -351,6 +360,15 @@ class FloorService:
             self._round_at = now + (2 * ROUND_S if is_busy else IDLE_ROUND_S)
             for code, text in floor_alerts(controller.walkers, now).items():
                 self._warn(Warn(code, bool(text), text))
+            duty = ledger.duty
+            text, remedies = self._roll_call.missing(
+                controller.walkers, duty.is_evacuating, duty.paused, now
+            )
+            self._warn(
+                Warn(
+                    'evacuation_incomplete', bool(text), text, is_critical=True, remedies=remedies
+                )
+            )
             if holds:
                 top.propose(PROPOSAL, SetFloor(holds), concerns_followers=False)
                 self.due = min(self.due, now + 0.02)
@@ -394,6 +412,7 @@ def _is_news(report: FloorReport, sent: FloorReport) -> bool:
         or (new.number, new.goals, new.zone, new.waits, new.rules, new.doubt)
         != (old.number, old.goals, old.zone, old.waits, old.rules, old.doubt)
         or (new.unchecked is None) != (old.unchecked is None)
+        or bool(report.evacuee) != bool(sent.evacuee)
         or new.needs_floor > old.needs_floor
         or new.held.room_cm != old.held.room_cm
     )
@@ -410,5 +429,6 @@ def _gist(grant: FloorGrant) -> tuple[object, ...]:
         grant.lifts_in_use,
         grant.recorded,
         grant.is_recalled,
+        grant.refuge,
         grant.turn and (grant.turn.task, grant.turn.in_s > 0),
     )

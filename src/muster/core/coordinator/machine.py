@@ -84,7 +84,7 @@ from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.learned import with_learned
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
 from muster.core.coordinator.status.result_copies import ResultCopies
-from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport
+from muster.core.floor.messages import Evacuee, FloorGrant, FloorRedirect, FloorReport
 from muster.core.learning.learner import Memory
 from muster.core.learning.model import Update
 from muster.core.learning.own_models import Training
@@ -282,6 +282,11 @@ class Coordinator:
         return self._performer.can_make_room
 
     @property
+    def evacuee(self) -> Evacuee | None:
+        """The robot's part in an evacuation, for the traffic controller."""
+        return self._performer.state.evacuation.evacuee
+
+    @property
     def is_making_room(self) -> bool:
         running = self._performer.state.running
         return running is not None and running.errand is Errand.MAKE_ROOM
@@ -299,6 +304,8 @@ class Coordinator:
         """Take note of where an idle body is to go, when it may begin its next task, and whether a
         busy one is held up for good."""
         room, state, departure = self._performer.room, self._performer.state, self.departure
+        if state.evacuation.is_on and grant.refuge != state.evacuation.refuge:
+            state.evacuation.refuge, self._work_due = grant.refuge, -math.inf
         if departure.intent is not None and grant.turn != departure.turn:
             departure.turn, self._work_due = grant.turn, -math.inf
         if (grant.make_room_at, grant.is_barred) != (room.spot, state.is_barred):

@@ -25,6 +25,7 @@ from muster.core.floor import geometry
 from muster.core.floor.admission import Admission
 from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
 from muster.core.floor.dispatcher import Dispatcher
+from muster.core.floor.evacuation import Refuges
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Doubt, FloorGrant, FloorReport, FloorRequest, Hold, Strip
 from muster.core.floor.passages import PassageUse
@@ -78,6 +79,7 @@ class TrafficController:
         self._table = Timetable(graph)
         self.dispatcher = Dispatcher(graph, self._table, self.walkers)
         self._admission = Admission(graph)
+        self._refuges = Refuges(graph)
         self._first_poses = FirstPoses(graph, starts or {})
         self._slack = Slack()
         self._settles_at = -math.inf
@@ -122,6 +124,7 @@ class TrafficController:
         was_silent, walker.is_silent = walker.is_silent, False
         walker.heard_at, walker.can_make_room = now, report.can_make_room
         walker.was_recorded, walker.intent = False, report.intent
+        walker.evacuee = report.evacuee
         if walker.is_acknowledged:
             walker.number, walker.granted = request.number, ()
         elif not walker.granted:  # it has restarted, and the last grant is not for this process
@@ -228,6 +231,7 @@ class TrafficController:
         )
         self.dispatcher.round(now, is_settling)
         self._admission.update(self.walkers.values(), now)
+        self._refuges.update(self.walkers.values(), conditions.closed, now)
         changed: dict[RobotId, Hold] = {}
         unplaced = next((one.name for one in self.walkers.values() if one.may_be_anywhere), '')
         for walker in self.walkers.values():
@@ -276,6 +280,7 @@ class TrafficController:
             self._admission.turns.get(robot),
             walker.request.held if walker.is_disputed else None,
             walker.is_recalled,
+            refuge=self._refuges.answers.get(robot),
         )
 
     # What robots hold

@@ -134,6 +134,30 @@ class Turn(msgspec.Struct, frozen=True, array_like=True):
     """[s] until the robot is expected to be let go; 0 lets it go now."""
 
 
+class Evacuee(msgspec.Struct, frozen=True, array_like=True):
+    """A robot's part in an evacuation."""
+
+    places: Annotated[tuple[Strip, ...], msgspec.Meta(max_length=MOST_PLACES)] = ()
+    """The places that it may walk to, in groups from the best to the worst. Empty if it stays."""
+    place: Strip | None = None
+    """The one that it walks to, or has arrived at."""
+    is_own: bool = False
+    """As in the last answer."""
+    has_arrived: bool = False
+    hindrance: str = ''
+    """Where it is and why it does not get on, as words that follow its name."""
+
+
+class Refuge(msgspec.Struct, frozen=True, array_like=True):
+    """The place to which a robot is to evacuate."""
+
+    place: Strip
+    is_own: bool
+    """It is free and not barred. Otherwise the robot gets as near to it as it can."""
+    is_shared: bool
+    """Another robot is sent there too, because places are short."""
+
+
 class FloorReport(msgspec.Struct, frozen=True, array_like=True):
     """From a robot to the traffic controller."""
 
@@ -144,6 +168,7 @@ class FloorReport(msgspec.Struct, frozen=True, array_like=True):
     can_make_room: bool = False
     """It has no work, and would walk away if it were asked to."""
     intent: Intent | None = None
+    evacuee: Evacuee | None = None
 
 
 class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
@@ -175,6 +200,7 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     """Where the team has the robot, if it does not accept the unchecked pose."""
     is_recalled: bool = False
     """Another robot may be on the floor ahead, so the body is to stop and return it."""
+    refuge: Refuge | None = None
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

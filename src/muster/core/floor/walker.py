@@ -9,7 +9,7 @@ import math
 from dataclasses import dataclass, field
 
 from muster.core.floor.config import TRACK_M
-from muster.core.floor.messages import UNKNOWN_LEVEL, Doubt, FloorRequest, Intent, Strip
+from muster.core.floor.messages import UNKNOWN_LEVEL, Doubt, Evacuee, FloorRequest, Intent, Strip
 from muster.core.types import RobotId
 
 LONG_STAY_S = 5.0
@@ -28,6 +28,7 @@ class Walker:
     is_silent: bool = False
     can_make_room: bool = False
     intent: Intent | None = None
+    evacuee: Evacuee | None = None
     goals: list[complex] = field(default_factory=list)
     path: list[complex] = field(default_factory=list)
     """Both as in the request, in the graph's plane."""

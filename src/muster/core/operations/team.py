@@ -57,7 +57,7 @@ ROWS = (
             'evacuate',
             'the site is being evacuated; `muster evacuate --end` ends that',
             'Evacuate the site: robots leave their work and walk to the marked places.\n\n'
-            'Each robot walks to the nearest place of `kind: evacuation` that needs no lift, or '
+            'Each robot walks to a free place of `kind: evacuation` that needs no lift, or '
             'else to a parking place. Anybody may start an evacuation, and only an operator can '
             'end it. It needs a leader: to stop robots without one, use `muster estop`.',
         ),

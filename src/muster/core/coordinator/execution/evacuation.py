@@ -1,42 +1,73 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Chooses where a robot walks during an evacuation."""
+"""One robot's part in an evacuation: the places that it may go to, its walk, and what hinders it.
+
+The traffic controller chooses among those places, so that robots do not share one.
+"""
 
 from __future__ import annotations
 
 import math
 
 from muster.core.coordinator.base.config import WALK, CoordinatorConfig
+from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Errand, Running, walk
 from muster.core.coordinator.execution.rest import Rest
+from muster.core.floor.messages import MOST_POINTS, Evacuee, Refuge, Strip
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Outcome, Pose2D
+from muster.core.site.local_rules import in_words
+from muster.core.types import Outcome, Pose2D, RobotReport, separation
+from muster.core.waits import Wait, WaitKind
 
 EVACUATING = 'the site is being evacuated'
 ALARM_S = 5.0
 """[s] within which a request to evacuate reaches the ledger, or a robot's lease runs out."""
+ANSWER_S = 2.0
+"""[s] for which a robot waits for a place from the controller, before it takes the nearest."""
+LOOK_S = 2.0
+"""[s] between two looks at which places can be reached."""
+HEADWAY_M = 1.0
+"""[m] by which a robot must get nearer to its place for that to count as progress."""
+TELLS_S, STUCK_S = 5.0, 20.0
+"""[s] without progress after which operators are told: if the robot cannot set out, and if it is
+held up on its way. It then also prefers another place."""
+AVOIDS_S = 60.0
+"""[s] for which it does so."""
+THERE_M = 0.6
+"""[m] from its place within which a robot stands on it."""
 
 
 class Evacuation:
-    """One robot's part in evacuations, for the life of its process."""
+    """One robot's, for the life of its process."""
 
-    def __init__(self, config: CoordinatorConfig, ledger: Ledger, incarnation: int) -> None:
+    def __init__(
+        self, config: CoordinatorConfig, ledger: Ledger, outbox: Outbox, incarnation: int
+    ) -> None:
         self.must_stand = False
         """The robot has heard a request to evacuate, and has no leader to give it floor."""
+        self.evacuee: Evacuee | None = None
+        """For the controller; None unless the site is being evacuated."""
+        self.refuge: Refuge | None = None
+        """The controller's newest answer."""
         self._alarmed_at: float | None = None
         self._config = config
         self._ledger = ledger
+        self._outbox = outbox
         self._name = f'evacuate@{config.me}.{incarnation}'
         self._walks = 0
         self._rest = Rest()
-        self._goal: Pose2D | None = None
-        self._failed: set[Pose2D] = set()
-        self._has_arrived = False
+        self._avoided: dict[Pose2D, float] = {}
+        self.reset()
 
     @property
     def is_on(self) -> bool:
         return self._ledger.duty.is_evacuating
+
+    @property
+    def wait(self) -> Wait:
+        """What the robot waits for while it is idle."""
+        return (None if self.has_arrived else self._no_place) or Wait(WaitKind.EVACUATION)
 
     def hear_alarm(self, now: float) -> None:
         """Somebody asks for an evacuation, which no leader may be there to record."""
@@ -50,40 +81,145 @@ class Evacuation:
 
     def reset(self) -> None:
         """Forget the last evacuation."""
-        self._has_arrived = False
-        self._failed.clear()
+        self.evacuee = self.refuge = None
+        self._groups: list[list[Pose2D]] = []
+        self._goal: Pose2D | None = None
+        self._no_place: Wait | None = None
+        self.has_arrived = False
+        self._looks_at, self._began_at = -math.inf, math.inf
+        self._nearest_m = self._headway_at = self._chosen_at = math.inf
+        self._hindrance = ('', '')
+        self._failure = ''
+        self._avoided.clear()
         self._rest.forget()
 
-    def set_out(self, here: Pose2D, now: float) -> Running | None:
-        """The walk to the nearest place that needs no lift; None if there is none to make.
-
-        A robot that has arrived does not return after it has made room for the next one.
-        """
-        if self._has_arrived or now < self._rest.until or WALK not in self._config.skills:
-            return None
-        for places in self._config.evacuation_places:
-            if reachable := [place for place in places if self._needs_no_lift(here, place)]:
-                distance = self._config.roadmap.distance
-                self._goal = min(
-                    reachable, key=lambda at: (at in self._failed, distance(here, at))
-                )
-                self._walks += 1
-                return walk(self._name, self._walks, self._goal, self._config.me, Errand.EVACUATE)
-        self._rest.ended(Outcome.ROBOT_FAILED, now)
-        return None
-
-    def ended(self, outcome: Outcome, now: float) -> None:
-        """The walk is over. After a failure, the robot prefers another place."""
-        self._has_arrived = outcome is Outcome.SUCCEEDED
-        if outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED) and self._goal is not None:
-            self._failed.add(self._goal)
-            self._rest.ended(Outcome.ROBOT_FAILED, now)
-
-    def _needs_no_lift(self, here: Pose2D, place: Pose2D) -> bool:
-        roadmap = self._config.roadmap
-        level = roadmap.on_level(here).level
-        return (
-            place.level == level
-            and math.isfinite(roadmap.distance(here, place))
-            and all(point.level == level for point in roadmap.route(here, place))
+    def follow(self, report: RobotReport, wait: Wait | None, is_docked: bool, now: float) -> None:
+        """Choose the place, and renew the report to the controller. Call it in every tick of an
+        evacuation, with what the robot waits for."""
+        here = self._config.roadmap.on_level(report.pose)
+        self._began_at = min(self._began_at, now)
+        if now >= self._looks_at:
+            self._looks_at = now + LOOK_S
+            self._find_places(here, now)
+            self._note_headway(here, now)
+        unable = self._why_unable(report, wait)
+        groups = [] if unable or is_docked else self._groups
+        if (goal := self._choose(here, groups, now)) != self._goal and not unable:
+            self._goal, self.has_arrived, self._nearest_m = goal, False, math.inf
+        why = '' if is_docked or self.has_arrived else self._why_late(unable, wait, now)
+        if why != self._hindrance[0]:
+            where = f'({here.x:.1f}, {here.y:.1f})' + (f' on {here.level}' if here.level else '')
+            self._hindrance = (why, why and f'at {where} {why}')
+        self.evacuee = Evacuee(
+            tuple(_strip(*group) for group in groups),
+            self._goal and _strip(self._goal),
+            self.refuge is not None and self.refuge.is_own,
+            self.has_arrived,
+            self._hindrance[1],
         )
+
+    def set_out(self, here: Pose2D, now: float) -> Running | None:
+        """The walk to the robot's place; None if there is none to make.
+
+        A robot that has made room returns only to a place that no other robot is sent to.
+        """
+        goal, refuge = self._goal, self.refuge
+        if goal is None or now < self._rest.until:
+            return None
+        is_own = refuge is not None and refuge.is_own and not refuge.is_shared
+        if self.has_arrived and not (is_own and separation(here, goal) > THERE_M):
+            return None
+        self._walks += 1
+        return walk(self._name, self._walks, goal, self._config.me, Errand.EVACUATE)
+
+    def reason_to_stop(self, running: Running) -> str:
+        """Why a walk of `set_out` must end; empty when it goes on."""
+        return '' if running.spec.stops[0].pose == self._goal else 'it takes another place'
+
+    def ended(self, running: Running, outcome: Outcome, detail: str, now: float) -> None:
+        """The walk is over. After a failure, the robot prefers another place."""
+        goal = running.spec.stops[0].pose
+        if outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED):
+            self._avoided[goal], self._failure, self._looks_at = now + AVOIDS_S, detail, -math.inf
+            self._rest.ended(Outcome.ROBOT_FAILED, now)
+        elif outcome is Outcome.SUCCEEDED and goal == self._goal and not self.has_arrived:
+            self.has_arrived, self._failure = True, ''
+            names = (name for name, at in self._config.roadmap.places.items() if at == goal)
+            self._outbox.report('robot_evacuated', subject=self._config.me, detail=next(names, ''))
+
+    def _find_places(self, here: Pose2D, now: float) -> None:
+        """The places that can be reached without a lift, and else the reason."""
+        roadmap, marked = self._config.roadmap, self._config.evacuation_places
+        on_level = [[at for at in group if at.level == here.level] for group in marked]
+        metres = {at: self._metres(here, at) for group in on_level for at in group}
+        usable = {at for at in metres if metres[at] < math.inf}
+        preferred = {at for at in usable if now >= self._avoided.get(at, now)} or usable
+        groups = (
+            sorted(preferred.intersection(x), key=lambda at: (metres[at], at.x, at.y))
+            for x in on_level
+        )
+        self._groups, self._no_place = [group[:MOST_POINTS] for group in groups if group], None
+        if usable:
+            return
+        if rules := [rule for at in metres for rule in roadmap.rules_against((here, at))]:
+            self._no_place = Wait(WaitKind.AREA, in_words(rules), 'an evacuating robot may not')
+        elif metres:
+            detail = (
+                'none can be reached without a closed lane or a lift; open a lane, or mark one'
+            )
+            self._no_place = Wait(WaitKind.EVACUATION_PLACE, detail=detail)
+        else:
+            detail = 'none is marked on its level; give a place there `kind: evacuation`'
+            self._no_place = Wait(WaitKind.EVACUATION_PLACE, detail=detail)
+
+    def _metres(self, here: Pose2D, place: Pose2D) -> float:
+        roadmap = self._config.roadmap
+        if any(point.level != here.level for point in roadmap.route(here, place)):
+            return math.inf
+        return roadmap.distance(here, place)
+
+    def _choose(self, here: Pose2D, groups: list[list[Pose2D]], now: float) -> Pose2D | None:
+        """A robot that has arrived beside its place leaves only for one of its own."""
+        places, refuge = [at for group in groups for at in group], self.refuge
+        given = next((at for at in places if refuge and _strip(at) == refuge.place), None)
+        stays = self.has_arrived and not (refuge is not None and refuge.is_own)
+        if self._goal in places and (given is None or stays):
+            return self._goal
+        is_due = self._config.floor is None or now >= self._began_at + ANSWER_S
+        return given or (places[0] if places and is_due else None)
+
+    def _note_headway(self, here: Pose2D, now: float) -> None:
+        goal = self._goal
+        self._headway_at = min(self._headway_at, now)
+        if goal is None:
+            return
+        metres = self._config.roadmap.distance(here, goal)
+        if self._nearest_m == math.inf:
+            self._nearest_m, self._chosen_at = metres, now
+        if self.has_arrived or metres < self._nearest_m - HEADWAY_M:
+            self._nearest_m, self._headway_at, self._chosen_at = metres, now, now
+        elif now - self._chosen_at > STUCK_S and now >= self._avoided.get(goal, now):
+            self._avoided[goal] = now + AVOIDS_S
+
+    def _why_unable(self, report: RobotReport, wait: Wait | None) -> str:
+        if not report.is_fit:
+            return f'is unfit: {report.unfit_reason}'
+        if self._config.me in self._ledger.duty.paused:
+            return 'is paused'
+        if wait is not None and wait.kind in (WaitKind.SITE, WaitKind.UPGRADE):
+            return f'waits for {wait.words}'
+        return '' if WALK in self._config.skills else f'lacks the skill {WALK}'
+
+    def _why_late(self, unable: str, wait: Wait | None, now: float) -> str:
+        wait, still_s = self._no_place or wait, now - self._headway_at
+        if still_s < (TELLS_S if unable or self._no_place else STUCK_S):
+            return ''
+        if unable:
+            return unable
+        if wait is not None and wait.kind is not WaitKind.EVACUATION:
+            return f'waits for {wait.words}'
+        return f'does not get on: {self._failure}' if self._failure else self._hindrance[0]
+
+
+def _strip(*places: Pose2D) -> Strip:
+    return Strip.of(places[0].level, (complex(at.x, at.y) for at in places))

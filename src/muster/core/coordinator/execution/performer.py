@@ -245,7 +245,7 @@ class Performer:
                 self.state.way_home.ended(now)
                 return
             case Errand.EVACUATE:
-                self.state.evacuation.ended(outcome, now)
+                self.state.evacuation.ended(running, outcome, detail, now)
                 return
             case Errand.WAY_AHEAD:
                 self._way_ahead.ended(outcome, now)
@@ -403,7 +403,8 @@ class Performer:
         if self.state.evacuation.is_on:
             self._evacuate(now.steady)
             return
-        self.state.evacuation.reset()
+        if self.state.evacuation.evacuee is not None:
+            self.state.evacuation.reset()
         if self.state.is_holding() or self.state.is_paused() or self.state.evacuation.must_stand:
             return
         self._see_to_charging(prospect, now)
@@ -436,8 +437,10 @@ class Performer:
 
     def _evacuate(self, now: float) -> None:
         """Leave a zone or a lift, walk to a marked place, and make room there for the next."""
-        state = self.state
-        if state.running is not None or not self._may_go_ahead():
+        state, running = self.state, self.state.running
+        is_charging = running is not None and running.is_charging and not running.stopping_because
+        state.evacuation.follow(state.report, self.waiting.wait, is_charging, now)
+        if running is not None or not self._may_go_ahead():
             return
         here = state.report.pose
         if self._way.should_step_out(None, can_begin=False):
@@ -445,8 +448,10 @@ class Performer:
             return
         spot = self.room.spot
         needs_lift = spot is not None and spot.level != self._config.roadmap.on_level(here).level
-        errand = state.evacuation.set_out(here, now)
-        self._set_out(errand or (None if needs_lift else self.room.set_out(now)))
+        if spot is None or needs_lift or not state.evacuation.has_arrived:
+            self._set_out(state.evacuation.set_out(here, now))
+        if state.running is None and not needs_lift:
+            self._set_out(self.room.set_out(now))
 
     @property
     def can_make_room(self) -> bool:
@@ -528,6 +533,8 @@ class Performer:
         if evacuation.is_on or evacuation.must_stand:
             if not is_docked and running.errand not in EVACUATION_ERRANDS:
                 return EVACUATING
+            if running.errand is Errand.EVACUATE and (why := evacuation.reason_to_stop(running)):
+                return why
         elif running.errand is Errand.EVACUATE:
             return 'the evacuation has ended'
         elif self.state.is_holding() and not (is_docked or is_waiting):

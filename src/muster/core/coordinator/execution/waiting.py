@@ -36,7 +36,7 @@ class Waiting:
     def _while_idle(self) -> Wait | None:
         ledger, state, me = self._replica.ledger, self._state, self._config.me
         if state.evacuation.is_on:
-            return Wait(WaitKind.EVACUATION)
+            return state.evacuation.wait
         if ledger.duty.pause:
             return Wait(WaitKind.PAUSE)
         for one in ledger.reservations.values():

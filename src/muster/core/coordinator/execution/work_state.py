@@ -60,7 +60,7 @@ class WorkState:
         self.planner = Planner(config, replica.ledger, OwnCosts(config, outbox))
         self.charging = Charging(config, replica.ledger, self.claims, self.planner, outbox)
         self.way_home = WayHome(config, replica.ledger, replica.incarnation)
-        self.evacuation = Evacuation(config, replica.ledger, replica.incarnation)
+        self.evacuation = Evacuation(config, replica.ledger, outbox, replica.incarnation)
         self.help = Help(config, replica.ledger, outbox)
         self.hold_up = HoldUp()
         self.pledges = Pledges()
