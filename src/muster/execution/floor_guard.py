@@ -16,7 +16,7 @@ import math
 from muster.core.coordinator.base.effects import GrantFloor
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M, FloorConfig
-from muster.core.floor.messages import FloorRequest, Strip
+from muster.core.floor.messages import FloorRequest, Strip, whole_cm
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, TaskSpec
 from muster.core.waits import Wait, WaitKind
@@ -196,7 +196,7 @@ class FloorGuard:
         is_pausing = now - self._wished_at > STOPS_S  # for a zone, a door or a reason of its own
         is_idle = not path or is_pausing or is_shut_in or self._has_lapsed or self._is_recalled
         may_ask = bool(path) and not (self.is_led or is_pausing)
-        if (is_idle or must_narrow) and now - self._walked_at > STOPS_S:
+        if view.is_fallen or ((is_idle or must_narrow) and now - self._walked_at > STOPS_S):
             held.shrink(here)
         self._note_refusal(share == 0.0, now)
         self.is_waiting = (
@@ -224,6 +224,8 @@ class FloorGuard:
             rules=self._rules.packed if self._rules is not None else b'',
             doubt=check.doubt if check is not None else None,
             unchecked=here if check is not None and not check.is_checked else None,
+            is_fallen=view.is_fallen,
+            radius_cm=whole_cm(self._config.reach_m(view.is_fallen)),
         )
         if not (self.is_waiting and spec is not None):
             return step if share == 1.0 else replace(step, command=self._command)

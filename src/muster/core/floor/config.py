@@ -20,7 +20,7 @@ SILENT_S = 4.5
 
 @dataclass(frozen=True)
 class FloorConfig:
-    """The same for all robots of a team, so it describes the largest and slowest to stop."""
+    """The bounds of one robot, or those that a team has by default."""
 
     radius_m: float = 0.25
     """Of a circle around the body and its load. Too small: robots touch."""
@@ -32,6 +32,8 @@ class FloorConfig:
     """[m/s^2] with which the body can always brake."""
     pose_limit_m: float = 0.5
     """The standard deviation of the position above which the robot stops."""
+    height_m: float = 1.3
+    """How far the body may reach from its position after a fall. Too small: robots step on it."""
 
     @property
     def apart_m(self) -> float:
@@ -42,6 +44,10 @@ class FloorConfig:
     def spacing_m(self) -> float:
         """The least distance between the lines of two planned routes."""
         return self.apart_m + 2.0 * TRACK_M
+
+    def reach_m(self, is_fallen: bool) -> float:
+        """The radius of a circle around the body."""
+        return max(self.radius_m, self.height_m) if is_fallen else self.radius_m
 
     def stopping_m(self, speed: float) -> float:
         """How far a body goes from its last command at a speed [m/s]."""

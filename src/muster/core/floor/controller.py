@@ -27,7 +27,15 @@ from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
 from muster.core.floor.dispatcher import Dispatcher
 from muster.core.floor.evacuation import Refuges
 from muster.core.floor.graph import FloorGraph
-from muster.core.floor.messages import Doubt, FloorGrant, FloorReport, FloorRequest, Hold, Strip
+from muster.core.floor.messages import (
+    Doubt,
+    FloorGrant,
+    FloorReport,
+    FloorRequest,
+    Footprint,
+    Hold,
+    Strip,
+)
 from muster.core.floor.passages import PassageUse
 from muster.core.floor.timetable import Step, Timetable
 from muster.core.floor.uncertainty import FirstPoses, Slack, shapes_of, with_earlier_places
@@ -105,7 +113,7 @@ class TrafficController:
         self.walkers[robot] = Walker(
             robot, request, now, robot in self._vehicles, number=hold.number, granted=hold.strips
         )
-        self.walkers[robot].doubt = hold.doubt
+        self.walkers[robot].doubt, self.walkers[robot].footprint = hold.doubt, hold.footprint
         self._note_floor(self.walkers[robot])
 
     def heard(self, robot: RobotId, report: FloorReport, now: float) -> None:
@@ -136,12 +144,14 @@ class TrafficController:
         ):
             (at, *ahead), known = graph.line(request.held), walker.shapes
             self._note_floor(walker)
-            if not ahead and all(geometry.to_line(at, line) > room_m for line, room_m in known):
+            beyond_m = (geometry.to_line(at, line) - room_m for line, room_m in known)
+            if not ahead and min(beyond_m, default=math.inf) + walker.extra_m > 0.0:
                 self._recall_around(walker)  # It has been pushed, carried or switched on there.
         doubt = request.doubt
         if doubt is not None and doubt.needs_operator:
             doubt = with_earlier_places(doubt, walker.doubt)
         self._note_doubt(walker, doubt)
+        self._note_footprint(walker, Footprint(request.radius_cm, request.is_fallen))
         walker.path = graph.line(request.path) if request.path else []
         goals = graph.line(request.goals) if request.goals else []
         if goals != walker.goals:
@@ -190,6 +200,14 @@ class TrafficController:
         if doubt and (doubt.elsewhere or doubt.margin_cm >= before.margin_cm + RECALL_CM):
             self._recall_around(walker)
 
+    def _note_footprint(self, walker: Walker, footprint: Footprint) -> None:
+        if footprint == walker.footprint:
+            return
+        before_m, walker.footprint = walker.extra_m, footprint
+        self._note_floor(walker)
+        if walker.extra_m > before_m:
+            self._recall_around(walker)
+
     def _recall_around(self, walker: Walker) -> None:
         """Recall the granted floor from which a robot could now be touched."""
         for one in self.walkers.values():
@@ -197,7 +215,8 @@ class TrafficController:
                 self._in_the_way(one, line, strip.room_m, True)
                 for strip in self._strips(one)
                 if len(line := self._graph.line(strip)) > 1
-                and any(self._touch(line, strip.room_m + one.margin_m, *x) for x in walker.shapes)
+                for room_m in (strip.room_m + one.margin_m + one.extra_m,)
+                if any(self._touch(line, room_m, *x) for x in walker.shapes)
             )
 
     def forget(self, robot: RobotId) -> None:
@@ -288,8 +307,9 @@ class TrafficController:
     def _note_floor(self, walker: Walker) -> None:
         """Bring the shapes and the held steps in line with the report and the open grant."""
         graph, strips = self._graph, self._strips(walker)
-        walker.shapes = shapes_of(graph, strips, walker.doubt)
-        shapes = [(line, x.room_m) for (line, _), x in zip(walker.shapes, strips, strict=False)]
+        walker.extra_m = graph.extra_m(walker.footprint)
+        walker.shapes = shapes_of(graph, strips, walker.doubt, walker.extra_m)
+        shapes = [(graph.line(x), x.room_m + walker.extra_m) for x in strips]
         is_lost = walker.doubt is not None and (walker.doubt.elsewhere or walker.is_silent)
         blocked = [
             Step(walker.name, a, b, room_m=room_m, is_held=True)
@@ -298,9 +318,8 @@ class TrafficController:
         ]
         self._table.block(walker.name, blocked)
         heard = (one for one in self.walkers.values() if not one.is_silent)
-        stands = walker.is_silent and not walker.is_vehicle
-        if stands and all(one.request.senses_others for one in heard):
-            shapes = [(shapes[0][0][:1], TRACK_M)]
+        if walker.is_silent and all(_is_left_to_senses(one, walker) for one in heard):
+            shapes = [(shapes[0][0][:1], walker.room_m)]
         if len(shapes) > 1 or not self._advance(walker, *shapes[0]):
             steps = (
                 Step(
@@ -350,14 +369,14 @@ class TrafficController:
         return False
 
     def _hold(self, walker: Walker) -> Hold:
-        return Hold(walker.number, self._strips(walker), walker.doubt)
+        return Hold(walker.number, self._strips(walker), walker.doubt, walker.footprint)
 
     def _is_misplaced(self, walker: Walker, recorded: Hold | None) -> bool:
         """The robot stands, and the ledger has it elsewhere or on more floor than it needs."""
         held = walker.request.held
         if (
             recorded is None
-            or recorded.doubt != walker.doubt
+            or (recorded.doubt, recorded.footprint) != (walker.doubt, walker.footprint)
             or recorded.number < 0 <= walker.number
         ):
             return True
@@ -382,7 +401,7 @@ class TrafficController:
         new = [shape for robot in changed for shape in self.walkers[robot].shapes]
         for robot, hold in recorded.items():
             if robot not in changed and hold.strips != self._strips(self.walkers[robot]):
-                old = shapes_of(graph, hold.strips, hold.doubt)
+                old = shapes_of(graph, hold.strips, hold.doubt, graph.extra_m(hold.footprint))
                 if any(self._touch(*one, *other) for one in old for other in new):
                     yield self.walkers[robot]
 
@@ -403,7 +422,7 @@ class TrafficController:
         may_escape : the line begins on what the robot holds. It may then lead away from somebody
             who is too near already.
         """
-        room_m += walker.margin_m
+        room_m += walker.margin_m + walker.extra_m
         if other_name := self._left_at_lift(walker, line, room_m):
             return other_name
         for other in self._others(walker):
@@ -446,7 +465,7 @@ class TrafficController:
             is_coupled = mine.is_coupled or other.request.is_coupled
             if other is walker or (is_coupled and mine.crew == other.request.crew):
                 continue
-            if other.is_vehicle or not (other.is_silent and mine.senses_others):
+            if not (other.is_silent and _is_left_to_senses(walker, other)):
                 yield other
 
     # Grants
@@ -478,17 +497,17 @@ class TrafficController:
     def _met_on_path(self, walker: Walker) -> Walker | None:
         """A robot that is near a skill's path, or will be."""
         others = {one.name: one for one in self._others(walker)}
-        plan = self._table.plans[walker.name]
+        plan, room_m = self._table.plans[walker.name], WIDE_M + walker.extra_m
         heard = (x for x in others.values() if x.path and not x.is_silent)
         unplanned = (x for x in heard if not (x.is_led and self.dispatcher.serves_goals(x)))
         for other in unplanned if walker.path else ():
-            if self._touch(walker.path, WIDE_M, other.path, WIDE_M):
+            if self._touch(walker.path, room_m, other.path, WIDE_M + other.extra_m):
                 return other
         for step in (x for own in plan if own.is_held for x in own.conflicts):
             if step.robot in others:
                 return others[step.robot]
         for a, b in geometry.segments(walker.path or [plan[0].a]):
-            for step in self._table.near(a, b, WIDE_M):
+            for step in self._table.near(a, b, room_m):
                 if step.robot in others:
                     return others[step.robot]
         return None
@@ -536,8 +555,8 @@ class TrafficController:
         for number in range(1, parts):
             at = step.a + (step.b - step.a) * number / parts
             (at,) = graph.line(graph.strip(level, [at], 0.0))
-            reach_m = self._table.spacing_m + 0.02
-            if any(geometry.is_near(step.a, at, x.a, x.b, reach_m) for x in earlier):
+            part = Step(walker.name, step.a, at, room_m=step.room_m + 0.02)
+            if any(self._table.touch(part, other) for other in earlier):
                 break
             if self._in_the_way(walker, (step.a, at), TRACK_M + 0.02, False):
                 break
@@ -585,6 +604,13 @@ class TrafficController:
             self.dispatcher.clear_way(walker, geometry.prefix(walker.path, OWN_PATH_M[0]))
             walker.plans_at += 2 * OWN_GRANT_S
         return strip if strip != held else None
+
+
+def _is_left_to_senses(walker: Walker, silent: Walker) -> bool:
+    """Whether a robot may pass a silent one by its senses. Those show only where the other's
+    centre is, so both must be of the usual size, and upright."""
+    is_usual = max(walker.extra_m, silent.extra_m) <= 0.0 and not silent.is_vehicle
+    return walker.request.senses_others and is_usual
 
 
 def _walks_to(plan: Sequence[Step]) -> complex:

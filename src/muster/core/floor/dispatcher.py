@@ -17,7 +17,7 @@ from functools import partial
 
 import numpy as np
 
-from muster.core.floor.config import TRACK_M
+from muster.core.floor.config import TRACK_M, WIDE_M
 from muster.core.floor.geometry import Floats, Segment, is_near, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, ON_LANE_S, FloorGraph
 from muster.core.floor.long_waits import PULL, waiting_query, with_waits_beside_lanes
@@ -493,13 +493,13 @@ class Dispatcher:
 
     def _query(self, walker: Walker) -> Query | None:
         """The search for a plan through as many of a robot's goals as others do not bar."""
-        graph, query, goals = self._graph, self._rest_query(walker), walker.goals
+        query, goals = self._rest_query(walker), walker.goals
         for step in self._table.plans[walker.name][: self._table.held(walker.name)]:
             if len(goals) > 1 and step.b == goals[0]:
                 goals = goals[1:]
         metres, fixed = query.metres.copy(), self._fixed(walker)
         for step in fixed:
-            metres.reshape(-1, 2)[[key for key in step.keys if key < graph.moves]] = np.inf
+            metres[self._arcs_barred_by(step, query.start)] = np.inf
         to_goals: list[list[float]] = []
         for goal in goals:
             reach_m = self._table.apart_m + TRACK_M
@@ -522,6 +522,16 @@ class Dispatcher:
             stay_s=query.stay_s if is_whole else 0.0,
             ends_at_goal=walker.stays_long and is_whole,
         )
+
+    def _arcs_barred_by(self, step: Step, start: complex) -> list[int]:
+        """The arcs that pass a step, except those by which a robot leaves a large body's floor."""
+        graph, table = self._graph, self._table
+        arcs = [2 * key + side for key in step.keys if key < graph.moves for side in (0, 1)]
+        if step.room_m <= WIDE_M or not table.touch(Step('', start, start), step):
+            return arcs
+        tails, heads = graph.arc_ends
+        walks = ((arc, Step('', graph.spots[tails[arc]], graph.spots[heads[arc]])) for arc in arcs)
+        return [arc for arc, walk in walks if not table.is_escape(walk, step)]
 
     def _fixed(self, walker: Walker) -> list[Step]:
         """The steps at which other robots will stay for long, as far as they concern a robot."""

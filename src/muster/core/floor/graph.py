@@ -20,7 +20,7 @@ from numpy.typing import NDArray
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.geometry import Floats, Points, between_all, feet, leads_away, to_line
-from muster.core.floor.messages import Strip
+from muster.core.floor.messages import Footprint, Strip, whole_cm
 from muster.core.floor.spots import (
     ROOM_M,
     Clearance,
@@ -163,6 +163,11 @@ class FloorGraph:
         """The numbers of the spots of a level, and their points in the map frame."""
         numbers = np.array(self._spots_by_level.get(level, ()), dtype=np.intp)
         return numbers, self._a[self.moves + numbers] - self._shift(level)
+
+    def extra_m(self, footprint: Footprint) -> float:
+        """By how much a body's radius exceeds the one that the spots are laid out for."""
+        radius_cm = footprint.radius_cm
+        return (radius_cm - whole_cm(self.config.radius_m)) / 100 if radius_cm else 0.0
 
     def other_cabins(self, line: list[complex]) -> list[complex]:
         """A body in a lift occupies its cabin on every level: the points of those on others."""

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable
 from functools import lru_cache
 from typing import Annotated
@@ -18,6 +19,7 @@ MOST_PLACES = 4
 UNKNOWN_LEVEL = '?'
 """The level in the ledger's record of a robot that may be anywhere, as after a restore."""
 Centimetres = Annotated[int, msgspec.Meta(ge=-(2**40), le=2**40)]
+RadiusCm = Annotated[int, msgspec.Meta(ge=0, le=1000)]
 Seconds = Annotated[float, msgspec.Meta(ge=0.0, le=1e9)]
 
 
@@ -57,6 +59,11 @@ def _points(numbers: tuple[int, ...]) -> tuple[complex, ...]:
     return tuple([complex(x / 100, y / 100) for x, y in pairs])
 
 
+def whole_cm(radius_m: float) -> int:
+    """A radius as messages carry it, rounded up."""
+    return min(math.ceil(100 * radius_m - 1e-6), 1000)
+
+
 class Doubt(msgspec.Struct, frozen=True, array_like=True):
     """What is not known of a robot's position. Release 0.3 ignores it."""
 
@@ -68,6 +75,14 @@ class Doubt(msgspec.Struct, frozen=True, array_like=True):
     """If its process restarts, somebody must say where it is."""
 
 
+class Footprint(msgspec.Struct, frozen=True, array_like=True):
+    """The floor that a body covers around its centre. Release 0.3 ignores it."""
+
+    radius_cm: RadiusCm = 0
+    """0 stands for the team's default."""
+    is_fallen: bool = False
+
+
 class Hold(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
     """The ledger's record of all floor that one robot may be on."""
 
@@ -75,6 +90,7 @@ class Hold(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
     """Of the newest grant to the robot; -1 for the start of one that has never reported."""
     strips: tuple[Strip, ...]
     doubt: Doubt | None = None
+    footprint: Footprint = Footprint()
 
 
 class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
@@ -113,6 +129,9 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     doubt: Doubt | None = None
     unchecked: Pose2D | None = None
     """The pose of a new process, until the controller or an operator has accepted it."""
+    is_fallen: bool = False
+    radius_cm: RadiusCm = 0
+    """Of a circle around the body, which is its height after a fall; 0 for the team's default."""
 
 
 class Intent(msgspec.Struct, frozen=True, array_like=True):

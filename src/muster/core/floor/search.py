@@ -16,6 +16,7 @@ from typing import TypeAlias
 
 import msgspec
 
+from muster.core.floor.config import WIDE_M
 from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import Arc, FloorGraph, meets
 from muster.core.floor.timetable import HEADWAY_S, Step, Timetable
@@ -109,6 +110,9 @@ class Search:
         self._windows: dict[object, _Windows] = {}
         self._goals = [self._number(goal, is_start=False) for goal in query.goals]
         self._start = self._number(query.start, is_start=True)
+        near = table.near(query.start, query.start)
+        self._around = {x for x in near if x.is_held and x.room_m > WIDE_M}
+        """Floor of large bodies that covers the start. It may take several moves to leave it."""
         stages = range(len(self._goals) + 1)
         self._closed: set[tuple[int, int, float]] = set()
         """The spot, the stage and the end of the interval of each state that was expanded."""
@@ -267,19 +271,23 @@ class Search:
     def _at_spot(self, spot: int) -> _Windows:
         if (windows := self._windows.get((spot,))) is None:
             users = self._users(spot, spot, spot + self._graph.moves if spot >= 0 else -1)
-            windows = self._windows[spot,] = self._free(users.items())
+            kept = (x for x in users.items() if x[0] not in self._around)
+            windows = self._windows[spot,] = self._free(kept)
         return windows
 
     def _on_arc(self, state: _State, arc: Arc) -> _Windows:
         key = (state.spot, arc.to)
         if state.parent is not None and (windows := self._windows.get(key)) is not None:
             return windows
-        users = self._users(state.spot, arc.to, arc.move).items()
-        if state.parent is None:  # a robot that stands too near to another may step away
+        users = self._users(state.spot, arc.to, arc.move)
+        # A robot that stands too near to another may step away.
+        if near := (users if state.parent is None else self._around):
             step = Step('', self._point(state.spot), self._point(arc.to))
-            kept = (x for x in users if not self._table.is_escape(step, x[0]))
-            return self._free(kept, arc.heading)
-        windows = self._windows[key] = self._free(users, arc.heading)
+            left = {x for x in near if self._table.is_escape(step, x)}
+            users = {x: at_end for x, at_end in users.items() if x not in left}
+        windows = self._free(users.items(), arc.heading)
+        if state.parent is not None:
+            self._windows[key] = windows
         return windows
 
     def _users(self, spot: int, to: int, key: int) -> Mapping[Step, bool]:

@@ -103,6 +103,10 @@ class Timetable:
                     found[step] = is_near(a, b, d, d, base_m + step.room_m)
         return found
 
+    def touch(self, step: Step, other: Step) -> bool:
+        """Whether bodies on two steps could touch."""
+        return is_near(step.a, step.b, other.a, other.b, self.apart_m + step.room_m + other.room_m)
+
     def held(self, robot: RobotId) -> int:
         """How many steps a robot holds."""
         return sum(step.is_held for step in self.plans[robot])

@@ -31,11 +31,13 @@ SLACK_STEP_CM, SLACK_S = 5, 30.0
 some time [s]."""
 
 
-def shapes_of(graph: FloorGraph, strips: Iterable[Strip], doubt: Doubt | None) -> list[Shape]:
-    """All floor on which the centre of a body may be."""
-    shapes = [(graph.line(strip), strip.room_m) for strip in strips]
+def shapes_of(
+    graph: FloorGraph, strips: Iterable[Strip], doubt: Doubt | None, extra_m: float = 0.0
+) -> list[Shape]:
+    """All floor on which the centre of a body may be, widened by its extra radius."""
+    shapes = [(graph.line(strip), strip.room_m + extra_m) for strip in strips]
     if doubt is not None:
-        shapes += [(graph.line(strip), strip.room_m) for strip in doubt.elsewhere]
+        shapes += [(graph.line(strip), strip.room_m + extra_m) for strip in doubt.elsewhere]
         shapes = [(line, room_m + doubt.margin_cm / 100) for line, room_m in shapes]
     return shapes + [([at], TRACK_M) for line, _ in shapes for at in graph.other_cabins(line)]
 

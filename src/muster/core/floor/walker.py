@@ -9,7 +9,15 @@ import math
 from dataclasses import dataclass, field
 
 from muster.core.floor.config import TRACK_M
-from muster.core.floor.messages import UNKNOWN_LEVEL, Doubt, Evacuee, FloorRequest, Intent, Strip
+from muster.core.floor.messages import (
+    UNKNOWN_LEVEL,
+    Doubt,
+    Evacuee,
+    FloorRequest,
+    Footprint,
+    Intent,
+    Strip,
+)
 from muster.core.types import RobotId
 
 LONG_STAY_S = 5.0
@@ -43,6 +51,10 @@ class Walker:
     """The ledger has had a record of it since its last report. If that record is gone, an operator
     has cleared its floor."""
     doubt: Doubt | None = None
+    footprint: Footprint = field(default_factory=Footprint)
+    """As it last reported, or as the ledger has it."""
+    extra_m: float = 0.0
+    """By how much that radius exceeds the team's default; negative for a smaller body."""
     is_disputed: bool = False
     """Its first pose is not accepted, so its request still says where the ledger has it."""
     is_recalled: bool = False
@@ -76,6 +88,11 @@ class Walker:
     @property
     def margin_m(self) -> float:
         return self.doubt.margin_cm / 100 if self.doubt else 0.0
+
+    @property
+    def room_m(self) -> float:
+        """The room around its planned steps."""
+        return TRACK_M + self.extra_m
 
     @property
     def may_be_anywhere(self) -> bool:

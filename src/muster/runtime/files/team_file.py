@@ -79,6 +79,8 @@ class BodyBounds(Strict):
 
     radius_m: float = Field(default=0.25, gt=0, le=2)
     """[m] of a circle around the body and its load."""
+    height_m: float = Field(default=1.3, gt=0, le=3)
+    """[m] by which the body may reach from its position after a fall."""
     pose_error_m: float = Field(default=0.05, ge=0, le=2)
     """[m] by which a robot's reported position may be wrong."""
     pose_limit_m: float = Field(default=0.5, ge=0, le=4)
