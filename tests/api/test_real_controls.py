@@ -78,7 +78,8 @@ def test_a_fire_alarm_stops_work_until_an_operator_ends_the_evacuation(serve):
 
 def test_webhooks_and_acknowledgements_outlast_the_robot_that_served_them(serve):
     served = serve(served=2)
-    with contextlib.closing(Receiver()) as receiver, served, Client() as team:
+    receivers = contextlib.closing(Receiver()), contextlib.closing(Receiver())
+    with receivers[0] as receiver, receivers[1] as pager, served, Client() as team:
         file = WebhooksFile(served.folder / 'muster' / 'webhooks.json')
         receiver.secret = file.add('wms', receiver.url, ['task_submitted']).secret
         wait_for(team.deliveries, 'a sender')
@@ -96,9 +97,14 @@ def test_webhooks_and_acknowledgements_outlast_the_robot_that_served_them(serve)
         team.submit('go_to', [{'r1': 'west', 'r2': 'middle'}[dead]], robot='r3')
         alert = wait_for(team.alerts, 'an alert about the floor of the dead robot')[0]
         assert not alert.is_acknowledged
+        pager.secret = file.add('pager', pager.url, ['alert_raised', 'robot_stopped']).secret
         muster(served, 'alerts', 'acknowledge', alert.robot, alert.code)
         listed = json.loads(muster(served, 'alerts', 'list', '--json'))
         assert [one['code'] for one in listed if one['is_acknowledged']] == [alert.code]
+        team.estop('r3')
+        wait_for(lambda: 'robot_stopped' in str(pager.taken), 'the stop')
+        (paged, *_) = (one for one in pager.taken if one['data'].get('code') == alert.code)
+        assert paged['robot'] == alert.robot
         served.kill('r3')
         wait_for(
             lambda: requests.get(f'{url}/api/v1/health', timeout=30).status_code == 503, '503'

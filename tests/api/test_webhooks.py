@@ -7,7 +7,9 @@ import asyncio
 import contextlib
 import json
 import random
+import re
 import stat
+from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
@@ -16,7 +18,11 @@ from tests.waiting import wait_until
 
 from muster.api import webhooks
 from muster.cli.main import cli
+from muster.core import ledger
+from muster.core.coordinator.base.effects import Warn
+from muster.core.remedies import Remedy
 from muster.core.types import ConfigurationError
+from muster.runtime.access.webhook_kinds import LEDGER_KINDS
 from muster.runtime.access.webhooks import WebhooksFile
 
 from .receiver import Receiver
@@ -44,6 +50,13 @@ class Site:
     @property
     def record(self):
         return self.team.simulation.ledger.deliveries[0]
+
+    def notices(self):
+        return [(x['kind'], x['robot']) for x in self.receiver.taken if not x['task_id']]
+
+    async def stop(self, name):
+        self.servers[name].cancel()
+        await asyncio.wait([self.servers.pop(name)])
 
     async def all_arrive(self):
         await until(lambda: len(self.receiver.taken) >= len(self.submitted))
@@ -154,3 +167,139 @@ def test_the_command_keeps_addresses_and_secrets_in_a_private_file(tmp_path, mon
     file.path.write_text('{"format_version": 2}')
     with pytest.raises(ConfigurationError, match='newer release'):
         file.all()
+
+
+PAGED = ['alert_raised', 'alert_cleared', 'robot_stopped', 'robot_released']
+
+
+def warn(site, is_active=True, robot='r1'):
+    remedy = Remedy('I have carried r2 away', 'clear_floor', {'robot': 'r2'})
+    with site.team.transport()._link.lock:
+        alert = Warn('floor_blocked', is_active, 'r2 is in the way', remedies=(remedy,))
+        site.team.simulation.shared.on_published(robot, alert)
+
+
+def test_alerts_and_stops_arrive_once_from_several_servers(site, monkeypatch):
+    monkeypatch.setattr(webhooks, 'TAKEOVER_S', 2.0)
+
+    async def story():
+        await site.start('a', 'b', kinds=PAGED)
+        await until(lambda: site.team.now > 1005.0)
+        site.team.client.estop('r1')
+        site.team.client.release_estop('r1')
+        warn(site)
+        await until(lambda: len(site.notices()) == 3)
+        warn(site, False)
+        await until(lambda: len(site.notices()) == 4)
+        await site.stop(site.record.sender)
+        warn(site)
+        await until(lambda: len(site.notices()) == 5)
+
+    asyncio.run(story())
+    kinds = ['robot_stopped', 'robot_released', 'alert_raised', 'alert_cleared', 'alert_raised']
+    assert site.notices() == [(kind, 'r1') for kind in kinds]
+    assert len(site.receiver.attempts) == 5
+    stop, _, alert, *_ = site.receiver.taken
+    assert stop['data']['by']
+    assert alert['data']['remedies'][0]['operation'] == 'clear_floor'
+    assert site.team.client.event_page(alert['id']).cursor
+
+
+def test_a_new_server_repeats_nothing_and_tells_what_changed_without_one(site):
+    async def story():
+        warn(site)
+        await site.start('a', kinds=PAGED)
+        await until(lambda: len(site.team.simulation.ledger.deliveries) == 2)
+        await site.stop('a')
+        site.team.client.estop('r1')
+        await site.start('b')
+        await until(lambda: 'b' in [x.sender for x in site.team.simulation.ledger.deliveries])
+        await site.stop('b')
+        warn(site, False)
+        await site.start('c')
+        await until(lambda: len(site.notices()) == 3)
+
+    asyncio.run(story())
+    sent = [payload['type'] for _, payload, _ in site.receiver.attempts]
+    assert sent == ['alert_raised', 'robot_stopped', 'alert_cleared']
+
+
+@pytest.mark.parametrize('hall', [{'squads': 'aaa'}])
+def test_somebody_is_paged_without_a_leader_and_when_all_robots_fall_silent(site):
+    def codes():
+        return [(one['kind'], one['data']['code']) for one in site.receiver.taken]
+
+    async def story():
+        await site.start('a', kinds=PAGED)
+        site.team.switch_off('r2')
+        site.team.switch_off('r3')
+        await until(lambda: ('alert_raised', 'no_leader') in codes())
+        site.team.switch_off('r1')
+        await until(lambda: ('alert_raised', 'team_silent') in codes())
+        assert ('alert_cleared', 'no_leader') not in codes()
+        for robot in ('r1', 'r2', 'r3'):
+            site.team.switch_on(robot)
+        await until(
+            lambda: {('alert_cleared', x) for x in ('no_leader', 'team_silent')} <= {*codes()}
+        )
+
+    asyncio.run(story())
+
+
+@pytest.mark.parametrize('hall', [{'squads': 'aaabbb'}])
+def test_with_several_squads_a_lost_robot_and_a_stall_are_reported(site):
+    async def story():
+        await site.start('a', kinds=['robot_lost', 'robot_joined', 'task_submitted'])
+        lost = next(one for one in ('r5', 'r6') if one != site.team.leader)
+        site.receiver.status = lambda payload: 422 if payload['type'] == 'task_submitted' else 204
+        site.submit()
+        site.team.switch_off(lost)
+        await until(lambda: ('robot_lost', lost) in site.notices())
+        site.team.switch_on(lost)
+        await until(lambda: ('robot_joined', lost) in site.notices())
+        await until(lambda: 'webhook_stalled' in [one.code for one in site.team.client.alerts()])
+
+    asyncio.run(story())
+
+
+@pytest.mark.parametrize('refused', ['task_submitted', 'alert_raised'])
+def test_a_stalled_receiver_raises_an_alert_whose_remedy_lets_it_go_on(site, refused):
+    def stalls():
+        return [one for one in site.team.client.alerts() if one.code == 'webhook_stalled']
+
+    async def story():
+        site.receiver.status = lambda payload: 422 if payload['type'] == refused else 204
+        await site.start('a')
+        site.submit()
+        site.team.client.cancel(site.submitted[0])
+        warn(site)
+        await until(stalls)
+        (alert,) = stalls()
+        assert '422' in alert.text
+        await until(lambda: 'webhook_stalled' in str(site.receiver.attempts))
+        site.team.client.apply_remedy(alert.remedies[0])
+        await until(lambda: 'task_cancelled' in str(site.receiver.taken) and not stalls())
+        later = site.team.now + 20.0
+        await until(lambda: site.team.now > later)
+        assert not stalls()
+
+    asyncio.run(story())
+
+
+def test_a_kind_that_is_never_sent_is_reported(tmp_path, monkeypatch):
+    monkeypatch.setenv('XDG_CONFIG_HOME', str(tmp_path))
+    wrong = ('task_don', 'leader_lost', 'floor_blocked', 'squad_lost')
+    kinds = [f'--kind={one}' for one in (*wrong, 'robot_stopped', 'help_requested')]
+    for words in (['add', 'wms', 'http://127.0.0.1:9/', *kinds], ['list']):
+        result = CliRunner().invoke(cli, ['webhook', *words])
+        assert result.exit_code == 0
+        assert tuple(re.findall(r"'(\w+)'", result.stderr)) == wrong
+
+
+def test_every_change_of_the_teams_ledger_is_a_known_kind():
+    source = ''.join(path.read_text() for path in Path(ledger.__file__).parent.rglob('*.py'))
+    of_squads = (
+        'task_ordered task_returned homes_followed robot_let_go lanes_followed duty_followed'
+    )
+    assert {*re.findall(r"Change\(\s*'(\w+)'", source)} - LEDGER_KINDS <= {*of_squads.split()}
+    assert {kind for kind in LEDGER_KINDS if f"'{kind}'" not in source} == {'team_restored'}

@@ -101,7 +101,7 @@ def running_task(op):
     assert op.team.wait(task, 60).state is TaskState.DONE
 
 
-@covers('set_schedule remove_schedule note_delivery set_time acknowledge')
+@covers('set_schedule remove_schedule note_delivery skip_delivery set_time acknowledge')
 def records(op):
     op.do('set_schedule', schedule=Schedule(name='round', spec=walk('west'), cron='0 0 29 2 *'))
     op.until(lambda: [one.schedule.name for one in op.team.schedules()] == ['round'])
@@ -110,6 +110,10 @@ def records(op):
     delivery = Delivery('wms', 1, '5.0', 'server')
     op.do('note_delivery', delivery=delivery)
     op.until(lambda: op.team.deliveries() == [delivery])
+    op.is_refused('skip_delivery', name='wms')
+    op.do('note_delivery', delivery=Delivery('wms', 2, '5.0', 'server', 'status 422'))
+    op.do('skip_delivery', name='wms')
+    op.until(lambda: [(x.number, x.is_failing) for x in op.team.deliveries()] == [(3, False)])
     cursor = op.team.cursor()
     op.do('acknowledge', robot='r1', code='disk_full')
     assert next(op.team.events(cursor, 60, kinds='alert_acknowledged')).robot == 'r1'

@@ -6,7 +6,8 @@
 Every server that has a webhook in its file watches that webhook's record in the ledger. The server
 that the record names delivers, and moves the record's cursor on. If events wait and the record
 does not change, another server takes it over and goes on from the cursor. Two servers may overlap,
-which repeats events and loses none. Requests are signed as Standard Webhooks 1.0 describes.
+which repeats events and loses none. Alerts and stops go beside the events: see `pager`. Requests
+are signed as Standard Webhooks 1.0 describes.
 """
 
 from __future__ import annotations
@@ -20,19 +21,30 @@ import os
 import random
 import socket
 import time
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from datetime import datetime, timezone
 
 import aiohttp
 import msgspec
 
 from muster import __version__
+from muster.api.notices import Conditions, Listener, Look, Notice
+from muster.api.pager import Pager
 from muster.client import wire
-from muster.client.errors import EventsLostError
+from muster.client.errors import EventsLostError, NoTeamError
 from muster.client.identity import new_request_id
+from muster.client.jobs.transport import JobTransport
 from muster.client.transport import EventPage, Transport
 from muster.core.ledger.history import Event
-from muster.core.types import ConfigurationError, Delivery, MusterError, NoteDelivery
+from muster.core.types import (
+    SKIPPED,
+    ConfigurationError,
+    Delivery,
+    MusterError,
+    NoteDelivery,
+    Response,
+)
+from muster.runtime.access.webhook_kinds import never_sent
 from muster.runtime.access.webhooks import Webhook, WebhooksFile
 
 POST_S = 5.0
@@ -55,7 +67,9 @@ async def serve_webhooks(team: Transport, file: WebhooksFile, me: str = '') -> N
     """
     me = me or f'{socket.gethostname()[:48]}:{os.getpid()}'
     running: dict[tuple[str, Webhook], asyncio.Task[None]] = {}
-    problem = ''
+    pagers: dict[tuple[str, Webhook], Pager] = {}
+    conditions, problem = Conditions(), ''
+    watching = asyncio.create_task(_watch(team, conditions, pagers))
     async with aiohttp.ClientSession(cookie_jar=aiohttp.DummyCookieJar()) as session:
         try:
             while True:
@@ -67,14 +81,54 @@ async def serve_webhooks(team: Transport, file: WebhooksFile, me: str = '') -> N
                     wanted, problem = set(running), str(error)
                 for gone in running.keys() - wanted:
                     running.pop(gone).cancel()
+                    del pagers[gone]
                 for name, webhook in wanted - running.keys():
-                    sender = _Sender(team, session, me, name, webhook)
+                    for sentence in never_sent(webhook.kinds):
+                        _LOGGER.warning('webhook %s: %s', name, sentence)
+                    sender = _Sender(team, session, me, name, webhook, conditions)
+                    pagers[name, webhook] = sender.pager
                     running[name, webhook] = asyncio.create_task(sender.run())
                 await asyncio.sleep(LOOK_S)
         finally:
-            for task in running.values():
+            for task in (watching, *running.values()):
                 task.cancel()
-            await asyncio.gather(*running.values(), return_exceptions=True)
+            await asyncio.gather(watching, *running.values(), return_exceptions=True)
+
+
+async def _watch(
+    team: Transport, conditions: Conditions, pagers: Mapping[tuple[str, Webhook], Pager]
+) -> None:
+    """Give the pagers every notice. Only a direct link to the robots works without a leader."""
+    if not isinstance(team, JobTransport):
+        _LOGGER.warning('webhooks get no alerts and stops through this transport')
+        return
+    listener = Listener()
+
+    async def look() -> None:
+        try:
+            seen = await team.run(listener.look)
+        except NoTeamError:
+            seen = Look(is_settled=True)
+        for notice in conditions.take(seen):
+            for pager in pagers.values():
+                pager.add(notice)
+
+    await _repeat(look, 'the watch for alerts', LOOK_S / 2)
+
+
+async def _repeat(step: Callable[[], Awaitable[None]], what: str, pause_s: float = 0.0) -> None:
+    """Go on after any error, or events would wait unnoticed."""
+    problem = ''
+    while True:
+        try:
+            await step()
+            problem = ''
+        except Exception as error:
+            if repr(error) != problem:
+                is_bug = not isinstance(error, MusterError)
+                _LOGGER.warning('%s waits: %s', what, error, exc_info=is_bug)
+            problem = repr(error)
+        await asyncio.sleep(LOOK_S if problem else pause_s)
 
 
 def signed_headers(key: bytes, message_id: str, at: int, body: bytes) -> Mapping[str, str]:
@@ -93,7 +147,13 @@ class _Sender:
     """One server's part in one webhook."""
 
     def __init__(
-        self, team: Transport, session: aiohttp.ClientSession, me: str, name: str, hook: Webhook
+        self,
+        team: Transport,
+        session: aiohttp.ClientSession,
+        me: str,
+        name: str,
+        hook: Webhook,
+        conditions: Conditions,
     ) -> None:
         self._team = team
         self._session = session
@@ -101,19 +161,16 @@ class _Sender:
         self._name = name
         self._hook = hook
         self._retry_s = RETRY_S[0]
-        self._problem = ''
+        takeover_s = TAKEOVER_S * random.uniform(1.0, 1.25)
+        self.pager = Pager(
+            name, me, hook.kinds, conditions, self._page, self._note_notices, takeover_s, RETRY_S
+        )
 
     async def run(self) -> None:
-        while True:
-            try:
-                await self._take_turn()
-                self._problem = ''
-            except Exception as error:  # the task must go on, or events would wait unnoticed
-                if repr(error) != self._problem:
-                    is_bug = not isinstance(error, MusterError)
-                    _LOGGER.warning('webhook %s waits: %s', self._name, error, exc_info=is_bug)
-                self._problem = repr(error)
-                await asyncio.sleep(LOOK_S)
+        what = f'webhook {self._name}'
+        await asyncio.gather(
+            _repeat(self._take_turn, what), _repeat(self.pager.step, what, LOOK_S / 4)
+        )
 
     async def _take_turn(self) -> None:
         record = await self._record()
@@ -145,10 +202,12 @@ class _Sender:
     async def _deliver(self, record: Delivery, page: EventPage) -> None:
         """Post events for up to `NOTE_S`, and record how far that got."""
         began, cursor, error = time.monotonic(), record.cursor, ''
-        kinds = self._hook.kinds
+        kinds, skips = self._hook.kinds, record.error == SKIPPED
         for event in page.events:
             is_wanted = not kinds or event.kind in (*kinds, 'events_lost')
-            if is_wanted and (error := await self._post(event)):
+            if is_wanted and skips:
+                skips = False
+            elif is_wanted and (error := await self._post(event)):
                 break
             cursor, self._retry_s = event.id, RETRY_S[0]
             if time.monotonic() > began + NOTE_S:
@@ -157,18 +216,32 @@ class _Sender:
         if (cursor, error) != (record.cursor, record.error):
             await self._note(record, cursor, error)
         if error:
-            await asyncio.sleep(self._retry_s * random.uniform(0.8, 1.0))
+            await self._wait_to_retry(self._retry_s * random.uniform(0.8, 1.0))
             self._retry_s = min(2.0 * self._retry_s, RETRY_S[1])
         else:
             await asyncio.sleep(max(began + NOTE_S - time.monotonic(), 0.0))
 
-    async def _post(self, event: Event) -> str:
+    async def _wait_to_retry(self, seconds: float) -> None:
+        """An operator who skips the event ends the wait."""
+        until = time.monotonic() + seconds
+        while (left_s := until - time.monotonic()) > LOOK_S:
+            await asyncio.sleep(LOOK_S)
+            if (record := await self._record()) is None or record.error == SKIPPED:
+                return
+        await asyncio.sleep(max(left_s, 0.0))
+
+    async def _page(self, notice: Notice, cursor: str) -> str:
+        event = msgspec.structs.replace(notice.event, id=cursor)
+        return await self._post(event, f'ntc_{notice.id}')
+
+    async def _post(self, event: Event, message_id: str = '') -> str:
         """Why the receiver has not taken an event; empty if it has. It never names the address."""
         at = datetime.fromtimestamp(event.at, timezone.utc) if event.at else None
         data = msgspec.Raw(wire.encode(event))
         body = msgspec.json.encode({'type': event.kind, 'timestamp': at, 'data': data})
         # Positions in the log are used again after a recovery, so the content is part of the id.
-        message_id = f'evt_{event.id.replace(".", "_")}_{hashlib.sha256(body).hexdigest()[:12]}'
+        digest = hashlib.sha256(body).hexdigest()[:12]
+        message_id = message_id or f'evt_{event.id.replace(".", "_")}_{digest}'
         try:
             async with self._session.post(
                 self._hook.url,
@@ -187,9 +260,19 @@ class _Sender:
     async def _note(self, before: Delivery, cursor: str, error: str = '') -> None:
         """Record the next version. It is refused if another server has been faster."""
         record = Delivery(self._name, before.number + 1, cursor, self._me, error)
-        request = NoteDelivery(new_request_id(), record)
-        (answer,) = await self._team.request_all([request], lambda response: None, POST_S)
+        answer = await self._propose(record)
         if answer is not None and not answer.accepted:
             if await self._record() in (before, None):
                 raise ConfigurationError(f'its progress cannot be recorded: {answer.reason}')
             await asyncio.sleep(LOOK_S)
+
+    async def _note_notices(self, record: Delivery) -> bool:
+        answer = await self._propose(record)
+        if answer is not None and not answer.accepted:
+            await asyncio.sleep(LOOK_S)
+        return answer is not None and answer.accepted
+
+    async def _propose(self, record: Delivery) -> Response | None:
+        request = NoteDelivery(new_request_id(), record)
+        (answer,) = await self._team.request_all([request], lambda response: None, POST_S)
+        return answer

@@ -549,6 +549,23 @@ class Delivery(msgspec.Struct, frozen=True):
     error: str = ''
     """Why the last attempt failed; empty if it did not."""
 
+    @property
+    def is_failing(self) -> bool:
+        return self.error not in ('', SKIPPED)
+
+
+NOTICES = ':alerts'
+"""Ends the name of a webhook's second record, whose cursor lists delivered alerts and stops."""
+SKIPPED = 'an operator has skipped what the receiver did not take'
+"""As `Delivery.error`: the sender is to go on without what has failed."""
+
+
+class SkipDelivery(msgspec.Struct, frozen=True, tag='skip_delivery'):
+    """A webhook is to go on without the event that its receiver does not take."""
+
+    request_id: RequestId
+    name: str
+
 
 class NoteDelivery(msgspec.Struct, frozen=True, tag='note_delivery'):
     """A server records the next version of a webhook's progress."""
@@ -652,6 +669,7 @@ Request: TypeAlias = (
     | AcknowledgeAlert
     | NoteDelivery
     | AnswerHelp
+    | SkipDelivery
 )
 
 

@@ -11,6 +11,7 @@ import click
 
 from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.runtime.access.webhook_kinds import LEDGER_KINDS, NOTICE_KINDS, never_sent
 
 if TYPE_CHECKING:
     from muster.runtime.access.webhooks import WebhooksFile
@@ -18,7 +19,7 @@ if TYPE_CHECKING:
 
 @click.group()
 def webhook() -> None:
-    """Have `muster dashboard` post the team's events to other programs."""
+    """Have `muster dashboard` post the team's events, alerts and stops to other programs."""
 
 
 @webhook.command()
@@ -29,7 +30,7 @@ def webhook() -> None:
     'kinds',
     multiple=True,
     metavar='KIND',
-    help='Post only events of this kind, such as task_done. May be repeated.',
+    help='Post only events of this kind, such as task_done or alert_raised. May be repeated.',
 )
 @json_option
 def add(name: str, url: str, kinds: tuple[str, ...], as_json: bool) -> None:
@@ -39,6 +40,7 @@ def add(name: str, url: str, kinds: tuple[str, ...], as_json: bool) -> None:
     API, so that another takes over when one fails. Running servers notice the change.
     """
     added = _file().add(name, url, kinds)
+    _warn_of_kinds(name, kinds)
     if as_json:
         print_json(added)
     else:
@@ -62,6 +64,8 @@ def remove(name: str, as_json: bool) -> None:
 def list_(as_json: bool) -> None:
     """List the webhooks in this account's file, without their secrets."""
     found = _file().all()
+    for name, one in found.items():
+        _warn_of_kinds(name, one.kinds)
     if as_json:
         print_json({name: {'url': one.url, 'kinds': one.kinds} for name, one in found.items()})
         return
@@ -69,6 +73,17 @@ def list_(as_json: bool) -> None:
         echo(f'{name}  {one.url}  {", ".join(one.kinds) or "all events"}')
     if not found:
         echo('no webhooks')
+
+
+@webhook.command('kinds')
+@json_option
+def kinds_(as_json: bool) -> None:
+    """List the kinds of event that a webhook can get."""
+    known = sorted(LEDGER_KINDS | NOTICE_KINDS)
+    if as_json:
+        print_json(known)
+    else:
+        echo('\n'.join(known))
 
 
 @webhook.command()
@@ -86,6 +101,11 @@ def status(as_json: bool) -> None:
         echo(f'{one.name}  up to event {one.cursor}  by {one.sender}  {one.error}'.rstrip())
     if not found:
         echo('no server has served a webhook; is `muster dashboard` running?')
+
+
+def _warn_of_kinds(name: str, kinds: tuple[str, ...]) -> None:
+    for sentence in never_sent(kinds):
+        echo(f'warning: webhook {name}: {sentence}', err=True)
 
 
 def _file() -> WebhooksFile:

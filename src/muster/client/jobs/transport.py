@@ -17,6 +17,7 @@ from muster.client.transport import (
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
 from muster.core.types import (
+    NOTICES,
     Delivery,
     TaskId,
     TaskResult,
@@ -68,7 +69,8 @@ class JobTransport(JobRunner[SomeLink]):
         return await site_change.change_site(self, edit, request_id, timeout)
 
     async def deliveries(self) -> list[Delivery]:
-        return list((await self.run(lambda link: link.controls())).deliveries)
+        records = (await self.run(lambda link: link.controls())).deliveries
+        return [one for one in records if not one.name.endswith(NOTICES)]
 
     async def now(self) -> float:
         return await self.run(queries.now)

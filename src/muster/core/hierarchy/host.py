@@ -60,6 +60,7 @@ from muster.core.coordinator.status.occurrences import schedule_statuses
 from muster.core.coordinator.status.portrait import draw_group
 from muster.core.coordinator.status.resources import draw_resources
 from muster.core.coordinator.status.result_copies import Keepers
+from muster.core.coordinator.status.webhook_alert import WebhookAlert
 from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.graph import FloorGraph
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, origin_of, squads_in
@@ -139,6 +140,7 @@ class Host:
         self.sites = SiteLibrary()
         self._rng = rng
         self._lives: dict[RobotId, int] = {}
+        self._webhook_alert = WebhookAlert()
         above = groups_above(config.me, groups)
         self._floors = tuple(_Floor(group, Outbox(config.me, group.name)) for group in above)
         self._floor_named = {floor.group.name: floor for floor in self._floors}
@@ -240,7 +242,11 @@ class Host:
         is_for_traffic = (
             self.traffic is not None and self.traffic.due <= now.steady < self._next_tick()
         )
-        return self._with_traffic(() if is_for_traffic else self._tick(now), now)
+        effects = self._with_traffic(() if is_for_traffic else self._tick(now), now)
+        if now.steady >= self._webhook_alert.due:
+            top = self.top_replica() if self.leads_team else None
+            effects += self._webhook_alert.look(top.ledger.deliveries if top else (), now.steady)
+        return effects
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""

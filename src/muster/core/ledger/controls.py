@@ -18,15 +18,18 @@ from muster.core.ledger.commands import (
     PauseRobot,
     SetEvacuation,
 )
-from muster.core.ledger.requests import accept, reject
+from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER
 from muster.core.text import no_such_robot
 from muster.core.types import (
+    NOTICES,
+    SKIPPED,
     Acknowledgement,
     HelpRequest,
     Outcome,
     Response,
+    SkipDelivery,
     TaskState,
     asked_by,
     person_of,
@@ -90,6 +93,21 @@ def note_delivery(state: LedgerState, command: NoteDelivery) -> Applied:
         others = [one for one in state.deliveries if one is not old]
         state.deliveries = (*others, new)[-MOST_DELIVERIES:]
     return Applied(response=Response(command.request_id, True))
+
+
+@rule.register(SkipDelivery)
+def skip_delivery(request: SkipDelivery, state: LedgerState, at: float) -> Applied:
+    """Mark the failing records of a webhook. Only its sender knows which event fails."""
+    names = (request.name, request.name + NOTICES)
+    failing = [one for one in state.deliveries if one.name in names and one.is_failing]
+    if not failing:
+        reason = f'no webhook {request.name[:64]!r} is failing; see `muster webhook status`'
+        return reject(state, request.request_id, reason)
+    state.deliveries = tuple(
+        replace(one, number=one.number + 1, error=SKIPPED) if one in failing else one
+        for one in state.deliveries
+    )
+    return accept(state, request.request_id, '', Change('webhook_skipped', detail=request.name))
 
 
 # Requests for help

@@ -93,4 +93,17 @@ ROWS = (
         ros=Ros('NOTE_DELIVERY', delivery='task_id'),
         is_forwarded=False,
     ),
+    Operation(
+        'skip_delivery',
+        types.SkipDelivery,
+        Role.OPERATOR,
+        feature=Feature.KEPT_WAITS,
+        http=Http('POST', '/webhooks/{name}/skip', 'Have a stalled webhook go on.'),
+        cli=Cli(
+            'webhook skip',
+            '{name} goes on with the next event',
+            'Have the webhook NAME go on without what its receiver does not take.\n\n'
+            'This also ends the alert about a stalled webhook that has been removed.',
+        ),
+    ),
 )

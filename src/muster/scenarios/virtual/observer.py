@@ -50,6 +50,10 @@ class VirtualObserver:
     def tasks_are_current(self) -> bool:
         return self.team_heard_at == self._run.agenda.now
 
+    @property
+    def heard(self) -> list[RobotId]:
+        return sorted(self.hosts)
+
     def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]:
         return self._remedies.get((robot, code), ())
 
@@ -101,4 +105,4 @@ class VirtualObserver:
     def _source(self, name: RobotId, code: str) -> object:
         """The machine with which an alert ends. That of the floor outlasts a change of squad."""
         robot = self._run.robots[name]
-        return robot.host if code.startswith('floor_') else robot.coordinator
+        return robot.host if code.startswith(('floor_', 'webhook_')) else robot.coordinator

@@ -44,6 +44,7 @@ from muster.core.types import (
     HAND_OVER,
     MEET,
     MISSION,
+    NOTICES,
     WAITS,
     AcknowledgeAlert,
     ApplySite,
@@ -59,6 +60,8 @@ from muster.core.types import (
 from muster.core.vehicles.config import VEHICLE
 
 MAX_REQUEST_BYTES = 16 * 1024
+MAX_NOTICES_BYTES = 4096
+"""Of a webhook's record of alerts and stops."""
 MAX_NOTE_BYTES = 640
 """The size limit for requests whose content every snapshot and every status repeats."""
 MAX_ID_LENGTH = 128
@@ -99,10 +102,10 @@ def flaw_in_form(request: Request) -> str:
         return f'file: {flaw}'
     if isinstance(request, SetTime) and not EARLIEST_DATE <= request.to < LATEST_DATE:
         return f'to: {request.to}, but must be a moment from 2020 to 2199, in seconds since 1970'
-    if isinstance(request, AcknowledgeAlert | NoteDelivery) and size > MAX_NOTE_BYTES:
-        return (
-            f'the request is {size} bytes long, but one of its kind has {MAX_NOTE_BYTES} at most'
-        )
+    is_of_notices = isinstance(request, NoteDelivery) and request.delivery.name.endswith(NOTICES)
+    most = MAX_NOTICES_BYTES if is_of_notices else MAX_NOTE_BYTES
+    if isinstance(request, AcknowledgeAlert | NoteDelivery) and size > most:
+        return f'the request is {size} bytes long, but one of its kind has {most} at most'
     return ''
 
 

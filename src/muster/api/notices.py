@@ -1,0 +1,239 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Turns what one server hears of alerts and stops into notices for its webhooks.
+
+These are not in the ledger, and matter most when the team has no leader, so nothing here needs
+one. Servers that hear the same thing give its notice the same id.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import math
+import time
+from collections import deque
+from dataclasses import dataclass
+from typing import TypeAlias
+
+import msgspec
+
+from muster.client.jobs.link import FIND_S, Job, Link
+from muster.client.jobs.queries import active_alerts
+from muster.client.transport import Alert
+from muster.core.ledger.history import Event
+from muster.core.types import Delivery, RobotId
+from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
+from muster.runtime.brake import STOPPED
+
+STEADY_LOOKS = 3
+"""Looks in a row that must show a change. A new connection hears old alerts before their ends."""
+STALE_S = 12.0
+"""[s] after a stop or release for which a robot's newest status may be from before it."""
+STOP, LOSS, TEAM_SILENT = '#stop', '#loss', 'team_silent'
+Key: TypeAlias = tuple[RobotId, str]
+"""A robot, and the code of an alert, `STOP` or `LOSS`."""
+_BEGINS = {'robot_stopped': STOP, 'robot_lost': LOSS}
+_ENDS = {STOP: 'robot_released', LOSS: 'robot_joined'}
+
+
+@dataclass(frozen=True)
+class Notice:
+    """The beginning or the end of a condition. Its event has no id yet."""
+
+    key: Key
+    id: str
+    is_end: bool
+    event: Event
+
+
+@dataclass(frozen=True)
+class Look:
+    """What a link has heard at one moment; by default, nothing."""
+
+    now: float = 0.0
+    """[s] team time, or 0."""
+    is_settled: bool = False
+    """The link is old enough to have discovered every robot."""
+    is_led: bool = False
+    alerts: tuple[Alert, ...] = ()
+    records: tuple[Record, ...] = ()
+    """The stops, releases and losses since the last look."""
+    heard: frozenset[RobotId] = frozenset()
+    alive: frozenset[RobotId] = frozenset()
+    """By the leader's word."""
+    stopped: frozenset[RobotId] = frozenset()
+    fit: frozenset[RobotId] = frozenset()
+    deliveries: tuple[Delivery, ...] = ()
+
+
+class Listener:
+    """Takes looks on the thread of a transport, whose link may be replaced at any time."""
+
+    def __init__(self) -> None:
+        self._link: Link | None = None
+        self._since = 0.0
+        self._records: deque[Record] = deque()
+
+    def look(self, link: Link) -> Job[Look]:
+        """A job that does not wait."""
+        yield from ()
+        observer = link.observer
+        if link is not self._link:
+            self._link, self._since = link, link.monotonic()
+            observer.hear_records(self._hear)
+        members = observer.team.robots if observer.team is not None else ()
+        # With one squad, the team's ledger has the losses. With several, it has those of squads.
+        of_squads = {x.robot for x in members} if len({x.squad for x in members}) > 1 else set()
+        records = [self._records.popleft() for _ in range(len(self._records))]
+        views = [observer.robots[one] for one in observer.heard if one in observer.robots]
+        return Look(
+            now=link.now if observer.team is not None else 0.0,
+            is_settled=link.monotonic() - self._since > FIND_S,
+            is_led=observer.team is not None and link.silence < FIND_S,
+            alerts=active_alerts(observer),
+            records=tuple(x for x in records if x.kind != 'robot_lost' or x.subject in of_squads),
+            heard=frozenset(observer.heard),
+            alive=frozenset(one.robot for one in members if one.is_alive),
+            stopped=frozenset(one.robot for one in views if one.unfit_reason == STOPPED),
+            fit=frozenset(one.robot for one in views if one.is_fit),
+            deliveries=observer.controls.deliveries,
+        )
+
+    def _hear(self, record: Record) -> None:
+        if record.kind in (*_BEGINS, _ENDS[STOP]):
+            self._records.append(record)
+
+
+class Conditions:
+    """The alerts, stops and losses that have begun and not ended."""
+
+    def __init__(self) -> None:
+        self.active: dict[Key, Notice] = {}
+        self.look = Look()
+        self._raised_at: dict[Key, float] = {}
+        self._last_ids: dict[Key, tuple[str, str]] = {}
+        """For each key: what its newest notice was about, and its id."""
+        self._looks: dict[tuple[Key, object], int] = {}
+        """For each change that is not told yet: in how many looks in a row it was seen."""
+        self._commanded_at: dict[RobotId, float] = {}
+        self._clock_offset = math.nan
+        self._has_heard = False
+
+    @property
+    def now(self) -> float | None:
+        """[s] team time, counted on from the last that was heard."""
+        return None if math.isnan(self._clock_offset) else time.monotonic() + self._clock_offset
+
+    def take(self, look: Look) -> list[Notice]:
+        """Take the next look, and return what has begun and ended."""
+        self.look, self._has_heard = look, self._has_heard or bool(look.heard)
+        if look.now:
+            self._clock_offset = look.now - time.monotonic()
+        notices = [notice for record in look.records for notice in self._of_record(record)]
+        alerts = {(one.robot, one.code): one for one in look.alerts}
+        stopped = sorted(filter(self._is_status_fresh, look.stopped))
+        changes: list[tuple[Key, object]] = [
+            *((key, x.at) for key, x in alerts.items() if self._raised_at.get(key) != x.at),
+            *(((x, STOP), True) for x in stopped if (x, STOP) not in self.active),
+            *((key, None) for key in self.active if self.has_ended(key)),
+        ]
+        if self._is_silent and ('', TEAM_SILENT) not in self.active:
+            changes.append((('', TEAM_SILENT), True))
+        self._looks = {change: self._looks.get(change, 0) + 1 for change in changes}
+        for key, state in (one for one in changes if self._looks[one] >= STEADY_LOOKS):
+            if state is None:
+                notices.append(self.end_of(key, self._close(key).id))
+            elif key in alerts:
+                notices.append(self._of_alert(alerts[key]))
+            else:
+                notices.append(self._of_state(key))
+        return notices
+
+    def has_ended(self, key: Key) -> bool:
+        """Whether the newest look shows that a condition is over. Silence shows nothing."""
+        (robot, code), look = key, self.look
+        if code == STOP:
+            return robot in look.fit and self._is_status_fresh(robot)
+        if code == LOSS:
+            return look.is_led and robot in look.alive & look.heard
+        if any((one.robot, one.code) == key for one in look.alerts):
+            return False
+        is_only_unheard_here = look.is_led and robot in look.alive - look.heard
+        return look.is_settled and bool(look.heard) and not is_only_unheard_here
+
+    def end_of(self, key: Key, beginning: str) -> Notice:
+        """The notice that ends a condition, given the id of the one that began it."""
+        robot, code = key
+        if code in _ENDS:
+            event = Event(id='', kind=_ENDS[code], at=self.now, robot=robot)
+        else:
+            is_heard = not robot or robot in self.look.heard
+            detail = 'it has ended' if is_heard else 'its robot is no longer heard'
+            data = {'code': code}
+            event = Event(
+                id='', kind=ALERT_CLEARED, at=self.now, robot=robot, detail=detail, data=data
+            )
+        return Notice(key, end_id(beginning), True, event)
+
+    @property
+    def _is_silent(self) -> bool:
+        return self._has_heard and self.look.is_settled and not self.look.heard
+
+    def _is_status_fresh(self, robot: RobotId) -> bool:
+        return time.monotonic() - self._commanded_at.get(robot, -math.inf) > STALE_S
+
+    def _of_record(self, record: Record) -> list[Notice]:
+        key = record.subject, _BEGINS.get(record.kind, STOP)
+        data = {name: one for name, one in record.data.items() if name != 'entry'}
+        event = Event(
+            id='', kind=record.kind, at=record.at, robot=key[0], detail=record.detail, data=data
+        )
+        if key[1] == STOP:
+            self._commanded_at[record.subject] = time.monotonic()
+        elif key in self.active:
+            return []  # a new leader may report a loss again
+        if record.kind in _BEGINS:
+            return [self._open(key, event, record.at)]
+        ends = end_id(self._close(key).id) if key in self.active else _id(key, record.at)
+        return [Notice(key, ends, True, event)]
+
+    def _of_alert(self, alert: Alert) -> Notice:
+        key, remedies = (alert.robot, alert.code), msgspec.to_builtins(alert.remedies)
+        self._raised_at[key] = alert.at
+        data = {'code': alert.code, 'level': alert.level, 'remedies': remedies}
+        event = Event(
+            id='', kind=ALERT_RAISED, at=alert.at, robot=alert.robot, detail=alert.text, data=data
+        )
+        return self._open(key, event, alert.at)
+
+    def _of_state(self, key: Key) -> Notice:
+        """A stop whose event this server has missed, or the silence of the whole team."""
+        if key[1] == STOP:
+            event = Event(id='', kind='robot_stopped', at=self.now, robot=key[0])
+        else:
+            detail = 'this server hears no robot; check the power and the network of the site'
+            data = {'code': TEAM_SILENT, 'level': 2, 'remedies': []}
+            event = Event(id='', kind=ALERT_RAISED, at=self.now, detail=detail, data=data)
+        return self._open(key, event, time.time())
+
+    def _open(self, key: Key, event: Event, at: float) -> Notice:
+        """An alert returns unchanged when its silent robot does, and then needs a new id."""
+        about = _id(key, at)
+        last_about, last_id = self._last_ids.get(key, ('', ''))
+        notice = Notice(key, _id(last_id) if about == last_about else about, False, event)
+        self.active[key], self._last_ids[key] = notice, (about, notice.id)
+        return notice
+
+    def _close(self, key: Key) -> Notice:
+        self._raised_at.pop(key, None)
+        return self.active.pop(key)
+
+
+def end_id(beginning: str) -> str:
+    """The id of the notice that ends the condition which the given one began."""
+    return _id(beginning, 'end')
+
+
+def _id(*parts: object) -> str:
+    return hashlib.sha256(repr(parts).encode()).hexdigest()[:12]
