@@ -144,9 +144,8 @@ def _robots(document: Document) -> Iterator[Marker]:
         label = _text('names', number, says, above, DARK if robot['mode'] == 'well' else RED, 0.25)
         way = _marker('ways', number, Marker.LINE_STRIP, colour, _pose(0.0, 0.0))
         way.scale.x = 0.06
-        way.points = _points(
-            [at, *(_spot(document['floor'], *one) for one in robot.get('way', ()))]
-        )
+        ahead = robot.get('route', robot.get('way', ()))
+        way.points = _points([at, *(_spot(document['floor'], *one) for one in ahead)])
         for marker in (body, facing, label, *([way] if len(way.points) > 1 else [])):
             marker.lifetime = Duration(sec=LIFETIME_S)
             yield marker

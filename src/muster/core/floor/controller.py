@@ -302,6 +302,13 @@ class TrafficController:
             refuge=self._refuges.answers.get(robot),
         )
 
+    def route_of(self, robot: RobotId) -> list[complex]:
+        """Where a robot is to walk: its plan, or else the path that its skill has asked for."""
+        walker, plan = self.walkers[robot], self._table.plans.get(robot)
+        if walker.is_silent:
+            return []
+        return [plan[0].a, *(step.b for step in plan)] if plan and walker.is_led else walker.path
+
     # What robots hold
 
     def _note_floor(self, walker: Walker) -> None:

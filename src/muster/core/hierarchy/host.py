@@ -57,6 +57,7 @@ from muster.core.coordinator.floor_service import KINDS, FloorService
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.occurrences import schedule_statuses
+from muster.core.coordinator.status.outlook import FloorUse, draw_floor
 from muster.core.coordinator.status.portrait import draw_group
 from muster.core.coordinator.status.resources import draw_resources
 from muster.core.coordinator.status.result_copies import Keepers
@@ -461,6 +462,14 @@ class Host:
         service = self.traffic.vehicles if self.traffic is not None and not group else None
         vehicles = service.views(replica) if service is not None else ()
         return _board(group, view, replica, self.config, vehicles)
+
+    def floor_use(self) -> dict[RobotId, FloorUse] | None:
+        """Who holds which floor and walks where; None unless this robot controls the floor."""
+        controller = self.traffic.controller if self.traffic is not None else None
+        if controller is None or (graph := self._top_floor()) is None:
+            return None
+        levels = {at.level for at in self._top_machine.config.roadmap.places.values()}
+        return draw_floor(controller, graph, sorted(levels))
 
     def resource_views(self) -> tuple[ResourceView, ...] | None:
         """Who has which dock, zone and tool; None unless this robot leads the team."""

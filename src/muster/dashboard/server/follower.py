@@ -25,6 +25,7 @@ from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.parcels import ParcelObserver
 from muster.dashboard.resources import ResourceObserver
 from muster.dashboard.server.site_follower import SiteFollower
+from muster.dashboard.server.site_watch import SiteWatch
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
@@ -103,6 +104,7 @@ class Follower:
             node, lambda told: models.hear_diagnostics(told, time.monotonic())
         )
         self._knows_lanes = False
+        self._site_watch = SiteWatch(node)
         self._parcels = ParcelObserver(node, self._document.hear_objects)
         self._markers = node.create_publisher(MarkerArray, of_team(node, TEAM_MARKERS), qos.STATE)
 
@@ -158,6 +160,10 @@ class Follower:
                 document.hear_world(heard.team.team, world)
         document.hear_models(heard.models.models())
         shown = document.write(heard, link.now, steady, survey.queues)
+        self._site_watch.listen(
+            bool(self._audience.size or self._markers.get_subscription_count())
+        )
+        shown = self._site_watch.add_to(shown, survey.resources)
         # A former leader's latched status would set the counters back.
         self._was_led |= heard.is_current
         self._metrics.alerts = tuple(heard.alerts)

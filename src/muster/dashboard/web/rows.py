@@ -130,7 +130,13 @@ def vehicle_row(view: VehicleView) -> Document:
 
 
 def _wait(wait: Wait | None) -> Document:
-    return {'wait': {'kind': wait.kind.value, 'words': wait.words}} if wait else {}
+    return {'wait': wait_row(wait)} if wait else {}
+
+
+def wait_row(wait: Wait) -> Document:
+    """Why a robot or a task waits."""
+    by = {'by': wait.blocked_by} if wait.blocked_by else {}
+    return {'kind': wait.kind.value, 'words': wait.words, **by}
 
 
 def _position(pose: Pose2D) -> Document:

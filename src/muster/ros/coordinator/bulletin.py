@@ -23,6 +23,7 @@ from rclpy.publisher import Publisher
 from std_msgs.msg import Header, String
 
 from muster.core.coordinator.base.views import Board, Controls, DiskView
+from muster.core.coordinator.status.outlook import Outlook, TaskWaits
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, Instant, ScheduleStatus
@@ -47,6 +48,7 @@ from muster.ros.coordinator.task_news import SHORT, TaskNews
 
 TEAM_PERIOD_S = 1.0
 DIAGNOSTICS_PERIOD_S = 1.0
+OUTLOOK_PERIOD_S = 0.5
 CHANGE_PERIOD_S = 0.1
 """Changes that come faster are published together."""
 AT_ONCE = 100
@@ -96,6 +98,11 @@ class Bulletin:
         self._diagnostics = node.create_publisher(
             DiagnosticArray, names.of_team(node, names.DIAGNOSTICS), qos.DIAGNOSTICS
         )
+        self._outlook = node.create_publisher(
+            String, names.of_team(node, names.TEAM_OUTLOOK), qos.SQUAD
+        )
+        self._waits: defaultdict[GroupId, TaskWaits] = defaultdict(TaskWaits)
+        self._outlook_due = -math.inf
         self._level = ''
         self._schedules: tuple[int, tuple[ScheduleStatus, ...]] | None = None
         self._controls: tuple[int, Controls] | None = None
@@ -106,7 +113,7 @@ class Bulletin:
         self._shown_revision = -1
 
     def destroy(self) -> None:
-        publishers: list[Publisher[Any]] = [self._status, self._diagnostics]
+        publishers: list[Publisher[Any]] = [self._status, self._diagnostics, self._outlook]
         for publisher in (*publishers, *self._boards.values()):
             self._node.destroy_publisher(publisher)
 
@@ -117,6 +124,9 @@ class Bulletin:
         if now.steady >= self._diagnostics_due:
             self._diagnostics_due = now.steady + DIAGNOSTICS_PERIOD_S * machine.slowdown
             self._publish_diagnostics(machine, mail, now)
+        if now.steady >= self._outlook_due:
+            self._outlook_due = now.steady + OUTLOOK_PERIOD_S * machine.slowdown
+            self._publish_outlook(machine, now)
         self._write_on()
         if machine.revision != self._shown_revision and now.steady >= self._change_due:
             self._change_due = now.steady + CHANGE_PERIOD_S * machine.slowdown
@@ -167,6 +177,16 @@ class Bulletin:
             ],
         )
         qos.try_publish(self._diagnostics, array)
+
+    def _publish_outlook(self, machine: Host, now: Instant) -> None:
+        if not self._outlook.get_subscription_count():
+            self._waits.clear()
+            return
+        for board in machine.boards(now):
+            waits = self._waits[board.group].refresh(board.tasks, machine.explain)
+            floor = None if board.group else machine.floor_use()
+            text = msgspec.json.encode(Outlook(board.group, board.view.term, waits, floor))
+            qos.try_publish(self._outlook, String(data=text.decode()))
 
     def _publish_team(self, machine: Host, now: Instant) -> None:
         self._team_due = now.steady + TEAM_PERIOD_S * machine.slowdown

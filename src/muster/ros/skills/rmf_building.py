@@ -31,6 +31,20 @@ def stamp_of(topic: str, time: Time) -> Stamp:
     return Stamp(topic, time.sec + 1e-9 * time.nanosec)
 
 
+def hear_door(status: BuildingStatus, state: Any) -> bool | None:
+    """Take a `DoorState`. Returns whether the door is open; None if the state is invalid."""
+    mode = state.current_mode
+    known = {mode.MODE_OPEN: True, mode.MODE_MOVING: False, mode.MODE_CLOSED: False}
+    is_open = known.get(mode.value)
+    status.hear({state.door_name: is_open}, {}, None, stamp_of('doors', state.door_time))
+    return is_open
+
+
+def is_out_of_service(state: Any) -> bool:
+    """Whether a `LiftState` says that the lift takes no calls."""
+    return state.current_mode in (state.MODE_FIRE, state.MODE_OFFLINE, state.MODE_EMERGENCY)
+
+
 class RmfBuilding:
     """On the skills node's executor.
 
@@ -125,11 +139,7 @@ class RmfBuilding:
         qos.try_publish(self._lift_requests, request)
 
     def _on_door(self, state: Any) -> None:
-        modes = self._doors.DoorMode
-        known = {modes.MODE_OPEN: True, modes.MODE_MOVING: False, modes.MODE_CLOSED: False}
-        is_open, stamp = known.get(state.current_mode.value), stamp_of('doors', state.door_time)
-        self._status.hear({state.door_name: is_open}, {}, None, stamp)
-        now = steady_now()
+        is_open, now = hear_door(self._status, state), steady_now()
         if is_open and state.door_name not in self._held_doors and now > self._probed_at + PROBE_S:
             # The supervisor lists its sessions only after a request. This one changes nothing.
             self._probed_at = now
@@ -152,7 +162,7 @@ class RmfBuilding:
         lift, status = state.lift_name, self._status
         self._floors[lift] = state.current_floor
         is_ours = state.session_id == self._session
-        is_out = state.current_mode in (state.MODE_FIRE, state.MODE_OFFLINE, state.MODE_EMERGENCY)
+        is_out = is_out_of_service(state)
         is_moving = state.motion_state in (state.MOTION_UP, state.MOTION_DOWN)
         is_open = (is_ours or is_out) and state.door_state == state.DOOR_OPEN and not is_moving
         level = state.current_floor if is_open else ''

@@ -172,7 +172,8 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
         yield Wait(WaitKind.RESUMPTION, detail='it: it is interrupted')
     if ledger.duty.is_evacuating:
         yield Wait(WaitKind.EVACUATION)
-    yield from (Wait(WaitKind.PAUSE, one) for one in task.crew if one in ledger.duty.paused)
+    needed = dict.fromkeys((*task.crew, task.spec.robot))
+    yield from (Wait(WaitKind.PAUSE, one) for one in needed if one in ledger.duty.paused)
     if ledger.duty.pause:
         yield Wait(WaitKind.PAUSE)
     for one in dict.fromkeys(task.spec.predecessors):

@@ -11,6 +11,10 @@
  * @typedef {[number, number, string?]} Point metres in the map frame, and perhaps a level
  * @typedef {string | Point} Stop a place by name, or a point
  *
+ * @typedef {{kind: string, words: string, by?: string}} Wait
+ * @typedef {{state: 'open' | 'shut' | 'unknown' | 'out_of_service', doubt: string}} Door
+ * @typedef {Door & {level: string, user: string, waiting: string[]}} Lift
+ *
  * @typedef {object} Robot
  * @property {Mode} mode
  * @property {string} reason why it is not well
@@ -23,7 +27,10 @@
  * @property {number} [yaw]
  * @property {string} [level]
  * @property {string} [activity]
- * @property {{kind: string, words: string}} [wait]
+ * @property {Wait} [wait]
+ * @property {string} [waits_for] the robot that holds it up
+ * @property {{line: Point[], radius: number}[]} [held] the floor on which its body may be
+ * @property {Point[]} [route] by the traffic controller; `way` and `later` are estimates
  * @property {number} [progress] 0 to 1
  * @property {string[]} [queue]
  * @property {number} [speed] 0 to 1
@@ -239,6 +246,9 @@
  * @property {Record<string, Task>} tasks
  * @property {Record<string, number>} ends when tasks should end
  * @property {Record<string, true>} cut_off tasks to which closed lanes leave no way
+ * @property {Record<string, Wait[]>} waits of tasks that have not started
+ * @property {Record<string, Door>} doors by # and name
+ * @property {Record<string, Lift>} lifts likewise
  * @property {Record<string, Schedule>} schedules by # and name
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels

@@ -5,7 +5,7 @@
 
 import { chart, plot } from '../parts/chart.js';
 import { element, icon, show } from '../parts/elements.js';
-import { duration, idle, MODES, percent, plain, short, work } from '../parts/words.js';
+import { duration, idle, MODES, percent, plain, short, waitOf, work } from '../parts/words.js';
 import { chargeOf, levelOf } from '../panel/robots.js';
 import { confirm } from '../steer/confirm.js';
 import { facts } from './facts.js';
@@ -32,6 +32,8 @@ export function robotDetails(team, name, steering) {
   const told = facts({
     mode: 'condition',
     doing: '+doing',
+    waits: '+waits for',
+    holdsUp: '+holds up',
     squad: 'squad',
     battery: 'battery',
     trend: '+battery lately',
@@ -107,6 +109,8 @@ export function robotDetails(team, name, steering) {
       told.set({
         mode: MODES[robot.mode],
         doing: `${isLost ? 'last seen ' : ''}${work(robot, team.now.tasks) || idle(robot)}`,
+        waits: team.now.controls.paused?.includes(name) ? 'an operator to resume it: it is paused' : isLost ? '' : waitOf(robot),
+        holdsUp: heldUp(name, team.now).join(', '),
         next: (robot.queue ?? []).map(short).join(', '),
         battery: chargeOf(robot.battery),
         lasts: outlook(charge),
@@ -123,6 +127,11 @@ export function robotDetails(team, name, steering) {
       return true;
     },
   };
+}
+
+/** @param {string} name @param {import('../types.js').Document} now */
+function heldUp(name, { robots, vehicles }) {
+  return Object.entries({ ...robots, ...vehicles }).flatMap(([other, one]) => (one.waits_for === name ? [other] : []));
 }
 
 /**

@@ -11,6 +11,23 @@ const ARROW_PX = 5;
 /** Lanes shorter than this on the screen get no speed label. */
 const LABEL_PX = 60;
 
+/** Of doors and lifts. Each state has its own line, for those who cannot tell the colours apart. */
+const LOOKS = {
+  open: { colour: 'good', width: 2, dashes: [2, 4] },
+  shut: { colour: 'warn', width: 3, dashes: [] },
+  unknown: { colour: 'ink-quiet', width: 3, dashes: [7, 5] },
+  out_of_service: { colour: 'bad', width: 5, dashes: [] },
+};
+
+/** The floor with the present state of each door and lift. @param {Floor} floor @param {import('../types.js').Document} now */
+export function withStates(floor, now) {
+  return {
+    ...floor,
+    doors: (floor.doors ?? []).map((one) => ({ ...one, ...now.doors[`#${one.name}`] })),
+    lifts: (floor.lifts ?? []).map((one) => ({ ...one, ...now.lifts[`#${one.name}`] })),
+  };
+}
+
 /** Decoded maps by their text; null while one is being decoded. @type {Map<string, ImageBitmap | null>} */
 const images = new Map();
 
@@ -53,21 +70,32 @@ export function drawBuilding(ink, view, floor, colours) {
   const { places = {}, doors = [], lifts = [], one_way = [], limits = [] } = floor;
   const at = (/** @type {string} */ name) => places[name] && view.toScreen(places[name].x, places[name].y);
   ink.save();
-  ink.strokeStyle = colours.warn;
-  ink.lineWidth = 3;
-  ink.beginPath();
-  for (const { posts } of doors) {
+  const look = (/** @type {keyof typeof LOOKS} */ state) => {
+    ink.strokeStyle = colours[LOOKS[state].colour];
+    ink.lineWidth = LOOKS[state].width;
+    ink.setLineDash(LOOKS[state].dashes);
+  };
+  for (const { posts, state = 'shut' } of doors) {
+    look(state);
+    ink.beginPath();
     ink.moveTo(...view.toScreen(posts[0], posts[1]));
     ink.lineTo(...view.toScreen(posts[2], posts[3]));
+    ink.stroke();
   }
-  ink.stroke();
   ink.fillStyle = colours.accent;
-  ink.globalAlpha = 0.18;
-  for (const { places: stops, width } of lifts) {
+  for (const { places: stops, width, state, level } of lifts) {
     const side = width * view.scale;
-    for (const [x, y] of stops.map(at).filter(Boolean)) ink.fillRect(x - side / 2, y - side / 2, side, side);
+    for (const stop of stops.filter(at)) {
+      const [x, y] = at(stop);
+      ink.globalAlpha = 0.18;
+      ink.fillRect(x - side / 2, y - side / 2, side, side);
+      ink.globalAlpha = 1;
+      if (!state) continue;
+      look(state === 'open' && places[stop].level !== level ? 'shut' : state);
+      ink.strokeRect(x - side / 2, y - side / 2, side, side);
+    }
   }
-  ink.globalAlpha = 1;
+  ink.setLineDash([]);
   ink.fillStyle = colours['floor-wall'];
   for (const [from, to] of one_way.map((ends) => ends.map(at))) if (from && to) drawArrow(ink, from, to);
   ink.font = '10px Inter, "Segoe UI", Roboto, system-ui, sans-serif';

@@ -5,7 +5,7 @@
 
 const NAMES = [
   ...['floor', 'floor-lane', 'floor-box', 'floor-wall', 'floor-name'],
-  ...['ink', 'ink-quiet', 'surface', 'accent', 'warn', 'bad', 'line-strong', 'parcel'],
+  ...['ink', 'ink-quiet', 'surface', 'accent', 'good', 'warn', 'bad', 'line-strong', 'parcel'],
 ];
 
 /** @typedef {Record<string, string> & {squads: string[]}} Colours */

@@ -7,8 +7,8 @@
  */
 
 import { byId, icon, say } from '../parts/elements.js';
-import { colourOf } from '../parts/squads.js';
 import { doing } from '../parts/words.js';
+import { withStates } from './building.js';
 import { readColours } from './colours.js';
 import { drawFloor } from './floor.js';
 import { gestures } from './gestures.js';
@@ -16,9 +16,10 @@ import { drawHeat } from './heat.js';
 import { hit } from './hits.js';
 import { Levels } from './levels.js';
 import { Motion } from './motion.js';
+import { drawCourse, drawHeldFloor, drawWaits } from './movement.js';
 import { drawParcels } from './parcels.js';
 import { past } from './past.js';
-import { drawNames, drawRobot, drawWalked, drawWay } from './robots.js';
+import { drawNames, drawRobot } from './robots.js';
 import { drawOrder, drawVehicle } from './vehicles.js';
 import { Viewport } from './viewport.js';
 import { drawWaiting, placesOfWaiting, pointOf } from './waiting.js';
@@ -205,7 +206,7 @@ export class TeamMap {
       if (this.#view.isFitted) this.fit();
       this.#isFloorStale = true;
     }
-    if (!patch || patch.closed || patch.blocked) this.#moved();
+    if (!patch || patch.closed || patch.blocked || patch.doors || patch.lifts) this.#moved();
     if (!patch || patch.tasks || patch.floor) this.#waiting = placesOfWaiting(now.tasks, now.floor);
     if (!patch) this.#walked = {};
     for (const name of Object.keys(patch?.walked ?? now.walked)) {
@@ -274,6 +275,7 @@ export class TeamMap {
         pose: this.#past
           ? { x: robot.x ?? 0, y: robot.y ?? 0, yaw: robot.yaw ?? 0 }
           : this.#motion.at(name, time),
+        waitsFor: robot.waits_for,
         isLeader: name === team.leader && !this.#past,
         isChosen: this.#isChosen(name),
       }));
@@ -286,6 +288,7 @@ export class TeamMap {
       .map(([name, vehicle]) => ({
         name,
         vehicle,
+        waitsFor: vehicle.waits_for,
         pose: { x: vehicle.x ?? 0, y: vehicle.y ?? 0, yaw: vehicle.yaw ?? 0 },
         isChosen: this.#isChosen(name),
       }));
@@ -308,7 +311,7 @@ export class TeamMap {
       this.#isFloorStale = false;
       const shut = { ...now.blocked, ...now.closed };
       const inks = this.#editor ? { ...colours, 'floor-lane': colours['line-strong'] } : colours;
-      drawFloor(this.#blank(this.floor), view, levels.floor, shut, inks, () => this.#moved());
+      drawFloor(this.#blank(this.floor), view, this.#editor ? levels.floor : withStates(levels.floor, now), shut, inks, () => this.#moved());
     }
     levels.count(Object.values(this.#past?.robots ?? now.robots));
     const ink = this.#blank(this.surface);
@@ -327,19 +330,11 @@ export class TeamMap {
     const isCrowded = robots.length > CROWD;
     // Of a whole squad the ways would hide the floor.
     const isOne = this.#chosen?.kind !== 'squad';
-    for (const { name, robot, pose, ...one } of robots) {
+    const canvas = { ink, view, colours, levels };
+    drawHeldFloor(canvas, Object.values(this.#past?.robots ?? now.robots));
+    for (const one of robots) {
       const isChosen = one.isChosen && isOne;
-      if (isCrowded && !isChosen) continue;
-      const colour = colours.squads[colourOf(robot.squad)];
-      /** @type {Point} */
-      const here = [pose.x, pose.y, robot.level];
-      const walked = levels.stretches([...(this.#walked[name] ?? []), here]).at(-1) ?? [];
-      if (!this.#past) drawWalked(ink, view, walked, colour, isChosen);
-      if (robot.mode === 'lost') continue;
-      const way = robot.way ?? [];
-      const later = isChosen ? [way.at(-1) ?? here, ...(robot.later ?? [])] : [];
-      for (const part of levels.stretches(later)) drawWay(ink, view, part, colour, 0.45);
-      for (const part of levels.stretches([here, ...way])) drawWay(ink, view, part, colour, isChosen ? 1 : 0.55);
+      if (!isCrowded || isChosen) drawCourse(canvas, { ...one, isChosen }, (!this.#past && this.#walked[one.name]) || []);
     }
     for (const vehicle of vehicles) drawOrder(ink, view, vehicle, colours);
     this.#drawChosen(ink);
@@ -349,6 +344,7 @@ export class TeamMap {
     drawParcels(ink, view, parcels, robots.map((one) => one.pose), colours);
     const waiting = this.#waiting.filter((one) => levels.has(one.at[2]));
     if (!this.#past) drawWaiting(ink, view, waiting, colours);
+    drawWaits(canvas, [...robots, ...vehicles]);
     drawNames(ink, view, [...robots, ...vehicles], colours);
     this.#drawMarks(ink);
     if (!this.#past && this.#motion.isUnderWay(time)) this.#soon();
@@ -425,12 +421,12 @@ export class TeamMap {
 
   /** Say what is under the pointer. @param {Choice | null} choice */
   #tell(choice, left = 0, top = 0) {
-    const { robots, vehicles, tasks, closed, blocked } = this.team.now;
+    const { robots, vehicles, closed, blocked } = this.team.now;
     this.surface.classList.toggle('over', choice !== null && !this.#place);
     this.tip.hidden = !choice || (choice.kind === 'lane' && !(choice.id in { ...blocked, ...closed }));
     if (!choice || this.tip.hidden) return;
     const robot = robots[choice.id] ?? vehicles[choice.id];
-    if (choice.kind === 'robot' && robot) say(this.tip, `${choice.id}: ${doing(robot, tasks)}`);
+    if (choice.kind === 'robot' && robot) say(this.tip, `${choice.id}: ${doing(choice.id, this.team.now)}`);
     else if (choice.kind === 'lane') say(this.tip, choice.id in closed ? 'closed' : 'blocked');
     else say(this.tip, choice.id);
     const x = Math.min(left + 14, this.#view.width - this.tip.offsetWidth - 4);

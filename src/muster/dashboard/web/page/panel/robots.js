@@ -83,7 +83,7 @@ export function robotsView(team, choose) {
       say(parts.name, name);
       dress(parts.name, 'is_watched' in robot ? '' : `robot-name squad-${colourOf(robot.squad)}`);
       const storey = (team.now.floor.levels ?? []).length > 1 && robot.level;
-      const text = `${sortOf(robot)}${storey ? `${storey}: ` : ''}${doing(robot, team.now.tasks)}`;
+      const text = `${sortOf(robot)}${storey ? `${storey}: ` : ''}${doing(name, team.now)}`;
       say(parts.doing, text);
       parts.doing.title = robot.reason || text;
       const isWell = robot.mode === 'well' || robot.mode === 'limited';
@@ -106,7 +106,7 @@ export function robotsView(team, choose) {
     for (const [name, robot] of Object.entries({ ...team.now.robots, ...team.now.vehicles })) {
       for (const kind of Object.keys(counts)) if (KINDS[kind](robot)) counts[kind]++;
       if (!belongs(robot)) continue;
-      if (words.length && !fits(words, `${name} ${robot.squad} ${sortOf(robot)} ${robot.level ?? ''} ${doing(robot, team.now.tasks)}`)) continue;
+      if (words.length && !fits(words, `${name} ${robot.squad} ${sortOf(robot)} ${robot.level ?? ''} ${doing(name, team.now)}`)) continue;
       names.push(name);
     }
     // As people count: g1_2 before g1_10.
@@ -125,7 +125,7 @@ export function robotsView(team, choose) {
     filterBy: (kind) => search.choose(kind),
     /** @param {import('../live/team.js').Patch | null} patch */
     update(patch) {
-      if (!patch || patch.robots || patch.vehicles) list();
+      if (!patch || patch.robots || patch.vehicles || patch.controls) list();
     },
     /** @param {import('../types.js').Choice | null} choice */
     mark: (choice) => rows.mark(choice?.kind === 'robot' ? choice.id : ''),

@@ -39,7 +39,7 @@ const CHOICES = {
  */
 export function tasksView(team, choose) {
   const search = filter({
-    hint: 'Search by kind, place, robot, label or number',
+    hint: 'Search by kind, place, robot, person, label or number',
     choices: CHOICES,
     first: 'all',
     change: list,
@@ -92,6 +92,7 @@ export function tasksView(team, choose) {
       const state = wait ? `waits for ${wait}` : stateOf(task);
       const last = end ? `should end ${end}` : task.state === 'FAILED' ? task.why : '';
       say(parts.outlook, last ? `${state} · ${last}` : state);
+      if (parts.outlook.title !== state) parts.outlook.title = state;
       const title = `${id}: ${stateOf(task)}${share ? `, ${percent(share)}` : ''}${task.why ? `. ${task.why}` : ''}`;
       if (parts.what.title !== title) parts.what.title = title;
     },
@@ -107,7 +108,7 @@ export function tasksView(team, choose) {
     for (const [id, task] of Object.entries(team.now.tasks)) {
       for (const kind of Object.keys(counts)) if (KINDS[kind](task)) counts[kind]++;
       if (!belongs(task)) continue;
-      if (words.length && !fits(words, `${id} ${task.kind} ${stops(task)} ${task.crew ?? ''} ${task.labels ?? ''}`)) continue;
+      if (words.length && !fits(words, `${id} ${task.kind} ${stops(task)} ${task.crew ?? ''} ${task.labels ?? ''} ${task.requester ?? ''}`)) continue;
       ids.push(id);
     }
     search.count(counts);

@@ -8,6 +8,7 @@ import { chart, plot } from '../parts/chart.js';
 import { element } from '../parts/elements.js';
 import { barRow, group } from '../parts/figures.js';
 import { duration } from '../parts/words.js';
+import { holdupGroups, holdups } from './holdups.js';
 
 /** @typedef {import('../types.js').Traffic} Traffic */
 /** @typedef {import('../types.js').Waited} Waited */
@@ -21,11 +22,12 @@ export function trafficView(map) {
   function update() {
     if (node.hidden) return;
     const { traffic } = map;
-    const content = JSON.stringify(traffic);
+    const present = holdups(map.team.now);
+    const content = JSON.stringify([traffic, present]);
     if (content === shown) return;
     shown = content;
     const nothing = element('p.nothing', {}, 'Nothing has been measured yet.');
-    list.replaceChildren(...(traffic.span_s ? [throughput(traffic), ...waiting(traffic)] : [nothing]));
+    list.replaceChildren(...holdupGroups(present), ...(traffic.span_s ? [throughput(traffic), ...waiting(traffic)] : [nothing]));
   }
 
   map.onLookBack = update;

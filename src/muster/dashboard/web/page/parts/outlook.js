@@ -3,12 +3,14 @@
 
 /** Why a task waits and when it should end, in a few words. */
 
-import { clock, dated, duration, isOpen, short } from './words.js';
+import { clock, dated, duration, isOpen, short, waitOf } from './words.js';
 
 /** @typedef {import('../types.js').Document} Document */
 
 /** More lanes or tasks than this are counted, not named. */
 const NAMED = 2;
+/** Kinds of wait for which the page has shorter words, and newer facts, than the leader. */
+const WORDED_HERE = ['robot', 'queue', 'start_time', 'predecessor', 'pause', 'evacuation', 'resumption'];
 /** A time that is further away is shown with its date. */
 const DATED_S = 12 * 3600;
 
@@ -18,19 +20,21 @@ const DATED_S = 12 * 3600;
  * @param {string} id
  * @param {Document} team
  */
-export function waitsFor(id, { now, tasks, robots, vehicles, team, closed, cut_off, controls }) {
+export function waitsFor(id, { now, tasks, robots, vehicles, team, closed, cut_off, controls, waits }) {
   const task = tasks[id];
   if (!isOpen(task)) return '';
   if (task.is_interrupted) return 'an operator to resume it';
   if (task.awaits_confirmation) return 'a confirmation';
-  const name = task.state === 'PENDING' ? '' : (task.crew?.[0] ?? '');
+  const name = task.state === 'PENDING' ? (task.for_robot ?? '') : (task.crew?.[0] ?? '');
   const robot = robots[name] ?? vehicles[name];
   if (robot?.mode === 'lost') return `${name}, which is not heard`;
   if (controls.is_evacuating) return 'the end of the evacuation';
   const request = controls.help?.find((one) => one.task_id === id);
   if (request) return `help from ${request.helper || 'a person'}: ${request.reason}`;
-  if (controls.paused?.includes(name)) return `${name}, which is paused`;
-  if (robot?.task === id) return robot.wait?.words ?? '';
+  const crew = task.state === 'PENDING' ? [name] : (task.crew ?? []);
+  const paused = crew.find((one) => controls.paused?.includes(one));
+  if (paused) return `${paused}, which is paused`;
+  if (robot?.task === id) return waitOf(robot);
   if (task.state === 'EXECUTING') return '';
   if (task.earliest && task.earliest > now) return `its start time, ${moment(task.earliest, now)}`;
   if (cut_off[id]) {
@@ -40,12 +44,15 @@ export function waitsFor(id, { now, tasks, robots, vehicles, team, closed, cut_o
   const before = (task.after ?? []).filter((one) => tasks[one] && tasks[one].state !== 'DONE');
   if (before.length) return `earlier tasks: ${some(before.map(short), 'are open')}`;
   if (team.pause && team.pause !== 'NONE') return 'the team to resume';
+  const told = (waits[id] ?? []).filter((one) => !WORDED_HERE.includes(one.kind));
+  if (told.length) return told.map((one) => one.words).join('; for ');
   if (!robot) return Object.values(robots).some(canWork) ? 'a robot' : 'a robot: none can work';
+  if (task.state === 'PENDING') return canWork(robot) ? name : `${name}: ${robot.reason || 'it was sent home'}`;
   const isAtTask = robot.task in tasks;
   const ahead = Math.max((robot.queue ?? []).indexOf(id), 0) + Number(isAtTask);
   if (ahead) return `its turn: ${ahead} ahead of it on ${name}`;
   if (robot.task?.startsWith('charge@')) return `${name} to charge`;
-  if (robot.wait && robot.wait.kind !== 'partner') return robot.wait.words;
+  if (robot.wait && robot.wait.kind !== 'partner') return waitOf(robot);
   return (task.crew ?? []).length > 1 ? 'its robots to gather' : `${name} to start`;
 }
 

@@ -104,13 +104,25 @@ export function age(task, now) {
 /**
  * What an operator wants to know of a robot in one line.
  *
- * @param {Robot} robot
- * @param {Document['tasks']} tasks
+ * @param {string} name of a robot or vehicle
+ * @param {Document} team
  */
-export function doing(robot, tasks) {
+export function doing(name, team) {
+  const robot = team.robots[name] ?? team.vehicles[name];
   if (robot.mode === 'lost') return robot.lost_s === undefined ? robot.reason : `not heard for ${duration(robot.lost_s)}`;
-  if (robot.mode === 'unfit' || robot.mode === 'holding') return robot.reason;
-  return work(robot, tasks) || robot.reason || idle(robot);
+  const isOut = robot.mode === 'unfit' || robot.mode === 'holding';
+  const what = isOut ? robot.reason : work(robot, team.tasks) || robot.reason;
+  if (team.controls.paused?.includes(name)) return what ? `paused · ${what}` : 'paused';
+  const wait = waitOf(robot);
+  if (!wait || isOut) return what || idle(robot);
+  const isTold = what.includes(robot.wait?.words ?? '');
+  return isTold ? what + wait.slice(robot.wait?.words.length) : [`waits for ${wait}`, what].filter(Boolean).join(' · ');
+}
+
+/** What a robot waits for, with the robot behind that; empty if it does not wait. @param {Robot} robot */
+export function waitOf({ wait, waits_for }) {
+  if (!wait) return '';
+  return waits_for && waits_for !== wait.by ? `${wait.words} (behind ${waits_for})` : wait.words;
 }
 
 /** @param {Robot} robot that is at nothing */
