@@ -115,12 +115,15 @@ class Site:
         pose_error_m=0.0,
         faults=(),
         programs=REAL_SKILLS,
+        entries=(),
         **more,
     ):
         robots = [
             {'name': f'r{n}', 'start': [*at, 0], 'squad': f's{n % squads}'}
             for n, at in enumerate(starts)
         ]
+        for robot, entry in zip(robots, entries, strict=False):
+            robot |= entry
         skills = {'go_to': {'stops': [1, 8]}, 'charge': {}, 'inspect': {}}
         team = {'team': 't', 'world': 'w.yaml', 'robots': robots, 'skills': skills} | more
         team['motion'] = {'charge_w': 1000.0}

@@ -363,6 +363,7 @@ class SkillExecutor:
             piloting=self._piloting,
             shut_doors=self._access.shut(here.level),
             top_speed=min(view.top_speed, self._max_speed),
+            radius_m=self._body.radius_m,
         )
         step = self._access.lead_out(self._step_attempt(execution, view, now), view)
         step = self._rules.judge(step, execution, here)

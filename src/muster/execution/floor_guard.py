@@ -16,7 +16,8 @@ import math
 from muster.core.coordinator.base.effects import GrantFloor
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M, FloorConfig
-from muster.core.floor.messages import FloorRequest, Strip, whole_cm
+from muster.core.floor.messages import FloorRequest, Strip
+from muster.core.site.sizes import whole_cm
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, TaskSpec
 from muster.core.waits import Wait, WaitKind

@@ -147,6 +147,8 @@ class BodyView:
     picture: bytes = b''
     """The camera's newest picture as a JPEG of at most 640 pixels. It is empty until there is one,
     and unless the skill's last step has set `takes_picture`."""
+    radius_m: float = 0.25
+    """[m] of a circle around the body."""
 
 
 @dataclass(frozen=True)

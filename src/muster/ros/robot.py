@@ -194,7 +194,7 @@ class Robot:
             lambda: self._coordinator.roster,
             verifier,
             lambda records: self._coordinator.archive(records),
-            config.floor.config if config.floor is not None else None,
+            config.body,
             config.max_speed,
             folder / 'located.json',
         )

@@ -12,7 +12,6 @@ from functools import partial
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.custom import Cost
 from muster.core.coordinator.base.config import CoordinatorConfig, HelpRules
-from muster.core.floor.config import FloorConfig
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, plan_groups
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
@@ -92,7 +91,8 @@ def coordinator_config(
         learning=team.learning,
         trains=team.trains,
         robot_kind=entry.model if entry else '',
-        floor=floor_graph_of(world, FloorConfig(**team.body.model_dump())),
+        floor=floor_graph_of(world, team.body_of()),
+        own_body=team.body_of(entry),
         max_speed=entry.max_speed if entry else None,
         spots=spots_of(world),
         starts={one.name: team.start_pose(one.name) for one in team.robots},
@@ -155,7 +155,7 @@ def _profiles(team: Team, costs: Mapping[str, Cost]) -> dict[RobotId, RobotProfi
         entry.name: RobotProfile(
             squad=entry.squad,
             capabilities=capabilities[entry.name],
-            quantities=entry.quantities,
+            quantities=entry.amounts,
             motion=_own_motion(team, entry),
         )
         for entry in team.robots

@@ -18,6 +18,7 @@ from muster.core.floor.lane_floor import lane_floor
 from muster.core.site.local_rules import Rule, Rulebook
 from muster.core.site.regions import Floats, Points, Region
 from muster.core.site.rules import Lane, lane
+from muster.runtime.narrow_passages import narrow_rule
 
 Clearance = Callable[[str, Points], Floats]
 """[m] from points of a level to the nearest solid thing."""
@@ -36,9 +37,8 @@ def rulebook_of(world: Any, clearance: Clearance) -> Rulebook:
         )
         for name, area in world.areas.items()
     )
-    return Rulebook(
-        [*areas, *(_restriction(world, name, clearance) for name in world.restrictions)]
-    )
+    restrictions = (_restriction(world, name, clearance) for name in world.restrictions)
+    return Rulebook([*areas, *restrictions], partial(narrow_rule, world))
 
 
 def _restriction(world: Any, name: str, clearance: Clearance) -> Rule:

@@ -151,7 +151,7 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
     world_file = find_config(team.world, 'worlds', beside=path.parent)
     try:
         world = read_world(world_file)
-        findings += _in(world_file, _check_site(world, FloorConfig(**team.body.model_dump())))
+        findings += _in(world_file, _check_site(world, team.body_of()))
     except ConfigurationError as error:
         findings += _invalid(world_file, error)
         return

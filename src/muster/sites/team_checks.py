@@ -13,7 +13,6 @@ import networkx as nx
 from msgspec.structs import replace
 
 from muster.core.allocation.mission_profile import missing_skill, skill_of
-from muster.core.floor.config import FloorConfig
 from muster.core.ledger.hand_over.parts import SKILLS as HAND_OVER_SKILLS
 from muster.core.site.local_rules import in_words
 from muster.core.site.roadmap import Roadmap
@@ -22,7 +21,7 @@ from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.floor import BODY_M, floor_of
 from muster.runtime.files.scenario_file import Arrival, Stage
 from muster.runtime.files.team_file import RobotEntry, Team
-from muster.runtime.files.world_file import World
+from muster.runtime.files.world_file import WAYPOINT, World
 from muster.sites.connectivity import under_rules
 from muster.sites.site import listed
 from muster.sites.waiting_room import check_waiting_room
@@ -34,19 +33,21 @@ ROUNDING_M = 0.005
 
 def check_team(team: Team, world: World) -> Iterator[Finding]:
     """Problems with where robots start and wait, and with what skills require."""
-    roadmap, body = world.roadmap(), FloorConfig(**team.body.model_dump())
+    roadmap, body = world.roadmap(), team.body_of()
     starts = {
         robot.name: roadmap.on_level(team.start_pose(robot.name))
         for robot in team.robots
         if not robot.level or robot.level in world.levels
     }
+    radii = {robot.name: team.body_of(robot).radius_m for robot in team.robots}
     usable = {}
     for name, at in starts.items():
+        room_m = max(BODY_M, radii[name])
         start = f'robot {name}: it starts at ({at.x:g}, {at.y:g}),'
         if not math.isfinite(at.x * at.x + at.y * at.y):
             yield Finding(Severity.ERROR, 'start_blocked', f'{start} which is no position; fix it')
-        elif obstacle := floor_of(world, at.level).obstacle_at(at):
-            message = f'{start} in or within {BODY_M:g} m of {obstacle}; move its start'
+        elif obstacle := floor_of(world, at.level).obstacle_at(at, room_m):
+            message = f'{start} in or within {room_m:g} m of {obstacle}; move its start'
             yield Finding(Severity.ERROR, 'start_blocked', message)
         elif not roadmap.is_reachable(at):
             message = f'{start} with no lane in sight within {world.access_m:g} m; move its start'
@@ -57,18 +58,20 @@ def check_team(team: Team, world: World) -> Iterator[Finding]:
         if here.level != there.level:
             continue
         metres = math.hypot(here.x - there.x, here.y - there.y)
+        spacing_m = body.spacing_m + radii[one] + radii[other] - 2 * body.radius_m
         if metres < BODY_M:
             message = f'robots {one}, {other}: they start within {BODY_M:g} m; move one'
             yield Finding(Severity.ERROR, 'starts_overlap', message)
-        elif metres < body.spacing_m - ROUNDING_M:
+        elif metres < spacing_m - ROUNDING_M:
             message = (
                 f'robots {one}, {other}: they start {metres:.2f} m apart, but routes keep '
-                f'{body.spacing_m:g} m from other robots, so one may block the other; move one'
+                f'{spacing_m:g} m from other robots, so one may block the other; move one'
             )
             yield Finding(Severity.WARNING, 'starts_close', message)
     yield from check_waiting_room(world, body, usable)
     capabilities = team_capabilities(team)
     yield from _against_rules(team, roadmap, capabilities, usable)
+    yield from _against_walls(team, world, roadmap, usable)
     for kind, skill in team.skills.items():
         if not _able(team.robots, capabilities, skill.requires, skill.needs):
             yield Finding(
@@ -106,9 +109,30 @@ def _roadmap_of(
     robot: RobotEntry, team: Team, roadmap: Roadmap, capabilities: Mapping[str, tuple[str, ...]]
 ) -> Roadmap:
     """With the rules that always apply to a robot."""
-    book, body = roadmap.rules.local, FloorConfig(**team.body.model_dump())
-    refusing = book.refusing(capabilities[robot.name], robot.quantities, body.radius_m)
-    return under_rules(roadmap, book.permanent | refusing, body)
+    book = roadmap.rules.local
+    barring = book.barring(capabilities[robot.name], robot.amounts, team.body.radius_m)
+    return under_rules(roadmap, book.permanent | barring, team.body_of(robot))
+
+
+def _against_walls(
+    team: Team, world: World, roadmap: Roadmap, starts: Mapping[str, Pose2D]
+) -> Iterator[Finding]:
+    """The places that robots cannot reach from their starts because of their size."""
+    book = roadmap.rules.local
+    stops = {x: roadmap.places[x] for x, place in world.places.items() if place.kind != WAYPOINT}
+    barred: dict[tuple[str, tuple[str, ...]], list[str]] = {}
+    for robot in team.robots:
+        names, start = book.too_narrow(robot.amounts, team.body.radius_m), starts.get(robot.name)
+        if names and start is not None:
+            own = under_rules(roadmap, names, team.body_of(robot))
+            if lost := tuple(x for x, at in stops.items() if own.rules_against((start, at))):
+                barred.setdefault((in_words(book.named(names)), lost), []).append(robot.name)
+    for (words, lost), robots in barred.items():
+        message = (
+            f'robots: {listed(robots)} cannot reach {listed(lost)}, because of {words}, and will '
+            'get no task there; widen the way, or add a lane'
+        )
+        yield Finding(Severity.WARNING, 'body_too_wide', message)
 
 
 def check_tasks(stage: Stage) -> Iterator[Finding]:

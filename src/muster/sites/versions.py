@@ -9,7 +9,6 @@ from dataclasses import replace
 from pathlib import Path
 
 from muster.core.coordinator.base.sites import SitePrepared
-from muster.core.floor.config import FloorConfig
 from muster.core.model_versions import ModelFile
 from muster.core.types import ConfigurationError, RobotId
 from muster.runtime.configure import coordinator_config
@@ -54,6 +53,6 @@ def prepare_version(
         config = replace(config, home=None)
     starts = {name: roadmap.on_level(at) for name, at in config.starts.items()}
     starts = {name: at for name, at in starts.items() if roadmap.is_reachable(at)}
-    findings = check_waiting_room(world, FloorConfig(**team.body.model_dump()), starts)
+    findings = check_waiting_room(world, team.body_of(), starts)
     warnings = '\n'.join(finding.message for finding in findings)[:MOST_CHARACTERS]
     return SitePrepared(file, config, world, warnings=warnings)

@@ -125,6 +125,8 @@ class Avoidance:
     """Picks velocities for one robot; remembers the last, so as not to dither."""
 
     def __init__(self, floor: Floor) -> None:
+        self.excess_m = 0.0
+        """By how much the body must keep further from walls than a usual one."""
         self._floor = floor
         self._last = np.zeros(2)
 
@@ -154,7 +156,7 @@ class Avoidance:
     def _scenery_costs(self, candidates: Array, here: Array, comfort_m: float) -> Array:
         ahead = here + candidates[:, np.newaxis] * LOOK_AHEAD_S[:, np.newaxis]
         clearance = self._floor.clearance(ahead.reshape(-1, 2)).reshape(len(candidates), -1)
-        least = clearance.min(axis=1)
+        least = clearance.min(axis=1) - self.excess_m
         # A doorway has no more room to offer, however long a body hesitates before it.
         comfort_m = min(comfort_m, max(BODY_M, float(least[ONWARDS].max())))
         cost = SCENERY_COST * np.maximum(0.0, comfort_m - least)

@@ -15,6 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.site.rules import RouteConditions
+from muster.core.site.sizes import excess_m
 from muster.core.traffic.spots import ZoneSpot
 from muster.core.types import Blocker, Pose2D
 from muster.execution.skills import SHUT, TOP_SPEED, BodyView, Trouble, Twist2D
@@ -210,11 +211,12 @@ class Navigator:
         wanted = self._towards_carrot(here, has_company)
         is_near = gap(here, goal) <= NEAR_GOAL_M
         hurry = self._impatience(body.now_s)
+        goal_comfort_m = self._goal_comfort_m - self._avoidance.excess_m
         around = Surroundings(
             others + LAG_S * velocities,
             velocities,
             PERSONAL_M - hurry * (PERSONAL_M - TIGHT_M),
-            self._goal_comfort_m if is_near else COMFORT_M - hurry * (COMFORT_M - BODY_M),
+            goal_comfort_m if is_near else COMFORT_M - hurry * (COMFORT_M - BODY_M),
         )
         velocity = self._avoidance.choose(_soon(body), wanted, around)
         return Leg(
@@ -291,6 +293,7 @@ class Navigator:
         if floor is not self._floor:
             self._floor, self._avoidance = floor, Avoidance(floor)
             self._route = ()
+        self._avoidance.excess_m = excess_m(body.radius_m)
         if body.conditions != self._conditions:
             self._conditions = body.conditions
             self._route = ()
@@ -381,11 +384,12 @@ class Navigator:
 
     def _pass_waypoints(self, here: Pose2D, near_m: float) -> None:
         """Drop waypoints that are behind, or that a straight line leads past."""
+        room_m = BODY_M + self._avoidance.excess_m
         while len(self._route) > 1 and not self._rides_next():
             first, second = self._route[:2]
             metres = gap(here, first)
             if metres >= ARRIVED_M and not (
-                metres < near_m and self._router.can_cut(here, first, second)
+                metres < near_m and self._router.can_cut(here, first, second, room_m)
             ):
                 return
             self._route = self._route[1:]
@@ -413,7 +417,7 @@ class Navigator:
         if keeps_right and len(self._route) > 1 and distance > CUT_M and not self._rides_next():
             aside = RIGHT_M * np.array((offset[1], -offset[0])) / distance
             ahead = np.array((here.x, here.y)) + np.outer((0.5, 1.0), offset + aside)
-            if self._floor.clearance(ahead).min() > COMFORT_M:
+            if self._floor.clearance(ahead).min() > COMFORT_M + self._avoidance.excess_m:
                 offset = (offset + aside) * distance / float(np.hypot(*(offset + aside)))
         left_m = distance if self._rides_next() else self._remaining(here)
         speed = min(self._speed, APPROACH_GAIN * (left_m + self._run_out(here)))

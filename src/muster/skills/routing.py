@@ -126,9 +126,12 @@ class Router:
         route = route or roadmap.variant(penalties, access_m=ANYWHERE_M).route(start, goal)
         return (*self._round_zones(start, route), *route)
 
-    def can_cut(self, here: Pose2D, corner: Pose2D, beyond: Pose2D) -> bool:
-        """Whether the straight line past a corner is free, and enters no other zone."""
-        if not (self.floor_at(here).is_clear(here, beyond) and self._roadmap.allows(here, beyond)):
+    def can_cut(
+        self, here: Pose2D, corner: Pose2D, beyond: Pose2D, room_m: float = BODY_M
+    ) -> bool:
+        """Whether the straight line past a corner has room, and enters no other zone."""
+        is_clear = self.floor_at(here).is_clear(here, beyond, room_m)
+        if not (is_clear and self._roadmap.allows(here, beyond)):
             return False
         entered = self._first_zone(here, beyond)
         return not entered or entered == self._first_zone(here, corner, beyond)

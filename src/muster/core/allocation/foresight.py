@@ -31,7 +31,7 @@ def foresee(
     """
     if len(stated.tab.tied) or any(lot.size > 1 for lot in lots):
         return {}
-    if team.roadmap.rules.local and any(team.roadmap_for(x) is not team.roadmap for x in robots):
+    if team.has_restrictions and any(team.roadmap_for(x) is not team.roadmap for x in robots):
         return {}  # the plan has only estimates of their detours
     slots = [slot for lot in lots for slot in stated.slots_of(lot.task_id)]
     paths = {n: route and without_the_lost(stated, n) for n, route in enumerate(stated.routes)}

@@ -58,16 +58,23 @@ class TeamProfile:
     learned: Callable[[], Corrections] = lambda: STATED
     """Gives what the team has learned by now."""
     radius_m: float = 0.25
-    """Of robots that state no width."""
+    """Of robots that state no size."""
+
+    @property
+    def has_restrictions(self) -> bool:
+        """Some robots may have to take other routes than `roadmap` gives."""
+        book = self.roadmap.rules.local
+        sizes = (book.too_narrow(has.quantities, self.radius_m) for has in self.robots.values())
+        return bool(book.restrictions) or any(sizes)
 
     def roadmap_of(self, has: RobotProfile, lost: Collection[str] = ()) -> Roadmap:
         """The roadmap with the restrictions that refuse a robot which has lost some capabilities;
         `roadmap` itself if it has them already."""
         book, rules = self.roadmap.rules.local, self.roadmap.conditions.rules
-        if not book.restrictions:
+        if not (book.restrictions or book.too_narrow(has.quantities, self.radius_m)):
             return self.roadmap
         capabilities = set(has.capabilities).difference(lost)
-        names = rules.names | book.refusing(capabilities, has.quantities, self.radius_m)
+        names = rules.names | book.barring(capabilities, has.quantities, self.radius_m)
         return self.roadmap.with_rules(msgspec.structs.replace(rules, names=names))
 
     def roadmap_for(self, model: RobotModel) -> Roadmap:
@@ -261,7 +268,7 @@ def formulate(
     holder = fields['holder'].astype(np.int64)  # type: ignore[attr-defined]
     private, eligible = _of_pairs(team, robots, works, slots, holder, now)
     eligible[:, (np.asarray(fields.pop('is_known')) == 0.0) & (holder < 0)] = False
-    if team.roadmap.rules.local.restrictions:
+    if team.has_restrictions:
         roadmaps, starts = list(map(team.roadmap_for, robots)), [x.outlook.pose for x in robots]
         specs = [works[task_id].spec for task_id, _ in slots]
         detour_m = detours(team.roadmap, roadmaps, starts, specs)

@@ -171,7 +171,7 @@ class TrafficController:
         has_refused = request.waits and len(held) == 1 and held[0] != before.held.line[-1]
         if request.rules and len(held) == 1 and request.held != before.held:
             # Likewise, it returns floor that it was granted before a rule came into force.
-            allows, plan = self.dispatcher.rules.allows, self._table.plans[robot]
+            allows, plan = self.dispatcher.rules(request).allows, self._table.plans[robot]
             has_refused |= not all(allows(request, step.a, step.b) for step in plan)
         is_hindered = (request.obstacles, request.rules) != (before.obstacles, before.rules)
         if is_hindered or has_lost_zone or has_refused:
@@ -441,7 +441,12 @@ class TrafficController:
                     (x, y) for x in geometry.segments(line) for y in geometry.segments(shape)
                 ):
                     is_escape = may_escape and geometry.leads_away(a, b, c, d)
-                    if not is_escape and geometry.is_near(a, b, c, d, reach_m):
+                    if is_escape or not geometry.is_near(a, b, c, d, reach_m):
+                        continue
+                    is_doubted = walker.doubt is not None or other.doubt is not None
+                    if is_doubted or not self._graph.walls.separate(
+                        (a, b), room_m, (c, d), other_m
+                    ):
                         return other.name
         return ''
 
@@ -487,7 +492,8 @@ class TrafficController:
         elif now >= walker.checks_at or (walker.request.needs_floor and not walker.is_led):
             walker.checks_at = now + (CHECK_S if walker.is_led else OWN_GRANT_S)
             met = self._met_on_path(walker)
-            if met is None and self.dispatcher.rules.is_near(walker.request, walker.path, WIDE_M):
+            rules = self.dispatcher.rules(walker.request)
+            if met is None and rules.is_near(walker.request, walker.path, WIDE_M):
                 met = walker
             if met is None:
                 if walker.is_led:

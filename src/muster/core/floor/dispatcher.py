@@ -13,12 +13,12 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import lru_cache, partial
 
 import numpy as np
 
 from muster.core.floor.config import TRACK_M, WIDE_M
-from muster.core.floor.geometry import Floats, Segment, is_near, segments
+from muster.core.floor.geometry import Floats, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, ON_LANE_S, FloorGraph
 from muster.core.floor.long_waits import PULL, waiting_query, with_waits_beside_lanes
 from muster.core.floor.messages import FloorRequest
@@ -72,10 +72,14 @@ class Dispatcher:
         self.visits = 0
         """The effort of all searches so far."""
         self._graph, self._table, self._walkers = graph, table, walkers
-        self.rules = RuleCosts(graph)
+        self._rules = lru_cache(32)(partial(RuleCosts, graph))
         self._conditions = RouteConditions()
-        self._metres: dict[tuple[str, float, bytes], Floats] = {}
+        self._metres: dict[tuple[str, float, bytes, int], Floats] = {}
         self._timed_at = self._now = -math.inf
+
+    def rules(self, request: FloorRequest) -> RuleCosts:
+        """The costs of rules and walls for a body of a request's size."""
+        return self._rules(0 if request.is_fallen else request.radius_cm)
 
     def heed(self, conditions: RouteConditions) -> None:
         """Plan with these closed lanes and obstacles from now on."""
@@ -132,14 +136,12 @@ class Dispatcher:
 
     def clear_way(self, walker: Walker, line: Sequence[complex]) -> None:
         """Have those who stand on a line make room, for a robot whose skill steers."""
-        reach_m = self._table.spacing_m + 2 * TRACK_M
+        room_m = walker.room_m + 2 * TRACK_M
         if walker.is_vehicle:
-            reach_m = self._table.apart_m + TRACK_M + walker.request.held.room_m + 0.05
-        way = segments(line)
+            room_m = walker.request.held.room_m + 0.05
+        way = [Step(walker.name, a, b, room_m=room_m) for a, b in segments(line)]
         self._retime()
-        self._make_room(
-            [x for x in self._ending_on(way, reach_m) if x is not walker], way, reach_m
-        )
+        self._make_room([x for x in self._ending_on(way) if x is not walker], way)
 
     # Which plans stay
 
@@ -247,7 +249,7 @@ class Dispatcher:
             self._wait(walker, open_floor[0], walker.keeps_clear)
             self._clear_lanes(walker, way)
 
-    def _note_failure(self, walker: Walker, way: Sequence[Segment]) -> None:
+    def _note_failure(self, walker: Walker, way: Sequence[Step]) -> None:
         """Add a blocked route to the spots that its robot keeps clear for those in its way.
 
         Each route begins where the robot is, so a robot that avoided only the newest would walk to
@@ -255,7 +257,7 @@ class Dispatcher:
         """
         if walker.fails_since == math.inf:
             walker.fails_since, walker.keeps_clear = self._now, set()
-        near = self._spots_near(way)
+        near = self._spots_near(way, walker)
         walker.keeps_clear.update(
             filter(self._graph.is_on_lane, near) if walker.keeps_clear else near
         )
@@ -275,17 +277,17 @@ class Dispatcher:
 
     def _claims(self, walker: Walker, goals: Sequence[complex]) -> bool:
         """Whether a robot's plan ends with a long stay at one of some goals."""
-        end, spacing_m = self._table.plans[walker.name][-1].b, self._table.spacing_m
-        return walker.stays_long and any(abs(end - goal) < spacing_m for goal in goals)
+        end, stays = self._table.plans[walker.name][-1], (Step('', at, at) for at in goals)
+        return walker.stays_long and any(self._table.passes_end(stay, end) for stay in stays)
 
-    def _lead(self, walker: Walker, query: Query) -> list[Segment] | None:
+    def _lead(self, walker: Walker, query: Query) -> list[Step] | None:
         """Give a robot a plan through its goals. If that fails, return the route that it needs."""
         others = (x for x in self._walkers.values() if x is not walker and self._is_movable(x))
         steps = self._search(replace(query, movable={x.name for x in others}))
         if steps is None:
             self._drop_if_stale(walker)
             return []
-        way = [(step.a, step.b) for step in steps] or [(query.start, query.start)]
+        way = steps or [Step(walker.name, query.start, query.start, room_m=query.room_m)]
         count = next((n for n, x in enumerate(steps, 1) if x.stay_s is not None), 0)
         wanted = steps
         for part in (count, len(wanted)) if self._blockers(walker, wanted) else ():
@@ -354,7 +356,7 @@ class Dispatcher:
         if not (walker.can_make_room and walker.can_be_led) or self._now < walker.plans_at:
             return
         walker.plans_at, end = self._now + REVIEW_S, self._table.plans[walker.name][-1].b
-        if not self.rules.is_near(walker.request, [end], -TRACK_M / 2):
+        if not self.rules(walker.request).is_near(walker.request, [end], -TRACK_M / 2):
             return
         self._retime(walker.name)
         if self._step_aside(walker, ()):
@@ -371,25 +373,24 @@ class Dispatcher:
     def _blockers(self, walker: Walker, steps: Sequence[Step]) -> list[Walker]:
         """The robots whose plans end in the way of some steps before those are taken."""
         found = []
-        reach_m = self._table.spacing_m + 0.01
         for other in self._walkers.values():
             end = self._table.plans[other.name][-1]
             is_last = (x is steps[-1] or end.is_held or x.starts > end.starts for x in steps)
             if other is not walker and any(
-                is_later and is_near(x.a, x.b, end.b, end.b, reach_m)
+                is_later and self._table.passes_end(x, end, 0.01)
                 for x, is_later in zip(steps, is_last, strict=True)
             ):
                 found.append(other)
         return found
 
-    def _ending_on(self, way: Sequence[Segment], reach_m: float) -> list[Walker]:
-        ends = {name: plan[-1].b for name, plan in self._table.plans.items()}
-        near = (n for n, at in ends.items() if any(is_near(*x, at, at, reach_m) for x in way))
+    def _ending_on(self, way: Sequence[Step]) -> list[Walker]:
+        plans, passes = self._table.plans.items(), self._table.passes_end
+        near = (name for name, plan in plans if any(passes(x, plan[-1], 0.01) for x in way))
         return [self._walkers[name] for name in near]
 
-    def _clear_lanes(self, walker: Walker, way: Sequence[Segment]) -> None:
+    def _clear_lanes(self, walker: Walker, way: Sequence[Step]) -> None:
         """Make room for a robot that has failed to get a plan, now that it steps aside itself."""
-        blockers = self._ending_on(way, self._table.spacing_m + 0.01)
+        blockers = self._ending_on(way)
         if self._now - walker.fails_since > STUCK_S:
             graph, plans = self._graph, self._table.plans
             others = (x for x in self._walkers.values() if x not in blockers)
@@ -398,14 +399,11 @@ class Dispatcher:
             )
         self._make_room([one for one in blockers if one is not walker], way)
 
-    def _make_room(
-        self, blockers: Collection[Walker], way: Sequence[Segment], reach_m: float = 0.0
-    ) -> None:
+    def _make_room(self, blockers: Collection[Walker], way: Sequence[Step]) -> None:
         """Move the ends of some plans off a route. Each that moves may let another out."""
-        in_the_way = self._spots_near(way, reach_m)
         left = [one for one in blockers if self._is_movable(one)]
         while left:
-            stuck = [one for one in left if not self._step_aside(one, in_the_way)]
+            stuck = [one for one in left if not self._step_aside(one, self._spots_near(way, one))]
             left = stuck if len(stuck) < len(left) else []
 
     def _step_aside(self, walker: Walker, in_the_way: Collection[int]) -> bool:
@@ -427,9 +425,10 @@ class Dispatcher:
             walker.makes_room = walker.can_make_room
         return steps is not None
 
-    def _spots_near(self, way: Iterable[Segment], reach_m: float = 0.0) -> set[int]:
-        graph = self._graph
-        keys = (graph.conflicts(a, b, reach_m or self._table.spacing_m) for a, b in way)
+    def _spots_near(self, way: Iterable[Step], walker: Walker) -> set[int]:
+        """The spots on which a robot would be in the way of some steps."""
+        graph, reach_m = self._graph, self._table.apart_m + walker.room_m
+        keys = (graph.conflicts(step.a, step.b, reach_m + step.room_m) for step in way)
         return {key - graph.moves for near in keys for key in near if key >= graph.moves}
 
     def _is_taken_by_crew(self, walker: Walker) -> bool:
@@ -441,7 +440,7 @@ class Dispatcher:
             at = self._table.plans[mate.name][-1].b
             if mate.goals:
                 at = mate.goals[-1] if self.serves_goals(mate) else complex(math.inf)
-            if abs(at - goal) < self._table.spacing_m:
+            if self._table.meet((at, at), mate.room_m, (goal, goal), walker.room_m):
                 return True
         return False
 
@@ -487,8 +486,9 @@ class Dispatcher:
             rest_s,
             graph.to_rest_s,
             obstacles=obstacles,
-            forbidden=self.rules.spots(request.rules),
-            links=partial(self.rules.links, request),
+            forbidden=self.rules(request).spots(request.rules),
+            links=partial(self.rules(request).links, request),
+            room_m=walker.room_m,
         )
 
     def _query(self, walker: Walker) -> Query | None:
@@ -499,11 +499,11 @@ class Dispatcher:
                 goals = goals[1:]
         metres, fixed = query.metres.copy(), self._fixed(walker)
         for step in fixed:
-            metres[self._arcs_barred_by(step, query.start)] = np.inf
+            metres[self._arcs_barred_by(step, query)] = np.inf
         to_goals: list[list[float]] = []
         for goal in goals:
-            reach_m = self._table.apart_m + TRACK_M
-            on_goal = [x for x in fixed if is_near(goal, goal, x.a, x.b, reach_m + x.room_m)]
+            stay = Step(walker.name, goal, goal, room_m=walker.room_m)
+            on_goal = [step for step in fixed if self._table.touch(stay, step)]
             if not on_goal:
                 to_goals.append(self._to(goal, replace(query, metres=metres)))
                 if self._connects(query, goals, to_goals):
@@ -523,15 +523,16 @@ class Dispatcher:
             ends_at_goal=walker.stays_long and is_whole,
         )
 
-    def _arcs_barred_by(self, step: Step, start: complex) -> list[int]:
+    def _arcs_barred_by(self, step: Step, query: Query) -> list[int]:
         """The arcs that pass a step, except those by which a robot leaves a large body's floor."""
-        graph, table = self._graph, self._table
-        arcs = [2 * key + side for key in step.keys if key < graph.moves for side in (0, 1)]
-        if step.room_m <= WIDE_M or not table.touch(Step('', start, start), step):
+        graph, table, walk = self._graph, self._table, partial(Step, '', room_m=query.room_m)
+        keys = table.keys_of(step, query.room_m)
+        arcs = [2 * key + side for key in keys if key < graph.moves for side in (0, 1)]
+        if step.room_m <= WIDE_M or not table.touch(walk(query.start, query.start), step):
             return arcs
         tails, heads = graph.arc_ends
-        walks = ((arc, Step('', graph.spots[tails[arc]], graph.spots[heads[arc]])) for arc in arcs)
-        return [arc for arc, walk in walks if not table.is_escape(walk, step)]
+        walks = ((arc, walk(graph.spots[tails[arc]], graph.spots[heads[arc]])) for arc in arcs)
+        return [arc for arc, one in walks if not table.is_escape(one, step)]
 
     def _fixed(self, walker: Walker) -> list[Step]:
         """The steps at which other robots will stay for long, as far as they concern a robot."""
@@ -549,15 +550,15 @@ class Dispatcher:
 
     def _arc_metres(self, zone: str, request: FloorRequest) -> Floats:
         speed, rules = request.speed, request.rules
-        if (zone, speed, rules) not in self._metres:
+        if (key := (zone, speed, rules, request.radius_cm)) not in self._metres:
             if len(self._metres) > 64:
                 self._metres.clear()
             metres = self._graph.metres(self._conditions.closed, zone, speed)
             for blocker in self._conditions.blockers:
                 metres[self._graph.arcs_meeting(self._graph.point(blocker.at))] += BLOCKER_M
-            self.rules.add_to(metres, rules, speed)
-            self._metres[zone, speed, rules] = metres
-        return self._metres[zone, speed, rules]
+            self.rules(request).add_to(metres, rules, speed)
+            self._metres[key] = metres
+        return self._metres[key]
 
     def _to(self, goal: complex, query: Query) -> list[float]:
         """The metres from every spot to a goal."""
@@ -570,7 +571,7 @@ class Dispatcher:
     def _spots_at(self, point: complex, query: Query, is_start: bool = True) -> Sequence[int]:
         spot = self._graph.spot_at.get(point)
         request = self._walkers[query.robot].request
-        return self.rules.links(request, point, is_start) if spot is None else (spot,)
+        return self.rules(request).links(request, point, is_start) if spot is None else (spot,)
 
     def _connects(
         self, query: Query, goals: Sequence[complex], to_goals: Sequence[Sequence[float]]

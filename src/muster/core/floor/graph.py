@@ -18,9 +18,9 @@ import numpy as np
 import scipy
 from numpy.typing import NDArray
 
-from muster.core.floor.config import FloorConfig
+from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.floor.geometry import Floats, Points, between_all, feet, leads_away, to_line
-from muster.core.floor.messages import Footprint, Strip, whole_cm
+from muster.core.floor.messages import Footprint, Strip
 from muster.core.floor.spots import (
     ROOM_M,
     Clearance,
@@ -30,8 +30,10 @@ from muster.core.floor.spots import (
     beside_lanes,
     least_along,
 )
+from muster.core.floor.walls import Walls
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane
+from muster.core.site.sizes import whole_cm
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D
 
@@ -93,6 +95,7 @@ class FloorGraph:
         self._levels = sorted({at.level for at in poses.values()})
         ys = [at.y for at in poses.values()] or [0.0]
         self._level_gap = 1j * round(max(ys) - min(ys) + 1e4)
+        self._middle_y = (max(ys) + min(ys)) / 2
         self.lanes = sorted(roadmap.lanes)
         self.rulebook = roadmap.rules.local
         self.spots: list[complex] = []
@@ -118,6 +121,10 @@ class FloorGraph:
         self.conflicts = lru_cache(8192)(self._conflicts)
         """The keys of the moves and spots within a distance of a segment, each with whether it is
         also that near to the segment's end."""
+        self.walls = Walls(self._room_in_plane, config)
+        self.contacts = lru_cache(8192)(self._contacts)
+        """The same for a body with some room around its segment, and some slack [m], without
+        those that a wall separates from it."""
         self.links = lru_cache(512)(self._links)
         """The spots that a body can walk to in a straight line from a point off the graph: those
         within one move of it, unless there are none or it asks for far ones."""
@@ -228,6 +235,22 @@ class FloorGraph:
                 metres.reshape(-1, 2)[moves] = np.inf
         return metres
 
+    def room_along(self, level: str, a: Points, b: Points) -> Floats:
+        """[m] from each of some segments of the graph's plane to the nearest solid thing."""
+        shift = self._shift(level)
+        return least_along(partial(self._room, level), a - shift, b - shift)
+
+    @cached_property
+    def arc_room_m(self) -> tuple[Floats, Floats]:
+        """By arc, the least distance to anything solid, and the distance at its start."""
+        least_m, start_m = np.zeros((2, len(self._tails)))
+        a, b = self._a[self.moves + self._tails], self._a[self.moves + self._heads]
+        for level, spots in self._spots_by_level.items():
+            own = (spots.start <= self._tails) & (self._tails < spots.stop)
+            least_m[own] = self.room_along(level, a[own], b[own])
+            start_m[own] = self.room_along(level, a[own], a[own])
+        return least_m, start_m
+
     def arcs_meeting(self, obstacle: complex) -> list[int]:
         """The numbers of the arcs that lead to an obstacle."""
         moves = (key for key in self.conflicts(obstacle, obstacle, OBSTACLE_M) if key < self.moves)
@@ -289,6 +312,15 @@ class FloorGraph:
         keys = np.array(self._within(a, b, reach_m + TOLERANCE_M), dtype=np.intp)
         at_end = np.abs(b - feet(b, self._a[keys], self._b[keys])) < reach_m + TOLERANCE_M
         return dict(zip(keys.tolist(), at_end.tolist(), strict=True))
+
+    def _contacts(self, a: complex, b: complex, room_m: float, slack_m: float) -> dict[int, bool]:
+        found = self._conflicts(a, b, self.config.apart_m + slack_m + room_m + TRACK_M)
+        keys = np.array(list(found), dtype=np.intp)
+        for key in keys[self.walls.may_separate(a, b, self._a[keys], self._b[keys])].tolist():
+            other = complex(self._a[key]), complex(self._b[key])
+            if self.walls.separate((a, b), room_m + slack_m, other, TRACK_M + slack_m):
+                del found[key]
+        return found
 
     def _within(self, a: complex, b: complex, reach_m: float) -> list[int]:
         middle, radius = (a + b) / 2, (abs(b - a) + MOVE_M) / 2 + reach_m
@@ -352,6 +384,13 @@ class FloorGraph:
 
     def _room(self, level: str, points: Points) -> Floats:
         return self._clearance(as_xy(points), level) if len(points) else np.zeros(0)
+
+    def _room_in_plane(self, points: Points) -> Floats:
+        """For points of one level in the graph's plane. A level that the site lacks is empty."""
+        number = round((points[0].imag - self._middle_y) / self._level_gap.imag)
+        if not 0 <= number < len(self._levels):
+            return np.full(len(points), np.inf)
+        return self._room(self._levels[number], points - number * self._level_gap)
 
     def _zones_along(self, level: str, a: Points, b: Points, margin_m: float = 0.0) -> list[str]:
         """The zone that each segment touches; empty for none."""

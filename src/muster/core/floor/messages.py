@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Iterable
 from functools import lru_cache
 from typing import Annotated
@@ -57,11 +56,6 @@ class Strip(msgspec.Struct, frozen=True, array_like=True):
 def _points(numbers: tuple[int, ...]) -> tuple[complex, ...]:
     pairs = zip(numbers[::2], numbers[1::2], strict=False)
     return tuple([complex(x / 100, y / 100) for x, y in pairs])
-
-
-def whole_cm(radius_m: float) -> int:
-    """A radius as messages carry it, rounded up."""
-    return min(math.ceil(100 * radius_m - 1e-6), 1000)
 
 
 class Doubt(msgspec.Struct, frozen=True, array_like=True):

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What areas and restrictions mean for the spots and moves of the floor graph."""
+"""What areas, restrictions and a body's size mean for the spots and moves of the floor graph."""
 
 from __future__ import annotations
 
@@ -12,20 +12,30 @@ import numpy as np
 
 from muster.core.floor.geometry import Floats, feet
 from muster.core.floor.graph import FloorGraph
-from muster.core.floor.messages import FloorRequest
+from muster.core.floor.messages import FloorRequest, Footprint
 from muster.core.site.local_rules import Obeyed, Rule
+from muster.core.site.regions import TOLERANCE_M
+from muster.core.site.sizes import WALL_GAP_M, excess_m, whole_cm
 
 LEAVES_M = 1.5
 """[m] from the floor of a restricted lane within which a robot may still follow that lane away."""
+SWAY_M, TIGHT_FACTOR = 0.1, 3.0
+"""A move that leaves a large body less than so many metres to spare counts so many times."""
 
 
 class RuleCosts:
     """Robots report the rules that apply to them, so the controller needs neither their profiles
-    nor the time, and always plans by the rules that their executors enforce."""
+    nor the time, and always plans by the rules that their executors enforce.
 
-    def __init__(self, graph: FloorGraph) -> None:
+    Each instance serves bodies of one radius [cm]; 0 stands for the team's default.
+    """
+
+    def __init__(self, graph: FloorGraph, radius_cm: int = 0) -> None:
         self._graph = graph
-        self._body_m = graph.config.apart_m / 2
+        self._radius_cm = radius_cm = radius_cm or whole_cm(graph.config.radius_m)
+        self._body_m = graph.config.apart_m / 2 + graph.extra_m(Footprint(radius_cm))
+        self._room_m = radius_cm / 100 + WALL_GAP_M if excess_m(radius_cm / 100) else 0.0
+        """That the body needs from walls; 0 for one that fits on every move."""
         self._obeyed = lru_cache(64)(self._unpack)
         self._extra_m = lru_cache(256)(self._arc_extras)
         self._links = lru_cache(512)(self._allowed_links)
@@ -38,6 +48,10 @@ class RuleCosts:
         for rule in self._obeyed(rules).rules:
             arcs, extra_m = self._extra_m(rule, speed if rule.speed else 0.0)
             metres[arcs] += extra_m
+        if self._room_m:
+            least_m, start_m = self._graph.arc_room_m
+            metres[least_m < self._room_m + SWAY_M] *= TIGHT_FACTOR
+            metres[least_m < np.minimum(self._room_m, start_m) - TOLERANCE_M] = np.inf
 
     def allows(self, request: FloorRequest, a: complex, b: complex) -> bool:
         """Whether a robot may walk from one point of the graph's plane to another."""
@@ -46,7 +60,7 @@ class RuleCosts:
 
     def links(self, request: FloorRequest, point: complex, is_start: bool) -> Sequence[int]:
         """The spots to which a robot may walk from a point off the graph, or from which to it."""
-        if not request.rules:
+        if not (request.rules or self._room_m):
             return self._graph.links(point, request.held.level)
         return self._links(request.rules, request.held.level, point, is_start)
 
@@ -65,15 +79,26 @@ class RuleCosts:
 
         def allowed(spots: Sequence[int]) -> list[int]:
             walks = ((spot, (point, graph.spots[spot])[::order]) for spot in spots)
-            return [spot for spot, line in walks if not obeyed.against(*graph.local(level, line))]
+            return [
+                spot
+                for spot, line in walks
+                if not obeyed.against(*graph.local(level, line)) and self._fits(level, *line)
+            ]
 
         near = allowed(graph.links(point, level))
         if self.spots(rules).issuperset(near):  # the way out may lead to no spot nearby
             return list(dict.fromkeys((*near, *allowed(graph.links(point, level, True)))))
         return near
 
+    def _fits(self, level: str, a: complex, b: complex) -> bool:
+        """Whether a walk keeps the body's distance from walls, or as much as its ends do."""
+        if not self._room_m:
+            return True
+        least_m, *ends_m = self._graph.room_along(level, np.array([a, a, b]), np.array([b, a, b]))
+        return bool(least_m >= min(self._room_m, *ends_m) - TOLERANCE_M)
+
     def _unpack(self, rules: bytes) -> Obeyed:
-        return Obeyed(self._graph.rulebook.unpacked(rules), self._body_m, 0.0)
+        return Obeyed(self._graph.rulebook.unpacked(rules, self._radius_cm), self._body_m, 0.0)
 
     def _forbidden_spots(self, rules: bytes) -> frozenset[int]:
         return frozenset[int]().union(*map(self._spots, self._obeyed(rules).forbidding))

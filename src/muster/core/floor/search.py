@@ -16,7 +16,7 @@ from typing import TypeAlias
 
 import msgspec
 
-from muster.core.floor.config import WIDE_M
+from muster.core.floor.config import TRACK_M, WIDE_M
 from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import Arc, FloorGraph, meets
 from muster.core.floor.timetable import HEADWAY_S, Step, Timetable
@@ -68,6 +68,8 @@ class Query:
     links: Callable[[complex, bool], Sequence[int]] | None = None
     """The spots that the site's rules allow to join a point off the graph, as a start or a goal.
     For arcs, `metres` says what they allow."""
+    room_m: float = TRACK_M
+    """Around the robot's steps."""
 
 
 class _Windows(msgspec.Struct, gc=False):
@@ -110,7 +112,7 @@ class Search:
         self._windows: dict[object, _Windows] = {}
         self._goals = [self._number(goal, is_start=False) for goal in query.goals]
         self._start = self._number(query.start, is_start=True)
-        near = table.near(query.start, query.start)
+        near = table.near(query.start, query.start, query.room_m)
         self._around = {x for x in near if x.is_held and x.room_m > WIDE_M}
         """Floor of large bodies that covers the start. It may take several moves to leave it."""
         stages = range(len(self._goals) + 1)
@@ -282,7 +284,9 @@ class Search:
         users = self._users(state.spot, arc.to, arc.move)
         # A robot that stands too near to another may step away.
         if near := (users if state.parent is None else self._around):
-            step = Step('', self._point(state.spot), self._point(arc.to))
+            step = Step(
+                '', self._point(state.spot), self._point(arc.to), room_m=self._query.room_m
+            )
             left = {x for x in near if self._table.is_escape(step, x)}
             users = {x: at_end for x, at_end in users.items() if x not in left}
         windows = self._free(users.items(), arc.heading)
@@ -291,9 +295,9 @@ class Search:
         return windows
 
     def _users(self, spot: int, to: int, key: int) -> Mapping[Step, bool]:
-        if key >= 0:
+        if key >= 0 and self._query.room_m == TRACK_M:
             return self._table.at(key)
-        return self._table.near(self._point(spot), self._point(to))
+        return self._table.near(self._point(spot), self._point(to), self._query.room_m)
 
     def _free(self, users: Iterable[tuple[Step, bool]], heading: complex = 0) -> _Windows:
         me, movable, busy, toll_s = self._query.robot, self._query.movable, [], 0.0
@@ -355,6 +359,7 @@ class Search:
         while (before := state.parent) is not None:
             a, b = self._point(before.spot), self._point(state.spot)
             step = Step(robot, a, b, state.arrives - state.starts, state.starts, state.move)
+            step.room_m = self._query.room_m
             if before.stage < state.stage == len(self._goals):
                 step.stay_s = self._query.stay_s
             steps.append(step)

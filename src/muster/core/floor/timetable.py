@@ -17,7 +17,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from muster.core.floor.config import TRACK_M
-from muster.core.floor.geometry import is_near, leads_away
+from muster.core.floor.geometry import Segment, is_near, leads_away
 from muster.core.floor.graph import TOLERANCE_M, FloorGraph
 from muster.core.types import RobotId
 
@@ -59,13 +59,14 @@ class Timetable:
         self._graph = graph
         self.apart_m, self.spacing_m = graph.config.apart_m, graph.config.spacing_m
         """As in `FloorConfig`, with the slack for uncertain positions."""
+        self._slack_m = 0.0
         self.blocks: dict[RobotId, list[Step]] = {}
         """Floor outside their plans on which robots may stay."""
         self._users: dict[int, dict[Step, bool]] = defaultdict(dict)
 
     def set_slack(self, metres: float) -> None:
         """Keep all steps so much further apart. Only held steps may be left in the plans."""
-        config = self._graph.config
+        config, self._slack_m = self._graph.config, metres
         self.apart_m, self.spacing_m = config.apart_m + metres, config.spacing_m + metres
         for plan in self._all():
             for step in plan:
@@ -97,15 +98,33 @@ class Timetable:
         for plan in self._all():
             for step in plan:
                 c, d = step.a, step.b
-                if abs(twice - c - d) < bound + abs(d - c) + 2 * step.room_m and is_near(
-                    a, b, c, d, base_m + step.room_m
+                if abs(twice - c - d) < bound + abs(d - c) + 2 * step.room_m and self.meet(
+                    (a, b), room_m, (c, d), step.room_m, TOLERANCE_M
                 ):
                     found[step] = is_near(a, b, d, d, base_m + step.room_m)
         return found
 
+    def meet(
+        self, one: Segment, one_m: float, other: Segment, other_m: float, more_m: float = 0.0
+    ) -> bool:
+        """Whether bodies on two segments, each with its room [m], could come within `more_m`."""
+        if not is_near(*one, *other, self.apart_m + one_m + other_m + more_m):
+            return False
+        slack_m = self._slack_m
+        return not self._graph.walls.separate(one, one_m + slack_m, other, other_m + slack_m)
+
     def touch(self, step: Step, other: Step) -> bool:
         """Whether bodies on two steps could touch."""
-        return is_near(step.a, step.b, other.a, other.b, self.apart_m + step.room_m + other.room_m)
+        return self.meet((step.a, step.b), step.room_m, (other.a, other.b), other.room_m)
+
+    def passes_end(self, step: Step, end: Step, more_m: float = 0.0) -> bool:
+        """Whether a body on a step could touch one that stays at the end of another."""
+        return self.meet((step.a, step.b), step.room_m, (end.b, end.b), end.room_m, more_m)
+
+    def keys_of(self, step: Step, room_m: float = TRACK_M) -> Mapping[int, bool]:
+        """The moves and spots on which a body with some room conflicts with a step."""
+        both_m = step.room_m + (room_m - TRACK_M)
+        return self._graph.contacts(step.a, step.b, both_m, self._slack_m)
 
     def held(self, robot: RobotId) -> int:
         """How many steps a robot holds."""
@@ -146,7 +165,8 @@ class Timetable:
     def split(self, step: Step, at: complex) -> None:
         """Divide a step in two. Both keep its place in the order of steps."""
         plan, share = self.plans[step.robot], abs(at - step.a) / abs(step.b - step.a)
-        first = Step(step.robot, step.a, at, share * step.seconds, step.starts, leaves=step.starts)
+        first = Step(step.robot, step.a, at, share * step.seconds, step.starts, -1, step.room_m)
+        first.leaves = step.starts
         self._unlink(step)
         step.a, step.move, step.seconds = at, -1, step.seconds - first.seconds
         plan.insert(plan.index(step), first)
@@ -156,7 +176,8 @@ class Timetable:
     def stand(self, robot: RobotId) -> None:
         """Put a step of no length before a plan, for a robot that has returned its first step."""
         plan = self.plans[robot]
-        plan.insert(0, Step(robot, plan[0].a, plan[0].a, is_held=True, leaves=plan[0].ends))
+        at, room_m = plan[0].a, plan[0].room_m
+        plan.insert(0, Step(robot, at, at, room_m=room_m, is_held=True, leaves=plan[0].ends))
         self._link(plan[0])
 
     def retime(self, now: float, late: Mapping[RobotId, float]) -> None:
@@ -211,19 +232,19 @@ class Timetable:
             end = plan[-1]
             for step in end.conflicts:
                 is_later = not step.is_held and (end.is_held or step.starts > end.starts)
-                reach_m = self.apart_m + step.room_m + end.room_m
-                if is_later and is_near(step.a, step.b, end.b, end.b, reach_m):
+                if is_later and self.passes_end(step, end):
                     yield step.robot
         for steps in self.blocks.values():
             yield from (x.robot for step in steps for x in step.conflicts if not x.is_held)
 
     def _link(self, step: Step) -> None:
         step.ends = max(step.ends, step.starts + step.seconds)
-        others = self.at(step.move) if step.move >= 0 else self.near(step.a, step.b, step.room_m)
+        is_usual = step.move >= 0 and step.room_m == TRACK_M
+        others = self.at(step.move) if is_usual else self.near(step.a, step.b, step.room_m)
         for other in others:
             if other.robot != step.robot and not self.is_escape(step, other):
                 step.conflicts[other] = other.conflicts[step] = None
-        step.keys = self._graph.conflicts(step.a, step.b, self.apart_m + step.room_m + TRACK_M)
+        step.keys = self.keys_of(step)
         for key, at_end in step.keys.items():
             self._users[key][step] = at_end
 

@@ -19,9 +19,9 @@ import msgspec
 import numpy as np
 
 from muster.core.site.regions import TOLERANCE_M, Floats, Points, Region
+from muster.core.site.sizes import TOO_WIDE, excess_m, radius_of, too_wide, whole_cm
+from muster.core.site.sizes import WIDTH as WIDTH
 
-WIDTH = 'width_m'
-"""The quantity that gives a robot's width."""
 CENTRE_M = 0.15
 """[m] that a robot's centre keeps from the floor of a restriction. Its body may reach over it."""
 SLACK_M = 0.22
@@ -69,6 +69,8 @@ class Rule:
     """Those of a restriction, which are closed to the robots that it does not admit."""
     requires: tuple[str, ...] = ()
     max_width_m: float = math.inf
+    description: str = ''
+    """The words for a rule that the world file does not name."""
 
     @property
     def is_restriction(self) -> bool:
@@ -78,6 +80,8 @@ class Rule:
     @property
     def words(self) -> str:
         """The rule as operators are told of it."""
+        if self.description:
+            return self.description
         if not self.is_restriction:
             return f'the {"slow" if self.speed else "keep-out"} area {self.name}'
         demands = [*self.requires]
@@ -128,9 +132,18 @@ class InForce(msgspec.Struct, frozen=True):
 
 
 class Rulebook:
-    """All areas and restrictions of a site."""
+    """All areas and restrictions of a site.
 
-    def __init__(self, rules: Sequence[Rule] = ()) -> None:
+    Parameters
+    ----------
+    narrow : gives the restriction for bodies of some radius [cm], which do not fit everywhere. It
+        is not among `restrictions`, and a book with no other rule is false.
+    """
+
+    def __init__(
+        self, rules: Sequence[Rule] = (), narrow: Callable[[int], Rule | None] = lambda cm: None
+    ) -> None:
+        self._narrow = narrow
         self._rules = tuple(sorted(rules, key=lambda rule: rule.name))
         self.restrictions = tuple(rule for rule in self._rules if rule.is_restriction)
         self.areas = tuple(rule for rule in self._rules if not rule.is_restriction)
@@ -152,6 +165,8 @@ class Rulebook:
 
     def _find(self, names: frozenset[str]) -> list[Rule]:
         rules = [rule for rule in self._rules if rule.name in names]
+        sizes = (name.removeprefix(TOO_WIDE) for name in names if name.startswith(TOO_WIDE))
+        rules += filter(None, (self._narrow(int(cm)) for cm in sorted(sizes) if cm.isdecimal()))
         others = [rule for rule in rules if rule.speed or rule.is_restriction]
         groups: list[list[Rule]] = []
         for rule in (one for one in rules if not (one.speed or one.is_restriction)):
@@ -170,18 +185,33 @@ class Rulebook:
         self, capabilities: Collection[str], quantities: Mapping[str, float], radius_m: float
     ) -> frozenset[str]:
         """The restrictions that do not admit a robot. One that states no width is a circle."""
-        width_m = quantities.get(WIDTH, 2 * radius_m)
+        width_m = quantities.get(WIDTH, 2 * radius_of(quantities, radius_m))
         return frozenset(x.name for x in self.restrictions if not x.admits(capabilities, width_m))
+
+    def too_narrow(self, quantities: Mapping[str, float], radius_m: float) -> frozenset[str]:
+        """The restriction that follows from a robot's size, unless it fits everywhere."""
+        radius_m = radius_of(quantities, radius_m)
+        rule = self._narrow(whole_cm(radius_m)) if excess_m(radius_m) else None
+        return frozenset(() if rule is None else (rule.name,))
+
+    def barring(
+        self, capabilities: Collection[str], quantities: Mapping[str, float], radius_m: float
+    ) -> frozenset[str]:
+        """All restrictions of a walking robot. `radius_m` is the team's default."""
+        names = self.refusing(capabilities, quantities, radius_m)
+        return names | self.too_narrow(quantities, radius_m)
 
     def packed(self, names: Collection[str]) -> bytes:
         """Names as one bit for each rule, for messages; empty for none."""
         bits = sum(1 << n for n, rule in enumerate(self._rules) if rule.name in names)
+        bits |= any(name.startswith(TOO_WIDE) for name in names) << len(self._rules)
         return bits.to_bytes((bits.bit_length() + 7) // 8, 'little')
 
-    def unpacked(self, packed: bytes) -> list[Rule]:
-        """The rules that `packed` stands for."""
+    def unpacked(self, packed: bytes, radius_cm: int = 0) -> list[Rule]:
+        """The rules that `packed` stands for, for a body of some radius."""
         bits = int.from_bytes(packed, 'little')
-        return self.named([rule.name for n, rule in enumerate(self._rules) if bits >> n & 1])
+        names = [*(rule.name for rule in self._rules), too_wide(radius_cm)]
+        return self.named([name for n, name in enumerate(names) if bits >> n & 1])
 
 
 def _adjoin(one: Rule, other: Rule) -> bool:

@@ -19,6 +19,7 @@ from muster.core.floor.config import FloorConfig
 from muster.core.site.local_rules import InForce, Rule, in_words
 from muster.core.site.regions import TOLERANCE_M, Region
 from muster.core.site.rules import RouteConditions
+from muster.core.site.sizes import excess_m
 from muster.core.types import Outcome, Pose2D, TaskId, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution.execution import Execution
@@ -48,7 +49,8 @@ class RuleKeeper:
         self.packed = b''
         """The rules in force, for the traffic controller."""
         self._world = world
-        self._roadmap = world.roadmap() if world.areas or world.restrictions else None
+        has_rules = world.areas or world.restrictions or excess_m(self._body.radius_m)
+        self._roadmap = world.roadmap() if has_rules else None
         self._conditions = RouteConditions()
         self._rules: list[Rule] = []
         self._began_at: dict[str, float] = {}

@@ -18,9 +18,11 @@ from typing import Annotated, Any, Literal
 
 from pydantic import ConfigDict, Field, model_validator
 
+from muster.core.floor.config import FloorConfig
 from muster.core.hierarchy.base.plan import MOST_UNITS
 from muster.core.learning.own_models import MAX_MODELS
 from muster.core.raft.timing import LAN, TIMINGS
+from muster.core.site.sizes import RADIUS, radius_of
 from muster.core.squads.forming import form_squads
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
 from muster.core.vehicles.config import VEHICLE
@@ -72,8 +74,8 @@ class Motion(Strict):
         )
 
 
-class BodyBounds(Strict):
-    """What keeps robots from touching rests on these bounds. Give those of the worst robot."""
+class BodySize(Strict):
+    """How much floor a robot covers."""
 
     model_config = FINITE
 
@@ -81,6 +83,12 @@ class BodyBounds(Strict):
     """[m] of a circle around the body and its load."""
     height_m: float = Field(default=1.3, gt=0, le=3)
     """[m] by which the body may reach from its position after a fall."""
+
+
+class BodyBounds(BodySize):
+    """What keeps robots from touching rests on these bounds. The size is that of robots which
+    state none; for the rest, give the bounds of the worst robot."""
+
     pose_error_m: float = Field(default=0.05, ge=0, le=2)
     """[m] by which a robot's reported position may be wrong."""
     pose_limit_m: float = Field(default=0.5, ge=0, le=4)
@@ -138,12 +146,21 @@ class RobotEntry(MemberEntry):
     """[m/s] that no command of any skill exceeds."""
     walking_states: tuple[Annotated[int, Field(ge=0)], ...] = ()
     """Further ids of a real G1's state machine in which it follows velocity commands."""
+    body: BodySize | None = None
+    """Only what it names counts: there the robot is unlike the team."""
 
     @model_validator(mode='after')
     def _gait_has_ladder(self) -> RobotEntry:
         if self.gait and not self.walks_by:
             raise ValueError('has a gait, but no policy; name its ladder file in `walks_by`')
         return self
+
+    @property
+    def amounts(self) -> dict[str, float]:
+        """Its quantities as the team learns them, with its own radius if it states one."""
+        if self.body is None or 'radius_m' not in self.body.model_fields_set:
+            return self.quantities
+        return self.quantities | {RADIUS: self.body.radius_m}
 
     @property
     def own_motion(self) -> dict[str, float]:
@@ -461,6 +478,14 @@ class Team(Strict):
         if robot.max_speed is None or motion.speed <= robot.max_speed / TOP_OVER_MEAN:
             return motion
         return motion.model_copy(update={'speed': robot.max_speed / TOP_OVER_MEAN})
+
+    def body_of(self, robot: RobotEntry | None = None) -> FloorConfig:
+        """The bounds on one robot's body, or the team's defaults."""
+        body = self.body.model_dump()
+        if robot is not None:
+            body |= robot.body.model_dump(exclude_unset=True) if robot.body else {}
+            body['radius_m'] = radius_of(robot.amounts, self.body.radius_m)
+        return FloorConfig(**body)
 
     def ladders_of(self, robot: RobotEntry | str) -> tuple[str, ...]:
         """The ladder files of a robot, given by its entry or its name, as the file writes them."""

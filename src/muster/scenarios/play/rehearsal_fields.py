@@ -26,9 +26,11 @@ HONOURED: Mapping[str, str] = {
     'charge_below charge_to silent_s',
     'Help': 'when timeout_s',
     'MemberEntry': 'name squad',
+    'BodySize': 'radius_m height_m',
     'BodyBounds': 'radius_m height_m pose_error_m pose_limit_m reaction_s deceleration',
     'Retention': 'request_days',
-    'RobotEntry': 'name squad start level home capabilities quantities motion battery max_speed',
+    'RobotEntry': 'name squad start level home capabilities quantities motion battery max_speed '
+    'body',
     'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below',
     'SkillEntry': 'requires stops duration_s power_w needs tools interruptible',
     'Coordination': 'timing heartbeat_s election_min_s election_max_s report_s detection_s '

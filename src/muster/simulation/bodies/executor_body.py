@@ -212,7 +212,7 @@ class ExecutorBody(SimulatedBody):
             self._authority,
             config.zones,
             spots=config.spots,
-            floor=config.floor.config if config.floor is not None else None,
+            floor=config.body,
             max_speed=config.max_speed,
         )
         self._silent_since = None

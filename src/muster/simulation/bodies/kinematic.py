@@ -19,6 +19,7 @@ from msgspec.structs import replace
 from muster.core.allocation.config import MotionProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask
+from muster.core.floor.config import FloorConfig
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.pose_check import Shift
@@ -33,6 +34,7 @@ from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.bodies.pacing import Pacing
 from muster.simulation.bodies.physique import Physique
 from muster.simulation.bodies.stand_in import VisitStops
+from muster.simulation.bodies.true_outline import TrueOutline
 from muster.skills.navigation import Navigator
 from muster.skills.routing import Router
 
@@ -84,6 +86,9 @@ class KinematicBody(ExecutorBody):
         self._installed = skills
         self._moved_at = setting.agenda.now
         self._is_sitting = False
+        self._outline = TrueOutline(self.robot, config.body or FloorConfig(), setting)
+        if isinstance(self.legs, KinematicLegs):
+            self.legs.radius_m = self._outline.radius_m
         self._traffic.appears(self.robot, self.pose)
 
     @property
@@ -101,6 +106,7 @@ class KinematicBody(ExecutorBody):
         self._physique, self._pacing = physique, pacing
         self.top_speed = physique.top_speed(self._truth.speed)
         self.legs = KinematicLegs(self._terrain, self.top_speed, physique)
+        self.legs.radius_m = self._outline.radius_m
 
     def locate(self, pose: Pose2D | None = None) -> None:
         """An operator tells the robot where it stands; by default, where it truly does."""
@@ -167,6 +173,12 @@ class KinematicBody(ExecutorBody):
         if last.outcome is Outcome.SUCCEEDED:
             self._terrain.parcels.take_away(self.robot)
         super()._end(last)
+
+    def _watch_zone(self) -> None:
+        super()._watch_zone()
+        permit = self._authority.floor if self._silent_since is None else None
+        answered_s = -math.inf if permit is None else permit.until - self._link.steady()
+        self._outline.update(self.pose, self.has_fallen, answered_s)
 
     def _catch_up(self) -> None:
         now = self._agenda.now

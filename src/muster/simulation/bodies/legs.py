@@ -17,7 +17,7 @@ from muster.simulation.bodies.terrain import Terrain
 ACCELERATION = (1.0, 0.8, 2.5)
 """Forward, sideways [m/s^2] and turning [rad/s^2]. A `Physique` refines the first and the last."""
 ROOM_M = 0.25
-"""[m] that a body's centre keeps from anything solid."""
+"""[m] the radius of a usual body."""
 
 
 class Legs(Protocol):
@@ -44,6 +44,8 @@ class KinematicLegs:
         self.velocity = STANDING
         self.drift = STANDING
         """The velocity that the gait adds to every command, also to that to stand."""
+        self.radius_m = ROOM_M
+        """[m] that the body's centre keeps from anything solid."""
         self._terrain = terrain
         self.top_speed = top_speed
         self._physique = physique
@@ -90,11 +92,11 @@ class KinematicLegs:
         """Whether a step leads into something solid; one out of it is allowed."""
         terrain, (at, version, room_m) = self._terrain, self._probed
         is_current = version == terrain.version and at.level == there.level
-        if is_current and math.hypot(there.x - at.x, there.y - at.y) < room_m - ROOM_M:
+        if is_current and math.hypot(there.x - at.x, there.y - at.y) < room_m - self.radius_m:
             return False
         room_m = terrain.room_at(there)
         self._probed = (there, terrain.version, room_m)
-        return room_m < ROOM_M and room_m < terrain.room_at(here)
+        return room_m < self.radius_m and room_m < terrain.room_at(here)
 
 
 def _towards(value: float, wanted: float, most: float) -> float:

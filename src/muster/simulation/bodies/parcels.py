@@ -78,6 +78,12 @@ class Parcels:
         """The parcel in a robot's hands; empty for none."""
         return self._held.get(robot, '')
 
+    def carriers_of(self, robot: RobotId) -> dict[RobotId, Pose2D]:
+        """A robot and its partner, with where they are, if they hold a parcel for two."""
+        name = self._held.get(robot)
+        holders = (x for x, held in self._held.items() if held == name and name in self._ends_m)
+        return {one: self._ends[one][1] for one in holders}
+
     def supply(self, robot: RobotId, start: StartTask) -> TaskSpec:
         """Put a spare parcel where a task is to fetch one, once for each task or step.
 

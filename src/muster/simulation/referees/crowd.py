@@ -3,7 +3,7 @@
 
 """Checks the invariants of traffic on bodies that take up room.
 
-I9: no two bodies touch.
+I9: no two bodies touch, and no large body or load touches a wall.
 I10: no robot stands or paces for others beyond a bound, unless one of them works on its path
 meanwhile.
 """
@@ -17,6 +17,7 @@ from muster.core.floor.geometry import length, to_line
 from muster.core.types import Pose2D, RobotId, separation
 from muster.invariants.separation import TOUCH_M as TOUCH_M
 from muster.simulation.agenda import Agenda
+from muster.simulation.referees.outlines import Outlines
 from muster.simulation.referees.referee import InvariantViolationError
 
 APART_M = 0.7
@@ -80,7 +81,12 @@ class Crowd:
         self._agenda = agenda
         self._poses: dict[RobotId, Pose2D] = {}
         self._wider_m: dict[RobotId, float] = {}
-        """By how much the radius of a vehicle exceeds that of a robot."""
+        """By how much the radius of a body exceeds that of a usual robot."""
+        self._radii: dict[RobotId, float] = {}
+        """Of the robots."""
+        self.outlines = Outlines(self._poses, self._radii)
+        self._hitting: set[tuple[RobotId, str]] = set()
+        """The robots that touch an outline or a wall, each with what it touches."""
         self._touching: set[frozenset[RobotId]] = set()
         self._working: set[RobotId] = set()
         self._walks: dict[RobotId, _Walk] = {}
@@ -95,6 +101,31 @@ class Crowd:
             if other != robot and self._between(robot, other) < TOUCH_M:
                 self._touching.add(frozenset((robot, other)))
 
+    def measures(self, robot: RobotId, radius_m: float) -> None:
+        """A robot that is about to appear has some radius."""
+        self._radii[robot] = radius_m
+        if radius_m != TOUCH_M / 2:
+            self._wider_m[robot] = radius_m - TOUCH_M / 2
+
+    def is_guided(self, robot: RobotId, wall: str) -> None:
+        """A robot has moved on floor that it holds.
+
+        Parameters
+        ----------
+        wall : what of it has hit something solid; empty for nothing.
+        """
+        if not (wall or self.outlines or self._hitting):
+            return
+        found = {x: words for x, words in self.outlines.contacts(robot) if self._is_there(x)}
+        if wall:
+            found[''] = f'{wall} hits a wall'
+        before = {what for one, what in self._hitting if one == robot}
+        self._hitting ^= {(robot, what) for what in before ^ found.keys()}
+        for what in sorted(found.keys() - before):
+            self.contacts += 1
+            at = self._poses[robot]
+            self._found('I9', f'{found[what]} at ({at.x:.1f}, {at.y:.1f})')
+
     def moved(self, robot: RobotId, at: Pose2D) -> None:
         """A body has walked, or was carried, to a pose."""
         self._poses[robot] = at
@@ -103,8 +134,10 @@ class Crowd:
             if abs(pose.x - at.x) > reach_m:
                 continue
             metres = self._between(robot, other)
-            if other != robot and metres < self.least_gap_m and self._is_there(other):
-                self.least_gap_m = metres
+            own = (self._wider_m.get(x, 0.0) for x in (robot, other) if x in self._radii)
+            gap_m = metres + sum(own) if self._wider_m else metres
+            if other != robot and gap_m < self.least_gap_m and self._is_there(other):
+                self.least_gap_m = gap_m
             if other == robot or (metres > APART_M and not self._touching):
                 continue
             pair = frozenset((robot, other))

@@ -233,7 +233,7 @@ def _is_barred(robot: SimulatedRobot, task: Task) -> bool:
     """An area or a restriction leaves it no way from where it is, or will be free, or
     none to a dock afterwards."""
     machine = robot.coordinator
-    if machine is None or not robot.config.roadmap.rules.local:
+    if machine is None or not machine.own_roadmap.conditions.rules.names:
         return False
     roadmap, ledger = machine.own_roadmap, machine.ledger
     ends = (stop for one in ledger.held_by(robot.name) for stop in one.spec.stops[-1:])

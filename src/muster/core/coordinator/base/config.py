@@ -13,6 +13,7 @@ from functools import cached_property
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.consensus_bundle import BundleConfig
 from muster.core.allocation.custom import Cost
+from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import FloorGraph
 from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.membership.config import MembershipConfig
@@ -147,6 +148,8 @@ class CoordinatorConfig:
     """Of the sections of `world_file` that restrict motion and are not in `Terms`."""
     date_at: Callable[[float], float] = float
     """Gives the date at the present team time. They differ under a simulator's clock."""
+    own_body: FloorConfig | None = None
+    """The bounds on this robot's body; None: the team's, which `floor` has."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:
@@ -191,6 +194,11 @@ class CoordinatorConfig:
         """Have the same site as another configuration, with a roadmap that may be a copy."""
         for name in (*SITE_FIELDS, 'site_version'):
             object.__setattr__(self, name, roadmap if name == 'roadmap' else getattr(other, name))
+
+    @property
+    def body(self) -> FloorConfig | None:
+        """The bounds on this robot's body; None for one that takes up no room."""
+        return None if self.floor is None else self.own_body or self.floor.config
 
     def home_at(self, place: str) -> Pose2D | None:
         """Return the pose of a place, if a robot may wait there for long."""

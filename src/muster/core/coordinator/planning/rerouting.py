@@ -15,7 +15,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Reroute
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.roster import Roster
-from muster.core.coordinator.planning.site_rules import body_of
+from muster.core.coordinator.planning.site_rules import body_of, own_body_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.site.local_rules import InForce
 from muster.core.site.rules import RouteConditions
@@ -42,8 +42,11 @@ class Rerouting:
     def _take_rules(self) -> None:
         config = self._config
         self._book = config.roadmap.rules.local
-        self.has_rules = bool(self._book)
-        own = config.roadmap.copy() if self._book.restrictions else config.roadmap
+        self._too_narrow = self._book.too_narrow({}, own_body_of(config).radius_m)
+        self.has_rules = bool(self._book or self._too_narrow)
+        is_restricted = self._book.restrictions or self._too_narrow
+        is_own = is_restricted or (self.has_rules and own_body_of(config) != body_of(config))
+        own = config.roadmap.copy() if is_own else config.roadmap
         self.own_config.share_site(config, own)
         self._basis: tuple[object, ...] = ()
         self._areas = self._refusing = frozenset[str]()
@@ -52,7 +55,7 @@ class Rerouting:
 
     def follow_rules(self, ledger: Ledger, report: RobotReport, now: float) -> None:
         """Call before anything is planned, and then regularly, with the team time [s]."""
-        if not self._book:
+        if not self.has_rules:
             return
         config, now = self._config, self._config.date_at(now)
         if not self._areas_hold[0] <= now < self._areas_hold[1]:
@@ -60,7 +63,7 @@ class Rerouting:
             self._areas_hold = (now, until)
         has = Roster(config, ledger).get(config.me, config.profile)
         capabilities = set(has.capabilities).difference(report.lost_capabilities)
-        self._refusing = self._book.refusing(
+        self._refusing = self._too_narrow | self._book.refusing(
             capabilities, has.quantities, body_of(config).radius_m
         )
         self.follow(ledger)
@@ -72,7 +75,8 @@ class Rerouting:
             return
         self._basis = basis
         body_m = body_of(self._config).apart_m / 2 if self._book else 0.0
-        own = InForce(self._areas | self._refusing, body_m)
+        own_m = own_body_of(self._config).apart_m / 2 if self._book else 0.0
+        own = InForce(self._areas | self._refusing, own_m)
         conditions = RouteConditions(ledger.closed_lanes, ledger.blockers, rules=own)
         if conditions != self._conditions:
             self._conditions = conditions

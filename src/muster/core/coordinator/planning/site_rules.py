@@ -23,6 +23,11 @@ def body_of(config: CoordinatorConfig) -> FloorConfig:
     return config.floor.config if config.floor is not None else FloorConfig()
 
 
+def own_body_of(config: CoordinatorConfig) -> FloorConfig:
+    """The same for this robot's body."""
+    return config.body or FloorConfig()
+
+
 def objections_of_rules(
     spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger, robots_at: Collection[Pose2D]
 ) -> Iterator[str]:
@@ -35,12 +40,14 @@ def objections_of_rules(
     """
     book, body, skill = config.roadmap.rules.local, body_of(config), skill_of(spec, config.skills)
     stops = [at for at in map(config.roadmap.pose_of, spec.stops) if at is not None]
-    if not (book and stops) or skill is None:
+    if not stops or skill is None:
         return
     known: dict[frozenset[str], list[Rule]] = {}
 
     def against(has: RobotProfile) -> list[Rule]:
-        names = book.permanent | book.refusing(has.capabilities, has.quantities, body.radius_m)
+        names = book.permanent | book.barring(has.capabilities, has.quantities, body.radius_m)
+        if not names:
+            return []
         if names not in known:
             roadmap = config.roadmap.under(RouteConditions(rules=InForce(names, body.apart_m / 2)))
             starts = [at for at in robots_at if roadmap.is_connected(at, stops[0])] or stops[:1]
@@ -49,6 +56,8 @@ def objections_of_rules(
 
     workers = Roster(config, ledger).workers()
     robots = [has for name, has in workers.items() if spec.robot in ('', name)]
+    if not (book or any(book.too_narrow(has.quantities, body.radius_m) for has in robots)):
+        return
     capable = [
         [not shortfall(spec, skill, role, has.capabilities, has.quantities) for has in robots]
         for role in slots(spec)

@@ -26,6 +26,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.planning.backlog_plan import is_loose
 from muster.core.coordinator.planning.batch import BatchWindow
+from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.coordinator.requests.reception import REQUEST_KEY
 from muster.core.hierarchy.base.summary import guess
 from muster.core.hierarchy.parent.attendance import Attendance
@@ -114,9 +115,15 @@ class Dealer:
         one.asked.discard(prices.unit)
         for task_id, cost in zip(one.lots[prices.unit], prices.costs, strict=False):
             one.costs[task_id][prices.unit] = cost if cost >= 0 else math.inf
-            if self._config.roadmap.rules.local.restrictions and not 0 <= cost < math.inf:
+            if not 0 <= cost < math.inf and self._is_restricted(prices.unit):
                 # Summaries do not show which unit has a robot that may go there: ask others next.
                 self._given_back[task_id, prices.unit] = one.closes_at + REST_S
+
+    def _is_restricted(self, unit: GroupId) -> bool:
+        """Whether a restriction or its size may keep a robot of a unit from some places."""
+        book, summary = self._config.roadmap.rules.local, self._attendance.summaries.get(unit)
+        largest = summary.quantities if summary is not None else {}
+        return bool(book.restrictions or book.too_narrow(largest, body_of(self._config).radius_m))
 
     def tick(self, now: Instant) -> None:
         if self._round is not None:
