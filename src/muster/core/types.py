@@ -173,6 +173,8 @@ class Cargo(_Sparse, frozen=True):
     """Of a mission: the index of the step that took it up."""
     repeat: int = 0
     """Grows when a person has the robot try again within the attempt."""
+    at: Pose2D | None = None
+    """The position of `left_at`."""
 
     def __str__(self) -> str:
         where = f' was left at {self.left_at}' if self.left_at else f'{CARRIED}{self.robot}'

@@ -21,14 +21,12 @@ import msgspec
 from muster.core.coordinator.base.config import DRIVE
 from muster.core.site.renames import renamed_spec, renamed_stop
 from muster.core.types import (
-    LEVEL_MARK,
     Cargo,
     Outcome,
     Pose2D,
     Stop,
     TaskId,
     TaskSpec,
-    separation,
 )
 from muster.core.waits import Wait, WaitKind
 from muster.execution.authority import Authority
@@ -59,7 +57,7 @@ class Execution:
         skill: Skill,
         authority: Authority,
         limits: Limits,
-        places: Mapping[str, Pose2D] | None = None,
+        places: Mapping[str, Pose2D] | None = None,  # unused; programs of 0.3.0 pass it
     ) -> None:
         self.task_id = task_id
         self.attempt = attempt
@@ -69,7 +67,6 @@ class Execution:
         self.last = SkillStep(activity='starting')
         self.cargo: Cargo | None = None
         """The parcel that it has taken up, if any."""
-        self._places = places or {}
         self._skill = skill
         self._authority = authority
         self._limits = limits
@@ -81,7 +78,7 @@ class Execution:
         if body.is_holding and has_ended_early and not self._keeps_load(step):
             # Whoever takes the task over could not take the thing out of this robot's hands.
             step = dataclasses.replace(step, grip=False)
-        self._follow_cargo(step, body)
+        self._follow_cargo(step)
         if step.outcome is not None and step.result is not None:
             self._authority.results.put(self.task_id, self.attempt, step.result)
         self.last = step
@@ -120,13 +117,10 @@ class Execution:
             may_wait and is_from_before and last.outcome in FAILURES
         )
 
-    def _follow_cargo(self, step: SkillStep, body: BodyView) -> None:
+    def _follow_cargo(self, step: SkillStep) -> None:
         if step.carries and self.cargo is None:
             source = self.spec.stops[0] if self.spec.stops else Stop()
             self.cargo = Cargo(step.carries, '', self.attempt, source, step=self.spec.first_step)
-        if self.cargo is not None and step.outcome not in (None, Outcome.SUCCEEDED):
-            at = body.objects.get(self.cargo.name, body.pose)
-            self.cargo = msgspec.structs.replace(self.cargo, left_at=_where(at, self._places))
 
     def _step(self, body: BodyView, now: float, pose_problem: str) -> SkillStep:
         if self.stop_reason:
@@ -170,14 +164,6 @@ class Execution:
             detail=detail,
             trouble=trouble,
         )
-
-
-def _where(at: Pose2D, places: Mapping[str, Pose2D]) -> str:
-    """A position as `muster submit` takes it, and the nearest place."""
-    position = f'{at.x:.1f},{at.y:.1f}' + (f'{LEVEL_MARK}{at.level}' if at.level else '')
-    gaps = ((separation(at, pose), name) for name, pose in places.items())
-    metres, name = min(gaps, default=(math.inf, ''))
-    return f'{position} ({metres:.1f} m from {name})' if math.isfinite(metres) else position
 
 
 def _is_wait(wait: object) -> bool:

@@ -55,6 +55,7 @@ from muster.execution.gate import Gate
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.dead_man import DeadMan, path_for_doors
 from muster.execution.safeguards.drive_bounds import DriveBounds
+from muster.execution.safeguards.load_keeper import LoadKeeper
 from muster.execution.safeguards.obstacle_stop import OBSTACLE, stop_before_obstacles
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
@@ -67,7 +68,6 @@ from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import spots_of
 
 IDLE = SkillStep()
-AT_STOP_M = 0.5
 STILL_M, STILL_RAD, STILL_S = 0.2, 0.5, 3.0
 """A body that moves and turns less than this for so long does not get on."""
 FRESH_S = 0.4
@@ -128,8 +128,6 @@ class SkillExecutor:
         """The attempt under way."""
         self.dead_man: DeadMan | None = None
         """Takes a person's commands while they may drive the body."""
-        self.cargo: tuple[TaskId, Cargo] | None = None
-        """The newest parcel that was taken up."""
         self.wait: Wait | None = None
         """What the attempt waited for in the last step."""
         self._headway = Pose2D(0.0, 0.0), math.inf
@@ -142,7 +140,7 @@ class SkillExecutor:
         self._gate = Gate(zones, spots or spots_of(world))
         self._access = BuildingAccess(world, zones)
         self._obstacles = ObstacleMemory()
-        self._owes_release = False
+        self._loads = LoadKeeper(world, zones)
         self.zones = zones
         self._site: SwitchSite | None = None
         self._next_building: CoordinatorConfig | None = None
@@ -166,7 +164,6 @@ class SkillExecutor:
     def _take_world(self, world: World) -> None:
         self.world = world
         """The version of the site that the body works on."""
-        self._places = {name: world.pose_of(name) for name in world.places}
         self._limited_roadmap = world.roadmap() if world.speed_limits else None
 
     def _follow_site(self) -> None:
@@ -178,6 +175,9 @@ class SkillExecutor:
             assert isinstance(world, World)
             self._take_world(world)
             self._rules.take_world(world)
+            self._loads.take_world(
+                world, switch.site.config.zones if switch.site.config else self.zones
+            )
             self._next_building = switch.site.config
             if self.dead_man is not None:
                 self.dead_man.bounds = DriveBounds(world, self._body)
@@ -206,8 +206,15 @@ class SkillExecutor:
     @property
     def whereabouts(self) -> Whereabouts:
         """The zone that the body uses or needs next."""
-        seen = self._gate.whereabouts
-        return structs.replace(seen, is_riding=True) if self._access.is_riding else seen
+        seen, is_riding, load = self._gate.whereabouts, self._access.is_riding, self._loads.load
+        if is_riding or load != seen.load:
+            return structs.replace(seen, is_riding=is_riding, load=load)
+        return seen
+
+    @property
+    def cargo(self) -> tuple[TaskId, Cargo] | None:
+        """The newest parcel that was taken up."""
+        return self._loads.cargo
 
     @property
     def obstacles(self) -> tuple[Pose2D, ...]:
@@ -250,9 +257,7 @@ class SkillExecutor:
         is_driven = spec.kind == DRIVE
         self.dead_man = DeadMan(spec, DriveBounds(self.world, self._body)) if is_driven else None
         skill = self.dead_man or self._skill_for(spec)
-        self.execution = Execution(
-            task_id, attempt, spec, skill, self._authority, limits, self._places
-        )
+        self.execution = Execution(task_id, attempt, spec, skill, self._authority, limits)
         return self.execution
 
     def stop(self, reason: str) -> None:
@@ -349,7 +354,7 @@ class SkillExecutor:
             if guard is not None:
                 zones = (cleared.zone, self._gate.whereabouts.zone)
                 guard.limit(guard.steer(IDLE, view, zones, now), view, None, '', zones, now)
-            return Output(self._keep_lift_clear(IDLE, view), None, self._access.needs, level)
+            return Output(self._keep_load(IDLE, view), None, self._access.needs, level)
         standstill = self._authority.standstill
         is_paused = standstill is not None
         view = replace(
@@ -376,8 +381,6 @@ class SkillExecutor:
             zones = (cleared.zone, self._gate.whereabouts.zone)
             step = guard.limit(step, view, execution.spec, execution.task_id, zones, now)
         self._note_obstacle(here, step.obstacle, site_now)
-        if execution.cargo is not None:
-            self.cargo = (execution.task_id, execution.cargo)
         if step.outcome is not None:
             self.execution = self.dead_man = None
             step = replace(step, command=STANDING, joints=None)
@@ -414,7 +417,7 @@ class SkillExecutor:
             step = replace(step, path=(*route, *path))
         if self.dead_man is not None:
             step = replace(step, path=path_for_doors(here, step.command))
-        step = self._keep_lift_clear(self._use_building(step, here, cleared.zone, now), view)
+        step = self._keep_load(self._use_building(step, here, cleared.zone, now), view)
         if self._limited_roadmap is not None:
             step = within_speed_limit(step, here, self._limited_roadmap)
         step = self._rules.limit(no_faster_than(step, self._max_speed), here)
@@ -423,24 +426,12 @@ class SkillExecutor:
     def _use_building(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:
         return self._access.let(step, here, zone, now) if self._access else step
 
-    def _keep_lift_clear(self, step: SkillStep, view: BodyView) -> SkillStep:
-        """Put off setting a load down until the body has left the lift, unless the task wants it
-        there."""
-        if step.carries or step.grip or not view.is_holding:
-            self._owes_release = False
-        if not (view.is_holding and (self._owes_release or step.grip is False)):
-            return step
-        is_delivering = step.outcome is None and self._is_at_last_stop(view.pose)
-        self._owes_release = self._access.is_in_lift(view.pose) and not is_delivering
-        return replace(step, grip=None if self._owes_release else False)
-
-    def _is_at_last_stop(self, here: Pose2D) -> bool:
-        stops = self.execution.spec.stops if self.execution is not None else ()
-        if not stops:
-            return False
-        at = self._places.get(stops[-1].place, stops[-1].pose)
-        goal = Pose2D(at.x, at.y, 0.0, self.world.level_of(at.level))
-        return separation(here, goal) < AT_STOP_M
+    def _keep_load(self, step: SkillStep, view: BodyView) -> SkillStep:
+        is_in_lift = view.is_holding and self._access.is_in_lift(view.pose)
+        if view.is_holding:
+            view = replace(view, conditions=self._authority.conditions)
+        is_paused = self._authority.standstill is not None
+        return self._loads.let(step, view, self.execution, is_in_lift, is_paused)
 
     def _note_obstacle(self, here: Pose2D, met: Pose2D | None, now: float) -> None:
         if met is not None or self._obstacles.points:

@@ -78,6 +78,7 @@ def coordinator_config(
             tuple(world.pose_of(name) for name, one in world.places.items() if one.kind == kind)
             for kind in (EVACUATION, PARKING)
         ),
+        own_areas=frozenset(world.areas),
         tools=team.tools,
         help=HelpRules(**team.help.model_dump()),
         next_cron=next_cron,

@@ -77,7 +77,7 @@ from muster.core.coordinator.peers.terms import terms_of
 from muster.core.coordinator.planning.file_check import FileCheck
 from muster.core.coordinator.planning.rerouting import Rerouting
 from muster.core.coordinator.planning.site_alerts import SiteAlerts
-from muster.core.coordinator.planning.site_rules import areas_in_the_way
+from muster.core.coordinator.planning.site_rules import barring_areas
 from muster.core.coordinator.planning.unknown import missing_capability
 from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.coordinator.status.explanation import Explanation, explain
@@ -496,7 +496,7 @@ class Coordinator:
             missing = self.file_check.unknown.of(task)
             missing = missing or missing_capability(task.spec, self.config, self.ledger)
         now = self.time.now.node
-        barred = areas_in_the_way(task.spec, self.config, now) if task is not None else ''
+        barred = barring_areas(task, self.config, now) if task is not None else ''
         found = explain(self.ledger, task_id, now, unplaced, missing, barred)
         if found is None or task is None or not self.config.learning:
             return found

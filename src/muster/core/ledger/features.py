@@ -52,6 +52,8 @@ class Feature(enum.IntFlag):
     """A correction of team time keeps the waits that were given as durations."""
     SQUADS = enum.auto()
     """With several squads: `DismissRobot`, `NoteDepartures`, and tasks for vehicles."""
+    QUEUES = enum.auto()
+    """`ReserveResources.deadline_s` and `Cargo.at`."""
 
 
 _ALL = sum(Feature)

@@ -121,7 +121,7 @@ class RuleKeeper:
             here = self._roadmap.on_level(here)
             stops = [at for at in stops if self._leaving and separation(at, here) < AT_STOP_M]
         elif step.outcome is None:
-            stops = list(step.stops) if self._has_changed else []
+            stops = list(step.stops or step.path[-1:]) if self._has_changed else []
         elif not has_failed:
             return step
         if not stops:

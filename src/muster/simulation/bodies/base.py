@@ -23,6 +23,7 @@ from muster.core.coordinator.base.effects import (
 )
 from muster.core.coordinator.base.events import Event
 from muster.core.coordinator.execution.right_of_way import way_out_of
+from muster.core.coordinator.execution.unloading import SET_DOWN
 from muster.core.coordinator.execution.way_ahead import WAY_AHEAD
 from muster.core.coordinator.execution.way_home import WAY_HOME
 from muster.core.missions import CHARGE
@@ -172,4 +173,4 @@ def is_charge(start: StartTask) -> bool:
 
 def is_errand(start: StartTask) -> bool:
     """Whether it is a walk out of a zone, home or ahead, which concerns no other robot."""
-    return start.task_id.startswith((way_out_of(''), WAY_HOME, WAY_AHEAD))
+    return start.task_id.startswith((way_out_of(''), WAY_HOME, WAY_AHEAD, SET_DOWN))

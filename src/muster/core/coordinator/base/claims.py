@@ -41,6 +41,8 @@ class Claims:
     """Claims under way, at most one of each kind per attempt or reservation."""
 
     def __init__(self, me: RobotId, ledger: Ledger, outbox: Outbox) -> None:
+        self.withheld: TaskId = ''
+        """A task whose end the leader is not to hear of yet."""
         self._me = me
         self._ledger = ledger
         self._outbox = outbox
@@ -82,6 +84,8 @@ class Claims:
         if leader and now >= self._due:
             self._due = now + REPEAT_S * self._outbox.slowdown
             for claim in self._open.values():
+                if isinstance(claim, EndTask) and claim.task_id == self.withheld:
+                    continue
                 # A leader without the feature would drop the whole envelope, heartbeat included.
                 if not isinstance(claim, NoteCargo) or self._ledger.all_have(Feature.CARGO):
                     self._outbox.send(leader, ClaimMade(claim))

@@ -132,6 +132,8 @@ class CoordinatorConfig:
     help: HelpRules = HelpRules()
     world_file: ModelFile | None = None
     """The file with which the process was started."""
+    own_areas: frozenset[str] = frozenset()
+    """The names of the areas in that file."""
     home_places: Mapping[RobotId, str] = field(default_factory=dict)
     """The places that the team file names as homes."""
     site_version: int = 0

@@ -19,6 +19,7 @@ from muster.core.types import (
     Cargo,
     GroupId,
     Outcome,
+    Pose2D,
     Request,
     RobotId,
     RobotReport,
@@ -62,6 +63,17 @@ class RequestReceived(msgspec.Struct, frozen=True):
     request: Request
 
 
+class Load(msgspec.Struct, frozen=True):
+    """What a body says of the thing in its hands."""
+
+    is_misplaced: bool = False
+    """It would be in the way if it were set down here."""
+    is_owed: bool = False
+    """It has been given up, and the body holds it only for that reason."""
+    set_down_at: Pose2D | None = None
+    """Where the body should then walk; None while it is in a lift."""
+
+
 class Whereabouts(msgspec.Struct, frozen=True):
     """Where a body is among the zones that have room for one robot."""
 
@@ -72,6 +84,7 @@ class Whereabouts(msgspec.Struct, frozen=True):
     """`ClearZone.order` of the newest that it goes by."""
     is_riding: bool = False
     """It is in a lift between two levels, so its pose is about to change."""
+    load: Load = Load()
 
 
 class BodySensed(msgspec.Struct, frozen=True):

@@ -22,6 +22,7 @@ class Errand(enum.Enum):
     WAY_AHEAD = 'where it is to begin later'
     MAKE_ROOM = 'to where it blocks nobody'
     EVACUATE = 'to a place that is marked for evacuations'
+    SET_DOWN = 'a load where it is not in the way'
     LET_GO = 'of the parcel of a mission that has ended early'
 
 

@@ -20,6 +20,7 @@ from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.coordinator.planning.batch import BatchWindow, planning_s
 from muster.core.coordinator.planning.hopeless import is_overdue
+from muster.core.coordinator.planning.site_rules import areas_around_load
 from muster.core.ledger.commands import (
     EndTask,
 )
@@ -203,7 +204,7 @@ class Backlog:
             )
             if unable:
                 self.give_back(task, Outcome.ROBOT_FAILED, unable, now)
-            elif is_nominal and not (task.spec.deadline_s or task.spec.predecessors):
+            elif is_nominal and not (task.spec.deadline_s or task.spec.predecessors or task.cargo):
                 self._sound[task.id] = task
 
     def _reason_to_drop(self, task: Task, retires: str, at: float) -> str:
@@ -213,6 +214,8 @@ class Backlog:
             return retires or 'its deadline passed before it could be begun'
         if self._alone.has_tried(task.id, task.attempt):
             return 'its number was used for an attempt made without a leader'
+        if areas := areas_around_load(task, self._config, at):
+            return f'its load lies in or behind {areas}'
         for one in task.spec.predecessors:
             state = self._replica.ledger.tasks[one].state
             if state in (TaskState.FAILED, TaskState.CANCELLED):

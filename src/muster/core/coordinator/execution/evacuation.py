@@ -112,7 +112,7 @@ class Evacuation:
             self._hindrance = (why, why and f'at {where} {why}')
         self.evacuee = Evacuee(
             tuple(_strip(*group) for group in groups),
-            self._goal and _strip(self._goal),
+            _strip(self._goal) if self._goal is not None else None,
             self.refuge is not None and self.refuge.is_own,
             self.has_arrived,
             self._hindrance[1],

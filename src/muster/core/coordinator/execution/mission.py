@@ -17,13 +17,12 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.coordinator.base.outbox import Outbox
-from muster.core.coordinator.base.running import Errand, Running
+from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.planning.meeting_spots import step_for_body
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import NoteStep
 from muster.core.ledger.ledger import Ledger
 from muster.core.missions import (
-    DROP,
     is_same_step,
     open_pick,
     step_in_words,
@@ -32,16 +31,12 @@ from muster.core.missions import (
 )
 from muster.core.types import (
     CONFIRM,
-    LEVEL_MARK,
     MEET,
     WAITS,
     Cargo,
     Outcome,
-    Pose2D,
     Progress,
-    TaskId,
     TaskResult,
-    TaskSpec,
 )
 from muster.core.waits import Wait, WaitKind
 
@@ -160,11 +155,3 @@ class MissionRun:
     def _end(self, outcome: Outcome, detail: str, is_impossible: bool = False) -> SkillEnded:
         running = self.running
         return SkillEnded(running.task_id, running.attempt, outcome, detail, is_impossible)
-
-
-def let_go(task_id: TaskId, cargo: Cargo, at: Pose2D) -> tuple[Cargo, Running]:
-    """The record of a parcel that is set down where the robot stands, and the errand to do it."""
-    where = f'{at.x:.1f},{at.y:.1f}' + (f'{LEVEL_MARK}{at.level}' if at.level else '')
-    spec = TaskSpec(kind=DROP, exclusive=False)
-    errand = Running(f'let_go_{task_id}_{cargo.attempt}', 1, spec, errand=Errand.LET_GO)
-    return msgspec.structs.replace(cargo, left_at=where), errand

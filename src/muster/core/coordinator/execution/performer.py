@@ -32,9 +32,10 @@ from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.evacuation import EVACUATING
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.make_room import MakeRoom
-from muster.core.coordinator.execution.mission import MissionRun, let_go
+from muster.core.coordinator.execution.mission import MissionRun
 from muster.core.coordinator.execution.right_of_way import RightOfWay
 from muster.core.coordinator.execution.tools import Tools
+from muster.core.coordinator.execution.unloading import Unloading
 from muster.core.coordinator.execution.waiting import Waiting
 from muster.core.coordinator.execution.way_ahead import WayAhead
 from muster.core.coordinator.execution.work_state import LEAVES, WorkState
@@ -48,7 +49,6 @@ from muster.core.ledger.commands import (
     DescribeRobot,
     EndTask,
     FreeResources,
-    NoteCargo,
     ReadyForTask,
 )
 from muster.core.ledger.features import Feature
@@ -70,7 +70,7 @@ from muster.core.types import (
 PAUSED = 'the team is paused'
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
 NO_WORK = Prospect()
-EVACUATION_ERRANDS = (Errand.EVACUATE, Errand.WAY_OUT, Errand.MAKE_ROOM)
+EVACUATION_ERRANDS = (Errand.EVACUATE, Errand.WAY_OUT, Errand.MAKE_ROOM, Errand.SET_DOWN)
 IDLE_LOOK_S = 0.35
 """[s] between looks at the body of a robot that has nothing ahead of it, if nothing happens."""
 
@@ -110,7 +110,7 @@ class Performer:
         """The ledger's index when it was last compared with the description."""
         self._leader: RobotId = ''
         self._look_due = -math.inf
-        self._cargo: tuple[TaskId, Cargo] | None = None
+        self._unloading = Unloading(config, replica.ledger, self.state.claims, replica.incarnation)
         self._mission: MissionRun | None = None
 
     # What comes in
@@ -119,6 +119,7 @@ class Performer:
         """The body has reported; word of what it can no longer do, or can again, goes to the
         leader at once. Returns whether more has changed than its pose and its battery."""
         is_news = self._way.sensed(whereabouts)
+        self._unloading.load = whereabouts.load
         if report.mode != self.state.report.mode:
             is_news = True
             self.heartbeats.hurry()
@@ -147,14 +148,7 @@ class Performer:
 
     def carried(self, task_id: TaskId, cargo: Cargo) -> None:
         """The body has taken up a task's parcel, or has left it."""
-        if (task_id, cargo) != self._cargo:
-            self._cargo = (task_id, cargo)
-            self._note_cargo(task_id, cargo)
-
-    def _note_cargo(self, task_id: TaskId, cargo: Cargo) -> None:
-        me = self._config.me
-        cargo = msgspec.structs.replace(cargo, robot=me, repeat=self.state.help.repeat)
-        self.state.claims.make(NoteCargo(task_id, me, cargo))
+        self._unloading.carried(task_id, cargo, self.state.help.repeat)
 
     def progressed(self, event: SkillProgressed) -> bool:
         """Returns whether more may follow from it than another estimate of the task's end."""
@@ -196,8 +190,7 @@ class Performer:
         """Wait for a person, and do what they say."""
         state = self.state
         may_move = state.has_lease and not (state.is_holding() or state.is_paused())
-        task_id, cargo = self._cargo or ('', None)
-        mission = self._mission if task_id == running.task_id else None
+        mission, cargo = self._mission, self._unloading.cargo_of(running.task_id)
         has_parcel = mission is not None and cargo is not None and mission.holds(cargo)
         result = state.help.tick(running, state.report, may_move, has_parcel, now)
         if isinstance(result, SkillEnded):
@@ -218,12 +211,10 @@ class Performer:
     def _end_mission(self, mission: MissionRun, end: SkillEnded, now: float) -> None:
         """One that ends early sets its parcel down, so that the next attempt can take it."""
         self._mission = None
-        task_id, cargo = self._cargo or ('', None)
-        is_early = task_id == end.task_id and end.outcome is not Outcome.SUCCEEDED
-        errand = None
-        if is_early and cargo is not None and mission.holds(cargo):
-            left, errand = let_go(task_id, cargo, self.state.report.pose)
-            self._note_cargo(task_id, left)
+        cargo, errand = self._unloading.cargo_of(end.task_id), None
+        if end.outcome is not Outcome.SUCCEEDED and cargo is not None and mission.holds(cargo):
+            here, repeat = self.state.report.pose, self.state.help.repeat
+            errand = self._unloading.let_go(end.task_id, cargo, repeat, here)
         self._end(mission.running, end, now)
         self._set_out(errand)
 
@@ -239,7 +230,7 @@ class Performer:
             case Errand.WAY_OUT:
                 self._way.stepped_out(outcome, now)
                 return
-            case Errand.MAKE_ROOM | Errand.LET_GO:
+            case Errand.MAKE_ROOM | Errand.LET_GO | Errand.SET_DOWN:
                 return
             case Errand.WAY_HOME:
                 self.state.way_home.ended(now)
@@ -253,6 +244,8 @@ class Performer:
         if detail == RAN_LOW and self.state.charging.ran_low_again(event.task_id):
             outcome = Outcome.TASK_FAILED  # a task that outlasts every charge must not loop
         self.state.rest.ended(outcome, now)
+        if outcome is not Outcome.SUCCEEDED:
+            self._unloading.ended_early(event.task_id, now)
         if running.is_alone:
             self.alone.ended(event.task_id, outcome, detail, now)
         else:
@@ -307,6 +300,7 @@ class Performer:
         self.state.evacuation.tick(self.state.has_lease, now.steady)
         self.alone.tick(now, is_willing=not leader and self._would_work_alone(now))
         self._note_hold_up(now.steady)
+        self._unloading.tick(self.state.report.is_fit, now.steady)
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
             self._see_to_help(self.state.running, now.steady)
@@ -407,6 +401,9 @@ class Performer:
             self.state.evacuation.reset()
         if self.state.is_holding() or self.state.is_paused() or self.state.evacuation.must_stand:
             return
+        if self._unloading.is_busy:
+            self._carry_clear(now.steady)
+            return
         self._see_to_charging(prospect, now)
         if self.state.running is not None:
             return
@@ -435,6 +432,15 @@ class Performer:
         if self.state.running is None and self._may_go_ahead():
             self._set_out(self.room.set_out(now.steady))
 
+    def _carry_clear(self, now: float) -> None:
+        """Take a load out of a zone or a lift, and then to where it is not in the way."""
+        state = self.state
+        if state.running is None and state.report.is_fit and state.has_lease:
+            if self._way.should_step_out(None, can_begin=False):
+                self._set_out(self._way.step_out(state.report.pose, now))
+            else:
+                self._set_out(self._unloading.set_out(now))
+
     def _evacuate(self, now: float) -> None:
         """Leave a zone or a lift, walk to a marked place, and make room there for the next."""
         state, running = self.state, self.state.running
@@ -443,6 +449,9 @@ class Performer:
         if running is not None or not self._may_go_ahead():
             return
         here = state.report.pose
+        if self._unloading.is_busy:
+            self._carry_clear(now)
+            return
         if self._way.should_step_out(None, can_begin=False):
             self._set_out(self._way.step_out(here, now))
             return
@@ -526,8 +535,10 @@ class Performer:
 
     def _reason_to_stop(self, running: Running, prospect: Prospect, now: Instant) -> str:
         ledger = self._replica.ledger
-        if running.errand is Errand.LET_GO:
-            return ''
+        if running.errand in (Errand.LET_GO, Errand.SET_DOWN):
+            why = self._unloading.reason_to_stop(running)
+            if why or running.errand is Errand.LET_GO:
+                return why
         is_docked = running.is_charging and self.state.charging.is_docked(self.state.report)
         evacuation, is_waiting = self.state.evacuation, self.state.help.request is not None
         if evacuation.is_on or evacuation.must_stand:
@@ -545,7 +556,7 @@ class Performer:
         if running.errand is Errand.WAY_HOME:
             reason = '' if self.state.way_home.is_wanted else 'it is called back'
             return reason or self.state.reason_to_rest()
-        if running.errand in (Errand.WAY_OUT, Errand.EVACUATE):
+        if running.errand in (Errand.WAY_OUT, Errand.EVACUATE, Errand.SET_DOWN):
             return self._reason_without_authority() or self.state.reason_to_rest()
         if running.errand is Errand.MAKE_ROOM:
             reason = 'something can begin' if prospect.has_work else ''

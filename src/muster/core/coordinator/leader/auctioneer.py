@@ -39,6 +39,7 @@ from muster.core.coordinator.leader.recall import displacements, recalls, recall
 from muster.core.coordinator.leader.vehicle_bids import VehicleBids
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
+from muster.core.coordinator.planning.site_rules import areas_around_load
 from muster.core.coordinator.requests.reception import REQUEST_KEY
 from muster.core.ledger.commands import Award, AwardTasks
 from muster.core.ledger.task import Task
@@ -147,6 +148,8 @@ class Auctioneer:
             self._next_at = self._in_vain_until
             return
         waiting = self._lots.waiting(now.node)
+        if self._config.roadmap.rules.local.areas:
+            waiting = [x for x in waiting if not areas_around_load(x, self._config, now.node)]
         if not waiting:
             self._next_at = math.inf if not self._ledger.waiting_ids() else self._next_try(now)
             return

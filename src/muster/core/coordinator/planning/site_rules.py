@@ -13,7 +13,9 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.floor.config import FloorConfig
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.task import Task
 from muster.core.site.local_rules import InForce, Rule, in_words
+from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D, RobotProfile, TaskSpec
 
@@ -29,23 +31,30 @@ def own_body_of(config: CoordinatorConfig) -> FloorConfig:
 
 
 def objections_of_rules(
-    spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger, robots_at: Collection[Pose2D]
+    spec: TaskSpec,
+    config: CoordinatorConfig,
+    ledger: Ledger,
+    robots_at: Collection[Pose2D],
+    heeds_areas: bool = True,
 ) -> Iterator[str]:
-    """Why too few robots could ever do a task. Areas that end or recur only make it wait.
+    """Why too few robots could ever do a task. Areas that end or recur only make it wait, and so
+    do those that an operator has added to a working team.
 
     Parameters
     ----------
     robots_at : where the capable robots stand, if that is known. Each is taken to stand at the
         best of these, because a refusal is final.
+    heeds_areas : if not, only restrictions count.
     """
     book, body, skill = config.roadmap.rules.local, body_of(config), skill_of(spec, config.skills)
     stops = [at for at in map(config.roadmap.pose_of, spec.stops) if at is not None]
     if not stops or skill is None:
         return
+    lasting = book.permanent & config.own_areas if heeds_areas else frozenset()
     known: dict[frozenset[str], list[Rule]] = {}
 
     def against(has: RobotProfile) -> list[Rule]:
-        names = book.permanent | book.barring(has.capabilities, has.quantities, body.radius_m)
+        names = lasting | book.barring(has.capabilities, has.quantities, body.radius_m)
         if not names:
             return []
         if names not in known:
@@ -83,8 +92,27 @@ def areas_in_the_way(spec: TaskSpec, config: CoordinatorConfig, now: float) -> s
     stops = [at for at in map(config.roadmap.pose_of, spec.stops) if at is not None]
     if not (book.areas and stops):
         return ''
-    names, _ = book.areas_at(config.date_at(now), config.next_cron)
-    roadmap = config.roadmap.with_rules(InForce(names, body_of(config).apart_m / 2))
+    roadmap = _under_areas(config, now)
     ways = ((at, *stops) for at in config.starts.values() or stops[:1])
     fewest: list[Rule] = min(map(roadmap.rules_against, ways), key=len)
     return in_words(fewest)
+
+
+def areas_around_load(task: Task, config: CoordinatorConfig, now: float) -> str:
+    """The areas that keep robots from the load which an earlier attempt has left; empty if there
+    are none. Bids know only the stops of a task, so such a task must not be offered."""
+    cargo = task.cargo
+    if cargo is None or cargo.at is None or not config.roadmap.rules.local.areas:
+        return ''
+    source = config.roadmap.pose_of(cargo.source) or cargo.at
+    return in_words(_under_areas(config, now).rules_against((source, cargo.at)))
+
+
+def barring_areas(task: Task, config: CoordinatorConfig, now: float) -> str:
+    """The areas that bar a task's stops or its load; empty if there are none."""
+    return areas_in_the_way(task.spec, config, now) or areas_around_load(task, config, now)
+
+
+def _under_areas(config: CoordinatorConfig, now: float) -> Roadmap:
+    names, _ = config.roadmap.rules.local.areas_at(config.date_at(now), config.next_cron)
+    return config.roadmap.with_rules(InForce(names, body_of(config).apart_m / 2))

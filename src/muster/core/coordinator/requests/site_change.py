@@ -132,4 +132,6 @@ def _flaw(
     steps = (*spec.steps, *spec.on_cancel, *spec.on_failure)
     parts = (spec, *(step_spec(spec, step, 0) for step in steps))
     of_places = (x for one in parts for x in objections_to_places(one, config, robots_at))
-    return next(of_places, '') or next(objections_of_rules(spec, config, ledger, robots_at), '')
+    # An area always applies, and the work that it bars waits.
+    of_rules = objections_of_rules(spec, config, ledger, robots_at, heeds_areas=False)
+    return next(of_places, '') or next(of_rules, '')

@@ -29,7 +29,7 @@ from muster.core.coordinator.base.wire import (
     RequestForwarded,
 )
 from muster.core.coordinator.leader.leader_role import LeaderRole
-from muster.core.coordinator.planning.site_rules import areas_in_the_way
+from muster.core.coordinator.planning.site_rules import barring_areas
 from muster.core.coordinator.planning.unknown import UnknownWork
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.result_copies import ResultCopies
@@ -190,7 +190,7 @@ class Station:
         """
         task = self.ledger.tasks.get(task_id)
         missing = UnknownWork(self.config).of(task) if task is not None else ''
-        barred = areas_in_the_way(task.spec, self.config, at) if task is not None else ''
+        barred = barring_areas(task, self.config, at) if task is not None else ''
         return explain(self.ledger, task_id, at, None, missing, barred)
 
     def _note_leader(self, now: Instant) -> None:

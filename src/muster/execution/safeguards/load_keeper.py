@@ -1,0 +1,168 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Decides when the hands of a body open, and records where its load then lies.
+
+An attempt that ends early gives its load up. Where the load would be in the way, the body keeps it
+and names a clear spot, to which the coordinator sends it. No load is ever left in a lift.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+
+from msgspec import structs
+
+from muster.core.coordinator.base.events import Load
+from muster.core.coordinator.execution.right_of_way import way_out_of
+from muster.core.coordinator.execution.unloading import LET_GO, SET_DOWN
+from muster.core.site.rules import RouteConditions
+from muster.core.site.zones import Zones
+from muster.core.types import LEVEL_MARK, Cargo, Outcome, Pose2D, TaskId, separation
+from muster.execution.execution import Execution
+from muster.execution.safeguards.load_spots import LoadSpots
+from muster.execution.skills import BodyView, SkillStep
+from muster.execution.values import replace
+from muster.runtime.files.world_file import World
+
+AT_STOP_M = 0.5
+MOVED_M = 0.2
+"""[m] after which a body with a load looks again whether it could set that down."""
+PATIENCE_S, HEADWAY_M = 15.0, 1.0
+"""[s] for which a body may get on by less than so many metres. If it is walking, it then tries
+another spot. If it is not sent anywhere, as without a leader, it sets the load down where it is,
+because the robot that takes its task over could not take the load out of its hands."""
+ERRANDS = (LET_GO, SET_DOWN, way_out_of(''))
+
+
+class LoadKeeper:
+    """Of one body."""
+
+    def __init__(self, world: World, zones: Zones) -> None:
+        self.cargo: tuple[TaskId, Cargo] | None = None
+        """The newest parcel that was taken up."""
+        self.load = Load()
+        """For the coordinator. Replaced as a whole, so any thread may read it."""
+        self._is_carried = False
+        """That parcel has been neither delivered nor recorded as left."""
+        self._is_bare = False
+        """Its position is recorded without the nearest place, as programs expect of a mission."""
+        self._avoided: list[Pose2D] = []
+        self._headway = Pose2D(0.0, 0.0), math.inf
+        self.take_world(world, zones)
+
+    def take_world(self, world: World, zones: Zones) -> None:
+        """Go by another version of the site."""
+        self._world, self._zones = world, zones
+        self._places = {name: world.pose_of(name) for name in world.places}
+        self._spots: LoadSpots | None = None
+        self._looked: tuple[Pose2D, RouteConditions, bool] | None = None
+        self._chosen: tuple[Pose2D, RouteConditions, Pose2D | None] | None = None
+
+    def let(
+        self,
+        step: SkillStep,
+        view: BodyView,
+        execution: Execution | None,
+        is_in_lift: bool,
+        is_paused: bool,
+    ) -> SkillStep:
+        """What the hands may do of a step; an idle body passes an empty one."""
+        task = execution.task_id if execution is not None else ''
+        ends_early = step.outcome not in (None, Outcome.SUCCEEDED)
+        cargo = execution.cargo if execution is not None else None
+        if cargo is not None and (ends_early or self.cargo != (task, cargo)):
+            self.cargo, self._is_carried = (task, cargo), True
+        is_owed = self.load.is_owed and not (step.carries or step.grip)
+        gives_up = ends_early and (step.grip is False or not view.is_holding)
+        if not is_owed and (gives_up or task.startswith(LET_GO)):
+            is_owed, self._avoided, self._chosen = True, [], None
+            self._is_bare = cargo is None
+            self._headway = view.pose, view.now_s
+        if not view.is_holding:
+            if is_owed:
+                self._note_left(view)
+            self.load = Load()
+            return step
+        is_misplaced = is_in_lift or not self._is_clear(view)
+        if not (is_owed or step.grip is False):
+            self.load = Load(is_misplaced)
+            return step
+        is_at_work = bool(task) and step.outcome is None and not task.startswith(ERRANDS)
+        if is_in_lift and not (is_at_work and self._is_at_last_stop(execution, view.pose)):
+            self.load, self._headway = Load(True, True), (view.pose, view.now_s)
+            return replace(step, grip=None)
+        is_shared = execution is not None and execution.spec.robots_needed > 1
+        has_failed = step.outcome is Outcome.ROBOT_FAILED or view.is_fallen or view.fault
+        if is_owed and not (is_at_work or is_shared or has_failed):
+            spot = self._spot(view, bool(task), is_paused) if is_misplaced else None
+            if spot is not None or step.command.vx or step.command.vy:
+                self.load = Load(is_misplaced, True, spot or self.load.set_down_at)
+                return replace(step, grip=None)
+        if is_owed or self.cargo is None or task != self.cargo[0]:
+            self._note_left(view)
+        self.load, self._is_carried = Load(), False
+        return replace(step, grip=False)
+
+    def _is_clear(self, view: BodyView) -> bool:
+        looked = self._looked
+        if looked is None or looked[1] != view.conditions or _has_moved(looked[0], view, MOVED_M):
+            is_clear = self._site().is_clear(view.pose, view.conditions)
+            looked = self._looked = view.pose, view.conditions, is_clear
+        return looked[2]
+
+    def _spot(self, view: BodyView, is_walking: bool, is_paused: bool) -> Pose2D | None:
+        """Where to carry the load; None if it is to be set down here after all."""
+        here, conditions, chosen = view.pose, view.conditions, self._chosen
+        if is_paused or _has_moved(self._headway[0], view, HEADWAY_M):
+            self._headway = here, view.now_s
+        elif view.now_s - self._headway[1] > PATIENCE_S:
+            if not is_walking or chosen is None or chosen[2] is None:
+                return None
+            self._avoided.append(chosen[2])
+            self._headway, chosen = (here, view.now_s), None
+        is_elsewhere = chosen and not is_walking and _has_moved(chosen[0], view, MOVED_M)
+        if chosen is None or chosen[1] != conditions or is_elsewhere:
+            site, source = self._site(), self.cargo[1].source if self.cargo else None
+            spot = site.nearest(here, conditions, True, self._avoided, source)
+            if spot is None and not site.is_clear(here, conditions, is_strict=False):
+                spot = site.nearest(here, conditions, False, self._avoided, source)
+            chosen = self._chosen = here, conditions, spot
+        return chosen[2]
+
+    def _site(self) -> LoadSpots:
+        if self._spots is None:
+            self._spots = LoadSpots(self._world, self._zones)
+        return self._spots
+
+    def _note_left(self, view: BodyView) -> None:
+        if self.cargo is None or not self._is_carried:
+            return
+        (task, cargo), self._is_carried = self.cargo, False
+        seen = view.objects.get(cargo.name, view.pose)
+        # Perception may still have a parcel on the level where a ride began.
+        level = view.pose.level if view.is_holding else seen.level
+        at = Pose2D(round(seen.x, 2), round(seen.y, 2), 0.0, self._world.level_of(level))
+        left_at = _where(at, {} if self._is_bare else self._places)
+        self.cargo = task, structs.replace(cargo, left_at=left_at, at=at)
+
+    def _is_at_last_stop(self, execution: Execution | None, here: Pose2D) -> bool:
+        stops = execution.spec.stops if execution is not None else ()
+        if not stops:
+            return False
+        at = self._places.get(stops[-1].place, stops[-1].pose)
+        goal = Pose2D(at.x, at.y, 0.0, self._world.level_of(at.level))
+        return separation(here, goal) < AT_STOP_M
+
+
+def _has_moved(since: Pose2D, view: BodyView, metres: float) -> bool:
+    return not separation(since, view.pose) < metres
+
+
+def _where(at: Pose2D, places: Mapping[str, Pose2D]) -> str:
+    """A position as `muster submit` takes it, and the nearest place."""
+    position = f'{at.x:.1f},{at.y:.1f}' + (f'{LEVEL_MARK}{at.level}' if at.level else '')
+    gaps = ((separation(at, pose), name) for name, pose in places.items())
+    metres, name = min(gaps, default=(math.inf, ''))
+    return f'{position} ({metres:.1f} m from {name})' if math.isfinite(metres) else position
