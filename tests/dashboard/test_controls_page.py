@@ -12,6 +12,8 @@ import os
 import shutil
 import socket
 import subprocess
+import time
+from datetime import datetime
 from pathlib import Path
 
 import pytest
@@ -27,8 +29,10 @@ from muster.core.types import (
     ClearFloor,
     Pause,
     PauseRobot,
+    SavedJob,
     SetEvacuation,
     Severity,
+    Submit,
 )
 from muster.invariants.record import ALERT_RAISED
 
@@ -182,3 +186,54 @@ def test_floor_is_freed_from_an_alert_and_from_a_lost_robot(page, stage):
     page.locator('#confirm .primary').click()
     expect(page.locator('.message')).to_have_count(2)
     assert [one.robot for one in asked(stage, ClearFloor)] == ['g1_2', 'g1_3']
+
+
+@pytest.mark.browser
+def test_a_job_is_saved_and_started_at_a_time_in_the_name_of_the_operator(page, stage):
+    show = Show(stage)
+    page.locator('#new-task').click()
+    page.locator('select[name=kind]').select_option('go_to')
+    page.get_by_label('Stop 1').fill('station_1')
+    page.get_by_label('Done within').fill('600')
+    page.get_by_text('Save as a job').click()
+    page.get_by_label('Job name').fill('<b>Round')
+    page.keyboard.press('Enter')
+    expect(page.locator('.message')).to_have_count(1)
+    (saved,) = stage.contact.asked
+    show.document.hear_jobs((SavedJob(saved.name, saved.spec),))
+    show.go_on()
+    page.get_by_role('tab', name='Schedules').click()
+    page.locator('.job', has_text='<b>Round').get_by_role('button', name='Start').click()
+    for hours in (-2, 2):
+        start = datetime.fromtimestamp(time.time() + 3600 * hours)
+        page.get_by_label('Start at').fill(f'{start:%Y-%m-%dT%H:%M}')
+        page.get_by_role('button', name='Ask the team').click()
+    expect(page.locator('.message')).to_have_count(2)
+    (spec,) = (one.spec for one in asked(stage, Submit))
+    assert (spec.stops, spec.requester) == (saved.spec.stops, 'owner')
+    assert spec.earliest_start_s == pytest.approx(show.team.now + 7170, abs=60)
+    assert spec.deadline_s == pytest.approx(spec.earliest_start_s + 600)
+
+
+@pytest.mark.browser
+def test_rows_and_the_traffic_tab_say_who_waits_for_what(page, stage):
+    show = Show(stage)
+    show.document.hear_controls(Controls(paused=('g1_3',)))
+    shown = show.document.write(show.team, show.team.now, show.team.now)
+    wait = {'kind': 'zone', 'words': 'aisle_a', 'by': 'aisle_a'}
+    held = [{'line': [[0, 0]], 'radius': 0.5}]
+    shown['robots']['g1_1'] |= {'wait': wait, 'waits_for': 'g1_2', 'held': held, 'route': []}
+    shown['robots']['g1_2'] |= {'wait': wait, 'waits_for': 'g1_3', 'route': [[0, 0], [1, 1]]}
+    pending = {'kind': 'go_to', 'stops': [], 'state': 'PENDING', 'priority': 100, 'submitted': 0}
+    tasks = {'task_0001': pending, 'task_0002': pending | {'for_robot': 'g1_3'}}
+    waits = {'task_0001': [{'kind': 'area', 'words': 'the end of the spill'}]}
+    doors = {'#exit': {'state': 'unknown', 'doubt': 'its controller is silent'}}
+    stage.show(shown | {'tasks': tasks, 'waits': waits, 'doors': doors})
+    expect(page.locator('#task-row-task_0001')).to_contain_text('spill')
+    expect(page.locator('#task-row-task_0002')).to_contain_text('paused')
+    page.get_by_role('tab', name='Robots').click()
+    expect(page.locator('#robot-row-g1_1')).to_contain_text('aisle_a (behind g1_2)')
+    expect(page.locator('#robot-row-g1_3')).to_contain_text('paused')
+    page.get_by_role('tab', name='Traffic').click()
+    expect(page.locator('.traffic')).to_contain_text('g1_1 → g1_2 → g1_3: paused')
+    expect(page.locator('.traffic')).to_contain_text('exit door, unknown')

@@ -183,3 +183,21 @@ def test_a_result_is_shown_and_only_pictures_are_inline(page, stage):
     served = requests.get(download.value.url, timeout=30).headers
     assert served['Content-Type'] == 'application/octet-stream'
     assert served['Content-Disposition'].startswith('attachment')
+
+
+@pytest.mark.parametrize(('width', 'height'), [(360, 640), (780, 360)])
+def test_on_a_phone_a_driver_sees_the_whole_map_the_picture_and_the_pad(
+    page, stage, width, height
+):
+    page.set_viewport_size({'width': width, 'height': height})
+    show = Show(stage)
+    ask(show, STUCK)
+    expect(page.get_by_text('to help')).to_be_visible()
+    before = page.locator('#map').bounding_box()
+    page.get_by_role('tab', name='Help').click()
+    button(page, 'Take and drive').click()
+    ask(show, replace(STUCK, helper='owner'))
+    for part in ('.camera canvas', '.pad .button >> nth=0', '.pad .button >> nth=5'):
+        expect(page.locator(part)).to_be_in_viewport(ratio=0.95)
+    assert page.locator('#map').bounding_box() == before
+    assert before['height'] >= 200

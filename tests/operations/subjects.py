@@ -15,7 +15,7 @@ import pytest
 from muster.client import RefusedError
 from muster.core.model_versions import ModelFile, RolloutPlan, Stage
 from muster.core.rollout.plans import LADDER_FILE, version_of
-from muster.core.types import Delivery, Pause, Schedule, Step, Stop, TaskSpec, TaskState
+from muster.core.types import Delivery, Pause, SavedJob, Schedule, Step, Stop, TaskSpec, TaskState
 
 SUBJECTS = {}
 
@@ -120,6 +120,18 @@ def records(op):
     to = round(op.team.now()) + 7200.0
     op.do('set_time', to=to)
     op.until(lambda: to <= op.team.now() < to + 600)
+
+
+@covers('save_job remove_job')
+def saved_jobs(op):
+    op.is_refused('save_job', name='Nowhere', spec=walk('nowhere'))
+    op.is_refused('save_job', name=' ', spec=walk('west'))
+    op.do('save_job', name='Früh 1', spec=walk('east'))
+    op.do('save_job', name='Früh 1', spec=walk('WEST', deadline_s=600.0))
+    op.until(lambda: op.team.jobs() == [SavedJob('Früh 1', walk('west', deadline_s=600.0))])
+    op.do('remove_job', name='Früh 1')
+    op.until(lambda: not op.team.jobs())
+    op.is_refused('remove_job', name='Früh 1')
 
 
 @covers('pause hold resume evacuate end_evacuation')

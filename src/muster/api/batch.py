@@ -89,7 +89,7 @@ class BatchBody:
         kind, holder = request.get('type'), request
         if kind == 'set_schedule' and isinstance(request.get('schedule'), dict):
             path, holder = (*path, 'schedule'), request['schedule']
-        elif kind not in _WITH_SPEC:
+        elif kind not in (*_WITH_SPEC, 'save_job'):
             return
         spec, path = holder.get('spec'), (*path, 'spec')
         is_open_patch = kind == 'patch' and 'fields' not in request
@@ -102,14 +102,14 @@ class BatchBody:
             self._flaws += (((*path, *at), detail) for at, detail in models.flaws_of(error))
             holder['spec'] = {}
             return
-        if kind == 'set_schedule' and (work.deadline or work.earliest_start):
+        if kind not in _WITH_SPEC and (work.deadline or work.earliest_start):
             self._flaws.append((path, models.NO_MOMENTS))
         _fill(holder, work, 0.0)
         if kind in ('submit', 'check', 'patch'):
             request['times'] = as_stated(work.times)
         if is_open_patch:
             request['fields'] = sorted(work.spec_fields(0.0))
-        if kind != 'set_schedule':
+        if kind in _WITH_SPEC:
             self._works.append((path, holder, work))
 
 

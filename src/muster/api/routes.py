@@ -50,6 +50,7 @@ KEY_PATTERN = r'^[!#-~][ !#-~]{0,63}$|^"[ !#-~]{1,64}"$'
 _NOT_FOUND = (
     'there is no task',
     'there is no schedule',
+    'there is no saved job',
     'there is no roll-out',
     'there is no request for help',
 )
@@ -254,7 +255,7 @@ async def send_batch(call: Call) -> wire.Answers:
     return wire.Answers(tuple(await _ask(call, call.body.requests(await _now(call)))))
 
 
-# Schedules
+# Schedules and saved jobs
 
 
 @_route('GET', '/schedules', wire.Schedules)
@@ -267,6 +268,18 @@ async def list_schedules(call: Call) -> wire.Schedules:
 async def set_schedule(call: Call, key: str) -> Request:
     """Add or replace a recurring task."""
     return types.SetSchedule(key, call.body.named(call.path['name']))
+
+
+@_route('GET', '/jobs', wire.Jobs)
+async def list_jobs(call: Call) -> wire.Jobs:
+    """List the saved jobs."""
+    return wire.Jobs(tuple(map(wire.record_of_job, await call.team.jobs())))
+
+
+@_request('PUT', '/jobs/{name}', models.JobModel)
+async def save_job(call: Call, key: str) -> Request:
+    """Keep a task or mission under a name. No task is made."""
+    return types.SaveJob(key, call.path['name'], call.body.task.to_spec(0.0))
 
 
 # Models

@@ -334,6 +334,23 @@ class AsyncClient:
         """End a schedule; the tasks that it has made stay."""
         return await self.request(types.RemoveSchedule(_id(request_id), name))
 
+    async def save_job(
+        self, name: str, task: Mapping[str, Any], *, request_id: str | None = None
+    ) -> Response:
+        """Keep a task or mission under a name, from which operators start it on the dashboard."""
+        from muster.client.models import JobModel, parse
+
+        spec = parse(JobModel, {'task': _as_json(task)}).task.to_spec(0.0)
+        return await self.request(types.SaveJob(_id(request_id), name, spec))
+
+    async def remove_job(self, name: str, *, request_id: str | None = None) -> Response:
+        """Forget a saved job."""
+        return await self.request(types.RemoveJob(_id(request_id), name))
+
+    async def jobs(self) -> list[types.SavedJob]:
+        """The saved jobs, by name."""
+        return await self._transport.jobs()
+
     async def steer_rollout(
         self, ladder: str, action: RolloutAction, *, request_id: str | None = None
     ) -> Response:

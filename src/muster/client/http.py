@@ -47,6 +47,7 @@ from muster.core.types import (
     Request,
     Response,
     RobotId,
+    SavedJob,
     ScheduleStatus,
     Stop,
     TaskId,
@@ -201,6 +202,9 @@ class HttpTransport:
     async def schedules(self) -> list[ScheduleStatus]:
         found = await self._read('/schedules', wire.Schedules)
         return [wire.schedule_of_record(record) for record in found.schedules]
+
+    async def jobs(self) -> list[SavedJob]:
+        return [*map(wire.job_of_record, (await self._read('/jobs', wire.Jobs)).jobs)]
 
     async def models(self) -> Models:
         return await self._read('/models', Models)

@@ -29,7 +29,7 @@ from muster.runtime.files.units import parse_duration
 REMOTE = {'is_remote': True}
 """The validation context of input from another computer, whose time zone may differ."""
 NO_MOMENTS = (
-    'times of a recurring task count from each occurrence: give deadline_in_s and '
+    'times of a recurring task or a saved job count from each occurrence: give deadline_in_s and '
     'earliest_start_in_s'
 )
 _MOST = 1e12
@@ -464,6 +464,18 @@ class ScheduleModel(RecurrenceModel):
     def to_schedule(self) -> Schedule:
         """The schedule as the ledger holds it."""
         return self.named(self.name)
+
+
+class JobModel(Model):
+    """A task or mission that is kept under a name."""
+
+    task: WorkModel
+
+    @pydantic.model_validator(mode='after')
+    def _check_times(self) -> Any:
+        if self.task.deadline or self.task.earliest_start:
+            raise ValueError(NO_MOMENTS)
+        return self
 
 
 def parse(model: type[Parsed], value: Any) -> Parsed:

@@ -23,6 +23,7 @@ from muster.core.types import (
     Request,
     Response,
     RobotId,
+    SavedJob,
     ScheduleStatus,
     Stop,
     TaskId,
@@ -181,6 +182,8 @@ class Transport(SiteSource, Protocol):
         and the present cursor."""
 
     async def schedules(self) -> list[ScheduleStatus]: ...
+
+    async def jobs(self) -> list[SavedJob]: ...
 
     async def models(self) -> Models: ...
 

@@ -29,6 +29,7 @@ from muster.core.types import (
     RequestId,
     Response,
     RobotId,
+    SavedJob,
     Schedule,
     ScheduleStatus,
     TaskId,
@@ -131,6 +132,19 @@ class Schedules(msgspec.Struct, frozen=True):
     """All recurring tasks."""
 
     schedules: tuple[ScheduleRecord, ...]
+
+
+class JobRecord(msgspec.Struct, frozen=True):
+    """A saved job. Post its `task` to `/tasks`, or to `/missions` if it has steps."""
+
+    name: str
+    task: Work
+
+
+class Jobs(msgspec.Struct, frozen=True):
+    """All saved jobs."""
+
+    jobs: tuple[JobRecord, ...]
 
 
 class ExpectedEnds(msgspec.Struct, frozen=True):
@@ -269,6 +283,16 @@ def schedule_of_record(record: ScheduleRecord) -> ScheduleStatus:
         last_task=record.last_task,
         tasks_made=record.tasks_made,
     )
+
+
+def record_of_job(job: SavedJob) -> JobRecord:
+    """A saved job as the API shows it."""
+    return JobRecord(job.name, _work(job.spec, '_in_s'))
+
+
+def job_of_record(record: JobRecord) -> SavedJob:
+    """The inverse of `record_of_job`."""
+    return SavedJob(record.name, _spec(record.task, '_in_s'))
 
 
 def _work(spec: TaskSpec, suffix: str = '') -> dict[str, Any]:

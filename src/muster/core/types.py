@@ -619,6 +619,28 @@ class RemoveSchedule(msgspec.Struct, frozen=True, tag='remove_schedule'):
     name: str
 
 
+class SavedJob(msgspec.Struct, frozen=True):
+    """A task or mission that is kept under a name. Its times count from each submission."""
+
+    name: str
+    spec: TaskSpec
+
+
+class SaveJob(msgspec.Struct, frozen=True, tag='save_job'):
+    """Keep a task or mission under a name, or replace the one of that name. No task is made."""
+
+    request_id: RequestId
+    name: str
+    spec: TaskSpec
+
+
+class RemoveJob(msgspec.Struct, frozen=True, tag='remove_job'):
+    """Forget a saved job; the tasks that were made from it stay."""
+
+    request_id: RequestId
+    name: str
+
+
 class StartRollout(msgspec.Struct, frozen=True, tag='start_rollout'):
     """Give the team a new version of a ladder, in stages."""
 
@@ -672,6 +694,8 @@ Request: TypeAlias = (
     | NoteDelivery
     | AnswerHelp
     | SkipDelivery
+    | SaveJob
+    | RemoveJob
 )
 
 

@@ -11,7 +11,7 @@ that holds it up. What a leader has not repeated lately is left out, because it 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Mapping
 
 from muster.core.coordinator.base.views import ResourceView
 from muster.core.coordinator.status.outlook import FloorUse, Line, Outlook
@@ -37,7 +37,7 @@ class Outlooks:
             self._heard[outlook.group] = outlook, steady
 
     def add_to(
-        self, document: Document, resources: Iterable[ResourceView], steady: float
+        self, document: Document, resources: Collection[ResourceView], steady: float
     ) -> Document:
         """A copy of the document with the outlooks."""
         waits: dict[TaskId, tuple[Wait, ...]] = {}
@@ -49,12 +49,13 @@ class Outlooks:
                 floor = outlook.floor or floor
         names = document['robots'].keys() | document['vehicles'].keys()
         users = {one.name: one.user for one in resources}
+        queued_behind = {robot: one.user for one in resources for robot in one.waiting}
 
         def completed(name: RobotId, row: Document) -> Document:
             use, by = floor.get(name), row.get('wait', {}).get('by', '')
             holders = [by if by in names else '', *map(users.get, by.split(', '))]
-            if use is not None and 'wait' in row:
-                holders.append(use.waits_for)
+            if 'wait' in row:
+                holders += (use.waits_for if use else '', queued_behind.get(name))
             other = next((one for one in holders if one and one != name), '')
             return row | (_floor_of(use) if use else {}) | ({'waits_for': other} if other else {})
 

@@ -38,7 +38,7 @@ from muster.client.ros.two_teams import TwoTeams
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.remedies import Remedy
-from muster.core.types import UNREADABLE, GroupId, Response, RobotId, ScheduleStatus
+from muster.core.types import UNREADABLE, GroupId, Response, RobotId, SavedJob, ScheduleStatus
 from muster.invariants.record import Record
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import response_from_msg, time_to_msg, warning_to_msg
@@ -53,6 +53,7 @@ class _Schedules(msgspec.Struct):
     term: int
     log_index: int
     schedules: tuple[ScheduleStatus, ...]
+    jobs: tuple[SavedJob, ...] = ()
 
 
 class _Controls(msgspec.Struct):
@@ -103,8 +104,9 @@ class TeamObserver:
         self._stamp = 0.0
         """[s] team time of the newest status of any robot."""
         self.schedules: tuple[ScheduleStatus, ...] = ()
+        self.jobs: tuple[SavedJob, ...] = ()
         self.schedules_version = (-1, -1)
-        """Term and log index of `schedules`."""
+        """Term and log index of `schedules` and `jobs`."""
         self.controls = Controls()
         self.controls_version = (-1, -1)
         self._task_subscriptions: list[Any] = []
@@ -214,6 +216,7 @@ class TeamObserver:
             return
         if (told.term, told.log_index) >= self.schedules_version:
             self.schedules_version, self.schedules = (told.term, told.log_index), told.schedules
+            self.jobs = told.jobs
 
     def _hear_controls(self, message: String) -> None:
         try:

@@ -18,7 +18,7 @@ from muster.client.ros.team_link import FIND_S, LATCHED_S, Job, TeamLink, until
 from muster.client.transport import ANSWER_S, StopReport
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.rollout.status import Models
-from muster.core.types import RobotId, ScheduleStatus, TaskId
+from muster.core.types import RobotId, SavedJob, ScheduleStatus, TaskId
 from muster.ros.base.conversions import explanation_from_msg, text_to_msg
 
 BRAKE_S = 2.0
@@ -31,6 +31,12 @@ def schedules(link: TeamLink) -> Job[list[ScheduleStatus]]:
     yield from link.caught_up()
     yield from until(lambda: link.observer.schedules_version[0] >= team.term, LATCHED_S)
     return list(link.observer.schedules)
+
+
+def jobs(link: TeamLink) -> Job[list[SavedJob]]:
+    """They are published with the schedules."""
+    yield from schedules(link)
+    return list(link.observer.jobs)
 
 
 def models(link: TeamLink) -> Job[Models]:

@@ -45,6 +45,7 @@ from muster.core.types import (
     Request,
     Response,
     RobotId,
+    SavedJob,
     ScheduleStatus,
     Stop,
     TaskId,
@@ -155,6 +156,9 @@ class RosTransport(JobTransport[TeamLink]):
 
     async def schedules(self) -> list[ScheduleStatus]:
         return await self.run(queries.schedules)
+
+    async def jobs(self) -> list[SavedJob]:
+        return await self.run(queries.jobs)
 
     async def models(self) -> Models:
         return await self.run(queries.models)

@@ -307,7 +307,11 @@ class TrafficController:
         walker, plan = self.walkers[robot], self._table.plans.get(robot)
         if walker.is_silent:
             return []
-        return [plan[0].a, *(step.b for step in plan)] if plan and walker.is_led else walker.path
+        if not (plan and walker.is_led):
+            return walker.path
+        # A plan goes on from the last goal to a free spot, in case others need the goal.
+        last = next((n for n, step in enumerate(plan) if step.stay_s is not None), len(plan))
+        return [plan[0].a, *(step.b for step in plan[: last + 1])]
 
     # What robots hold
 

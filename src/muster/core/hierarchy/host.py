@@ -726,6 +726,7 @@ def _board(
         tasks=tasks,
         log_index=replica.applied_index,
         schedules=schedule_statuses(replica.ledger, config),
+        jobs=replica.ledger.jobs,
         controls=Controls(
             is_evacuating=replica.ledger.duty.is_evacuating,
             paused=replica.ledger.duty.paused,

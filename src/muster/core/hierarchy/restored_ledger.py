@@ -39,6 +39,7 @@ def restored_ledger(saved: Ledger, walkers: Collection[RobotId], now: float) -> 
     ledger.receipts, ledger.outcomes = saved.receipts, saved.outcomes
     ledger.forgotten, ledger.stated = saved.forgotten, dict(saved.stated)
     ledger.awards_made, ledger.deliveries = saved.awards_made, saved.deliveries
+    ledger.jobs = saved.jobs
     ledger.learned = replace(saved.learned, own={})  # the weights are not in a backup
     for task in ledger.open_tasks():
         if task.spec.requester == TEAM:  # the team asks again if the need is still there

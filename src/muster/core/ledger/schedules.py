@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Recurring tasks in the ledger.
+"""Recurring tasks and saved jobs in the ledger.
 
 The leader works out when a schedule is due. The ledger takes an occurrence only if it follows the
 last one that it has, so each makes one task, whichever leaders propose it.
@@ -13,11 +13,13 @@ import msgspec
 
 from muster.core.ledger.commands import FireSchedule, RemoveSchedule, SetSchedule
 from muster.core.ledger.hand_over.meetings import make_tasks
-from muster.core.ledger.requests import accept, reject
+from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
 from muster.core.time_steps import MOMENTS, Stated
+from muster.core.types import RemoveJob, SavedJob, SaveJob
 
 MOST_SCHEDULES = 1000
+MOST_JOBS = 200
 SCHEDULE, OCCURRENCE = 'schedule', 'occurrence'
 """Labels of the tasks that a schedule makes: its name, and the team time [s] it was due."""
 
@@ -84,3 +86,25 @@ def fire(state: LedgerState, command: FireSchedule) -> Applied:
         changes += *others, Change('task_submitted', task.id, data=data)
     state.schedules[name] = entry
     return Applied(tuple(changes))
+
+
+@rule.register(SaveJob)
+def save_job(request: SaveJob, state: LedgerState, at: float) -> Applied:
+    """Add or replace a saved job."""
+    others = [one for one in state.jobs if one.name != request.name]
+    if len(others) >= MOST_JOBS:
+        reason = f'the team has {MOST_JOBS} saved jobs, which is the most; remove one'
+        return reject(state, request.request_id, reason)
+    jobs = (*others, SavedJob(request.name, request.spec))
+    state.jobs = tuple(sorted(jobs, key=lambda one: one.name))
+    return accept(state, request.request_id, '', Change('job_saved', detail=request.name))
+
+
+@rule.register(RemoveJob)
+def remove_job(request: RemoveJob, state: LedgerState, at: float) -> Applied:
+    """Forget a saved job."""
+    others = tuple(one for one in state.jobs if one.name != request.name)
+    if len(others) == len(state.jobs):
+        return reject(state, request.request_id, f'there is no saved job {request.name[:64]!r}')
+    state.jobs = others
+    return accept(state, request.request_id, '', Change('job_removed', detail=request.name))

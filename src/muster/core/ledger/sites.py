@@ -38,7 +38,7 @@ def changed_meanwhile(base: int, number: int) -> str:
 
 
 def carry_renames_over(state: LedgerState) -> None:
-    """Replace former names of places in open tasks, schedules, closed lanes and blockers."""
+    """Replace former names of places in open tasks, schedules, jobs, closures and blockers."""
     names = state.duty.sites.former_names if state.duty.sites is not None else {}
     if not names:
         return
@@ -51,5 +51,6 @@ def carry_renames_over(state: LedgerState) -> None:
     for name, entry in state.schedules.items():
         schedule = replace(entry.schedule, spec=renamed_spec(entry.schedule.spec, names))
         state.schedules[name] = replace(entry, schedule=schedule)
+    state.jobs = tuple(replace(one, spec=renamed_spec(one.spec, names)) for one in state.jobs)
     state.closed_lanes = frozenset(renamed_lane(ends, names) for ends in state.closed_lanes)
     state.blockers = tuple(renamed_blocker(one, names) for one in state.blockers)

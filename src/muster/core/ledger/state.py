@@ -39,6 +39,7 @@ from muster.core.types import (
     Response,
     RobotId,
     RobotProfile,
+    SavedJob,
     Schedule,
     Standing,
     TaskId,
@@ -235,6 +236,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     deliveries: tuple[Delivery, ...] | msgspec.UnsetType = msgspec.UNSET
     vehicles: dict[RobotId, VehicleRecord] | msgspec.UnsetType = msgspec.UNSET
     stated: dict[TaskId, dict[str, Stated]] | msgspec.UnsetType = msgspec.UNSET
+    jobs: tuple[SavedJob, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -302,6 +304,8 @@ class LedgerState:
         self.last_stamp = 0.0
         """[s] team time of the newest command that has one; 0 in a ledger of release 0.2."""
         self.schedules: dict[str, ScheduleEntry] = {}
+        self.jobs: tuple[SavedJob, ...] = ()
+        """By name."""
         self.rollouts = Rollouts()
         self.learned = TeamModel()
         self.duty = Duty()
@@ -365,6 +369,7 @@ class LedgerState:
             deliveries=self.deliveries or msgspec.UNSET,
             vehicles=dict(self.vehicles) or msgspec.UNSET,
             stated=dict(self.stated) or msgspec.UNSET,
+            jobs=self.jobs or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -390,6 +395,7 @@ class LedgerState:
         self.last_stamp = contents.last_stamp or 0.0
         self.crowding = contents.crowding or 0.0
         self.schedules = {one.schedule.name: one for one in contents.schedules or ()}
+        self.jobs = contents.jobs or ()
         self.rollouts = contents.rollouts or Rollouts()
         self.learned = contents.learned or TeamModel()
         self.awards_made = contents.awards_made

@@ -21,6 +21,7 @@ from muster.core.types import (
     RequestId,
     RobotId,
     RobotProfile,
+    SaveJob,
     SetSchedule,
     Submit,
     TaskId,
@@ -35,7 +36,8 @@ class Role(str, enum.Enum):
     """Each role includes those before it."""
 
     DISPATCHER = 'dispatcher'
-    """Submits, amends, takes back, interrupts, confirms and cancels tasks, and sets schedules."""
+    """Submits, amends, takes back, interrupts, confirms and cancels tasks, sets schedules and
+    saves jobs."""
     OPERATOR = 'operator'
     """Pauses, resumes, closes lanes, clears floor, sends robots home, steers roll-outs, releases
     stops, ends evacuations, acknowledges alerts, changes the site, and helps and drives robots."""
@@ -57,7 +59,7 @@ class Team(Protocol):
     @property
     def robots(self) -> Collection[RobotId]: ...
 
-    def check_work(self, request: Submit | Amend | SetSchedule) -> str:
+    def check_work(self, request: Submit | Amend | SetSchedule | SaveJob) -> str:
         """Return why no squad can do the work, or nothing if one can."""
 
     def task_that_keeps(self, robot: RobotId, out_of: GroupId) -> TaskId:

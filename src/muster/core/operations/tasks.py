@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Operations on tasks and schedules."""
+"""Operations on tasks, schedules and saved jobs."""
 
 from __future__ import annotations
 
@@ -142,5 +142,12 @@ ROWS = (
             'the schedule is removed',
             'Remove a schedule. Tasks that it has already created are kept.',
         ),
+    ),
+    _work('save_job', types.SaveJob, feature=Feature.KEPT_WAITS),
+    _row(
+        'remove_job',
+        types.RemoveJob,
+        feature=Feature.KEPT_WAITS,
+        http=Http('DELETE', '/jobs/{name}', 'Forget a saved job.'),
     ),
 )

@@ -24,6 +24,7 @@ from muster.dashboard.markers import markers_of
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.parcels import ParcelObserver
 from muster.dashboard.resources import ResourceObserver
+from muster.dashboard.server.past_events import recall_events
 from muster.dashboard.server.site_follower import SiteFollower
 from muster.dashboard.server.site_watch import SiteWatch
 from muster.dashboard.web.audience import Audience
@@ -105,10 +106,12 @@ class Follower:
         )
         self._knows_lanes = False
         self._site_watch = SiteWatch(node)
+        self._recall = recall_events(link, self._document.recall_events)
         self._parcels = ParcelObserver(node, self._document.hear_objects)
         self._markers = node.create_publisher(MarkerArray, of_team(node, TEAM_MARKERS), qos.STATE)
 
     def turn(self, link: TeamLink) -> None:
+        next(self._recall, None)
         is_watched = bool(self._audience.size)
         if is_watched or time.monotonic() - self._scraped_at < SCRAPED_S:
             link.want_tasks()
@@ -151,6 +154,7 @@ class Follower:
         self._shown_at, self._has_news = time.monotonic(), False
         document, heard, steady = self._document, link.observer, time.monotonic()
         document.hear_schedules(heard.schedules)
+        document.hear_jobs(heard.jobs)
         document.hear_controls(heard.controls)
         document.hear_remedies(heard.remedies)
         if heard.team is not None:

@@ -16,6 +16,7 @@
     ends       [s] when tasks should end, by id; only those for which their robots can say
     cut_off    pending tasks to which closed lanes leave no way, by id
     schedules  by `#` and name
+    jobs       saved, likewise
     parcels    by name: where each was last seen, or else where the world file puts it
     controls   the evacuation, paused robots, acknowledgements, requests for help, site versions
     alerts     that have not ended, by robot and code, with their remedies
@@ -50,6 +51,7 @@ from muster.core.types import (
     Blocker,
     Pose2D,
     RobotId,
+    SavedJob,
     ScheduleStatus,
     Stop,
     TaskId,
@@ -66,6 +68,7 @@ from muster.dashboard.web.rows import (
     UNHEARD_S,
     controls_row,
     event_row,
+    job_row,
     member_row,
     point_of,
     robot_row,
@@ -168,6 +171,8 @@ class TeamDocument:
         self._traffic = LiveTraffic(None, self._ledger_task)
         self._told_schedules: tuple[ScheduleStatus, ...] = ()
         self._schedules: Document = {}
+        self._told_jobs: tuple[SavedJob, ...] = ()
+        self._jobs: Document = {}
         self._models: Document = {'rollouts': [], 'ladders': []}
         self._parcels = Parcels(None)
         self._robot_rows: Document = {}
@@ -187,6 +192,11 @@ class TeamDocument:
         if schedules is not self._told_schedules:
             self._told_schedules = schedules
             self._schedules = {f'#{one.schedule.name}': schedule_row(one) for one in schedules}
+
+    def hear_jobs(self, jobs: tuple[SavedJob, ...]) -> None:
+        """Take in all saved jobs."""
+        if jobs is not self._told_jobs:
+            self._told_jobs, self._jobs = jobs, {f'#{one.name}': job_row(one) for one in jobs}
 
     def hear_controls(self, controls: Controls) -> None:
         """Take in what operators have set."""
@@ -253,6 +263,10 @@ class TeamDocument:
         elif record.kind == 'task_done':
             self._traffic.meter.add_done(record.task_id, record.subject)
 
+    def recall_events(self, records: Iterable[Record]) -> None:
+        """Take in what happened before anything was heard. It changes only the list of events."""
+        self._events.recall(one for one in records if one.kind != ENDS_EXPECTED)
+
     def recall_lanes(
         self, closed: Iterable[tuple[str, str]], blockers: Iterable[Blocker] = ()
     ) -> None:
@@ -302,6 +316,7 @@ class TeamDocument:
             'ends': {one.id: end for one in self._held if (end := self._ends.of(one))},
             'cut_off': self._find_cut_off([view.pose for view in bodies.values()]),
             'schedules': self._schedules,
+            'jobs': self._jobs,
             'models': self._models,
             'parcels': self._parcels.shown,
             'alerts': self._alerts,

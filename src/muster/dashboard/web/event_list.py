@@ -10,6 +10,7 @@ Each robot publishes its own events, so they arrive in any order and are matched
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Hashable, Iterable
 from dataclasses import dataclass, field
 
 from muster.core.types import RobotId, Severity, TaskId
@@ -101,8 +102,28 @@ class EventList:
     def __init__(self) -> None:
         self._rows = Tail(EVENTS)
         self._commands: deque[_Command] = deque(maxlen=REMEMBERED)
+        self._records: deque[Record] = deque(maxlen=EVENTS)
+        self._recalled: set[Hashable] = set()
 
     def add(self, record: Record) -> None:
+        """List an event as it is heard."""
+        if not self._recalled or _identity(record) not in self._recalled:
+            self._list(record)
+
+    def recall(self, records: Iterable[Record]) -> None:
+        """Put earlier events in their places, except those that are listed already."""
+        known = {_identity(one): one for one in self._records}
+        new = {key: one for one in records if (key := _identity(one)) not in known}
+        if new:
+            merged = sorted((*new.values(), *self._records), key=lambda one: one.at)[-EVENTS:]
+            self._rows, self._recalled = Tail(EVENTS), {*map(_identity, merged)}
+            self._commands.clear()
+            self._records.clear()
+            for record in merged:
+                self._list(record)
+
+    def _list(self, record: Record) -> None:
+        self._records.append(record)
         row = event_row(record)
         if record.kind in _INTERNAL and record.severity == Severity.INFO:
             row['severity'] = Severity.DEBUG.name
@@ -131,3 +152,12 @@ class EventList:
             known = _Command(_STOP if is_effect else record.kind, record.at, self._rows.add({}))
             self._commands.append(known)
         return known
+
+
+def _identity(record: Record) -> Hashable:
+    """The same for an event as a robot has published it, and as an archive has kept it."""
+    if 'entry' in record.data:
+        return record.kind, record.task_id, str(record.data['entry']), record.detail
+    if record.kind in _EFFECTS:
+        return record.kind, record.subject, record.data.get('request_id') or round(record.at)
+    return record.kind, record.robot, record.incarnation, record.sequence, record.at, record.detail

@@ -8,13 +8,15 @@ An archive gives events only in order, so all are read once, a few seconds' wort
 
 from __future__ import annotations
 
+import math
 import statistics
 import time
-from collections import Counter
+from collections import Counter, defaultdict
 
 from muster.client.errors import EventsLostError, FailedError
 from muster.client.transport import Transport
 from muster.core.ledger.history import Event, position_of
+from muster.core.types import TaskId
 from muster.dashboard.web.merge_patch import Document
 
 READ_S = 2.0
@@ -47,6 +49,19 @@ class HelpHistory:
             self._events += page.of_kinds((_ASKED, _ANSWERED, _ENDED)).events
             self._cursor, self._is_complete = page.cursor, not page.events
         self._events = [event for event in self._events if (event.at or 0.0) >= since]
+
+    def waits(self) -> dict[TaskId, list[tuple[float, float]]]:
+        """[s] when each task began and ceased to wait for a person; inf if it has not ceased."""
+        spans: dict[tuple[TaskId, str], tuple[float, float]] = {}
+        for event in self._events:
+            at, key = event.at or 0.0, (event.task_id, event.data['id'])
+            spans[key] = (
+                (at, math.inf) if event.kind == _ASKED else (at - event.data['waited_s'], at)
+            )
+        waits = defaultdict(list)
+        for (task_id, _), span in spans.items():
+            waits[task_id].append(span)
+        return waits
 
     def figures(self, begin: float) -> Document:
         """The requests that were made since `begin`, by cause and by outcome."""

@@ -65,9 +65,9 @@ class _History:
         await self._read(since)
         await self._help.read(since)
         robots = [one.robot for one in status.team.robots if one.unfit_reason != WITNESS]
-        first_at = min(self._first_at, now)
+        first_at, waits = min(self._first_at, now), self._help.waits()
         return {
-            name: figures(self._ended.values(), robots, max(now - seconds, first_at), now)
+            name: figures(self._ended.values(), robots, max(now - seconds, first_at), now, waits)
             | {'help': self._help.figures(now - seconds)}
             for name, seconds in PERIODS_S.items()
         }

@@ -12,6 +12,8 @@ import math
 from collections.abc import Mapping
 from typing import Any
 
+import msgspec
+
 from muster.core.coordinator.base.views import (
     Controls,
     GroupView,
@@ -22,7 +24,16 @@ from muster.core.coordinator.base.views import (
 )
 from muster.core.ledger.missions import awaits_confirmation, steps_done
 from muster.core.ledger.task import Task
-from muster.core.types import Pose2D, ScheduleStatus, Severity, Stop
+from muster.core.types import (
+    Pose2D,
+    SavedJob,
+    ScheduleStatus,
+    Severity,
+    Stop,
+    TaskSpec,
+    asked_by,
+    person_of,
+)
 from muster.core.vehicles.messages import VehicleView
 from muster.core.waits import Wait
 from muster.dashboard.condition import condition
@@ -182,7 +193,7 @@ def task_row(task: Task) -> Document:
         'is_critical': spec.is_critical,
         'backup': task.backup,
         'failures': task.failures,
-        'requester': spec.requester,
+        'requester': _giver(task),
         'changes': task.amended is not None,
         'labels': [f'{name}={value}' for name, value in spec.labels.items()],
         'for_robot': spec.robot,
@@ -206,12 +217,10 @@ def task_row(task: Task) -> Document:
 
 def schedule_row(status: ScheduleStatus) -> Document:
     """A recurring task."""
-    schedule, spec = status.schedule, status.schedule.spec
-    stops = spec.stops or [stop for step in spec.steps for stop in step.stops]
+    schedule = status.schedule
     return {
         'name': schedule.name,
-        'kind': spec.kind,
-        'stops': [*map(_stop, stops)],
+        **_work(schedule.spec),
         'every_s': schedule.every_s,
         'cron': schedule.cron,
         'time_zone': schedule.time_zone,
@@ -219,6 +228,24 @@ def schedule_row(status: ScheduleStatus) -> Document:
         'last_task': status.last_task,
         'made': status.tasks_made,
     }
+
+
+def job_row(job: SavedJob) -> Document:
+    """A saved job. Its specification is text, because a merge patch cannot carry a null."""
+    spec = msgspec.json.encode(job.spec).decode()
+    return {'name': job.name, **_work(job.spec), 'spec': spec}
+
+
+def _work(spec: TaskSpec) -> Document:
+    stops = spec.stops or [stop for step in spec.steps for stop in step.stops]
+    return {'kind': spec.kind, 'stops': [*map(_stop, stops)]}
+
+
+def _giver(task: Task) -> str:
+    """The person behind a task. Commands and old pages put their own name into `requester`."""
+    named = task.spec.requester
+    is_program = named in ('', 'dashboard') or named.startswith('muster ')
+    return person_of(task.request_id) if is_program and asked_by(task.request_id) else named
 
 
 def _stop(stop: Stop) -> Any:

@@ -11,11 +11,11 @@ from __future__ import annotations
 import math
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from muster.core.ledger.task import Task
-from muster.core.types import CARGO_MARK, RobotId, TaskState
+from muster.core.types import CARGO_MARK, RobotId, TaskId, TaskState
 from muster.dashboard.web.merge_patch import Document
 
 MOST_CAUSES = 8
@@ -36,6 +36,7 @@ class EndedTask:
     """0 if it never did."""
     ended_at: float
     cause: str
+    id: TaskId = ''
 
     @classmethod
     def of(cls, task: Task) -> EndedTask:
@@ -47,21 +48,31 @@ class EndedTask:
             task.started_at or (task.awarded_at if is_done else 0.0),
             task.ended_at,
             _cause(task) if task.state is TaskState.FAILED else '',
+            task.id,
         )
 
 
 def figures(
-    tasks: Iterable[EndedTask], robots: Iterable[RobotId], begin: float, end: float
+    tasks: Iterable[EndedTask],
+    robots: Iterable[RobotId],
+    begin: float,
+    end: float,
+    help_waits: Mapping[TaskId, Iterable[tuple[float, float]]] | None = None,
 ) -> Document:
-    """The figures of a period. `robots` are listed even if they did nothing."""
+    """The figures of a period. `robots` are listed even if they did nothing.
+
+    `help_waits` are the times from and to which tasks waited for a person, which is no use.
+    """
     ended = [task for task in tasks if task.ended_at >= begin]
     begun = [task for task in ended if task.started_at]
     states = Counter(task.state for task in ended)
     waits = sorted(max(task.started_at - task.due_at, 0.0) for task in begun)
     worked_s: defaultdict[RobotId, float] = defaultdict(float, dict.fromkeys(robots, 0.0))
     for task in begun:
+        spans = (help_waits or {}).get(task.id, ())
+        seconds = _seconds_outside(spans, max(task.started_at, begin), task.ended_at)
         for robot in task.crew:
-            worked_s[robot] += max(task.ended_at - max(task.started_at, begin), 0.0)
+            worked_s[robot] += seconds
     causes = Counter(task.cause for task in ended if task.cause).most_common()
     if rare := causes[MOST_CAUSES:]:
         causes[MOST_CAUSES:] = [('other causes', sum(count for _, count in rare))]
@@ -77,6 +88,15 @@ def figures(
         'causes': causes,
         'use': [[robot, round(min(s / span_s, 1.0), 4)] for robot, s in sorted(worked_s.items())],
     }
+
+
+def _seconds_outside(spans: Iterable[tuple[float, float]], begin: float, end: float) -> float:
+    """How much of a period lies in none of the spans, which may overlap."""
+    seconds = 0.0
+    for since, until in (*sorted(spans), (end, end)):
+        seconds += max(min(since, end) - begin, 0.0)
+        begin = max(begin, until)
+    return seconds
 
 
 def _cause(task: Task) -> str:

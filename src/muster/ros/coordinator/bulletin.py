@@ -26,7 +26,7 @@ from muster.core.coordinator.base.views import Board, Controls, DiskView
 from muster.core.coordinator.status.outlook import Outlook, TaskWaits
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
-from muster.core.types import GroupId, Instant, ScheduleStatus
+from muster.core.types import GroupId, Instant, SavedJob, ScheduleStatus
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import (
     robot_view_to_msg,
@@ -104,7 +104,7 @@ class Bulletin:
         self._waits: defaultdict[GroupId, TaskWaits] = defaultdict(TaskWaits)
         self._outlook_due = -math.inf
         self._level = ''
-        self._schedules: tuple[int, tuple[ScheduleStatus, ...]] | None = None
+        self._schedules: tuple[int, tuple[ScheduleStatus, ...], tuple[SavedJob, ...]] | None = None
         self._controls: tuple[int, Controls] | None = None
         self._status_due = -math.inf
         self._diagnostics_due = -math.inf
@@ -200,9 +200,11 @@ class Bulletin:
             self._controls = board.view.term, board.controls
             self._tell_json(names.TEAM_CONTROLS, board, controls=board.controls)
         self._tell(status, team_view_to_msg(board.view, stamp))
-        if not board.group and (board.view.term, board.schedules) != self._schedules:
-            self._schedules = board.view.term, board.schedules
-            self._tell_json(names.TEAM_SCHEDULES, board, schedules=board.schedules)
+        if not board.group and (board.view.term, board.schedules, board.jobs) != self._schedules:
+            self._schedules = board.view.term, board.schedules, board.jobs
+            self._tell_json(
+                names.TEAM_SCHEDULES, board, schedules=board.schedules, jobs=board.jobs
+            )
         if whole_list in self._drafts:
             return
         news = self._news[board.group].take(board.tasks, board.view.term, now.steady)

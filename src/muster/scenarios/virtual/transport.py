@@ -24,7 +24,7 @@ from muster.client.transport import (
 )
 from muster.core.coordinator.status.explanation import Explanation, explain_ended
 from muster.core.rollout.status import Models, RobotModels, merged, summaries_of
-from muster.core.types import Request, Response, RobotId, ScheduleStatus, Stop, TaskId
+from muster.core.types import Request, Response, RobotId, SavedJob, ScheduleStatus, Stop, TaskId
 from muster.runtime.storage.archive import Query
 from muster.scenarios.virtual import bodies
 from muster.scenarios.virtual.link import VirtualLink
@@ -80,6 +80,10 @@ class VirtualTransport(JobTransport[VirtualLink]):
     async def schedules(self) -> list[ScheduleStatus]:
         await self.run(VirtualLink.found)
         return list(self._link.observer.boards[''].schedules)
+
+    async def jobs(self) -> list[SavedJob]:
+        await self.run(VirtualLink.found)
+        return list(self._link.observer.boards[''].jobs)
 
     async def models(self) -> Models:
         return await self.run(_models)

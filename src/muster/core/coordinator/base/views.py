@@ -21,6 +21,7 @@ from muster.core.types import (
     Pause,
     Pose2D,
     RobotId,
+    SavedJob,
     ScheduleStatus,
     TaskId,
 )
@@ -246,3 +247,4 @@ class Board(msgspec.Struct, frozen=True, kw_only=True):
     """Of the ledger that `tasks` are from."""
     schedules: tuple[ScheduleStatus, ...] = ()
     controls: Controls = Controls()
+    jobs: tuple[SavedJob, ...] = ()

@@ -14,6 +14,7 @@ from muster.core.types import (
     CONFIRM,
     MISSION,
     WAITS,
+    SaveJob,
     Schedule,
     Step,
     TaskSpec,
@@ -77,6 +78,17 @@ def _step_flaws(step: Step, index: int) -> Iterator[str]:
         yield f'stops: {CONFIRM} takes none, as the robot waits where it is; put a go_to before it'
     if step.kind not in WAITS and step.timeout_s:
         yield f'timeout_s: only {CONFIRM} has one; give the mission a deadline instead'
+
+
+def saved_job_flaws(job: SaveJob) -> Iterator[str]:
+    """Why a saved job is refused, whatever the team can do."""
+    name = job.name
+    if not (name.strip(' .') and name.isprintable() and len(name) <= 64 and '/' not in name):
+        yield f'name: {name[:64]!r} must be 1 to 64 printable characters, without "/"'
+    if job.spec.predecessors or job.spec.starts_with:
+        yield 'a saved job cannot depend on other tasks; make a mission of them'
+    if max(job.spec.deadline_s, job.spec.earliest_start_s) >= LONGEST_INTERVAL_S:
+        yield 'the times of a saved job count from each submission: give durations, not dates'
 
 
 def schedule_flaws(schedule: Schedule, config: CoordinatorConfig, now: float) -> Iterator[str]:

@@ -30,6 +30,7 @@ from muster.core.types import (
     Patch,
     Pose2D,
     Request,
+    SaveJob,
     SetLane,
     SetSchedule,
     Submit,
@@ -38,7 +39,7 @@ from muster.core.types import (
 
 MOST_CONFLICTS = 20
 """The conflicts that one refusal lists. The ledger keeps its text."""
-NAMING_PLACES = (Submit, Amend, Patch, Check, SetSchedule, SetLane)
+NAMING_PLACES = (Submit, Amend, Patch, Check, SaveJob, SetSchedule, SetLane)
 """The requests that are judged by the map."""
 
 
@@ -47,7 +48,7 @@ def with_present_names(request: Request, ledger: Ledger) -> Request:
     if ledger.duty.sites is None or not (names := ledger.duty.sites.former_names):
         return request
     match request:
-        case Submit() | Amend() | Patch() | Check():
+        case Submit() | Amend() | Patch() | Check() | SaveJob():
             return replace(request, spec=renamed_spec(request.spec, names))
         case SetSchedule(schedule=one):
             return replace(request, schedule=replace(one, spec=renamed_spec(one.spec, names)))

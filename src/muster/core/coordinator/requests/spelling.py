@@ -19,6 +19,7 @@ from muster.core.types import (
     Check,
     Patch,
     Request,
+    SaveJob,
     SetSchedule,
     Step,
     Submit,
@@ -42,7 +43,7 @@ class Spelling:
 
     def corrected(self, request: Request) -> Request:
         """The request in the team's own spelling."""
-        if isinstance(request, Submit | Amend | Patch | Check):
+        if isinstance(request, Submit | Amend | Patch | Check | SaveJob):
             return replace(request, spec=self._spec(request.spec))
         if isinstance(request, SetSchedule):
             schedule = request.schedule

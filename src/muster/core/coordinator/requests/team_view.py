@@ -16,7 +16,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.requests.amendment import reason_to_refuse_change
 from muster.core.coordinator.requests.intake import reason_to_refuse
-from muster.core.coordinator.requests.job_checks import schedule_flaws
+from muster.core.coordinator.requests.job_checks import saved_job_flaws, schedule_flaws
 from muster.core.coordinator.requests.together import Crews, task_that_needs
 from muster.core.ledger.ledger import Ledger
 from muster.core.operations.table import operation_of
@@ -27,6 +27,7 @@ from muster.core.types import (
     Pose2D,
     Request,
     RobotId,
+    SaveJob,
     SetSchedule,
     Submit,
     TaskId,
@@ -63,7 +64,7 @@ class CheckedTeam:
     def robots(self) -> Collection[RobotId]:
         return {robot for crew in self.squads.values() for robot in crew}
 
-    def check_work(self, request: Submit | Amend | SetSchedule) -> str:
+    def check_work(self, request: Submit | Amend | SetSchedule | SaveJob) -> str:
         first = self.configs[0]
         if isinstance(request, SetSchedule):  # its task's times count from each occurrence
             flaw = next(schedule_flaws(request.schedule, first, self.now), '')
@@ -71,6 +72,8 @@ class CheckedTeam:
                 Submit(request.request_id, request.schedule.spec), (), 0.0
             )
         asked = Submit(request.request_id, request.spec)
+        if isinstance(request, SaveJob):
+            return next(saved_job_flaws(request), '') or self._check_spec(asked, (), 0.0)
         reason = self._check_spec(asked, self.poses_for(request.spec), self.now)
         if reason or not isinstance(request, Amend):
             return reason

@@ -82,6 +82,8 @@
  * @property {string} last_task
  * @property {number} made
  *
+ * @typedef {{name: string, kind: string, stops: Stop[], spec: string}} Job a saved one; `spec` is JSON
+ *
  * @typedef {{at: Point, size: number, is_seen?: boolean}} Parcel
  *
  * @typedef {object} Parameter see `muster.execution.skill_parameters`
@@ -250,6 +252,7 @@
  * @property {Record<string, Door>} doors by # and name
  * @property {Record<string, Lift>} lifts likewise
  * @property {Record<string, Schedule>} schedules by # and name
+ * @property {Record<string, Job>} jobs likewise
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Event>} alerts
@@ -260,6 +263,6 @@
  * @property {Traffic} traffic
  * @property {Record<string, {what: string, needs_duration: boolean}>} failures that a simulator offers
  *
- * @typedef {{kind: 'task' | 'robot' | 'squad' | 'place' | 'lane' | 'new' | 'schedule', id: string}} Choice
+ * @typedef {{kind: 'task' | 'robot' | 'squad' | 'place' | 'lane' | 'new' | 'schedule' | 'job', id: string}} Choice
  */
 export {};

@@ -1,13 +1,15 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
-/** The form for a new task, mission or schedule. Its places are clicked on the map, or typed. */
+/** The form for a new task, mission, schedule or saved job. Its places are clicked on the map, or typed. */
 
 import { element, icon } from '../parts/elements.js';
 import { place, plain } from '../parts/words.js';
 import { confirm } from '../steer/confirm.js';
 import { checked, field, select } from './fields.js';
+import { jobButtons } from './jobs.js';
 import { recurrence } from './recurrence.js';
+import { startTime } from './start.js';
 import { CONFIRM, work } from './step.js';
 import { stepList } from './steps.js';
 
@@ -56,18 +58,33 @@ export function composer(team, start, steering, map, choose) {
   const robot = select([['', 'Any'], ...[...Object.keys(team.now.robots), ...commanded].map((name) => [name, name])]);
   const labels = checked(element('input', { placeholder: 'order=4711, ward=3' }), readLabels);
   const repeat = recurrence(Boolean(start.isRecurring));
+  const begin = startTime(team);
+  const jobName = element('input', { maxlength: 64, placeholder: 'Morning round', name: 'job' });
+  const save = element('button.button', { type: 'button', onclick: saveJob }, 'Save');
+  const saving = element('details', {}, element('summary', {}, 'Save as a job'), element('div.saving', {}, field('Job name', jobName), save));
+  // Enter in this field must not give the team the task.
+  jobName.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => {
+    if (event.key !== 'Enter') return;
+    event.preventDefault();
+    saveJob();
+  });
   const places = Object.keys(team.now.floor.places ?? {}).map((name) => element('option', { value: name }));
   const submit = element('button.button.primary', { type: 'submit' }, 'Ask the team');
   const form = element(
     'form.body.composer',
     { onsubmit: send },
+    start.isRecurring ? '' : jobButtons(team, choose),
     field('What', kind),
     room,
-    element('div.pair', {}, field('Priority', priority), field('Done within, seconds', deadline), field('Robot', robot), field('Labels', labels)),
+    element('div.pair', {}, field('Priority', priority), field('Done within, seconds', deadline), field('Robot', robot), field('Labels', labels), begin.node),
     repeat.node,
+    saving,
     element('datalist', { id: 'places' }, ...places),
     element('div.choices', {}, submit),
   );
+  const showStart = () => begin.show(!repeat.read());
+  repeat.node.addEventListener('change', showStart);
+  showStart();
   kind.addEventListener('change', () => {
     const isMission = kind.value === MISSION;
     room.replaceChildren(isMission ? mission : single.node);
@@ -95,8 +112,8 @@ export function composer(team, start, steering, map, choose) {
     map.markStops(stops());
   }
 
-  /** As `muster.core.types.TaskSpec`. @param {number} from the team's time at which the deadline begins to run */
-  function spec(from) {
+  /** As `muster.core.types.TaskSpec`, with a deadline that counts from its start. */
+  function spec() {
     const read = (/** @type {typeof steps} */ list) => list.steps().map((step) => step.read());
     const what =
       kind.value === MISSION
@@ -105,16 +122,15 @@ export function composer(team, start, steering, map, choose) {
     return {
       ...what,
       priority: Number(priority.value),
-      deadline_s: deadline.value ? from + Number(deadline.value) : 0,
+      deadline_s: Number(deadline.value),
       robot: robot.value,
       labels: readLabels(labels.value),
-      requester: 'dashboard',
     };
   }
 
   async function submitTask() {
     const said = `${plain(kind.value)} ${stops().map(place).join(' → ')}`;
-    const answer = await steering.ask({ type: 'submit', spec: spec(team.now.now) }, ({ task_id }) => `${task_id}: ${said}`);
+    const answer = await steering.ask(begin.submission(spec()), ({ task_id }) => `${task_id}: ${said}`);
     // Whoever has gone on to something else is not called back.
     if (answer && isOpen) choose({ kind: 'task', id: answer.task_id });
   }
@@ -123,8 +139,16 @@ export function composer(team, start, steering, map, choose) {
   async function setSchedule(times) {
     const text = 'A schedule of this name exists.';
     if (team.now.schedules[`#${times.name}`] && !(await confirm(`Replace ${times.name}?`, text, 'Replace it'))) return;
-    const request = { type: 'set_schedule', schedule: { ...times, spec: spec(0) } };
+    const request = { type: 'set_schedule', schedule: { ...times, spec: { ...spec(), requester: steering.who } } };
     if ((await steering.ask(request, () => `The schedule ${times.name} is set.`)) && isOpen) choose(null);
+  }
+
+  async function saveJob() {
+    const name = jobName.value.trim();
+    if (!name) return jobName.focus();
+    if (!form.reportValidity()) return;
+    if (team.now.jobs[`#${name}`] && !(await confirm(`Replace ${name}?`, 'A job of this name exists.', 'Replace it'))) return;
+    await steering.ask({ type: 'save_job', name, spec: spec() }, () => `The job ${name} is saved.`);
   }
 
   /** @param {SubmitEvent} event */

@@ -4,6 +4,7 @@
 /** What is chosen, below the lists: kept up to date, and put away with Escape. */
 
 import { composer } from '../compose/composer.js';
+import { jobStarter } from '../compose/jobs.js';
 import { byId, element, icon, say } from '../parts/elements.js';
 import { laneDetails } from './lane.js';
 import { placeDetails } from './place.js';
@@ -44,6 +45,7 @@ export function details(team, steering, map, choose) {
     place: (id) => placeDetails(team, id, steering, choose),
     lane: (id) => laneDetails(team, id, steering),
     new: (id) => composer(team, { place: id }, steering, map, choose),
+    job: (id) => jobStarter(team, id, steering, map, choose),
     schedule: () => composer(team, { isRecurring: true }, steering, map, choose),
   };
 

@@ -30,6 +30,7 @@ export function taskDetails(team, id, steering) {
     crew: 'robot',
     age: 'for',
     submitted: 'submitted',
+    earliest: 'starts from',
     deadline: 'deadline',
     after: 'after',
     backup: 'stands by',
@@ -84,9 +85,9 @@ export function taskDetails(team, id, steering) {
     }
   }
 
-  /** The same anew, without a deadline that has passed. */
+  /** The same anew, in the name of whoever asks now, and without times that have passed. */
   async function repeat() {
-    const { deadline_s, first_step, ...wanted } = spec;
+    const { deadline_s, earliest_start_s, first_step, requester, ...wanted } = spec;
     await steering.ask({ type: 'submit', spec: wanted }, ({ task_id }) => `${task_id} does ${id} again.`);
   }
 
@@ -151,6 +152,7 @@ export function taskDetails(team, id, steering) {
         crew: (task.crew ?? []).join(', '),
         age: isOpen(task) ? age(task, now) : '',
         submitted: clock(task.submitted),
+        earliest: task.earliest ? moment(task.earliest, now) : '',
         deadline: task.deadline ? deadline(task, now) : '',
         after: (task.after ?? []).join(', '),
         backup: task.backup ?? '',

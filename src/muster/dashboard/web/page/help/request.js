@@ -76,6 +76,7 @@ export function requestCard(team, { id, robot, task_id, cause, step }, steering,
         wantsPad = false;
         pad.focus();
         node.scrollIntoView({ block: 'nearest' });
+        pad.node.scrollIntoView({ block: 'nearest' });
       }
     },
   };

@@ -27,6 +27,7 @@ function blank() {
     doors: {},
     lifts: {},
     schedules: {},
+    jobs: {},
     models: {},
     parcels: {},
     alerts: {},

@@ -4,7 +4,8 @@
 /** Which part of the floor is seen, and how large. Metres in the map frame, y up; pixels, y down. */
 
 const CLOSEST = 400;
-const MARGIN = 28;
+/** Pixels around the floor. A view that is lower than LOW, as on a phone, has none to spare. */
+const [MARGIN, LOW_MARGIN, LOW] = [28, 8, 320];
 
 export class Viewport {
   /** pixels per metre */
@@ -31,8 +32,9 @@ export class Viewport {
 
   /** @param {[number, number, number, number]} bounds x and y of two corners */
   fit([x1, y1, x2, y2]) {
-    const across = (this.width - 2 * MARGIN) / Math.max(x2 - x1, 1);
-    const up = (this.height - 2 * MARGIN) / Math.max(y2 - y1, 1);
+    const margin = this.height < LOW ? LOW_MARGIN : MARGIN;
+    const across = (this.width - 2 * margin) / Math.max(x2 - x1, 1);
+    const up = (this.height - 2 * margin) / Math.max(y2 - y1, 1);
     this.scale = Math.min(Math.max(Math.min(across, up), 0.2), 120);
     this.#farthest = this.scale / 3;
     this.x = (x1 + x2) / 2;

@@ -93,7 +93,7 @@ export function eventsView(team, choose, steering) {
     }
     search.count(counts);
     const listed = numbers.reverse().flatMap((number) => [number, ...(parts.get(number) ?? [])]);
-    rows.list(listed, 'Nothing has happened since this page is served.', true);
+    rows.list(listed, 'Nothing has happened yet.', true);
   }
 
   /** Who has seen an alert, or the button that says so. @param {string} key its robot and its code */

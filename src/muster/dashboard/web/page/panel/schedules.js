@@ -1,7 +1,7 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
-/** The recurring tasks: when each is next due, and what it has made. */
+/** The recurring tasks: when each is next due, and what it has made. Below them, the saved jobs. */
 
 import { element, say } from '../parts/elements.js';
 import { duration, plain, stops } from '../parts/words.js';
@@ -22,6 +22,21 @@ export function schedulesView(team, steering, choose) {
   /** @type {Map<string, ReturnType<typeof row>>} */
   const rows = new Map();
 
+  const jobs = element('div');
+
+  /** @param {import('../types.js').Job} job */
+  function jobRow(job) {
+    const { name } = job;
+    async function forget() {
+      if (!(await confirm(`Remove ${name}?`, 'The tasks that were made from it stay.', 'Remove it'))) return;
+      await steering.ask({ type: 'remove_job', name }, () => `The job ${name} is removed.`);
+    }
+    const start = element('button.button', { type: 'button', onclick: () => choose({ kind: 'job', id: name }) }, 'Start …');
+    const remove = element('button.button.grave', { type: 'button', onclick: forget }, 'Remove …');
+    const about = element('div', {}, element('b', {}, name), element('p', {}, `${plain(job.kind)} ${stops(job)}`));
+    return element('li.job', {}, about, element('div.choices', { hidden: Boolean(steering.mayNot) }, start, remove));
+  }
+
   /** @param {string} name */
   function row(name) {
     const [what, when] = [element('p'), element('p.quiet')];
@@ -38,8 +53,13 @@ export function schedulesView(team, steering, choose) {
   return {
     name: 'schedules',
     title: 'Schedules',
-    node: element('section.view', {}, element('div.controls', {}, element('div', {}, add)), element('div.schedules', {}, nothing, list)),
-    update() {
+    node: element('section.view', {}, element('div.controls', {}, element('div', {}, add)), element('div.schedules', {}, nothing, list, jobs)),
+    /** @param {import('../live/team.js').Patch | null} patch */
+    update(patch) {
+      if (!patch || patch.jobs) {
+        const saved = Object.values(team.now.jobs).map(jobRow);
+        jobs.replaceChildren(...(saved.length ? [element('h2', {}, 'Saved jobs'), element('ul', {}, ...saved)] : []));
+      }
       const { schedules, now } = team.now;
       add.disabled = Boolean(steering.mayNot);
       for (const [key, { node }] of rows) {

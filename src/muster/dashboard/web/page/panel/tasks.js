@@ -61,10 +61,11 @@ export function tasksView(team, choose) {
         crew: element('span'),
         age: element('span.number'),
         outlook: element('span.outlook'),
+        giver: element('span.giver', { title: 'Who gave the task' }),
       };
       const what = element('span', {}, parts.kind, parts.step, ' ', parts.labels, ' ', parts.stops);
       const bar = element('div.progress', { role: 'progressbar', 'aria-label': 'Progress' }, parts.share);
-      return { ...parts, what, bar, children: [parts.sign, parts.id, what, parts.crew, parts.age, parts.outlook, bar] };
+      return { ...parts, what, bar, children: [parts.sign, parts.id, what, parts.crew, parts.age, element('span.second', {}, parts.outlook, parts.giver), bar] };
     },
     fill(parts, id) {
       const task = team.now.tasks[id];
@@ -91,7 +92,8 @@ export function tasksView(team, choose) {
       const [wait, end] = [waitsFor(id, team.now), expectedEnd(id, team.now)];
       const state = wait ? `waits for ${wait}` : stateOf(task);
       const last = end ? `should end ${end}` : task.state === 'FAILED' ? task.why : '';
-      say(parts.outlook, last ? `${state} · ${last}` : state);
+      say(parts.outlook, [state, last].filter(Boolean).join(' · '));
+      say(parts.giver, task.requester ?? '');
       if (parts.outlook.title !== state) parts.outlook.title = state;
       const title = `${id}: ${stateOf(task)}${share ? `, ${percent(share)}` : ''}${task.why ? `. ${task.why}` : ''}`;
       if (parts.what.title !== title) parts.what.title = title;
