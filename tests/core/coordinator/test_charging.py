@@ -146,6 +146,15 @@ def test_a_robot_goes_to_the_nearest_dock_that_is_free() -> None:
     assert charges(team, 'r2') == [('charge@dock', 2)]
 
 
+def test_a_robot_that_must_charge_for_urgent_work_goes_before_an_emptier_one() -> None:
+    team = chargers(3, r1=0.2, r3=0.35)
+    set_battery(team, 'r2', 0.2)
+    team.run(1.0)
+    submit(team, priority=150, **LONG)
+    team.run(2.0)
+    assert queue(team) == ('r1', 'r3', 'r2')
+
+
 def test_a_closed_way_leads_to_another_dock() -> None:
     team = chargers(docks=(EAST, WEST))
     team.ask(SetLane('lane', 'dock', 'shelf', is_closed=True))

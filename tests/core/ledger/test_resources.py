@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 import msgspec
+import pytest
 
 from muster.core.ledger.commands import ForgetRobot, FreeResources, ReserveResources
+from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import MOST_OVERTAKEN
 
@@ -51,6 +53,16 @@ def test_urgent_work_goes_first_but_takes_nothing_away() -> None:
     assert reserve(stage, 'c', 'aisle', priority=200) == []
     assert free(stage, 'a') == ['c']
     assert free(stage, 'c') == ['b']
+
+
+@pytest.mark.parametrize(('features', 'first'), [(Feature.QUEUES, 'c'), (0, 'b')])
+def test_the_earlier_deadline_goes_first_once_every_robot_knows_that_rule(features, first):
+    stage = Stage()
+    stage.ledger.enabled = int(features)
+    reserve(stage, 'a', 'aisle')
+    reserve(stage, 'b', 'aisle', deadline_s=900)
+    reserve(stage, 'c', 'aisle', deadline_s=60)
+    assert free(stage, 'a') == [first]
 
 
 def pass_by(stage: Stage, turns: int) -> str:

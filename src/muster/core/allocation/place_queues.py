@@ -25,6 +25,7 @@ import numpy as np
 
 from muster.core.allocation.formulation import Formulation
 from muster.core.allocation.outline import Outline
+from muster.core.queues import Rank, Urgency, rank
 from muster.core.types import TaskId, TaskSpec
 
 Place = tuple[float, float, str]
@@ -37,18 +38,29 @@ class Visit(NamedTuple):
     arrival_s: float
     """The work cannot begin sooner."""
     work_s: float
-    precedence: tuple[float, ...]
-    """Of the visits that wait, the one with the least goes first."""
+    rank: Rank
+    """The length of the work stands for the order of arrival, which is not known yet."""
     is_under_way: bool = False
+    planned_s: float = math.inf
+    """When the present plan has it begin. Equal tasks keep that order, or they would be traded for
+    nothing."""
 
     def ends_s(self, free_s: float) -> float:
         """When the work ends, if the place is free from then on."""
         return max(free_s, self.arrival_s) + self.work_s
 
+    def gives_way_to(self, other: Visit, free_s: float) -> bool:
+        """Whether a visit that is under way lets a waiting one go first."""
+        is_there_first = max(free_s, self.arrival_s) <= other.arrival_s
+        is_urgent = other.rank.outranks(self.rank)
+        return other.ends_s(free_s) <= self.arrival_s or (is_urgent and not is_there_first)
+
     def under_way(self, ends_in_s: float) -> Visit:
         """The rest of the visit, once a robot has set out for it."""
         left_s = min(self.work_s, max(ends_in_s, 0.0))
-        return Visit(self.place, max(ends_in_s - left_s, 0.0), left_s, (), is_under_way=True)
+        return Visit(
+            self.place, max(ends_in_s - left_s, 0.0), left_s, self.rank, is_under_way=True
+        )
 
 
 def visit_of(spec: TaskSpec, outline: Outline, at: float) -> Visit | None:
@@ -61,9 +73,8 @@ def visit_of(spec: TaskSpec, outline: Outline, at: float) -> Visit | None:
     pose, work_s = outline.entry, outline.work_s
     if pose is None or work_s <= 0.0 or len(spec.stops) != 1 or spec.robots_needed > 1:
         return None
-    precedence = (-spec.priority, spec.deadline_s or math.inf, work_s)
     arrival_s = max(spec.earliest_start_s - at, 0.0)
-    return Visit((pose.x, pose.y, pose.level), arrival_s, work_s, precedence)
+    return Visit((pose.x, pose.y, pose.level), arrival_s, work_s, rank(Urgency.of(spec), work_s))
 
 
 def free_for_each(lots: Mapping[TaskId, Visit], held: Sequence[Visit]) -> dict[TaskId, float]:
@@ -95,10 +106,8 @@ def free_for_all(
             (slot,) = stated.slots_of(task_id)
             if soonest[slot] == math.inf:
                 continue
-            # Equal tasks keep their present order, or they would be traded for nothing.
-            precedence = (*visit.precedence, present.get(slot, math.inf))
             arrival_s = max(visit.arrival_s, soonest[slot])
-            visit = Visit(visit.place, arrival_s, visit.work_s, precedence)
+            visit = visit._replace(arrival_s=arrival_s, planned_s=present.get(slot, math.inf))
         queues[visit.place].append((task_id, visit))
     return {
         task_id: free_s
@@ -119,23 +128,24 @@ def with_queues(stated: Formulation, place_free: Mapping[TaskId, float]) -> Form
 def _free_times(visits: Sequence[Visit]) -> list[float]:
     """[s] when those before each visit have left one place; ties go by position.
 
-    A visit that is under way lets only those go first that end before it arrives.
+    A visit that is under way lets only those go first that end before it arrives, and more urgent
+    ones that are there before it begins.
     """
     by_arrival = sorted(((one.arrival_s, index) for index, one in enumerate(visits)), reverse=True)
     under_way = [visits[index] for _, index in by_arrival if visits[index].is_under_way]
     coming = [index for _, index in by_arrival if not visits[index].is_under_way]
-    waiting: list[tuple[tuple[float, ...], int]] = []
+    waiting: list[tuple[Rank, float, int]] = []
     free_s, found = 0.0, [0.0] * len(visits)
     while coming or waiting:
         until_s = free_s if waiting else max(free_s, visits[coming[-1]].arrival_s)
         while coming and visits[coming[-1]].arrival_s <= until_s:
             index = coming.pop()
-            heapq.heappush(waiting, (visits[index].precedence, index))
-        visit = visits[waiting[0][1]]
-        if under_way and under_way[-1].arrival_s < visit.ends_s(free_s):
+            heapq.heappush(waiting, (visits[index].rank, visits[index].planned_s, index))
+        visit = visits[waiting[0][-1]]
+        if under_way and not under_way[-1].gives_way_to(visit, free_s):
             visit = under_way.pop()
         else:
-            found[heapq.heappop(waiting)[1]] = free_s
+            found[heapq.heappop(waiting)[-1]] = free_s
         free_s = visit.ends_s(free_s)
     return found
 

@@ -30,7 +30,14 @@ from muster.core.floor.config import LAPSE_S
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.evacuation import RollCall
 from muster.core.floor.graph import FloorGraph
-from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport, FloorRequest, Intent
+from muster.core.floor.messages import (
+    FloorGrant,
+    FloorRedirect,
+    FloorReport,
+    FloorRequest,
+    Intent,
+    Strip,
+)
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
 from muster.core.site.rules import RouteConditions
@@ -106,6 +113,8 @@ class FloorService:
         self._life = rng.getrandbits(31)
         self._request: FloorRequest | None = None
         self._sent: FloorReport | None = None
+        self._wants: tuple[Strip | None, float] = None, 0.0
+        """The body's goals, and since when it has had them."""
         self._grant: FloorGrant | None = None
         self._is_enforced = False
         self._contact: RobotId = ''
@@ -219,6 +228,8 @@ class FloorService:
             request = replace(request, goals=None, path=None, needs_floor=walks, is_working=False)
         is_answered = self._grant is not None and now < self._grant.heard_at + LAPSE_S
         coordinator.departure.is_controlled = is_answered or not request.senses_others
+        if request.goals != self._wants[0]:
+            self._wants = request.goals, now
         report = FloorReport(
             self._life,
             now,
@@ -226,6 +237,9 @@ class FloorService:
             coordinator.can_make_room,
             self.intent,
             evacuee=coordinator.evacuee,
+            begun=coordinator.departure.begun,
+            urgency=coordinator.urgency if request.goals else None,
+            waited_s=round(now - self._wants[1]) if request.goals else 0,
         )
         contact = self._find_controller(now)
         is_busy = request.goals or request.needs_floor or len(request.held.centimetres) > 2
@@ -431,5 +445,6 @@ def _gist(grant: FloorGrant) -> tuple[object, ...]:
         grant.recorded,
         grant.is_recalled,
         grant.refuge,
+        grant.contender,
         grant.turn and (grant.turn.task, grant.turn.in_s > 0),
     )

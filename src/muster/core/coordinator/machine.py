@@ -64,6 +64,7 @@ from muster.core.coordinator.execution.forecast import Forecast
 from muster.core.coordinator.execution.learning import OwnLearning
 from muster.core.coordinator.execution.performer import Performer
 from muster.core.coordinator.execution.position_alert import PositionAlert
+from muster.core.coordinator.execution.right_of_way import urgency_of
 from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.leader.leadership import Leadership
 from muster.core.coordinator.peers.accord import Accord
@@ -107,6 +108,7 @@ from muster.core.membership.units import (
     UnitReport,
 )
 from muster.core.membership.watch import Watch
+from muster.core.queues import Urgency
 from muster.core.raft.messages import Append, AppendReply
 from muster.core.rollout.agent import ModelOrder, RolloutAgent
 from muster.core.site.roadmap import Roadmap
@@ -282,6 +284,11 @@ class Coordinator:
         return self._performer.can_make_room
 
     @property
+    def urgency(self) -> Urgency:
+        """What the body's work claims in the queues on the floor."""
+        return urgency_of(self._performer.state.running, self.ledger)
+
+    @property
     def evacuee(self) -> Evacuee | None:
         """The robot's part in an evacuation, for the traffic controller."""
         return self._performer.state.evacuation.evacuee
@@ -304,6 +311,7 @@ class Coordinator:
         """Take note of where an idle body is to go, when it may begin its next task, and whether a
         busy one is held up for good."""
         room, state, departure = self._performer.room, self._performer.state, self.departure
+        departure.contender = grant.contender
         if state.evacuation.is_on and grant.refuge != state.evacuation.refuge:
             state.evacuation.refuge, self._work_due = grant.refuge, -math.inf
         if departure.intent is not None and grant.turn != departure.turn:

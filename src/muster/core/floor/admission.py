@@ -13,13 +13,15 @@ from __future__ import annotations
 import bisect
 import math
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from muster.core.allocation.priority import HIGH_PRIORITY
 from muster.core.floor.dead_ends import DeadEnds
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Intent, Turn
 from muster.core.floor.walker import Walker
+from muster.core.queues import MOST_OVERTAKEN, Rank, Urgency, rank
 from muster.core.types import RobotId
 
 EARLY_S = 45.0
@@ -52,10 +54,12 @@ class Admission:
         self._dead_ends = DeadEnds(graph)
         self._admitted: dict[RobotId, tuple[Intent, float]] = {}
         """The intents that may begin, and until when each counts if it is not repeated."""
+        self._passed: dict[int, tuple[float, set[tuple[RobotId, float]]]] = {}
+        """By task that waits: since when, and the later requests that have gone before it."""
         self._stands: dict[RobotId, tuple[complex, float]] = {}
 
     def update(self, walkers: Collection[Walker], now: float) -> None:
-        """Answer the intents: those with the highest priority first, and then the oldest tasks."""
+        """Answer the intents in the order of `muster.core.queues`, by the age of their tasks."""
         heard = [one for one in walkers if not one.is_silent]
         before, self._admitted, self.turns = self._admitted, {}, {}
         waiting: list[tuple[Walker, Intent]] = []
@@ -68,20 +72,42 @@ class Admission:
                 self._answer(walker, intent, 0, now)
             else:
                 waiting.append((walker, intent))
+        self._passed = {x.task: self._passed.get(x.task, (now, set())) for _, x in waiting}
         if not waiting:
             self._stands.clear()
             return
         places = {at for _, intent in waiting for at in self._graph.line(intent.stops)}
         busy: defaultdict[complex, list[tuple[float, float]]] = defaultdict(list)
-        under_way = sorted(heard, key=lambda x: x.wants_since if x.goals and not x.intent else now)
+        under_way = sorted(heard, key=lambda x: (not x.goals or bool(x.intent), x.rank))
+        for one in under_way:
+            if one.urgency.priority >= HIGH_PRIORITY or one.urgency.deadline_s:  # it never asked
+                later = (x for _, x in waiting if self._passed[x.task][0] < one.wants_since)
+                self._note_passed(later, one.goals, (one.name, one.wants_since))
         visits = [visit for one in under_way for visit in self._under_way(one, places, now)]
         for visit in sorted(visits, key=lambda one: not one.is_inside):
             _book(busy[visit.place], visit)
-        for walker, intent in sorted(waiting, key=lambda x: (-x[1].priority, x[1].task)):
+        for walker, intent in sorted(waiting, key=lambda x: self._rank(x[1])):
             wanted = self._visits(walker, self._graph.line(intent.stops), intent.stay_s)
             waits = (_book(busy[x.place], x) for x in wanted if not x.is_inside)
             seconds = math.ceil(max(0.0, max(waits, default=0.0) - EARLY_S))
+            if len(self._passed[intent.task][1]) >= MOST_OVERTAKEN:
+                seconds = 0  # Otherwise those that never ask could keep it waiting for ever.
             self._answer(walker, intent, min(seconds, 10**9), now)
+            if not seconds:
+                older = (x for _, x in waiting if x.task < intent.task)
+                self._note_passed(older, self._graph.line(intent.stops), (walker.name, now))
+
+    def _rank(self, intent: Intent) -> Rank:
+        return rank(Urgency(intent.priority), intent.task, len(self._passed[intent.task][1]))
+
+    def _note_passed(
+        self, intents: Iterable[Intent], goals: Sequence[complex], by: tuple[RobotId, float]
+    ) -> None:
+        """Count a request against those intents that lead into the same dead end."""
+        deep = {at for at in goals if self._dead_ends.at(at)}
+        for intent in intents:
+            if not deep.isdisjoint(self._graph.line(intent.stops)):
+                self._passed[intent.task][1].add(by)
 
     def _answer(self, walker: Walker, intent: Intent, in_s: int, now: float) -> None:
         self.turns[walker.name] = Turn(intent.task, in_s)

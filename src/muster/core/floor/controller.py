@@ -21,7 +21,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
-from muster.core.floor import geometry
+from muster.core.floor import geometry, occupancy
 from muster.core.floor.admission import Admission
 from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
 from muster.core.floor.dispatcher import Dispatcher
@@ -40,6 +40,7 @@ from muster.core.floor.passages import PassageUse
 from muster.core.floor.timetable import Step, Timetable
 from muster.core.floor.uncertainty import FirstPoses, Slack, shapes_of, with_earlier_places
 from muster.core.floor.walker import Walker
+from muster.core.queues import Urgency
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D, RobotId
 
@@ -132,7 +133,7 @@ class TrafficController:
         was_silent, walker.is_silent = walker.is_silent, False
         walker.heard_at, walker.can_make_room = now, report.can_make_room
         walker.was_recorded, walker.intent = False, report.intent
-        walker.evacuee = report.evacuee
+        walker.evacuee, walker.urgency = report.evacuee, report.urgency or Urgency()
         if walker.is_acknowledged:
             walker.number, walker.granted = request.number, ()
         elif not walker.granted:  # it has restarted, and the last grant is not for this process
@@ -152,6 +153,9 @@ class TrafficController:
             doubt = with_earlier_places(doubt, walker.doubt)
         self._note_doubt(walker, doubt)
         self._note_footprint(walker, Footprint(request.radius_cm, request.is_fallen))
+        if report.begun != walker.begun:
+            walker.begun = report.begun
+            occupancy.note_next_task(graph, walker, self.walkers.values(), now)
         walker.path = graph.line(request.path) if request.path else []
         goals = graph.line(request.goals) if request.goals else []
         if goals != walker.goals:
@@ -159,6 +163,8 @@ class TrafficController:
                 walker.wants_since, walker.fails_since, walker.yielded_s = now, math.inf, 0.0
                 walker.plans_at = walker.checks_at = walker.must_steer_until = -math.inf
                 walker.is_beside, walker.waits_for = False, ''
+                walker.overtaken_by.clear()
+                walker.wants_since -= report.waited_s if before.number < 0 else 0
             walker.goals = goals
             if walker.is_led and not self.dispatcher.serves_goals(walker):
                 walker.plans_at = -math.inf
@@ -300,6 +306,7 @@ class TrafficController:
             walker.request.held if walker.is_disputed else None,
             walker.is_recalled,
             refuge=self._refuges.answers.get(robot),
+            contender=occupancy.contender(self._graph, walker, self.walkers.values()),
         )
 
     def route_of(self, robot: RobotId) -> list[complex]:

@@ -113,10 +113,10 @@ class Dispatcher:
         led = [one for one in self._walkers.values() if one.goals and one.can_be_led]
         served = {walker: self.serves_goals(walker) for walker in led}
         due = [one for one in led if now >= one.plans_at]
-        newest = max((one.wants_since for one in due if not served[one]), default=-math.inf)
+        last = max((one.rank for one in due if not served[one]), default=None)
         queued = (x for x in led if not served[x] and x.fails_since == math.inf and x not in due)
-        due += [one for one in queued if one.wants_since < newest]  # nobody jumps a queue
-        for walker in sorted(due, key=lambda one: (served[one], one.wants_since)):
+        due += [one for one in queued if last and one.rank < last]  # nobody jumps a queue
+        for walker in sorted(due, key=lambda one: (served[one], one.rank)):
             if self.visits >= budget or is_settling:
                 return
             if served[walker]:
@@ -263,17 +263,32 @@ class Dispatcher:
         )
 
     def _restore_order(self, walker: Walker) -> None:
-        """Drop the plans of robots that asked later and are to stay at one of a robot's goals,
-        unless they get there before it could."""
+        """Drop the plans of robots that rank lower and are to stay at one of a robot's goals,
+        unless they get there before it could. A more urgent robot passes short visits too."""
         for other in self._walkers.values():
-            end = self._table.plans[other.name][-1]
-            if other.wants_since <= walker.wants_since or end.is_held:
+            if other.rank <= walker.rank:
                 continue
-            if self._claims(other, walker.stops) and not self._is_movable(other):
+            end: Step | None = self._table.plans[other.name][-1]
+            if not self._claims(other, walker.stops) or self._is_movable(other):
+                is_passed = walker.rank.outranks(other.rank) and self._are_rivals(walker, other)
+                end = self.last_step(other) if is_passed and other.can_be_led else None
+            if end is not None and not end.is_held:
                 query = self._rest_query(walker)
                 metres, spots = self._to(end.b, query), self._spots_at(query.start, query)
                 if any(query.at + metres[spot] / query.speed < end.ends for spot in spots):
                     self.drop_plan(other)
+
+    def _are_rivals(self, walker: Walker, other: Walker) -> bool:
+        """Whether another robot's last goal is one of a robot's own."""
+        spacing_m = self._table.spacing_m
+        return any(abs(a - b) < spacing_m for a in walker.stops for b in other.stops[-1:])
+
+    def _note_overtaking(self, walker: Walker) -> None:
+        """Count a robot's new plan against those that asked for its goal before it."""
+        for other in self._walkers.values():
+            is_earlier = other.wants_since < walker.wants_since and self._are_rivals(other, walker)
+            if is_earlier and not self.serves_goals(other):
+                other.overtaken_by.add((walker.name, walker.wants_since))
 
     def _claims(self, walker: Walker, goals: Sequence[complex]) -> bool:
         """Whether a robot's plan ends with a long stay at one of some goals."""
@@ -315,6 +330,7 @@ class Dispatcher:
         self._table.replace(walker.name, held, steps)
         walker.waits_for_goals, walker.fails_since, walker.waits_for = [], math.inf, ''
         walker.plans_at, walker.makes_room = self._now + REVIEW_S, False
+        self._note_overtaking(walker)
 
     def _wait(
         self,

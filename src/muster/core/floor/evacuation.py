@@ -16,6 +16,7 @@ import numpy as np
 import scipy
 
 from muster.core.floor import geometry
+from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import ANY_ZONE, FloorGraph
 from muster.core.floor.messages import Evacuee, Refuge
@@ -77,12 +78,14 @@ class Refuges:
     def _heed(self, staying: Collection[Walker], closed: Collection[Lane]) -> None:
         """Measure routes around closed lanes, and around the robots that will not move."""
         graph = self._graph
-        legs = [leg for x in staying for line, _ in x.shapes for leg in geometry.segments(line)]
+        shapes = ((line, room_m) for one in staying for line, room_m in one.shapes)
+        reach_m = graph.config.apart_m + TRACK_M
+        legs = [(*leg, reach_m + m) for line, m in shapes for leg in geometry.segments(line)]
         if (legs, closed) == self._basis:
             return
         self._basis, self._to = (legs, closed), {}
         self._arcs = graph.metres(closed, ANY_ZONE, 0.6)
-        near = {key for leg in legs for key in graph.conflicts(*leg, graph.config.spacing_m)}
+        near = {key for leg in legs for key in graph.conflicts(*leg)}
         self._arcs.reshape(-1, 2)[[key for key in near if key < graph.moves]] += BARRED_M
 
     def _options(self, walker: Walker, evacuee: Evacuee) -> dict[complex, float]:

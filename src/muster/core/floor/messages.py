@@ -11,6 +11,7 @@ from typing import Annotated
 
 import msgspec
 
+from muster.core.queues import Urgency
 from muster.core.types import Pose2D, RobotId
 
 MOST_POINTS = 48
@@ -182,6 +183,12 @@ class FloorReport(msgspec.Struct, frozen=True, array_like=True):
     """It has no work, and would walk away if it were asked to."""
     intent: Intent | None = None
     evacuee: Evacuee | None = None
+    urgency: Urgency | None = None
+    """Of the work that its goals are for."""
+    waited_s: Annotated[int, msgspec.Meta(ge=0, le=10**9)] = 0
+    """[s] since it asked for its goals, so that a new controller keeps the order of a queue."""
+    begun: int = 0
+    """How many tasks it has begun at a station where it already stood."""
 
 
 class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
@@ -214,6 +221,8 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     is_recalled: bool = False
     """Another robot may be on the floor ahead, so the body is to stop and return it."""
     refuge: Refuge | None = None
+    contender: Urgency | None = None
+    """The claim of the first robot that waits for the spot on which this one stands."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

@@ -18,6 +18,7 @@ from muster.core.floor.messages import (
     Intent,
     Strip,
 )
+from muster.core.queues import Rank, Urgency, rank
 from muster.core.types import RobotId
 
 LONG_STAY_S = 5.0
@@ -64,7 +65,12 @@ class Walker:
     must_steer_until: float = -math.inf
     """Until when no route is looked for, because the graph has none."""
     wants_since: float = 0.0
-    """When it asked for its present goals. Older wishes are served first."""
+    """When it asked for its present goals."""
+    urgency: Urgency = field(default_factory=Urgency)
+    begun: int = 0
+    """As in its report."""
+    overtaken_by: set[tuple[RobotId, float]] = field(default_factory=set)
+    """The later requests that got a route to its goal while it waited."""
     plans_at: float = -math.inf
     """When its plan is next looked at."""
     checks_at: float = -math.inf
@@ -118,6 +124,11 @@ class Walker:
     def stops(self) -> list[complex]:
         """The goals that its plan may lead to: none while it queues for a zone."""
         return [] if self.request.waits else self.goals
+
+    @property
+    def rank(self) -> Rank:
+        """Its place in the queue for its goals."""
+        return rank(self.urgency, self.wants_since, len(self.overtaken_by))
 
     @property
     def stays_long(self) -> bool:

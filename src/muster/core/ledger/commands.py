@@ -515,7 +515,7 @@ class ReserveResources(msgspec.Struct, frozen=True, tag='reserve'):
     """What it wants them for."""
     attempt: int = 0
     priority: int = 0
-    """Higher ones come first; equal ones in the order in which they asked."""
+    """`muster.core.queues` has the order."""
     is_inside: bool = False
     """Its body is in the way of whoever else gets them: it comes before all others that wait."""
     at: float = 0.0
@@ -525,6 +525,8 @@ class ReserveResources(msgspec.Struct, frozen=True, tag='reserve'):
     """The group beneath that asks for its robot."""
     number: int = 0
     """Of the reservation there."""
+    deadline_s: float = 0.0
+    """[s] team time; 0 for none. It counts once the team has `Feature.QUEUES`."""
 
 
 class FreeResources(msgspec.Struct, frozen=True, tag='free'):

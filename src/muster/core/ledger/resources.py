@@ -22,6 +22,7 @@ import msgspec
 
 from muster.core.ledger import aisles
 from muster.core.ledger.commands import FollowTurns, FreeResources, ReserveResources
+from muster.core.ledger.features import Feature
 from muster.core.ledger.state import (
     AISLE,
     DOCK,
@@ -60,6 +61,7 @@ def reserve(state: LedgerState, command: ReserveResources) -> Applied:
         is_shared=command.is_shared,
         unit=command.unit,
         number_there=command.number,
+        deadline_s=command.deadline_s if state.all_have(Feature.QUEUES) else 0.0,
     )
     return Applied(tuple(_settle(state)))
 

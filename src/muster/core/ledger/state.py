@@ -10,7 +10,6 @@ Only `move` changes a task, so that the indexes cannot go astray and no task tak
 from __future__ import annotations
 
 import enum
-import math
 from collections import Counter
 from collections.abc import Collection, Iterator, KeysView, Mapping
 from operator import attrgetter
@@ -27,6 +26,8 @@ from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.task import LIFE, Task, with_cargo
 from muster.core.missions import from_step
 from muster.core.model_versions import Rollouts
+from muster.core.queues import MOST_OVERTAKEN as MOST_OVERTAKEN  # released under this name
+from muster.core.queues import Rank, Urgency, rank
 from muster.core.time_steps import Stated, TimeStep
 from muster.core.types import (
     TEAM,
@@ -60,9 +61,6 @@ SPOT = 'spot'
 """Kind of resources: squares of the floor on which idle robots stand."""
 TOOL = 'tool'
 """Kind of resources: what tasks are done with."""
-MOST_OVERTAKEN = 8
-"""Who has let so many pass that asked later is next, however urgent the others are. Fewer: what is
-urgent waits more often; more: what is not waits longer."""
 Lane = tuple[str, str]
 """Two neighbouring places, in the order in which they sort."""
 
@@ -122,6 +120,7 @@ class Reservation(msgspec.Struct, frozen=True, array_like=True):
     """The group beneath to which the robot belongs, in a ledger of groups."""
     number_there: int = 0
     """Of the reservation in that group's ledger."""
+    deadline_s: float = 0.0
 
     @property
     def is_granted(self) -> bool:
@@ -556,10 +555,10 @@ class LedgerState:
         """How many corrections of team time it has recorded."""
         return self.time_steps[-1].number if self.time_steps else 0
 
-    def turn_of(self, wait: Reservation) -> tuple[bool, float, int]:
+    def turn_of(self, wait: Reservation) -> Rank:
         """One order for all queues: who waits for nobody before it anywhere is served."""
-        is_next = self.overtaken.get(wait.number, 0) >= MOST_OVERTAKEN
-        return (not wait.is_inside, -math.inf if is_next else -wait.priority, wait.number)
+        urgency = Urgency(wait.priority, wait.deadline_s)
+        return rank(urgency, wait.number, self.overtaken.get(wait.number, 0), wait.is_inside)
 
     def reservation_of(self, robot: RobotId, kind: str) -> Reservation | None:
         """What a robot has, or waits for, of one kind of resources."""

@@ -113,6 +113,7 @@ class Wish(msgspec.Struct, frozen=True, array_like=True):
     attempt: int
     priority: int
     is_inside: bool
+    deadline_s: float = 0.0
 
 
 class Headcount(msgspec.Struct, frozen=True, array_like=True):

@@ -43,6 +43,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import DOCK, Reservation
 from muster.core.ledger.task import Task
 from muster.core.missions import CHARGE
+from muster.core.queues import Urgency
 from muster.core.types import (
     Instant,
     Outcome,
@@ -337,8 +338,10 @@ class Charging:
             return
         wish = self._wish(report, prospect, turns)
         is_urgent = report.battery < self._motion.battery_reserve
+        urgency = self._urgency(report, prospect)
         for dock, turn in turns.items():
-            asks_again = is_urgent and turn.is_waiting and not turn.is_inside
+            is_raised = is_urgent or urgency.priority > max(turn.priority, NEEDS)
+            asks_again = is_raised and turn.is_waiting and not turn.is_inside
             if wish is None or dock != wish.dock or asks_again:
                 self._over.add(turn.number)
                 self._claims.make(FreeResources(self._me, turn.number))
@@ -347,9 +350,17 @@ class Charging:
             self._asks_for = asks_for
             self._claims.withdraw(ReserveResources, DOCK)
         if asks_for and asks_for not in turns:
-            need = round(NEEDS * (1.0 - report.battery))
-            wanted = (asks_for,), _task_id(asks_for)
-            self._claims.make(ReserveResources(self._me, DOCK, *wanted, 0, need, is_urgent))
+            wanted = (asks_for,), _task_id(asks_for), 0, urgency.priority, is_urgent
+            self._claims.make(
+                ReserveResources(self._me, DOCK, *wanted, deadline_s=urgency.deadline_s)
+            )
+
+    def _urgency(self, report: RobotReport, prospect: Prospect) -> Urgency:
+        """The emptier battery goes first, unless the charge is for a task that is urgent."""
+        task = self._ledger.tasks.get(prospect.due)
+        if task is not None and Urgency.of(task.spec).outranks(Urgency()):
+            return Urgency.of(task.spec)
+        return Urgency(round(NEEDS * (1.0 - report.battery)))
 
     def begin(self, report: RobotReport, prospect: Prospect, now: Instant) -> Running | None:
         """What the body is to be at if it is the robot's turn at a dock that it wants. The robot

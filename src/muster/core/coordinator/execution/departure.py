@@ -3,7 +3,8 @@
 
 """A robot begins a task that leads into a deep dead end only when the traffic controller says so.
 
-Until then it does other tasks that end in time for its turn, charges, or makes room.
+Until then it does other tasks that end in time for its turn, charges, or makes room. Likewise,
+a robot does not begin another task at the station where it stands while a more urgent one waits.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from collections.abc import Sequence
 
 from muster.core.allocation.priority import HIGH_PRIORITY
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.running import Errand
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.floor.admission import EARLY_S
@@ -19,8 +21,14 @@ from muster.core.floor.dead_ends import DeadEnds
 from muster.core.floor.messages import MOST_POINTS, Intent, Strip, Turn
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
-from muster.core.types import TaskSpec
+from muster.core.queues import Urgency
+from muster.core.types import TaskSpec, separation
 from muster.core.waits import Wait, WaitKind
+
+AT_STATION_M = 1.0
+"""[m] from a stop within which a robot takes it up."""
+YIELDS_S = 20.0
+"""[s] for which a robot waits to be led away from a station. It then works on after all."""
 
 
 class Departure:
@@ -33,6 +41,12 @@ class Departure:
         """For the controller. The object stays the same for as long as its content does."""
         self.turn: Turn | None = None
         """The controller's newest answer."""
+        self.contender: Urgency | None = None
+        """From the controller's newest grant."""
+        self.begun = 0
+        """See `FloorReport.begun`."""
+        self._yields: tuple[str, float] | None = None
+        """The station that it is to leave, and until when it tries."""
         self._config = config
         self._state = state
         self._tools = tools
@@ -49,7 +63,33 @@ class Departure:
 
     @property
     def wait(self) -> Wait | None:
-        return Wait(WaitKind.TURN, place) if (place := self.waits_for) else None
+        place = self._yields[0] if self._yields is not None else self.waits_for
+        return Wait(WaitKind.TURN, place) if place else None
+
+    def yields(self, task: Task | None, now: float) -> bool:
+        """Whether the robot puts off its next task until it has left the station to another."""
+        running, before, self._yields = self._state.running, self._yields, None
+        if task is None or (running is not None and running.errand is not Errand.MAKE_ROOM):
+            return False
+        if not (before or self.contender) or not self._is_here(task):
+            return False
+        if before is None and self.contender and self.contender.outranks(Urgency.of(task.spec)):
+            before = task.spec.stops[0].place or 'its station', now + YIELDS_S
+        self._yields = before
+        return before is not None and now < before[1]
+
+    def began(self, task: Task) -> None:
+        """The body has been given a task."""
+        self.begun += self.contender is not None and self._is_here(task)
+
+    def _is_here(self, task: Task) -> bool:
+        """Whether one robot does all of a task where this one stands."""
+        spec, roadmap = task.spec, self._config.roadmap
+        if len(spec.stops) != 1 or task.sets_out_together or task.hand_over:
+            return False
+        at = roadmap.pose_of(spec.stops[0])
+        here = roadmap.on_level(self._state.report.pose)
+        return at is not None and separation(at, here) < AT_STATION_M
 
     def choose(self, first: Task | None, able: Sequence[Task]) -> Task | None:
         """Ask for the turn of the next task, and return the task that the robot turns to now.

@@ -382,7 +382,7 @@ class Performer:
             self.state.schedule = tuple([task for task in mine if (task.id, task.attempt) != key])
         self.state.charging.consider(self.state.report, running, self.state.schedule, now)
         chosen, prospect = self._choose(running, now)
-        if self.state.evacuation.is_on:
+        if self.departure.yields(chosen, now.steady) or self.state.evacuation.is_on:
             chosen, prospect = None, NO_WORK
         if running is not None and not running.stopping_because:
             if running.errand is Errand.MAKE_ROOM and chosen is not None and chosen.awaits_others:
@@ -606,6 +606,7 @@ class Performer:
             self.state.claims.make(ReadyForTask(task.id, task.attempt, self._config.me))
             return
         self.state.returns.began(task.id)
+        self.departure.began(task)
         self.state.running = Running(task.id, task.attempt, task.spec)
         self.state.schedule = tuple(one for one in self.state.schedule if one is not task)
         if task.spec.steps:

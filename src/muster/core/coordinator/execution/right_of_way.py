@@ -33,6 +33,7 @@ from muster.core.ledger.commands import FreeResources, ReserveResources
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import ZONE, Reservation
 from muster.core.ledger.task import Task
+from muster.core.queues import Urgency
 from muster.core.types import Outcome, Pose2D, Standing, TaskId
 from muster.core.waits import Wait
 
@@ -131,13 +132,22 @@ class RightOfWay:
             self._claims.withdraw(ReserveResources, ZONE)
         if not zone:
             return
-        task_id, attempt, priority = _purpose(running)
+        task_id, attempt = (running.task_id, running.attempt) if running else ('', 0)
+        urgency = urgency_of(running, self._ledger)
+        priority = urgency.priority
         if (task_id, attempt) == self._passed and not self._seen.is_inside:
             # Otherwise robots fill the floor between two zones until nobody can leave either.
             priority = min(priority + 1, FIRST)
         self._claims.make(
             ReserveResources(
-                self._me, ZONE, (zone,), task_id, attempt, priority, self._seen.is_inside
+                self._me,
+                ZONE,
+                (zone,),
+                task_id,
+                attempt,
+                priority,
+                self._seen.is_inside,
+                deadline_s=urgency.deadline_s,
             )
         )
 
@@ -190,12 +200,12 @@ class RightOfWay:
         self._rest.ended(Outcome.ROBOT_FAILED if failed else outcome, now)
 
 
-def _purpose(running: Running | None) -> tuple[TaskId, int, int]:
-    """Task, attempt and priority of a reservation."""
-    if running is None:
-        return '', 0, FIRST
-    is_urgent = running.errand not in (None, Errand.WAY_AHEAD, Errand.MAKE_ROOM)
-    return running.task_id, running.attempt, FIRST if is_urgent else running.spec.priority
+def urgency_of(running: Running | None, ledger: Ledger) -> Urgency:
+    """What a robot claims in queues. An operator may have changed that since its task began."""
+    if running is None or running.errand not in (None, Errand.WAY_AHEAD, Errand.MAKE_ROOM):
+        return Urgency(FIRST)
+    task = ledger.tasks.get(running.task_id)
+    return Urgency.of(running.spec if task is None else task.spec)
 
 
 def way_out_of(zone: str) -> TaskId:

@@ -92,7 +92,10 @@ class Tools:
                 self._claims.withdraw(ReserveResources, TOOL)
                 return
             purpose = (due.id, due.attempt, due.spec.priority)
-            self._claims.make(ReserveResources(self._me, TOOL, names, *purpose))
+            deadline_s = due.spec.deadline_s
+            self._claims.make(
+                ReserveResources(self._me, TOOL, names, *purpose, deadline_s=deadline_s)
+            )
             return
         is_in_use = running is not None and _is_for(mine, running.task_id, running.attempt)
         if not is_in_use and (due is None or not self._is_place_for(due)):

@@ -175,9 +175,10 @@ class Planner:
         Parameters
         ----------
         ends : [s] until running tasks end, where their robots have told it. The ledger shows only
-            when a robot set out, so the others count as if there had been no walk.
+            when a robot set out, so the others count as if there had been no walk. Only one of
+            them can have begun its work at each place.
         """
-        visits = []
+        visits, in_use = [], set()
         for task in self._ledger.held_tasks():
             if task.id in but:
                 continue
@@ -187,7 +188,9 @@ class Planner:
             if task.id in ends:
                 visits.append(visit.under_way(ends[task.id]))
             elif task.state is TaskState.EXECUTING:
-                visits.append(visit.under_way(task.started_at + visit.work_s - at))
+                done_s = 0.0 if visit.place in in_use else at - task.started_at
+                visits.append(visit.under_way(visit.work_s - done_s))
+                in_use.add(visit.place)
             elif self.work_of(task).is_plain:
                 visits.append(visit)
         return visits

@@ -53,6 +53,7 @@ class Wishes:
                 one.attempt,
                 one.priority,
                 one.is_inside,
+                one.deadline_s,
             )
             for one in self._shared()
             if one.is_waiting and one.number not in self._standings

@@ -75,6 +75,7 @@ class Turns:
                     is_shared=not self._is_top,
                     unit=unit,
                     number=wish.number,
+                    deadline_s=wish.deadline_s,
                 )
                 self._replica.propose(f'reserve {unit} {wish.number}', reserve)
 

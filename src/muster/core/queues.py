@@ -1,0 +1,72 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The order in which robots are served at stations, dead ends, zones, lifts, docks and tools.
+
+1. A robot that is already in the way of the others goes first.
+2. Then comes one that `MOST_OVERTAKEN` later ones have passed, so nobody starves.
+3. Then the higher priority, and among equal ones the earlier deadline.
+4. Then the earlier arrival.
+
+The ledger applies this rule, so changing it for requests that an earlier release can make needs a
+`Feature`.
+"""
+
+from __future__ import annotations
+
+import math
+from typing import NamedTuple
+
+import msgspec
+
+from muster.core.types import TaskSpec
+
+MOST_OVERTAKEN = 8
+"""With fewer, urgent work waits more often. With more, other work waits longer."""
+
+
+class Urgency(msgspec.Struct, frozen=True, array_like=True):
+    """What a robot's work claims in every queue."""
+
+    priority: int = 100
+    deadline_s: float = 0.0
+    """[s] team time; 0 for none."""
+
+    @classmethod
+    def of(cls, spec: TaskSpec) -> Urgency:
+        return cls(spec.priority, spec.deadline_s)
+
+    def outranks(self, other: Urgency) -> bool:
+        """Whether it goes before another, whichever of them came first."""
+        return rank(self, 0).outranks(rank(other, 0))
+
+
+STARVING = Urgency(256)
+"""What a request that has been overtaken too often claims: more than any task."""
+
+
+class Rank(NamedTuple):
+    """A place in a queue. The least is served first."""
+
+    is_outside: bool
+    precedence: float
+    deadline_s: float
+    arrival: float
+
+    def outranks(self, other: Rank) -> bool:
+        """Whether it goes before another, whichever of them came first."""
+        return self[:-1] < other[:-1]
+
+
+def rank(urgency: Urgency, arrival: float, overtaken: int = 0, is_inside: bool = False) -> Rank:
+    """The place of one request.
+
+    Parameters
+    ----------
+    arrival : a time or a number that grows with each request to the queue.
+    overtaken : how many later requests have been served before it.
+    """
+    if overtaken >= MOST_OVERTAKEN:
+        return Rank(not is_inside, -math.inf, math.inf, arrival)
+    deadline_s = urgency.deadline_s if urgency.deadline_s > 0 else math.inf
+    return Rank(not is_inside, -urgency.priority, deadline_s, arrival)
