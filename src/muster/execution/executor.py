@@ -61,7 +61,15 @@ from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.safeguards.site_change import OutdatedAttempt
-from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
+from muster.execution.skills import (
+    BodyView,
+    Carrying,
+    PilotAccess,
+    Skill,
+    SkillFactory,
+    SkillStep,
+    Trouble,
+)
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.execution.values import replace
 from muster.runtime.files.world_file import World
@@ -369,11 +377,14 @@ class SkillExecutor:
             shut_doors=self._access.shut(here.level),
             top_speed=min(view.top_speed, self._max_speed),
             radius_m=self._body.radius_m,
+            carrying=guard.load.carrying if guard is not None else Carrying.UNMANAGED,
         )
         step = self._access.lead_out(self._step_attempt(execution, view, now), view)
         step = self._rules.judge(step, execution, here)
         if standstill is not None and (step.path or step.command != STANDING):
             step = replace(step, command=STANDING, path=(), stops=()).waiting(standstill)
+        if standstill is not None and step.load is not None:
+            step = replace(step, load=replace(step.load, speed=0.0))
         if guard is not None:
             step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), now)
         step = self._obey_site(step, view, cleared, site_now)
@@ -412,7 +423,7 @@ class SkillExecutor:
             step = replace(step, command=self._piloting.pilot.screen(step.command))
         if route and self.zones.ahead((here, *route), math.inf)[0]:
             step = replace(step, path=(*route, *path))
-        step = self._gate.let(step, here, cleared, view)
+        step = self._pass_gate(step, view, cleared)
         if route and self._access and not self._access.is_in_lift(here):
             step = replace(step, path=(*route, *path))
         if self.dead_man is not None:
@@ -422,6 +433,17 @@ class SkillExecutor:
             step = within_speed_limit(step, here, self._limited_roadmap)
         step = self._rules.limit(no_faster_than(step, self._max_speed), here)
         return step if step.path is path else replace(step, path=path)
+
+    def _pass_gate(self, step: SkillStep, view: BodyView, cleared: ClearZone) -> SkillStep:
+        """A pair with a load uses a zone as one body, in its leader's name."""
+        load = self.guard.load if self.guard is not None else None
+        if load is not None and load.is_towed:
+            self._gate.follow(cleared)
+            return step
+        step = self._gate.let(step, view.pose, cleared, view)
+        if load is not None and load.leads and (follower := load.other_end(view)) is not None:
+            self._gate.keep_for(follower, view.pose, cleared)
+        return step
 
     def _use_building(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:
         return self._access.let(step, here, zone, now) if self._access else step

@@ -27,6 +27,7 @@ from muster.execution.pilot import STANDING
 from muster.execution.route_follower import steer
 from muster.execution.route_obstacles import RouteObstacles
 from muster.execution.safeguards.implied_stops import ImpliedStops
+from muster.execution.safeguards.pair_role import PairRole
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import BodyView, SkillStep, Twist2D
@@ -62,6 +63,7 @@ class FloorGuard:
         self.is_waiting = False
         """The body wants to walk, and has no floor to walk on."""
         self.held: HeldFloor | None = None
+        self.load = PairRole()
         self._config = config
         self._zones = zones
         self._rules = rules
@@ -80,7 +82,9 @@ class FloorGuard:
     @property
     def holds_skill(self) -> bool:
         """The skill is not to expect that its commands are obeyed."""
-        return self.is_led or self._held_until > -math.inf
+        grant = self._permit.grant if self._permit else None
+        awaits_floor = self.load.is_waiting and grant is not None and bool(grant.waits_for)
+        return self.is_led or self._held_until > -math.inf or awaits_floor
 
     @property
     def awaits_check(self) -> bool:
@@ -110,7 +114,7 @@ class FloorGuard:
         held = self.held = self.held or HeldFloor(self._config, here)
         self._has_lapsed = permit is None or now >= permit.until
         walks_alone = self._has_lapsed and view.senses_others and not self.awaits_check
-        self._is_enforced = permit is not None and not walks_alone
+        self._is_enforced = permit is not None and not (walks_alone and not self.load.is_stated)
         held.follow(here, self._itinerary.next_stop)
         grant = permit.grant if permit is not None else None
         self._is_recalled = grant is not None and grant.is_recalled
@@ -119,6 +123,7 @@ class FloorGuard:
             if grant.strip is not None and not self._has_lapsed:
                 held.take(grant.strip, here, held.stops_at(here, self._command))
                 self._walked_at = now
+        self.load.heed(permit, len(held.line) == 1)
         if now > self._held_until:
             self._held_until = -math.inf
 
@@ -128,13 +133,19 @@ class FloorGuard:
         """Replace the skill's command if the body is to follow a planned route."""
         held, here = self.held, view.pose
         assert held is not None
+        load = self.load
+        load.take(step, view)
         route, must_steer = self._stops.read(step, view, self.is_waiting, now)
         before, self._itinerary = self._itinerary.goals, self._reader.read(route, here, zone, now)
         if must_steer and not self._itinerary.waits:
             self._itinerary = replace(self._itinerary, goals=[])
         goals, grant = self._itinerary.goals, self._permit.grant if self._permit else None
-        may_lead = self._is_enforced and bool(goals) and not self._obstacles.skill_steers
+        has_way = bool(goals) or load.is_towed
+        may_lead = self._is_enforced and has_way and not self._obstacles.skill_steers
+        view = load.without_mate(view)
         self.is_led = may_lead and grant is not None and grant.is_led
+        if load.is_turning:
+            return replace(step, command=STANDING)
         if not self.is_led:
             met = self._obstacles.while_not_led(view, now)
             return step if met is None else replace(step, obstacle=step.obstacle or met)
@@ -153,7 +164,7 @@ class FloorGuard:
             index = line.index(goals[0], 1)
             after = line[index + 1] - goals[0] if index + 1 < len(line) else 0j
             line, onward = line[: index + 1], after / abs(after) if after else 0j
-        command = steer(here, line, view.top_speed, onward)
+        command = steer(here, line, min(view.top_speed, load.speed), onward)
         is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1
         obstacle = self._obstacles.while_led(view, line, is_pressing, now)
         if obstacle is not None:
@@ -197,25 +208,31 @@ class FloorGuard:
         is_pausing = now - self._wished_at > STOPS_S  # for a zone, a door or a reason of its own
         is_idle = not path or is_pausing or is_shut_in or self._has_lapsed or self._is_recalled
         may_ask = bool(path) and not (self.is_led or is_pausing)
+        if self.load.is_towed and not self._is_recalled:
+            is_idle = False  # Its floor is the track of its leader, which it could not find again.
+        must_narrow |= self.load.is_turning
         if view.is_fallen or ((is_idle or must_narrow) and now - self._walked_at > STOPS_S):
             held.shrink(here)
         self._note_refusal(share == 0.0, now)
         self.is_waiting = (
             share == 0.0 or (self.is_led and len(held.line) == 1) or self._held_until > now
         )
+        if self.load.is_waiting and self.holds_skill:
+            self.is_waiting, step = True, replace(step, wait=None)
         is_coupled = spec is not None and spec.robots_needed > 1 and view.is_holding
         itinerary, check = self._itinerary, self._pose_check
         must_steer = not itinerary.goals or self._obstacles.skill_steers
+        must_steer |= is_coupled and not self.load.leads
         self.request = FloorRequest(
             held.strip,
             self._number,
             Strip.of(here.level, itinerary.goals) if itinerary.goals else None,
             Strip.of(here.level, path) if path else None,
             needs_floor=may_ask and (share < 0.5 or self._leaves(path)),
-            is_working=spec is not None and (is_coupled or is_shut_in or must_steer),
+            is_working=spec is not None and (is_shut_in or must_steer),
             waits=itinerary.waits,
             stay_s=min(spec.duration_s, 1e9) if spec is not None and itinerary.is_whole else 0.0,
-            speed=min(max(view.top_speed, 0.01), 100.0),
+            speed=min(max(min(view.top_speed, self.load.top_speed), 0.01), 100.0),
             zone=zone[0],
             crew=task if spec is not None and spec.robots_needed > 1 else '',
             is_coupled=is_coupled,
@@ -226,6 +243,7 @@ class FloorGuard:
             doubt=check.doubt if check is not None else None,
             unchecked=here if check is not None and not check.is_checked else None,
             is_fallen=view.is_fallen,
+            load=self.load.stated,
             radius_cm=whole_cm(self._config.reach_m(view.is_fallen)),
         )
         if not (self.is_waiting and spec is not None):

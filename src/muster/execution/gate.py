@@ -97,6 +97,17 @@ class Gate:
         turn = Twist2D(0.0, 0.0, 0.0 if is_inside else step.command.wz)
         return dataclasses.replace(step, command=turn).waiting(Wait(WaitKind.ZONE, entered))
 
+    def follow(self, word: ClearZone) -> None:
+        """The body carries a load behind its partner, who has the zones for both."""
+        self.wait_at, self.whereabouts = None, Whereabouts('', False, word.order)
+
+    def keep_for(self, follower: Pose2D, here: Pose2D, word: ClearZone) -> None:
+        """Keep the zone until the body's follower has left it, unless the next one is due."""
+        if word.zone and not self.whereabouts.is_inside and self.wait_at is None:
+            behind = self._zones.at(follower) or self._zones.ahead((follower, here), math.inf)[0]
+            if behind == word.zone:
+                self.whereabouts = Whereabouts(word.zone, True, word.order)
+
     def _yields(self, holds_zone: bool, here: Pose2D, view: BodyView) -> bool:
         """A body that is led and stands before its zone returns it for a moment, because the
         robot that it waits for may need that zone in order to get out of the way."""

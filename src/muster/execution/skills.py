@@ -21,6 +21,7 @@ from typing import Any, Protocol
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.floor.messages import Carrying as Carrying
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.core.waits import Wait
@@ -62,6 +63,21 @@ class Ranges:
     """[m] that the body keeps between itself and a point ahead."""
     remembered: NDArray[np.complex128] | None = None
     """Points that have left the field of view, in the same form."""
+
+
+@dataclass(frozen=True)
+class SharedLoad:
+    """What a robot carries with one partner, or stands ready to lift at its own end."""
+
+    span_m: float
+    """Between the two robots."""
+    width_m: float
+    leads: bool
+    """The robot would rather lead. `BodyView.carrying` says whether it does."""
+    top_speed: float
+    """[m/s] of the pair."""
+    speed: float = 0.0
+    """[m/s] at which the executor may lead this robot until the next step."""
 
 
 class PathWithStops(tuple[Pose2D, ...]):
@@ -149,6 +165,9 @@ class BodyView:
     and unless the skill's last step has set `takes_picture`."""
     radius_m: float = 0.25
     """[m] of a circle around the body."""
+    carrying: Carrying = Carrying.UNMANAGED
+    """The traffic controller's answer to `SkillStep.load`. Lift only if it names a role, or is
+    `UNMANAGED`."""
 
 
 @dataclass(frozen=True)
@@ -194,6 +213,9 @@ class SkillStep:
     """Ask for `BodyView.picture`. Making one takes time, so stop asking once it has come."""
     wait: Wait | None = None
     """What the robot waits for. Set it with `waiting`."""
+    load: SharedLoad | None = None
+    """Set it from standing ready to lift until the load is down. The two robots then hold the
+    floor between them, and are led as one body to the end of the leader's `path`."""
 
     def waiting(self, wait: Wait) -> SkillStep:
         """This step with a wait, and with the activity that describes it."""

@@ -13,17 +13,17 @@ import itertools
 import math
 import weakref
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 import numpy as np
 
-from muster.core.floor.spots import as_xy
 from muster.core.site.local_rules import Rule
-from muster.core.site.regions import Region
+from muster.core.site.regions import Floats, Points, Region
 from muster.core.site.sizes import WALL_GAP_M, too_wide
-from muster.runtime.files.floor import Floor, floor_of
 
+Clearance = Callable[[str, Points], Floats]
+"""[m] from points of a level to the nearest solid thing."""
 STEP_M, ACROSS_M = 0.05, 0.01
 """[m] between two probes along a lane, and across it."""
 MOST_STEPS = 4000
@@ -46,14 +46,14 @@ class Passage(NamedTuple):
         return f'{at} on {self.level}' if self.level else at
 
 
-def narrow_rule(world: Any, radius_cm: int) -> Rule | None:
+def narrow_rule(world: Any, clearance: Clearance, radius_cm: int) -> Rule | None:
     """The restriction for bodies of some radius in a `World`; None if they fit everywhere."""
     if id(world) not in _found:
         _found[id(world)] = {}
         weakref.finalize(world, _found.pop, id(world), None)
     rules = _found[id(world)]
     if radius_cm not in rules:
-        rules[radius_cm] = _rule(list(_passages(world, radius_cm / 100)), radius_cm)
+        rules[radius_cm] = _rule(list(_passages(world, clearance, radius_cm / 100)), radius_cm)
     return rules[radius_cm]
 
 
@@ -74,36 +74,38 @@ def _rule(passages: list[Passage], radius_cm: int) -> Rule | None:
     )
 
 
-def _passages(world: Any, radius_m: float) -> Iterator[Passage]:
+def _passages(world: Any, clearance: Clearance, radius_m: float) -> Iterator[Passage]:
     poses = {name: world.pose_of(name) for name in world.places}
     for ends in sorted(world.lanes):
         first, last = map(poses.__getitem__, ends)
         a, b = complex(first.x, first.y), complex(last.x, last.y)
         if first.level == last.level and 0 < abs(b - a) < math.inf:
-            yield from _on_lane(floor_of(world, first.level), a, b, radius_m + WALL_GAP_M)
+            yield from _on_lane(clearance, first.level, a, b, radius_m + WALL_GAP_M)
     for door in world.doors:
         if door.lane and door.posts and math.dist(*door.posts) < 2 * (radius_m + WALL_GAP_M):
             a, b = (complex(*post) for post in door.posts)
             yield Passage(poses[door.lane[0]].level, (a + b) / 2, [a, b, b + STEP_M * 1j])
     for at in (poses[name] for name, place in world.places.items() if place.kind != 'waypoint'):
-        if floor_of(world, at.level).room_at(at) < radius_m:
-            middle = complex(at.x, at.y)
+        middle = complex(at.x, at.y)
+        if clearance(at.level, np.array([middle]))[0] < radius_m:
             yield Passage(at.level, middle, [middle + STEP_M * 1j**n for n in range(4)])
 
 
-def _on_lane(floor: Floor, a: complex, b: complex, needed_m: float) -> Iterator[Passage]:
+def _on_lane(
+    clearance: Clearance, level: str, a: complex, b: complex, needed_m: float
+) -> Iterator[Passage]:
     """The stretches of a lane beside which no point has some clearance [m] either."""
     count = min(MOST_STEPS, math.ceil(abs(b - a) / STEP_M)) + 1
     points = np.linspace(a, b, count, dtype=np.complex128)
     needed_m -= ACROSS_M  # The probes may miss the middle of an opening.
-    tight = np.flatnonzero(floor.clearance(as_xy(points)) < needed_m)
+    tight = np.flatnonzero(clearance(level, points) < needed_m)
     if not len(tight):
         return
     along, offsets = (b - a) / abs(b - a), np.arange(0.0, 2 * needed_m, ACROSS_M)
     edges, most_m = [], np.zeros(len(tight))
     for side in (1j * along, -1j * along):
         probes = points[tight, None] + side * offsets
-        room = floor.clearance(as_xy(probes.ravel())).reshape(probes.shape)
+        room = clearance(level, probes.ravel()).reshape(probes.shape)
         is_open = np.logical_and.accumulate(room > 0.0, axis=1)
         most_m = np.maximum(most_m, np.where(is_open, room, 0.0).max(axis=1))
         edges.append(points[tight] + side * ACROSS_M * np.maximum(is_open.sum(axis=1) - 1, 1))
@@ -116,4 +118,4 @@ def _on_lane(floor: Floor, a: complex, b: complex, needed_m: float) -> Iterator[
         )
         first, last = points[tight[own[0]]], points[tight[own[-1]]] + ACROSS_M * along
         outline = [first + left, last + left, last + right, first + right]
-        yield Passage(floor.level, complex(first + last) / 2, list(map(complex, outline)))
+        yield Passage(level, complex(first + last) / 2, list(map(complex, outline)))

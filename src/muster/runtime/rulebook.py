@@ -8,7 +8,6 @@ from __future__ import annotations
 import cmath
 import math
 from collections import defaultdict
-from collections.abc import Callable
 from functools import partial
 from typing import Any
 
@@ -16,12 +15,10 @@ import numpy as np
 
 from muster.core.floor.lane_floor import lane_floor
 from muster.core.site.local_rules import Rule, Rulebook
-from muster.core.site.regions import Floats, Points, Region
+from muster.core.site.regions import Region
 from muster.core.site.rules import Lane, lane
-from muster.runtime.narrow_passages import narrow_rule
+from muster.runtime.narrow_passages import Clearance, narrow_rule
 
-Clearance = Callable[[str, Points], Floats]
-"""[m] from points of a level to the nearest solid thing."""
 CABIN_SHARE = 0.7
 """Of a lift's width: the side of a square that lies in its cabin, however that is turned."""
 
@@ -38,7 +35,7 @@ def rulebook_of(world: Any, clearance: Clearance) -> Rulebook:
         for name, area in world.areas.items()
     )
     restrictions = (_restriction(world, name, clearance) for name in world.restrictions)
-    return Rulebook([*areas, *restrictions], partial(narrow_rule, world))
+    return Rulebook([*areas, *restrictions], partial(narrow_rule, world, clearance))
 
 
 def _restriction(world: Any, name: str, clearance: Clearance) -> Rule:

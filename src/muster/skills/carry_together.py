@@ -6,9 +6,10 @@
 The first stop is where it should lie, the second where it is wanted; the task's parameters name
 it (`{"parcel": "beam_1"}`), wherever it lies. Robots agree on nothing by messages: each sees the
 beam and whoever stands at its ends. Whoever is nearer to an end takes it, and it rises when both
-are taken. The one at the end that is nearer to the goal leads; the other keeps its distance. When
-one sets its end down, falls or is stopped, the other's goes down as well. Who is left waits there
-for a mate, until its coordinator has found one for a new attempt.
+are taken, and the two hold the floor between them. The traffic controller says who leads, and
+plans the route of both; without one, the robot nearer to the goal leads and steers. The other
+keeps its distance. When one sets its end down, falls or is stopped, the other's goes down as well.
+Who is left waits there for a mate, until its coordinator has found one for a new attempt.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from dataclasses import replace
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.core.waits import Wait, WaitKind
 from muster.execution.skill_parameters import Parameter
-from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
+from muster.execution.skills import BodyView, Carrying, SharedLoad, SkillStep, Trouble, Twist2D
 from muster.runtime.files.world_file import Parcel, World, end_of
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
@@ -48,10 +49,14 @@ GAIN = 2.0
 """[1/s] of the follower's speed per metre of distance."""
 SLACK_M = PACE / GAIN
 """[m] that the follower comes nearer before it stands."""
+STRETCH_M = (0.06, 0.12)
+"""[m] from its own end of the load at which the leader slows down for the follower, and stands."""
 ROOM_M = 0.8
 """[m] that the follower keeps from bystanders."""
 HANDS_S = 8.0
 """[s] that lifting and setting down may take."""
+
+MAY_LIFT = (Carrying.UNMANAGED, Carrying.LEADS, Carrying.FOLLOWS)
 
 FETCHED, BROUGHT = 0.3, 0.9
 """Progress that is shown by then."""
@@ -75,6 +80,9 @@ class CarryTogether:
         parcel = _named_beam(spec, world)
         self._name = parcel.name
         self._reach_m = end_of(parcel)
+        self._width_m = parcel.size[1]
+        self._speed = 0.0
+        """[m/s] at which the executor may lead the body in this period."""
         self._phase: Phase = self._approach
         self._since_s: float | None = None
         self._navigator: Navigator | None = None
@@ -97,12 +105,21 @@ class CarryTogether:
         if self._name not in body.objects:
             detail = f'{self._name} is nowhere to be seen'
             return failed(detail, Trouble.NOT_FOUND, self._progress, Outcome.ROBOT_FAILED)
+        self._speed = 0.0
+        if body.carrying in (Carrying.LEADS, Carrying.FOLLOWS):
+            self._leads = body.carrying is Carrying.LEADS
         step = self._phase(body)
+        if self._phase != self._approach and step.outcome is None:
+            load = SharedLoad(2 * self._reach_m, self._width_m, self._leads, PACE, self._speed)
+            step = replace(step, load=load)
         return replace(step, carries=self._name) if body.is_holding else step
 
     def _approach(self, body: BodyView) -> SkillStep:
         if self._lies_at_goal(body):
             return self._done()
+        if body.carrying is Carrying.TAKES_NEAR_END:
+            far = max((1, -1), key=lambda side: gap(body.pose, self._end(body, side)))
+            self._mates_side, self._changed_at = far, body.now_s
         if body.is_goal_taken and body.now_s > self._changed_at + CHANGE_S:
             self._mates_side, self._changed_at = self._side, body.now_s
         side = -self._mates_side or self._free_side(body)
@@ -127,22 +144,41 @@ class CarryTogether:
     def _take(self, body: BodyView) -> SkillStep:
         if body.is_holding:
             return self._enter(self._lift, body)
+        if body.carrying is Carrying.TAKES_FAR_END:
+            self._mates_side, self._changed_at = self._side, body.now_s
+            return self._enter(self._approach, body)
+        if body.is_held:
+            self._since_s = body.now_s
         if self._elapsed(body) > MATE_S:
             detail = f'nobody came to the other end of {self._name}'
             return failed(detail, Trouble.NO_PARTNER, self._progress, grip=False)
-        return self._doing('', grip=True).waiting(Wait(WaitKind.PARTNER, self._name))
+        grip = True if body.carrying in MAY_LIFT else None
+        return self._doing('', grip=grip).waiting(Wait(WaitKind.PARTNER, self._name))
 
     def _lift(self, body: BodyView) -> SkillStep:
         if self._elapsed(body) < HANDS_S / 3:
             return self._doing(f'lifting {self._name}')
-        self._navigator = Navigator(self._router, self._goal) if self._leads else None
+        self._navigator = None
         self._way.set_out(FETCHED, BROUGHT, carries=True)
-        return self._enter(self._lead if self._leads else self._follow, body)
+        return self._enter(self._carry, body)
 
-    def _lead(self, body: BodyView) -> SkillStep:
-        assert self._navigator is not None
+    def _carry(self, body: BodyView) -> SkillStep:
         if not body.is_holding:
             return self._after_landing(body)
+        if body.carrying is Carrying.NO_ROUTE:
+            detail = (
+                f'{self._name} fits through no route from ({body.pose.x:.1f}, {body.pose.y:.1f}) '
+                f'to {self._goal_name}: a door or a corner is too tight for it'
+            )
+            return failed(detail, Trouble.NO_WAY, self._progress, grip=False)
+        if body.carrying is Carrying.WAITS:
+            return self._doing('').waiting(Wait(WaitKind.PARTNER, self._name))
+        if not self._leads:
+            self._navigator = None
+        return self._lead(body) if self._leads else self._follow(body)
+
+    def _lead(self, body: BodyView) -> SkillStep:
+        self._navigator = self._navigator or Navigator(self._router, self._goal)
         if gap(body.pose, self._goal) < AT_GOAL_M:
             return self._enter(self._set_down, body)
         leg = self._navigator.step(body)
@@ -151,17 +187,20 @@ class CarryTogether:
         if leg.getting is Getting.NOWHERE:
             detail = f'{self._goal_name}: {leg.detail}'
             return failed(detail, leg.trouble, self._progress, grip=False)
+        stretch_m = gap(body.pose, body.objects[self._name]) - self._reach_m
+        share = (STRETCH_M[1] - stretch_m) / (STRETCH_M[1] - STRETCH_M[0])
+        self._speed = PACE * min(1.0, max(0.0, share))
         slow = replace(leg, command=_slowly(leg.command))
+        if body.carrying is Carrying.LEADS:
+            slow = replace(slow, command=_at_most(slow.command, self._speed))
         return self._walk(slow, body, f'leading with {self._name} to {self._goal_name}')
 
     def _follow(self, body: BodyView) -> SkillStep:
-        if not body.is_holding:
-            return self._after_landing(body)
         ahead = self._end(body, -self._side)
         apart_m = gap(body.pose, ahead) - 2.0 * self._reach_m
         heading = math.atan2(ahead.y - body.pose.y, ahead.x - body.pose.x)
         error = math.remainder(heading - body.pose.yaw, math.tau)
-        speed = min(max(GAIN * (apart_m + SLACK_M), 0.0), 1.5 * PACE)
+        self._speed = speed = min(max(GAIN * (apart_m + SLACK_M), 0.0), 1.5 * PACE)
         turn = min(max(1.5 * error, -2.0 * TURN), 2.0 * TURN)
         command = Twist2D(speed * math.cos(error), speed * math.sin(error) / 2, turn)
         others = [at for at in body.neighbours if gap(at, ahead) > TAKEN_M]
@@ -258,7 +297,7 @@ def _past(others: list[Pose2D], here: Pose2D, command: Twist2D) -> Twist2D:
 
 
 def _at_most(command: Twist2D, speed: float) -> Twist2D:
-    factor = speed / max(speed, math.hypot(command.vx, command.vy))
+    factor = speed / max(speed, math.hypot(command.vx, command.vy), 1e-9)
     return Twist2D(factor * command.vx, factor * command.vy, command.wz)
 
 

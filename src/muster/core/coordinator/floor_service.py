@@ -425,7 +425,7 @@ def _is_news(report: FloorReport, sent: FloorReport) -> bool:
         (report.can_make_room, report.intent) != (sent.can_make_room, sent.intent)
         or (new.number, new.goals, new.zone, new.waits, new.rules, new.doubt)
         != (old.number, old.goals, old.zone, old.waits, old.rules, old.doubt)
-        or new.is_fallen != old.is_fallen
+        or (new.is_fallen, new.load, new.is_coupled) != (old.is_fallen, old.load, old.is_coupled)
         or (new.unchecked is None) != (old.unchecked is None)
         or bool(report.evacuee) != bool(sent.evacuee)
         or new.needs_floor > old.needs_floor
@@ -444,6 +444,7 @@ def _gist(grant: FloorGrant) -> tuple[object, ...]:
         grant.lifts_in_use,
         grant.recorded,
         grant.is_recalled,
+        grant.carrying,
         grant.refuge,
         grant.contender,
         grant.turn and (grant.turn.task, grant.turn.in_s > 0),

@@ -21,8 +21,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
-from muster.core.floor import geometry, occupancy
+from muster.core.floor import conflicts, geometry, occupancy
 from muster.core.floor.admission import Admission
+from muster.core.floor.carrying import pairing
 from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
 from muster.core.floor.dispatcher import Dispatcher
 from muster.core.floor.evacuation import Refuges
@@ -97,6 +98,7 @@ class TrafficController:
         for robot, hold in holds.items():
             self._admit(robot, hold, now)
             self.walkers[robot].was_recorded = True
+        self._reconcile_pairs()
         self._passages = PassageUse(graph, self.walkers.values(), now)
 
     def expect(self, starts: Mapping[RobotId, Pose2D], now: float) -> None:
@@ -152,10 +154,10 @@ class TrafficController:
         if doubt is not None and doubt.needs_operator:
             doubt = with_earlier_places(doubt, walker.doubt)
         self._note_doubt(walker, doubt)
-        self._note_footprint(walker, Footprint(request.radius_cm, request.is_fallen))
         if report.begun != walker.begun:
             walker.begun = report.begun
             occupancy.note_next_task(graph, walker, self.walkers.values(), now)
+        self._note_footprint(walker, pairing.footprint_of(walker))
         walker.path = graph.line(request.path) if request.path else []
         goals = graph.line(request.goals) if request.goals else []
         if goals != walker.goals:
@@ -185,7 +187,7 @@ class TrafficController:
 
     def _disputes(self, walker: Walker, request: FloorRequest, pose: Pose2D, now: float) -> bool:
         """Judge a first pose. If it is not accepted, the robot holds its old floor and the new."""
-        strips = self._strips(walker)
+        strips = walker.strips
         if self._first_poses.accepts(walker, strips, pose):
             return False
         walker.heard_at, walker.was_recorded = now, False
@@ -210,6 +212,7 @@ class TrafficController:
         if footprint == walker.footprint:
             return
         before_m, walker.footprint = walker.extra_m, footprint
+        self._reconcile_pairs()
         self._note_floor(walker)
         if walker.extra_m > before_m:
             self._recall_around(walker)
@@ -219,17 +222,46 @@ class TrafficController:
         for one in self.walkers.values():
             one.is_recalled |= any(
                 self._in_the_way(one, line, strip.room_m, True)
-                for strip in self._strips(one)
+                for strip in one.strips
                 if len(line := self._graph.line(strip)) > 1
                 for room_m in (strip.room_m + one.margin_m + one.extra_m,)
-                if any(self._touch(line, room_m, *x) for x in walker.shapes)
+                if one.pair
+                or any(conflicts.are_near(self._graph, (line, room_m), x) for x in walker.shapes)
             )
+
+    def _reconcile_pairs(self) -> None:
+        for walker in list(pairing.reconcile(self._graph, self.walkers)):
+            self._note_floor(walker, is_new=True)
+
+    def _grant_loads(self, now: float) -> None:
+        """Give pairs the floor under their loads, once everybody else has left it."""
+        for pair in list(pairing.claims(self._graph, self.walkers)):
+            both, held = (pair.follower, pair.leader), pair.leader.request.held
+            floor = pair.load_floor(pair.leader, self._graph.line(held), held.room_m)
+            others = (x for x in self._others(pair.leader) if x not in both)
+            found = conflicts.contacts(self._graph, pair.leader, floor, others)
+            blocker = next((other for other, _, _ in found), None)
+            for one in both:
+                # Two pairs that wait for each other are told of nobody, so their skills give up.
+                is_named = blocker is not None and (blocker.pair or not blocker.request.load)
+                one.waits_for = blocker.name if blocker is not None and is_named else ''
+            if blocker is None or any(one.request.is_coupled for one in both):
+                pairing.join(pair)
+                for one in both:
+                    self._note_floor(one, is_new=True)
+                if blocker is not None:
+                    self._recall_around(pair.leader)
+            elif now >= pair.leader.plans_at:
+                pair.leader.plans_at = now + 3 * OWN_GRANT_S
+                self.dispatcher.clear_way(pair.leader, pair.train.track)
 
     def forget(self, robot: RobotId) -> None:
         """Free the floor of a robot that the ledger no longer has on it."""
         if self.walkers.pop(robot, None) is not None:
             self._table.replace(robot, 0)
             self._table.block(robot, [])
+            self._table.towed.discard(robot)
+            self._reconcile_pairs()
 
     def decide(
         self, recorded: Mapping[RobotId, Hold], conditions: RouteConditions, now: float
@@ -241,6 +273,8 @@ class TrafficController:
         if now < self._opens_at and any(x.request.number < 0 for x in self.walkers.values()):
             return {}
         self.dispatcher.heed(conditions)
+        self._reconcile_pairs()
+        self._grant_loads(now)
         if self._slack.update(self.walkers.values(), now):
             for walker in self.walkers.values():
                 self.dispatcher.drop_plan(walker)
@@ -267,8 +301,7 @@ class TrafficController:
             if unplaced:
                 walker.waits_for = unplaced
             elif walker.is_acknowledged and not (walker.is_silent or walker.is_recalled):
-                follow = self._follow_nodes if walker.is_vehicle else self._follow_path
-                strip = self._extend(walker) if walker.is_led else follow(walker, now)
+                strip = self._next_strip(walker, now)
             if strip is not None:
                 walker.number, walker.granted = walker.number + 1, (strip,)
                 self._note_floor(walker)
@@ -305,6 +338,7 @@ class TrafficController:
             self._admission.turns.get(robot),
             walker.request.held if walker.is_disputed else None,
             walker.is_recalled,
+            carrying=pairing.carrying_of(walker, self.walkers),
             refuge=self._refuges.answers.get(robot),
             contender=occupancy.contender(self._graph, walker, self.walkers.values()),
         )
@@ -322,11 +356,20 @@ class TrafficController:
 
     # What robots hold
 
-    def _note_floor(self, walker: Walker) -> None:
-        """Bring the shapes and the held steps in line with the report and the open grant."""
-        graph, strips = self._graph, self._strips(walker)
+    def _note_floor(self, walker: Walker, is_new: bool = False) -> None:
+        """Bring the shapes and the held steps in line with the report and the open grant.
+
+        Parameters
+        ----------
+        is_new : it has become part of a pair or left one, so its plan is void.
+        """
+        graph, strips, pair = self._graph, walker.strips, walker.pair
         walker.extra_m = graph.extra_m(walker.footprint)
-        walker.shapes = shapes_of(graph, strips, walker.doubt, walker.extra_m)
+        self._note_shapes(walker)
+        if pair is not None:
+            pair.follow()
+            self._note_shapes(pair.mate_of(walker))
+        (self._table.towed.add if walker.is_towed else self._table.towed.discard)(walker.name)
         shapes = [(graph.line(x), x.room_m + walker.extra_m) for x in strips]
         is_lost = walker.doubt is not None and (walker.doubt.elsewhere or walker.is_silent)
         blocked = [
@@ -338,8 +381,8 @@ class TrafficController:
         heard = (one for one in self.walkers.values() if not one.is_silent)
         if walker.is_silent and all(_is_left_to_senses(one, walker) for one in heard):
             shapes = [(shapes[0][0][:1], walker.room_m)]
-        if len(shapes) > 1 or not self._advance(walker, *shapes[0]):
-            steps = (
+        if is_new or len(shapes) > 1 or not self._advance(walker, *shapes[0]):
+            steps = [
                 Step(
                     walker.name,
                     a,
@@ -350,17 +393,21 @@ class TrafficController:
                 )
                 for line, room_m in shapes
                 for a, b in geometry.segments(line)
-            )
+            ]
+            train = pair.train if pair is not None and not walker.is_towed else None
+            for step in steps if train is not None else ():
+                step.train = train and train.to(step.a)
+                train = step.train and step.train.to(step.b)
             self._table.replace(walker.name, 0, steps)
             walker.waits_for_goals, walker.makes_room = [], False
             walker.plans_at = -math.inf if walker.is_led else walker.plans_at
 
-    def _strips(self, walker: Walker) -> tuple[Strip, ...]:
-        """All floor that a robot may be on. What it holds is left out if a grant includes it."""
-        held, granted = walker.request.held, walker.granted
-        if any(_includes(strip, held) for strip in granted):
-            return granted
-        return (held, *granted)
+    def _note_shapes(self, walker: Walker) -> None:
+        graph, pair = self._graph, walker.pair
+        walker.shapes = shapes_of(graph, walker.strips, walker.doubt, walker.extra_m)
+        for strip in walker.strips if pair is not None and not walker.is_towed else ():
+            assert pair is not None
+            walker.shapes += pair.load_floor(walker, graph.line(strip), strip.room_m)
 
     def _advance(self, walker: Walker, line: list[complex], room_m: float) -> bool:
         """Mark the steps of a plan that lie along a line as held; False if it has none."""
@@ -387,7 +434,7 @@ class TrafficController:
         return False
 
     def _hold(self, walker: Walker) -> Hold:
-        return Hold(walker.number, self._strips(walker), walker.doubt, walker.footprint)
+        return Hold(walker.number, walker.strips, walker.doubt, walker.footprint)
 
     def _is_misplaced(self, walker: Walker, recorded: Hold | None) -> bool:
         """The robot stands, and the ledger has it elsewhere or on more floor than it needs."""
@@ -404,7 +451,7 @@ class TrafficController:
             return True
         stands = len(held.centimetres) == 2 and not (walker.goals or walker.makes_room)
         if stands or held.level != recorded.strips[-1].level:
-            return recorded.strips != self._strips(walker)
+            return recorded.strips != walker.strips
         # Another system may release floor to a vehicle without any grant of ours.
         return any(
             all(geometry.to_line(at, x.line) > x.room_m for x in recorded.strips)
@@ -418,67 +465,18 @@ class TrafficController:
         graph = self._graph
         new = [shape for robot in changed for shape in self.walkers[robot].shapes]
         for robot, hold in recorded.items():
-            if robot not in changed and hold.strips != self._strips(self.walkers[robot]):
+            if robot not in changed and hold.strips != self.walkers[robot].strips:
                 old = shapes_of(graph, hold.strips, hold.doubt, graph.extra_m(hold.footprint))
-                if any(self._touch(*one, *other) for one in old for other in new):
+                is_near = (conflicts.are_near(graph, one, other) for one in old for other in new)
+                if hold.footprint.mate or any(is_near):
                     yield self.walkers[robot]
-
-    def _touch(self, a: Sequence[complex], a_m: float, b: Sequence[complex], b_m: float) -> bool:
-        reach_m = self._graph.config.apart_m + a_m + b_m
-        if abs(a[0] - b[0]) > geometry.length(a) + geometry.length(b) + reach_m:
-            return False
-        pairs = ((x, y) for x in geometry.segments(a) for y in geometry.segments(b))
-        return any(geometry.is_near(*x, *y, reach_m) for x, y in pairs)
 
     def _in_the_way(
         self, walker: Walker, line: Sequence[complex], room_m: float, may_escape: bool
     ) -> RobotId:
-        """A robot that could be touched from a strip; empty if there is none.
-
-        Parameters
-        ----------
-        may_escape : the line begins on what the robot holds. It may then lead away from somebody
-            who is too near already.
-        """
-        room_m += walker.margin_m + walker.extra_m
-        if other_name := self._left_at_lift(walker, line, room_m):
-            return other_name
-        for other in self._others(walker):
-            for shape, other_m in other.shapes:
-                if not self._touch(line, room_m, shape, other_m):
-                    continue
-                reach_m = self._graph.config.apart_m + room_m + other_m
-                for (a, b), (c, d) in (
-                    (x, y) for x in geometry.segments(line) for y in geometry.segments(shape)
-                ):
-                    is_escape = may_escape and geometry.leads_away(a, b, c, d)
-                    if is_escape or not geometry.is_near(a, b, c, d, reach_m):
-                        continue
-                    is_doubted = walker.doubt is not None or other.doubt is not None
-                    if is_doubted or not self._graph.walls.separate(
-                        (a, b), room_m, (c, d), other_m
-                    ):
-                        return other.name
-        return ''
-
-    def _left_at_lift(self, walker: Walker, line: Sequence[complex], room_m: float) -> RobotId:
-        """A robot that may stand in the zone of a lift which a strip enters, on any level.
-
-        It cannot move without that zone. A robot that rode up to it could neither leave the cabin
-        nor return the zone.
-        """
-        graph, zone, level = self._graph, walker.request.zone, walker.request.held.level
-        if not graph.is_lift_zone(zone):
-            return ''
-        for other in self._others(walker):
-            strips = self._strips(other) if other.is_silent else ()
-            if other.request.shut_in == zone or any(
-                graph.reaches(zone, x.level, graph.line(x), 0.0) for x in strips
-            ):
-                is_inside = graph.reaches(zone, level, graph.line(walker.request.held)[:1], 0.0)
-                enters = not is_inside and graph.reaches(zone, level, line, room_m)
-                return other.name if enters else ''
-        return ''
+        """A robot that could be touched from a strip; empty if there is none."""
+        others = list(self._others(walker))
+        return conflicts.in_the_way(self._graph, walker, (list(line), room_m), others, may_escape)
 
     def _others(self, walker: Walker) -> Iterator[Walker]:
         """The robots that the floor keeps a robot away from. Its own senses keep it away from one
@@ -486,7 +484,8 @@ class TrafficController:
         mine = walker.request
         for other in self.walkers.values():
             is_coupled = mine.is_coupled or other.request.is_coupled
-            if other is walker or (is_coupled and mine.crew == other.request.crew):
+            is_mate = walker.pair is not None and other.pair is walker.pair
+            if other is walker or is_mate or (is_coupled and mine.crew == other.request.crew):
                 continue
             if not (other.is_silent and _is_left_to_senses(walker, other)):
                 yield other
@@ -496,10 +495,12 @@ class TrafficController:
     def _choose_who_steers(self, walker: Walker, now: float) -> None:
         """A skill steers as long as its whole path is clear of all other robots, of their
         routes, and of the floor that a rule forbids to it."""
-        if walker.can_make_room:
+        if walker.is_towed or (walker.can_make_room and walker.pair is None):
             walker.is_led = True
         elif walker.request.is_working or not walker.goals or now < walker.must_steer_until:
             walker.is_led = False
+        elif walker.pair is not None:
+            walker.plans_at, walker.is_led = walker.plans_at if walker.is_led else now, True
         elif now >= walker.checks_at or (walker.request.needs_floor and not walker.is_led):
             walker.checks_at = now + (CHECK_S if walker.is_led else OWN_GRANT_S)
             met = self._met_on_path(walker)
@@ -525,7 +526,9 @@ class TrafficController:
         heard = (x for x in others.values() if x.path and not x.is_silent)
         unplanned = (x for x in heard if not (x.is_led and self.dispatcher.serves_goals(x)))
         for other in unplanned if walker.path else ():
-            if self._touch(walker.path, room_m, other.path, WIDE_M + other.extra_m):
+            if conflicts.are_near(
+                self._graph, (walker.path, room_m), (other.path, WIDE_M + other.extra_m)
+            ):
                 return other
         for step in (x for own in plan if own.is_held for x in own.conflicts):
             if step.robot in others:
@@ -535,6 +538,21 @@ class TrafficController:
                 if step.robot in others:
                     return others[step.robot]
         return None
+
+    def _next_strip(self, walker: Walker, now: float) -> Strip | None:
+        if walker.pair is not None and walker.is_towed and not walker.request.needs_floor:
+            line = walker.pair.follower_line()
+            more = line[len(walker.request.held.line) - 1 :] if line else []
+            walker.waits_for = self._in_the_way(walker, more, TRACK_M, True) if more else ''
+            if walker.waits_for and now >= walker.plans_at:
+                walker.plans_at = now + 3 * OWN_GRANT_S
+                self.dispatcher.clear_way(walker, more)
+            if line is None or walker.waits_for:
+                return None
+            return self._graph.strip(walker.request.held.level, line, TRACK_M)
+        if walker.is_led and not walker.is_towed:
+            return self._extend(walker)
+        return (self._follow_nodes if walker.is_vehicle else self._follow_path)(walker, now)
 
     def _extend(self, walker: Walker) -> Strip | None:
         """The held route of a robot with as many further steps as are free."""
@@ -579,7 +597,7 @@ class TrafficController:
         for number in range(1, parts):
             at = step.a + (step.b - step.a) * number / parts
             (at,) = graph.line(graph.strip(level, [at], 0.0))
-            part = Step(walker.name, step.a, at, room_m=step.room_m + 0.02)
+            part = Step(walker.name, step.a, at, room_m=step.room_m + 0.02, train=step.train)
             if any(self._table.touch(part, other) for other in earlier):
                 break
             if self._in_the_way(walker, (step.a, at), TRACK_M + 0.02, False):
@@ -613,7 +631,7 @@ class TrafficController:
         tries = [
             (walker.path if room_m > TRACK_M else narrow, metres, room_m)
             for metres in OWN_PATH_M
-            for room_m in (*OWN_ROOM_M, TRACK_M)
+            for room_m in (*(() if walker.pair else OWN_ROOM_M), TRACK_M)
         ]
         strip, waits_for = None, ''
         for path, metres, room_m in tries:
@@ -632,9 +650,9 @@ class TrafficController:
 
 def _is_left_to_senses(walker: Walker, silent: Walker) -> bool:
     """Whether a robot may pass a silent one by its senses. Those show only where the other's
-    centre is, so both must be of the usual size, and upright."""
+    centre is, so both must be of the usual size, upright, and no part of a pair."""
     is_usual = max(walker.extra_m, silent.extra_m) <= 0.0 and not silent.is_vehicle
-    return walker.request.senses_others and is_usual
+    return walker.request.senses_others and is_usual and not (walker.pair or silent.pair)
 
 
 def _walks_to(plan: Sequence[Step]) -> complex:
@@ -647,14 +665,3 @@ def _walks_to(plan: Sequence[Step]) -> complex:
     if abs(end - here) >= NEAR_M:
         return end
     return max((step.b for step in plan), key=lambda at: abs(at - here))
-
-
-def _includes(strip: Strip, other: Strip) -> bool:
-    """Whether another strip is a part of a strip's line."""
-    if strip.level != other.level or strip.room_cm < other.room_cm:
-        return False
-    line, (first, *rest) = strip.line, other.line
-    return any(
-        line[n + 1 : n + 1 + len(rest)] == rest and geometry.to_segment(first, a, b) < 0.03
-        for n, (a, b) in enumerate(geometry.segments(line))
-    )

@@ -16,7 +16,9 @@ from dataclasses import replace
 from functools import lru_cache, partial
 
 import numpy as np
+from msgspec import structs
 
+from muster.core.floor.carrying.search import PairSearch
 from muster.core.floor.config import TRACK_M, WIDE_M
 from muster.core.floor.geometry import Floats, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, ON_LANE_S, FloorGraph
@@ -198,7 +200,7 @@ class Dispatcher:
         table, index = self._table, self._goal_index(walker) or 0
         plan, held = table.plans[walker.name], table.held(walker.name)
         waits_s = plan[index].ends - self._now - sum(step.seconds for step in plan[: index + 1])
-        if index < held or waits_s < 2 * GAIN_S:
+        if index < held or waits_s < 2 * GAIN_S or walker.pair:
             return
         walker.reviews += 1
         pause_s = min(MOST_PAUSE_S, waits_s * PAUSES[walker.reviews % len(PAUSES)])
@@ -301,6 +303,7 @@ class Dispatcher:
         steps = self._search(replace(query, movable={x.name for x in others}))
         if steps is None:
             self._drop_if_stale(walker)
+            self._note_if_too_long(walker, query)
             return []
         way = steps or [Step(walker.name, query.start, query.start, room_m=query.room_m)]
         count = next((n for n, x in enumerate(steps, 1) if x.stay_s is not None), 0)
@@ -314,6 +317,17 @@ class Dispatcher:
         self._adopt(walker, query, steps)
         return None
 
+    def _note_if_too_long(self, walker: Walker, query: Query) -> None:
+        """Note that a pair which stands would have no route even if it were alone on the site."""
+        pair, plan = walker.pair, self._table.plans[walker.name]
+        if pair is not None and plan[0].a == plan[-1].b and not pair.has_no_route:
+            metres = self._arc_metres(walker.request.zone, walker)
+            alone = replace(query, metres=metres, obstacles=(), movable=())
+            alone = replace(alone, to_goals=[self._to(goal, alone) for goal in query.goals])
+            search = PairSearch(self._graph, Timetable(self._graph), alone)
+            pair.has_no_route = search.run() is None
+            self.visits += search.visits
+
     def _drop_if_stale(self, walker: Walker) -> None:
         """Drop a plan that was made for other goals."""
         if walker.waits_for_goals != walker.goals:
@@ -322,7 +336,10 @@ class Dispatcher:
             walker.plans_at = plans_at
 
     def _adopt(self, walker: Walker, query: Query, steps: list[Step]) -> None:
-        steps = with_waits_beside_lanes(self._graph, self._search, query, steps)
+        if walker.pair is None:
+            steps = with_waits_beside_lanes(self._graph, self._search, query, steps)
+        else:
+            walker.pair.has_turned = walker.pair.has_no_route = False
         held = self._table.held(walker.name)
         last = self._table.plans[walker.name][held - 1]
         is_there = all(step.stay_s is None for step in steps)
@@ -342,6 +359,9 @@ class Dispatcher:
         """Send a robot to a spot near its goal where it blocks nobody, unless it has one."""
         plan, goal = self._table.plans[walker.name], walker.goals[0]
         end = self._graph.spot_at.get(plan[-1].b)
+        if walker.pair is not None and not in_the_way:  # It stays until somebody needs its floor.
+            walker.waits_for_goals = walker.goals
+            return
         walker.is_beside = (
             is_close and plan[0].a == plan[-1].b and abs(plan[0].a - goal) < BESIDE_M
         )
@@ -392,7 +412,7 @@ class Dispatcher:
         for other in self._walkers.values():
             end = self._table.plans[other.name][-1]
             is_last = (x is steps[-1] or end.is_held or x.starts > end.starts for x in steps)
-            if other is not walker and any(
+            if not (other is walker or other.is_towed) and any(
                 is_later and self._table.passes_end(x, end, 0.01)
                 for x, is_later in zip(steps, is_last, strict=True)
             ):
@@ -419,11 +439,12 @@ class Dispatcher:
         """Move the ends of some plans off a route. Each that moves may let another out."""
         left = [one for one in blockers if self._is_movable(one)]
         while left:
-            stuck = [one for one in left if not self._step_aside(one, self._spots_near(way, one))]
+            stuck = [one for one in left if not self._step_aside(one, way)]
             left = stuck if len(stuck) < len(left) else []
 
-    def _step_aside(self, walker: Walker, in_the_way: Collection[int]) -> bool:
+    def _step_aside(self, walker: Walker, way: Sequence[Step]) -> bool:
         graph, index = self._graph, self._goal_index(walker)
+        in_the_way = self._spots_near(way, walker)
         kept = max(self._table.held(walker.name), 0 if index is None else index + 1)
         parks = bool(graph.parking) and walker.can_make_room
 
@@ -432,10 +453,10 @@ class Dispatcher:
                 return math.inf
             return graph.rest_s[spot] + NOT_PARKING_S * (parks and spot not in graph.parking)
 
-        query = replace(self._rest_query(walker, kept), rest_s=cost)
+        query = replace(self._rest_query(walker, kept), rest_s=cost, clears=way)
         steps = self._search(query)
         if steps is None and walker.can_make_room:  # its errand will queue for the zone
-            steps = self._search(replace(query, metres=self._arc_metres(ANY_ZONE, walker.request)))
+            steps = self._search(replace(query, metres=self._arc_metres(ANY_ZONE, walker)))
         if steps is not None:
             self._table.replace(walker.name, kept, steps)
             walker.makes_room = walker.can_make_room
@@ -444,12 +465,12 @@ class Dispatcher:
     def _spots_near(self, way: Iterable[Step], walker: Walker) -> set[int]:
         """The spots on which a robot would be in the way of some steps."""
         graph, reach_m = self._graph, self._table.apart_m + walker.room_m
-        keys = (graph.conflicts(step.a, step.b, reach_m + step.room_m) for step in way)
+        keys = (graph.conflicts(*leg, reach_m + x.room_m) for x in way for leg in x.sweep)
         return {key - graph.moves for near in keys for key in near if key >= graph.moves}
 
     def _is_taken_by_crew(self, walker: Walker) -> bool:
         goal, crew = walker.goals[-1], walker.request.crew
-        if not crew or len(walker.goals) > 1:
+        if not crew or len(walker.goals) > 1 or walker.pair:
             return False
         mates = (x for x in self._walkers.values() if x is not walker and x.request.crew == crew)
         for mate in mates:
@@ -468,7 +489,7 @@ class Dispatcher:
             self._table.retime(self._now, {late: LATE_S})
 
     def _search(self, query: Query, most_visits: int = MOST_VISITS) -> list[Step] | None:
-        search = Search(self._graph, self._table, query)
+        search = (Search if query.train is None else PairSearch)(self._graph, self._table, query)
         steps = search.run(most_visits)
         self.visits += search.visits + 100
         for step in steps or ():
@@ -482,7 +503,7 @@ class Dispatcher:
         """The search for a spot to stay on, from the end of some steps or of the held ones."""
         graph, request = self._graph, walker.request
         last = self._table.plans[walker.name][(kept or self._table.held(walker.name)) - 1]
-        metres = self._arc_metres(request.zone, request)
+        metres = self._arc_metres(request.zone, walker)
         obstacles = graph.line(request.obstacles) if request.obstacles else []
         if obstacles:
             metres = metres.copy()
@@ -505,6 +526,8 @@ class Dispatcher:
             forbidden=self.rules(request).spots(request.rules),
             links=partial(self.rules(request).links, request),
             room_m=walker.room_m,
+            train=last.train and last.train.to(last.b),
+            load_half_m=walker.pair.half_m if walker.pair else 0.0,
         )
 
     def _query(self, walker: Walker) -> Query | None:
@@ -544,7 +567,8 @@ class Dispatcher:
         graph, table, walk = self._graph, self._table, partial(Step, '', room_m=query.room_m)
         keys = table.keys_of(step, query.room_m)
         arcs = [2 * key + side for key in keys if key < graph.moves for side in (0, 1)]
-        if step.room_m <= WIDE_M or not table.touch(walk(query.start, query.start), step):
+        is_large = step.room_m > WIDE_M or step.train or query.train
+        if not is_large or not table.touch(walk(query.start, query.start), step):
             return arcs
         tails, heads = graph.arc_ends
         walks = ((arc, walk(graph.spots[tails[arc]], graph.spots[heads[arc]])) for arc in arcs)
@@ -556,7 +580,7 @@ class Dispatcher:
         fixed = [step for robot, steps in blocks if robot != walker.name for step in steps]
         for other in self._walkers.values():
             plan = self._table.plans[other.name]
-            if other is walker or self._is_movable(other):
+            if other is walker or other.is_towed or self._is_movable(other):
                 continue
             if other.is_silent:
                 fixed += plan
@@ -564,7 +588,15 @@ class Dispatcher:
                 fixed.append(plan[-1])
         return fixed
 
-    def _arc_metres(self, zone: str, request: FloorRequest) -> Floats:
+    def _arc_metres(self, zone: str, walker: Walker) -> Floats:
+        """For a pair, each arc costs what it does for the robot that is worse off on it."""
+        metres = self._own_metres(zone, walker.request)
+        if walker.pair is None:
+            return metres
+        follower = structs.replace(walker.pair.follower.request, speed=walker.request.speed)
+        return np.maximum(metres, self._own_metres(zone, follower))
+
+    def _own_metres(self, zone: str, request: FloorRequest) -> Floats:
         speed, rules = request.speed, request.rules
         if (key := (zone, speed, rules, request.radius_cm)) not in self._metres:
             if len(self._metres) > 64:

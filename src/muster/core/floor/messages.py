@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import enum
 from collections.abc import Iterable
 from functools import lru_cache
 from typing import Annotated
@@ -16,6 +17,7 @@ from muster.core.types import Pose2D, RobotId
 
 MOST_POINTS = 48
 MOST_PLACES = 4
+MOST_SPAN_CM = 3000
 UNKNOWN_LEVEL = '?'
 """The level in the ledger's record of a robot that may be anywhere, as after a restore."""
 Centimetres = Annotated[int, msgspec.Meta(ge=-(2**40), le=2**40)]
@@ -70,12 +72,41 @@ class Doubt(msgspec.Struct, frozen=True, array_like=True):
     """If its process restarts, somebody must say where it is."""
 
 
+class Load(msgspec.Struct, frozen=True, array_like=True):
+    """What a robot carries with its crew, or stands ready to lift."""
+
+    span_cm: Annotated[int, msgspec.Meta(ge=1, le=MOST_SPAN_CM)]
+    """Between the two robots."""
+    width_cm: Annotated[int, msgspec.Meta(ge=0, le=MOST_SPAN_CM)]
+    leads: bool
+
+
+class Carrying(enum.IntEnum):
+    """A robot's part in carrying a load with another."""
+
+    UNMANAGED = 0
+    """No controller plans for loads, so the skill lifts and steers by itself."""
+    WAITS = 1
+    """The two do not hold the floor under the load, so they may not lift it."""
+    LEADS = 2
+    FOLLOWS = 3
+    NO_ROUTE = 4
+    """Whoever leads, the load does not fit any route to its goal."""
+    TAKES_FAR_END = 5
+    """It stands at one end, and its partner cannot get past it to the other."""
+    TAKES_NEAR_END = 6
+    """It is that partner."""
+
+
 class Footprint(msgspec.Struct, frozen=True, array_like=True):
     """The floor that a body covers around its centre. Release 0.3 ignores it."""
 
     radius_cm: RadiusCm = 0
     """0 stands for the team's default."""
     is_fallen: bool = False
+    mate: RobotId = ''
+    """With this robot it holds the floor under a load, if the other's record agrees."""
+    load: Load | None = None
 
 
 class Hold(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
@@ -127,6 +158,7 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     is_fallen: bool = False
     radius_cm: RadiusCm = 0
     """Of a circle around the body, which is its height after a fall; 0 for the team's default."""
+    load: Load | None = None
 
 
 class Intent(msgspec.Struct, frozen=True, array_like=True):
@@ -223,6 +255,7 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     refuge: Refuge | None = None
     contender: Urgency | None = None
     """The claim of the first robot that waits for the spot on which this one stands."""
+    carrying: Carrying = Carrying.UNMANAGED
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

@@ -16,6 +16,7 @@ from typing import TypeAlias
 
 import msgspec
 
+from muster.core.floor.carrying.train import Train
 from muster.core.floor.config import TRACK_M, WIDE_M
 from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import Arc, FloorGraph, meets
@@ -70,9 +71,15 @@ class Query:
     For arcs, `metres` says what they allow."""
     room_m: float = TRACK_M
     """Around the robot's steps."""
+    train: Train | None = None
+    """The pair that the robot leads, at the start."""
+    load_half_m: float = 0.0
+    """Half the width of that pair's load."""
+    clears: Sequence[Step] = ()
+    """The route of another robot, which that pair is to leave."""
 
 
-class _Windows(msgspec.Struct, gc=False):
+class Windows(msgspec.Struct, gc=False):
     """The intervals of time in which a move or a spot is free."""
 
     begins: list[float]
@@ -80,7 +87,9 @@ class _Windows(msgspec.Struct, gc=False):
     toll_s: float
 
 
-class _State(msgspec.Struct, gc=False):
+class State(msgspec.Struct, gc=False):
+    """A robot's arrival at a spot, in one interval of time."""
+
     spot: int
     stage: int
     arrives: float
@@ -91,13 +100,16 @@ class _State(msgspec.Struct, gc=False):
     heading: complex
     starts: float
     move: int
-    parent: _State | None
+    parent: State | None
+    node: int
+    """The same for states that can go on in the same ways. For one robot, that is the spot."""
+    train: Train | None = None
 
 
-_Entry: TypeAlias = tuple[float, int, _State, Arc | bool, float]
+_Entry: TypeAlias = tuple[float, int, State, Arc | bool, float]
 """A bound on the cost, a tie-breaker and a state. Then an arc to follow and its duration; or False
 to expand the state, or True to end the plan there."""
-_ALWAYS = _Windows([-math.inf], [math.inf], 0.0)
+_ALWAYS = Windows([-math.inf], [math.inf], 0.0)
 
 
 class Search:
@@ -109,15 +121,15 @@ class Search:
         self._graph, self._table, self._query = graph, table, query
         self._extra: dict[int, complex] = {}
         self._extra_arcs: dict[int, list[Arc]] = {}
-        self._windows: dict[object, _Windows] = {}
+        self._windows: dict[object, Windows] = {}
         self._goals = [self._number(goal, is_start=False) for goal in query.goals]
         self._start = self._number(query.start, is_start=True)
         near = table.near(query.start, query.start, query.room_m)
-        self._around = {x for x in near if x.is_held and x.room_m > WIDE_M}
+        self._around = {x for x in near if x.is_held and (x.room_m > WIDE_M or x.train)}
         """Floor of large bodies that covers the start. It may take several moves to leave it."""
         stages = range(len(self._goals) + 1)
         self._closed: set[tuple[int, int, float]] = set()
-        """The spot, the stage and the end of the interval of each state that was expanded."""
+        """The node, the stage and the end of the interval of each state that was expanded."""
         self._finished: list[set[int]] = [set() for _ in stages]
         """By stage, the spots that were expanded and have no other interval."""
         self._estimates: list[dict[int, float]] = [{} for _ in stages]
@@ -151,15 +163,15 @@ class Search:
                     push(queue, (bound, -next(order), reached, False, 0.0))
                 continue
             spot, stage = state.spot, state.stage
-            if (spot, stage, state.must_leave) in closed:
+            if (state.node, stage, state.must_leave) in closed:
                 continue
-            closed.add((spot, stage, state.must_leave))
+            closed.add((state.node, stage, state.must_leave))
             if stage < len(self._goals) and spot >= 0:
                 metres = query.to_goals[stage][spot] + self._later_m[stage]
                 if state.leaves + metres / query.speed > query.by:
                     continue
             if self._at_spot(spot).begins == _ALWAYS.begins:
-                finished[stage].add(spot)
+                finished[stage].add(state.node)
             if stage == len(self._goals):
                 if query.ends_at_goal and spot == self._goals[-1] and state.must_leave == math.inf:
                     return self._steps(state)
@@ -170,7 +182,7 @@ class Search:
                     push(queue, (bound, -next(order), state, arc, seconds))
         return None
 
-    def _onward(self, state: _State) -> list[tuple[Arc, float, float]]:
+    def _onward(self, state: State) -> list[tuple[Arc, float, float]]:
         """The arcs from a state, each with its duration and the estimate at its end."""
         stage, query, found = state.stage, self._query, []
         finished, estimates = self._finished[stage], self._estimates[stage]
@@ -190,9 +202,9 @@ class Search:
             found.append((arc, seconds, estimate))
         return found
 
-    def _follow(self, state: _State, arc: Arc, seconds: float) -> list[_State]:
+    def _follow(self, state: State, arc: Arc, seconds: float) -> list[State]:
         """The earliest arrival in each interval in which a move is free, if it is a new state."""
-        there = self._at_spot(arc.to)
+        there = self._at_end(arc)
         if self._leads_to_nothing_new(state, arc.to, there, seconds):
             return []
         windows, found = self._on_arc(state, arc), []
@@ -209,12 +221,12 @@ class Search:
                 reached = self._state(
                     state, arc.to, starts, arrives, until, cost, arc.heading, arc.move
                 )
-                if (arc.to, reached.stage, until) not in self._closed:
+                if (reached.node, reached.stage, until) not in self._closed:
                     found.append(reached)
         return found
 
     def _leads_to_nothing_new(
-        self, state: _State, spot: int, there: _Windows, seconds: float
+        self, state: State, spot: int, there: Windows, seconds: float
     ) -> bool:
         """Whether every interval of a spot in which the robot could arrive is closed already.
         That is so for most moves, and saves looking at the steps that conflict with them."""
@@ -229,7 +241,7 @@ class Search:
 
     def _state(
         self,
-        parent: _State | None,
+        parent: State | None,
         spot: int,
         starts: float,
         arrives: float,
@@ -237,7 +249,7 @@ class Search:
         cost: float,
         heading: complex,
         move: int = -1,
-    ) -> _State:
+    ) -> State:
         stage, leaves, last = parent.stage if parent else 0, arrives, len(self._goals) - 1
         while stage <= last and spot == self._goals[stage]:
             if stage == last:
@@ -245,7 +257,13 @@ class Search:
                     break
                 leaves += self._query.stay_s
             stage += 1
-        return _State(spot, stage, arrives, leaves, until, cost, heading, starts, move, parent)
+        return self._placed(
+            State(spot, stage, arrives, leaves, until, cost, heading, starts, move, parent, spot)
+        )
+
+    def _placed(self, state: State) -> State:
+        """A new state, with all that says where the body is."""
+        return state
 
     def _estimate(self, spot: int, stage: int) -> float:
         query = self._query
@@ -258,26 +276,32 @@ class Search:
             return query.to_rest_s[spot]
         return GREED * query.to_goals[stage][spot] / query.speed + self._later[stage]
 
-    def _rest_s(self, state: _State) -> float:
+    def _rest_s(self, state: State) -> float:
         if state.must_leave < math.inf or state.spot in self._query.forbidden:
             return math.inf
         return self._query.rest_s(state.spot) + self._at_spot(state.spot).toll_s
 
     def _must_leave(self) -> float:
         """Until when the robot can stay at its start. What others hold is no reason to leave."""
-        query, start = self._query, self._start
-        users = self._users(start, start, start + self._graph.moves if start >= 0 else -1)
+        query, users = self._query, self._start_users()
         windows = self._free((step, at_end) for step, at_end in users.items() if not step.is_held)
         return next((end for end in windows.ends if end >= query.at - HEADWAY_S), -math.inf)
 
-    def _at_spot(self, spot: int) -> _Windows:
+    def _start_users(self) -> Mapping[Step, bool]:
+        start = self._start
+        return self._users(start, start, start + self._graph.moves if start >= 0 else -1)
+
+    def _at_end(self, arc: Arc) -> Windows:
+        return self._at_spot(arc.to)
+
+    def _at_spot(self, spot: int) -> Windows:
         if (windows := self._windows.get((spot,))) is None:
             users = self._users(spot, spot, spot + self._graph.moves if spot >= 0 else -1)
             kept = (x for x in users.items() if x[0] not in self._around)
             windows = self._windows[spot,] = self._free(kept)
         return windows
 
-    def _on_arc(self, state: _State, arc: Arc) -> _Windows:
+    def _on_arc(self, state: State, arc: Arc) -> Windows:
         key = (state.spot, arc.to)
         if state.parent is not None and (windows := self._windows.get(key)) is not None:
             return windows
@@ -299,7 +323,7 @@ class Search:
             return self._table.at(key)
         return self._table.near(self._point(spot), self._point(to), self._query.room_m)
 
-    def _free(self, users: Iterable[tuple[Step, bool]], heading: complex = 0) -> _Windows:
+    def _free(self, users: Iterable[tuple[Step, bool]], heading: complex = 0) -> Windows:
         me, movable, busy, toll_s = self._query.robot, self._query.movable, [], 0.0
         against = -heading.conjugate()
         for step, at_end in users:
@@ -324,7 +348,7 @@ class Search:
         if free_from < math.inf:
             begins.append(free_from)
             ends.append(math.inf)
-        return _Windows(begins, ends, toll_s)
+        return Windows(begins, ends, toll_s)
 
     def _arcs(self, spot: int) -> Sequence[Arc]:
         arcs = self._graph.arcs(spot) if spot >= 0 else ()
@@ -354,7 +378,7 @@ class Search:
             self._extra_arcs.setdefault(spot, []).append(Arc(number, -1, -1, -heading))
         return number
 
-    def _steps(self, state: _State) -> list[Step]:
+    def _steps(self, state: State) -> list[Step]:
         steps, robot = [], self._query.robot
         while (before := state.parent) is not None:
             a, b = self._point(before.spot), self._point(state.spot)

@@ -11,13 +11,16 @@ spot where its robot can stay for ever.
 
 from __future__ import annotations
 
+import itertools
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
+from functools import lru_cache, partial
 
+from muster.core.floor.carrying.train import Train
 from muster.core.floor.config import TRACK_M
-from muster.core.floor.geometry import Segment, is_near, leads_away
+from muster.core.floor.geometry import Segment, between, is_near, leads_away
 from muster.core.floor.graph import TOLERANCE_M, FloorGraph
 from muster.core.types import RobotId
 
@@ -48,6 +51,26 @@ class Step:
     keys: Mapping[int, bool] = field(default_factory=dict)
     conflicts: dict[Step, None] = field(default_factory=dict)
     """Steps of other robots, as an ordered set."""
+    train: Train | None = None
+    """The pair that its robot leads, at its start."""
+
+    @property
+    def sweep(self) -> tuple[Segment, ...]:
+        """Segments that cover the body during the step."""
+        return ((self.a, self.b),) if self.train is None else _sweep(self.train, self.b)
+
+    @property
+    def rest(self) -> tuple[Segment, ...]:
+        """The same at its end."""
+        return ((self.b, self.b),) if self.train is None else _rest(self.train, self.b)
+
+
+_sweep = lru_cache(1024)(Train.sweep)
+
+
+@lru_cache(1024)
+def _rest(train: Train, point: complex) -> tuple[Segment, ...]:
+    return train.to(point).outline
 
 
 class Timetable:
@@ -62,6 +85,9 @@ class Timetable:
         self._slack_m = 0.0
         self.blocks: dict[RobotId, list[Step]] = {}
         """Floor outside their plans on which robots may stay."""
+        self.towed: set[RobotId] = set()
+        """The followers of pairs. Their steps conflict with none, as their leaders' cover them.
+        Replace a robot's plan whenever it enters or leaves this set."""
         self._users: dict[int, dict[Step, bool]] = defaultdict(dict)
 
     def set_slack(self, metres: float) -> None:
@@ -84,8 +110,10 @@ class Timetable:
             self.blocks[robot] = steps
 
     def _all(self) -> Iterable[list[Step]]:
-        plans = self.plans.values()
-        return (*plans, *self.blocks.values()) if self.blocks else plans
+        if not (self.blocks or self.towed):
+            return self.plans.values()
+        plans = (plan for robot, plan in self.plans.items() if robot not in self.towed)
+        return (*plans, *self.blocks.values())
 
     def at(self, key: int) -> Mapping[Step, bool]:
         """The steps that conflict with a move or spot, each with whether its end does."""
@@ -93,16 +121,41 @@ class Timetable:
 
     def near(self, a: complex, b: complex, room_m: float = TRACK_M) -> dict[Step, bool]:
         """The same for any segment."""
-        found, base_m = {}, self.apart_m + room_m + TOLERANCE_M
+        found: dict[Step, bool] = {}
+        base_m = self.apart_m + room_m + TOLERANCE_M
         twice, bound = a + b, abs(b - a) + 2 * base_m
         for plan in self._all():
             for step in plan:
                 c, d = step.a, step.b
-                if abs(twice - c - d) < bound + abs(d - c) + 2 * step.room_m and self.meet(
+                if step.train is not None:
+                    body_m = step.train.span_m + 1.0 + step.room_m
+                    if abs(twice - c - d) < bound + abs(d - c) + 2 * body_m:
+                        self._note_pair(found, Step('', a, b, room_m=room_m), step)
+                elif abs(twice - c - d) < bound + abs(d - c) + 2 * step.room_m and self.meet(
                     (a, b), room_m, (c, d), step.room_m, TOLERANCE_M
                 ):
                     found[step] = is_near(a, b, d, d, base_m + step.room_m)
         return found
+
+    def near_step(self, step: Step) -> dict[Step, bool]:
+        """The same for any step, also of a pair."""
+        if step.train is None:
+            return self.near(step.a, step.b, step.room_m)
+        found: dict[Step, bool] = {}
+        reach_m = abs(step.b - step.a) + step.train.span_m + 1.0 + step.room_m + self.apart_m
+        for plan in self._all():
+            for other in plan:
+                body_m = 0.0 if other.train is None else other.train.span_m + 1.0
+                if (
+                    abs(other.a - step.a)
+                    < reach_m + abs(other.b - other.a) + other.room_m + body_m
+                ):
+                    self._note_pair(found, step, other)
+        return found
+
+    def _note_pair(self, found: dict[Step, bool], step: Step, other: Step) -> None:
+        if self.touch(step, other, TOLERANCE_M):
+            found[other] = self.passes_end(step, other, TOLERANCE_M)
 
     def meet(
         self, one: Segment, one_m: float, other: Segment, other_m: float, more_m: float = 0.0
@@ -113,18 +166,26 @@ class Timetable:
         slack_m = self._slack_m
         return not self._graph.walls.separate(one, one_m + slack_m, other, other_m + slack_m)
 
-    def touch(self, step: Step, other: Step) -> bool:
+    def touch(self, step: Step, other: Step, more_m: float = 0.0) -> bool:
         """Whether bodies on two steps could touch."""
-        return self.meet((step.a, step.b), step.room_m, (other.a, other.b), other.room_m)
+        pairs = itertools.product(step.sweep, other.sweep)
+        return any(self.meet(x, step.room_m, y, other.room_m, more_m) for x, y in pairs)
 
     def passes_end(self, step: Step, end: Step, more_m: float = 0.0) -> bool:
         """Whether a body on a step could touch one that stays at the end of another."""
-        return self.meet((step.a, step.b), step.room_m, (end.b, end.b), end.room_m, more_m)
+        if step.train is None and end.train is None:
+            return self.meet((step.a, step.b), step.room_m, (end.b, end.b), end.room_m, more_m)
+        pairs = itertools.product(step.sweep, end.rest)
+        return any(self.meet(x, step.room_m, y, end.room_m, more_m) for x, y in pairs)
 
     def keys_of(self, step: Step, room_m: float = TRACK_M) -> Mapping[int, bool]:
         """The moves and spots on which a body with some room conflicts with a step."""
         both_m = step.room_m + (room_m - TRACK_M)
-        return self._graph.contacts(step.a, step.b, both_m, self._slack_m)
+        contacts = partial(self._graph.contacts, room_m=both_m, slack_m=self._slack_m)
+        if step.train is None:
+            return contacts(step.a, step.b)
+        keys = {key: False for leg in step.sweep for key in contacts(*leg)}
+        return keys | {key: True for leg in step.rest for key in contacts(*leg)}
 
     def held(self, robot: RobotId) -> int:
         """How many steps a robot holds."""
@@ -156,8 +217,8 @@ class Timetable:
         if step.a == at:
             return
         step.seconds *= min(1.0, abs(step.b - at) / max(abs(step.b - step.a), 1e-9))
-        step.a = at
-        if at == step.b:
+        step.a, step.train = at, step.train and step.train.to(at)
+        if at == step.b or step.train:
             self._unlink(step)
             step.move = -1
             self._link(step)
@@ -166,7 +227,8 @@ class Timetable:
         """Divide a step in two. Both keep its place in the order of steps."""
         plan, share = self.plans[step.robot], abs(at - step.a) / abs(step.b - step.a)
         first = Step(step.robot, step.a, at, share * step.seconds, step.starts, -1, step.room_m)
-        first.leaves = step.starts
+        first.leaves, first.train = step.starts, step.train
+        step.train = step.train and step.train.to(at)
         self._unlink(step)
         step.a, step.move, step.seconds = at, -1, step.seconds - first.seconds
         plan.insert(plan.index(step), first)
@@ -176,8 +238,9 @@ class Timetable:
     def stand(self, robot: RobotId) -> None:
         """Put a step of no length before a plan, for a robot that has returned its first step."""
         plan = self.plans[robot]
-        at, room_m = plan[0].a, plan[0].room_m
-        plan.insert(0, Step(robot, at, at, room_m=room_m, is_held=True, leaves=plan[0].ends))
+        first = plan[0]
+        plan.insert(0, Step(robot, first.a, first.a, room_m=first.room_m, train=first.train))
+        plan[0].is_held, plan[0].leaves = True, first.ends
         self._link(plan[0])
 
     def retime(self, now: float, late: Mapping[RobotId, float]) -> None:
@@ -239,8 +302,11 @@ class Timetable:
 
     def _link(self, step: Step) -> None:
         step.ends = max(step.ends, step.starts + step.seconds)
-        is_usual = step.move >= 0 and step.room_m == TRACK_M
-        others = self.at(step.move) if is_usual else self.near(step.a, step.b, step.room_m)
+        if step.robot in self.towed and step.ends < math.inf:
+            step.keys = {}
+            return
+        is_usual = step.move >= 0 and step.room_m == TRACK_M and step.train is None
+        others = self.at(step.move) if is_usual else self.near_step(step)
         for other in others:
             if other.robot != step.robot and not self.is_escape(step, other):
                 step.conflicts[other] = other.conflicts[step] = None
@@ -250,12 +316,19 @@ class Timetable:
 
     def is_escape(self, step: Step, other: Step) -> bool:
         """Whether a step leads away from a held one that is too near to its start."""
-        reach_m = self.apart_m + step.room_m + other.room_m + TOLERANCE_M
-        return (
-            other.is_held
-            and not step.is_held
-            and is_near(step.a, step.a, other.a, other.b, reach_m)
-            and leads_away(step.a, step.b, other.a, other.b)
+        if step.is_held or not other.is_held:
+            return False
+        reach_m, legs = self.apart_m + step.room_m + other.room_m + TOLERANCE_M, other.sweep
+        if step.train is not None:
+            before_m, during_m = (
+                min(between(*x, *y) for x in own for y in legs)
+                for own in (step.train.outline, step.sweep)
+            )
+            return before_m < reach_m and during_m > before_m - TOLERANCE_M
+        near = [leg for leg in legs if is_near(step.a, step.b, *leg, reach_m)]
+        return bool(near) and all(
+            is_near(step.a, step.a, *leg, reach_m) and leads_away(step.a, step.b, *leg)
+            for leg in near
         )
 
     def _unlink(self, step: Step) -> None:

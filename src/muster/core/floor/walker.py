@@ -8,6 +8,8 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass, field
 
+from muster.core.floor import geometry
+from muster.core.floor.carrying.pair import Pair
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.messages import (
     UNKNOWN_LEVEL,
@@ -56,6 +58,8 @@ class Walker:
     """As it last reported, or as the ledger has it."""
     extra_m: float = 0.0
     """By how much that radius exceeds the team's default; negative for a smaller body."""
+    pair: Pair | None = None
+    """While it holds the floor under a load, together with another robot."""
     is_disputed: bool = False
     """Its first pose is not accepted, so its request still says where the ledger has it."""
     is_recalled: bool = False
@@ -96,6 +100,17 @@ class Walker:
         return self.doubt.margin_cm / 100 if self.doubt else 0.0
 
     @property
+    def strips(self) -> tuple[Strip, ...]:
+        """All floor that it may be on. What it holds is left out if a grant includes it."""
+        held, granted = self.request.held, self.granted
+        return granted if any(_includes(x, held) for x in granted) else (held, *granted)
+
+    @property
+    def is_towed(self) -> bool:
+        """It follows its mate, whose plan covers both."""
+        return self.pair is not None and self.pair.follower is self
+
+    @property
     def room_m(self) -> float:
         """The room around its planned steps."""
         return TRACK_M + self.extra_m
@@ -118,7 +133,8 @@ class Walker:
     def can_be_led(self) -> bool:
         """It would follow a plan."""
         is_willing = self.can_make_room or (self.is_led and bool(self.goals))
-        return is_willing and self.is_on_track and not (self.is_silent or self.request.is_working)
+        is_busy = self.is_silent or self.request.is_working or self.is_towed
+        return is_willing and self.is_on_track and not is_busy
 
     @property
     def stops(self) -> list[complex]:
@@ -132,4 +148,15 @@ class Walker:
 
     @property
     def stays_long(self) -> bool:
-        return self.request.stay_s > LONG_STAY_S
+        return self.request.stay_s > LONG_STAY_S or self.pair is not None
+
+
+def _includes(strip: Strip, other: Strip) -> bool:
+    """Whether another strip is a part of a strip's line."""
+    if strip.level != other.level or strip.room_cm < other.room_cm:
+        return False
+    line, (first, *rest) = strip.line, other.line
+    return any(
+        line[n + 1 : n + 1 + len(rest)] == rest and geometry.to_segment(first, a, b) < 0.03
+        for n, (a, b) in enumerate(geometry.segments(line))
+    )

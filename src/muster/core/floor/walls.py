@@ -78,7 +78,7 @@ class Walls:
 
     def _measure_tile(self, x: int, y: int) -> NDArray[np.float32]:
         columns, rows = np.indices((TILE, TILE))
-        points = np.asarray(CELL_M * (x * TILE + columns + 1j * (y * TILE + rows)))
+        points = np.asarray(CELL_M * (x * TILE + columns + 1j * (y * TILE + rows)), complex)
         return self._clearance(points.ravel()).reshape(TILE, TILE).astype(np.float32)
 
     def _lie_between(self, one: Segment, one_m: float, other: Segment, other_m: float) -> bool:
@@ -97,7 +97,7 @@ class Walls:
         if not len(solid) or room[0] <= SLOPE_M:
             return None
         before = points[np.flatnonzero(room[: solid[0]] > SLOPE_M)[-1]]
-        east, north, west, south = self._clearance(before + SLOPE_M * 1j ** np.arange(4))
+        east, north, west, south = self._clearance(before + SLOPE_M * np.array((1, 1j, -1, -1j)))
         slope = complex(east - west, north - south)
         return (complex(points[room.argmin()]), slope / abs(slope)) if slope else None
 

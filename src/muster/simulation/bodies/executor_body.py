@@ -397,7 +397,9 @@ class ExecutorBody(SimulatedBody):
             self._traffic.moved(self.robot, self.pose)
         zone = self._zone[1]
         self._traffic.stands(self.robot)
-        if zone and self._is_commanded_to_walk():
+        guard = self.executor.guard if self.executor is not None else None
+        is_towed = guard is not None and guard.load.is_towed  # Its leader has the zone for both.
+        if zone and self._is_commanded_to_walk() and not is_towed:
             self._traffic.walks(self.robot, zone)
         self._traffic.comes_to(self.robot, zone)
 

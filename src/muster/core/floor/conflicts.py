@@ -1,0 +1,100 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The test behind every grant: whether some floor keeps its distance from that of other robots."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterable, Iterator, Sequence
+
+from muster.core.floor import geometry
+from muster.core.floor.geometry import Segment
+from muster.core.floor.graph import FloorGraph
+from muster.core.floor.uncertainty import Shape
+from muster.core.floor.walker import Walker
+from muster.core.types import RobotId
+
+NEARER_M = 0.02
+"""[m] by which a load that is too near to a robot may seem to approach it, for rounding."""
+
+
+def are_near(graph: FloorGraph, one: Shape, other: Shape) -> bool:
+    """Whether bodies on two shapes could touch if there were no walls."""
+    (a, a_m), (b, b_m) = one, other
+    reach_m = graph.config.apart_m + a_m + b_m
+    if abs(a[0] - b[0]) > geometry.length(a) + geometry.length(b) + reach_m:
+        return False
+    pairs = itertools.product(geometry.segments(a), geometry.segments(b))
+    return any(geometry.is_near(*x, *y, reach_m) for x, y in pairs)
+
+
+def in_the_way(
+    graph: FloorGraph, walker: Walker, strip: Shape, others: Sequence[Walker], may_escape: bool
+) -> RobotId:
+    """One of some robots that a robot or its load could touch from a strip; empty for none.
+
+    Parameters
+    ----------
+    may_escape : the line begins on what the robot holds. It may then lead away from somebody who
+        is too near already.
+    """
+    line, room_m = strip[0], strip[1] + walker.margin_m + walker.extra_m
+    if name := _left_at_lift(graph, walker, line, room_m, others):
+        return name
+    for other, own, theirs in contacts(graph, walker, [(line, room_m)], others):
+        if not (may_escape and geometry.leads_away(*own, *theirs)):
+            return other.name
+    if (pair := walker.pair) is None:
+        return ''
+    held = [leg for at, _ in pair.leader.shapes for leg in geometry.segments(at)]
+    held += (leg for at, _ in pair.follower.shapes for leg in geometry.segments(at))
+    for other, own, theirs in contacts(graph, walker, pair.load_floor(walker, *strip), others):
+        before_m = min(geometry.between(*leg, *theirs) for leg in held)
+        if geometry.between(*own, *theirs) < max(before_m - NEARER_M, geometry.ON_M):
+            return other.name
+    return ''
+
+
+def contacts(
+    graph: FloorGraph, walker: Walker, shapes: Sequence[Shape], others: Iterable[Walker]
+) -> Iterator[tuple[Walker, Segment, Segment]]:
+    """Each segment of a robot's shapes and segment of another's floor from which they could
+    touch. A wall counts only between robots whose positions are not in doubt."""
+    for other in others:
+        is_doubted = walker.doubt is not None or other.doubt is not None
+        for one, two in itertools.product(shapes, other.shapes):
+            if not are_near(graph, one, two):
+                continue
+            reach_m = graph.config.apart_m + one[1] + two[1]
+            for a, b in itertools.product(geometry.segments(one[0]), geometry.segments(two[0])):
+                if geometry.is_near(*a, *b, reach_m) and (
+                    is_doubted or not graph.walls.separate(a, one[1], b, two[1])
+                ):
+                    yield other, a, b
+
+
+def _left_at_lift(
+    graph: FloorGraph,
+    walker: Walker,
+    line: Sequence[complex],
+    room_m: float,
+    others: Iterable[Walker],
+) -> RobotId:
+    """A robot that may stand in the zone of a lift which a strip enters, on any level.
+
+    It cannot move without that zone. A robot that rode up to it could neither leave the cabin nor
+    return the zone.
+    """
+    zone, level = walker.request.zone, walker.request.held.level
+    if not graph.is_lift_zone(zone):
+        return ''
+    for other in others:
+        strips = other.strips if other.is_silent else ()
+        if other.request.shut_in == zone or any(
+            graph.reaches(zone, x.level, graph.line(x), 0.0) for x in strips
+        ):
+            is_inside = graph.reaches(zone, level, graph.line(walker.request.held)[:1], 0.0)
+            enters = not is_inside and graph.reaches(zone, level, line, room_m)
+            return other.name if enters else ''
+    return ''
