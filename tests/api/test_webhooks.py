@@ -288,7 +288,7 @@ def test_a_stalled_receiver_raises_an_alert_whose_remedy_lets_it_go_on(site, ref
 
 def test_a_kind_that_is_never_sent_is_reported(tmp_path, monkeypatch):
     monkeypatch.setenv('XDG_CONFIG_HOME', str(tmp_path))
-    wrong = ('task_don', 'leader_lost', 'floor_blocked', 'squad_lost')
+    wrong = ('task_don', 'leader_lost', 'floor_blocked', 'squad_lost', 'tasks_traded')
     kinds = [f'--kind={one}' for one in (*wrong, 'robot_stopped', 'help_requested')]
     for words in (['add', 'wms', 'http://127.0.0.1:9/', *kinds], ['list']):
         result = CliRunner().invoke(cli, ['webhook', *words])

@@ -17,12 +17,14 @@ from muster.core.ledger.task import Task
 from muster.core.types import TaskSpec, TaskState
 from muster.dashboard.building import building_rows
 from muster.dashboard.outlook import FRESH_S, Outlooks
+from muster.dashboard.report.figures import robot_figures
 from muster.dashboard.server import past_events
 from muster.dashboard.web.event_list import EventList
 from muster.dashboard.web.help_figures import HelpHistory
 from muster.dashboard.web.rows import robot_row, task_row
 from muster.dashboard.web.shift_figures import EndedTask, figures
 from muster.execution.building_status import BuildingStatus
+from muster.invariants.record import Record
 from muster.testing import VirtualTeam
 
 
@@ -170,6 +172,15 @@ def test_waiting_for_help_is_no_use_of_a_robot(tmp_path):
         asyncio.run(history.read(begin))
         found = figures([EndedTask.of(task)], ['r1'], begin, team.now, history.waits())
         assert found['use'][0][1] * (team.now - begin) == pytest.approx(walked_s, abs=1.5)
+
+
+def test_nor_does_a_report_count_it_as_work():
+    pose = {'x': 0.0, 'y': 0.0, 'battery': 1.0, 'task_id': 'task_0001'}
+    history = [
+        Record(at=at, steady=at, kind='robot_pose', subject='r1', data=pose | more)
+        for at, more in ((0.0, {}), (10.0, {'wait': {'kind': 'help'}}), (40.0, {}))
+    ]
+    assert robot_figures(history, ['r1'])[0].busy == 0.25
 
 
 @pytest.mark.parametrize(

@@ -130,6 +130,10 @@ def test_an_operator_steers_a_team_whose_leader_and_server_die(
                 for condition in conditions if scraper else ():
                     scraper.expect(condition)
 
+            frames = []
+            page.on(
+                'websocket', lambda socket: socket.on('framereceived', lambda x: frames.append(x))
+            )
             page.goto(address)
             expect(leader).to_have_text(re.compile('leads'))
             measured('count(0 < muster_robot_battery_ratio <= 1) == 3')
@@ -142,6 +146,7 @@ def test_an_operator_steers_a_team_whose_leader_and_server_die(
                 'muster_commit_latency_seconds{percentile="99"} > 0',
             )
 
+            assert any('"held":[{' in frame for frame in frames)
             first = leader.inner_text().split()[0]
             page.keyboard.press('2')
             page.locator('.robot-row', has_text=first).click()
@@ -171,6 +176,10 @@ def test_an_operator_steers_a_team_whose_leader_and_server_die(
             expect(page.locator('body')).to_have_attribute('data-link', 'live')
             expect(page.locator('#notice')).to_be_hidden()
             expect(done).to_have_text('2')
+            page.get_by_role('tab', name='Events').click()
+            page.get_by_placeholder('Search by robot, task or word').fill('task done')
+            expect(page.locator('.event-row:visible')).to_have_count(2)
+            page.get_by_role('tab', name='Tasks').click()
 
             page.get_by_text('New task', exact=True).click()
             page.select_option('select[name=kind]', 'mission')

@@ -17,6 +17,7 @@ from muster.client.ros import observer as observer_module
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.team_link import TeamLink
 from muster.core.coordinator.base.effects import Warn
+from muster.core.remedies import Remedy
 from muster.dashboard.web.document import TeamDocument
 from muster.ros.base import names, qos
 from muster.ros.base.event_log import EventLog
@@ -121,6 +122,17 @@ def test_an_alert_that_comes_and_goes_does_not_hide_a_lasting_one(wire: Wire) ->
     late = TeamObserver(wire.node)
     wire.until(lambda: ('r1', 'no_leader') in late.alerts, 'the newest alert')
     assert set(late.alerts) == {('r1', 'cost_failed'), ('r1', 'no_leader')}
+
+
+def test_a_late_client_gets_the_remedies_of_every_robot(wire: Wire) -> None:
+    remedies = {x: (Remedy('Go on', 'resume_robot', {'robot': x}),) for x in ('r1', 'r2')}
+    logs = [EventLog(wire.node, robot) for robot in remedies]
+    for log in logs:
+        log.warn(Warn('drifted', True, 'it is so', remedies=remedies[log.robot]))
+    late = TeamObserver(wire.node)
+    wire.until(lambda: {x: late.remedies(x, 'drifted') for x in remedies} == remedies, 'both')
+    logs[0].warn(Warn('drifted', True, 'it is otherwise'))
+    wire.until(lambda: not late.remedies('r1', 'drifted'), 'their end')
 
 
 def follow(client: Client, seconds: int, **leaders: str) -> set[tuple[str, str]]:

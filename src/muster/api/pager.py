@@ -96,6 +96,8 @@ class Pager:
         self._pending: list[_Pending] = []
         self._unrecorded: list[Notice] = []
         self._record: Delivery | None = None
+        self._has_written = False
+        """The ledger took this server's last record, so one with a lower number is outdated."""
         self._orphans: dict[Key, float] = {}
         """Since when each recorded beginning has lacked its condition."""
         for notice in conditions.active.values():
@@ -140,8 +142,8 @@ class Pager:
         new = next((one for one in self._own_records() if one.name != self._name), None)
         if not self._conditions.look.is_led or new == self._record:
             return
-        if new and self._record and new.number == self._record.number - 1:
-            return  # the leader has not published this server's last note yet
+        if self._has_written and self._record and (new.number if new else 0) < self._record.number:
+            return
         self._record, recorded = new, _Progress.of(new)
         self._unrecorded = [one for one in self._unrecorded if one.id not in recorded.sent]
         if new is not None and new.error == SKIPPED:
@@ -192,5 +194,6 @@ class Pager:
         if self._conditions.look.is_led and (self._unrecorded or is_news):
             cursor = self._progress().encode()
             record = Delivery(before.name, before.number + 1, cursor, self._me, error)
-            if await self._note(record):
+            self._has_written = await self._note(record)
+            if self._has_written:
                 self._record, self._unrecorded = record, []

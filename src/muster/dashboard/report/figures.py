@@ -12,8 +12,10 @@ from dataclasses import dataclass
 import msgspec
 
 from muster.core.types import RobotId
+from muster.core.waits import WaitKind
 from muster.dashboard.paths import LEAP_M
 from muster.dashboard.recorder import ROBOT_POSE, battery_of
+from muster.dashboard.traffic.causes import wait_in
 from muster.invariants import History, Record
 from muster.invariants.record import PROCESS_EXITED, RUN_READY
 
@@ -128,7 +130,9 @@ class _Sums:
         else:
             step = math.hypot(pose.data['x'] - before.data['x'], pose.data['y'] - before.data['y'])
             self.walked_m += step if step <= LEAP_M else 0.0
-            self.at_work_s += pose.at - before.at if before.data['task_id'] else 0.0
+            wait = wait_in(before.data)
+            is_at_work = before.data['task_id'] and not (wait and wait.kind is WaitKind.HELP)
+            self.at_work_s += pose.at - before.at if is_at_work else 0.0
         if math.isnan(battery := battery_of(pose.data)):
             return
         if math.isnan(self.battery):

@@ -67,7 +67,8 @@ def queues_of(resources: Iterable[ResourceView]) -> Queues:
     return queues
 
 
-def _wait_in(status: Mapping[str, Any]) -> Wait | None:
+def wait_in(status: Mapping[str, Any]) -> Wait | None:
+    """The wait in the data of a recorded pose."""
     try:
         return msgspec.convert(status['wait'], Wait) if status.get('wait') else None
     except msgspec.ValidationError:
@@ -98,7 +99,7 @@ class Classifier:
             return None
         queued = status.get('queued_for', {})
         activity = status.get('activity', '')
-        if wait := _wait_in(status) or old_wait(activity):
+        if wait := wait_in(status) or old_wait(activity):
             return None if wait.kind in _ORDERED else self._stated(wait, queued)
         if status.get('task_id'):
             if ZONE in queued:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import difflib
-from collections.abc import Iterable
+from collections.abc import Collection
 
 _OF_LEDGER = """
 alert_acknowledged circle_broken confirmation_needed evacuation_ended evacuation_started
@@ -28,6 +28,7 @@ NOTICE_KINDS = frozenset(
     ('alert_raised', 'alert_cleared', 'robot_stopped', 'robot_released', 'events_lost')
 )
 """What a server adds to them."""
+_OF_ONE_SQUAD = ('tasks_traded', 'trade_void', 'robot_admitted', 'robot_described')
 _SENT_AS = {
     'squad_lost': 'robot_lost',
     'squad_joined': 'robot_joined',
@@ -37,8 +38,8 @@ _SENT_AS = {
 }
 
 
-def never_sent(kinds: Iterable[str]) -> list[str]:
-    """One sentence for each of these kinds that no webhook gets, with the kind to use instead."""
+def never_sent(kinds: Collection[str]) -> list[str]:
+    """One sentence for each of these kinds that a webhook may never get."""
     sent, sentences = sorted(LEDGER_KINDS | NOTICE_KINDS), []
     for kind in (one for one in dict.fromkeys(kinds) if one not in sent):
         similar = difflib.get_close_matches(kind.lower(), sent, 1, 0.85)
@@ -50,4 +51,5 @@ def never_sent(kinds: Iterable[str]) -> list[str]:
                 '`muster webhook kinds` lists them'
             )
         sentences.append(f'the kind {kind!r} is never sent; {remedy}')
-    return sentences
+    of_one_squad = (kind for kind in _OF_ONE_SQUAD if kind in kinds)
+    return sentences + [f'the kind {x!r} is never sent with several squads' for x in of_one_squad]

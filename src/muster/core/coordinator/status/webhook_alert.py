@@ -12,7 +12,6 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
 from muster.core.types import NOTICES, Delivery
 
-CODE = 'webhook_stalled'
 STALLED_S = 15.0
 """[s] of failures without progress. Less, and every restart of a receiver raises the alert."""
 PERIOD_S = 1.0
@@ -47,10 +46,12 @@ class WebhookAlert:
             return ()
         self._text = text
         if not text:
-            return (Warn(CODE, False, 'no webhook is stalled, or another robot leads'),)
+            return (
+                Warn('webhook_stalled', False, 'no webhook is stalled, or another robot leads'),
+            )
         remedies = tuple(
             Remedy(f'Skip what {name} does not take', 'skip_delivery', {'name': name})
             for name in sorted(stalled)
         )
         advice = 'Repair the receiver, or run `muster webhook skip` with its name'
-        return (Warn(CODE, True, f'{text}. {advice}', remedies=remedies),)
+        return (Warn('webhook_stalled', True, f'{text}. {advice}', remedies=remedies),)
