@@ -90,6 +90,7 @@ nav:
       - Allocation: allocation.md
       - Shared resources: resources.md
       - Traffic: traffic.md
+      - Progress: progress.md
       - Membership and squads: membership.md
   - Reference:
       - Command line:

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from functools import cache
 
 from muster.core import types
-from muster.core.floor import alerts
+from muster.core.coordinator import progress_service
 from muster.dashboard import recorder
 from muster.invariants import record
 from muster.ros.skills import input_watch
@@ -69,7 +69,7 @@ def test_every_kind_of_event_is_described_and_no_other() -> None:
 
 
 def test_every_alert_is_described_with_a_remedy() -> None:
-    codes = said({'Warn': 0, 'leave': 0}) | {*alerts.TEXTS, *input_watch.REMEDIES}
+    codes = said({'Warn': 0, 'leave': 0}) | {*progress_service.ALERTS, *input_watch.REMEDIES}
     assert 'storage_failed' in codes
     assert set(described('Alerts', 'code')) == codes
     remedies = table(DOCS / 'troubleshooting.md', 'Alerts and remedies')

@@ -900,6 +900,8 @@ class RobotReport(_Sparse, frozen=True, kw_only=True):
         return self.is_fit, self.lost_capabilities, self.limits, self.speed_factor, self.is_limping
 
 
+STOPPED = 'stopped by an operator'
+"""The `unfit_reason` of a robot under an emergency stop."""
 WITNESS = 'is a witness, and has no body'
 """The `unfit_reason` by which every client can tell a witness from a robot that is unfit."""
 WITNESS_REPORT = RobotReport(is_fit=False, unfit_reason=WITNESS, is_battery_known=False)

@@ -47,6 +47,7 @@ class WaitKind(str, enum.Enum):
     READINESS = 'readiness'
     FILES = 'files'
     ROBOT = 'robot'
+    SKILL = 'skill'
     OTHER = 'other'
 
     @classmethod
@@ -80,6 +81,7 @@ _WORDS = {
     WaitKind.READINESS: '{by} to stand ready for {detail}',
     WaitKind.FILES: 'a robot whose files have {by}',
     WaitKind.ROBOT: 'a robot',
+    WaitKind.SKILL: 'its skill {by}, which reports no progress',
 }
 """The other kinds only name what blocks."""
 _UNNAMED = {

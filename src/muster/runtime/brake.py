@@ -14,10 +14,8 @@ from pathlib import Path
 
 from muster.core.coordinator.base.effects import Report
 from muster.core.ledger.history import Action, Archive
+from muster.core.types import STOPPED as STOPPED
 from muster.core.types import RequestId, RobotId, Severity, asked_by
-
-STOPPED = 'stopped by an operator'
-"""Why such a robot takes no work."""
 
 
 class Brake:

@@ -24,11 +24,11 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.standstill import old_member
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
 from muster.core.coordinator.machine import Coordinator
+from muster.core.coordinator.progress_service import ALERTS, ProgressService
+from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.vehicles.service import VehicleService
-from muster.core.floor.alerts import BLOCKED_S, TEXTS, floor_alerts
 from muster.core.floor.config import LAPSE_S
 from muster.core.floor.controller import TrafficController
-from muster.core.floor.evacuation import RollCall
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import (
     FloorGrant,
@@ -41,7 +41,7 @@ from muster.core.floor.messages import (
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
 from muster.core.site.rules import RouteConditions
-from muster.core.types import Instant, Pose2D, ProtocolError, RobotId
+from muster.core.types import Instant, Pose2D, ProtocolError, RobotId, TaskId
 from muster.core.vehicles.relay import LinkReport, SpeakFor
 
 KINDS = 'floor.'
@@ -56,6 +56,9 @@ ROUND_S = 0.1
 """[s] between two rounds of the controller, and so between its entries in the ledger."""
 IDLE_ROUND_S = 0.5
 PROPOSAL = 'floor'
+OF_THE_FLOOR = frozenset({*ALERTS, 'floor_unprotected'})
+"""Its alerts. They outlast a change of squad, as the service does."""
+UNPROTECTED_S = 20.0
 UNPROTECTED = (
     '{} was last heard with release 0.2 or older, which holds no floor, so robots of this release '
     'stand and take no work; upgrade and start it, or dismiss it with `muster leave`. To keep '
@@ -86,6 +89,7 @@ class FloorService:
     seats : the robots that may lead the team.
     current : the floor of the site that `top` names; None while the robot lacks that version.
     vehicles : makes the service for the team's vehicles from the outbox, if it has any.
+    explain : tells why a task waits, from the ledgers that the robot has.
     """
 
     def __init__(
@@ -98,6 +102,7 @@ class FloorService:
         seats: Callable[[], Collection[RobotId]],
         current: Callable[[], FloorGraph | None] | None = None,
         vehicles: Callable[[Outbox], VehicleService] | None = None,
+        explain: Callable[[TaskId], Explanation | None] = lambda task_id: None,
     ) -> None:
         self.controller: TrafficController | None = None
         """While this robot leads the team."""
@@ -124,7 +129,8 @@ class FloorService:
         self._unanswered: set[RobotId] = set()
         """The robots whose answers may have changed: by their own report, or by a round."""
         self._round_at = self._decided_at = -math.inf
-        self._roll_call = RollCall()
+        self._progress: ProgressService | None = None
+        self._explain = explain
         self._missing_since = math.inf
         self._alerts: dict[str, str] = {}
 
@@ -163,7 +169,7 @@ class FloorService:
         for _ in range(2):  # the leader's own report and its answer
             for message in self.outbox.take_own():
                 self._deliver(self._me, (0, 0), message, coordinator, now)
-            self._control(now)
+            self._control(config or coordinator.config, coordinator.time.now.node, now)
             if not self.outbox.own:
                 break
         if self.vehicles is not None:
@@ -245,9 +251,9 @@ class FloorService:
         is_busy = request.goals or request.needs_floor or len(request.held.centimetres) > 2
         period_s = MOVING_S if is_busy else STANDING_S
         if sent is None or now >= sent.sent_at + period_s - 0.01 or _is_news(report, sent):
-            self._sent = sent = report
+            self._sent = sent = coordinator.with_progress(report)
             if contact:
-                self.outbox.send(contact, report)
+                self.outbox.send(contact, sent)
         self.due = min(self.due, sent.sent_at + period_s)
 
     def _is_enabled(self, coordinator: Coordinator) -> bool:
@@ -263,7 +269,7 @@ class FloorService:
         is_missing = bool(top and top.leader and not top.ledger.all_have(Feature.FLOOR))
         is_missing |= wait is not None
         self._missing_since = min(self._missing_since, now) if is_missing else math.inf
-        is_due = now - self._missing_since > BLOCKED_S
+        is_due = now - self._missing_since > UNPROTECTED_S
         text = UNPROTECTED.format((wait and wait.blocked_by) or 'a member') if is_due else ''
         self._warn(Warn('floor_unprotected', is_due, text))
 
@@ -304,7 +310,7 @@ class FloorService:
             top.is_awake and top.is_settled and top.ledger.all_have(Feature.FLOOR)
         ):
             self.controller, self._clients = None, {}
-            for code in filter(self._alerts.get, (*TEXTS, 'evacuation_incomplete')):
+            for code in filter(self._alerts.get, ALERTS):
                 self._warn(Warn(code, False, ''))
             return None
         graph, is_new = self._current(), self._term != top.raft.term
@@ -323,6 +329,8 @@ class FloorService:
                 self._vehicle_names | top.ledger.vehicles.keys(),
                 self._starts,
             )
+            walkers = self.controller.walkers
+            self._progress = ProgressService(graph, walkers, self._explain, now)
             if not top.ledger.floor:
                 self.controller.expect(self._starts, now)
         return top
@@ -340,7 +348,9 @@ class FloorService:
         client = self._clients.get(sender)
         if (client is not None and order < client.order) or not self._belongs(sender, top):
             return
+        assert self._progress is not None
         self.controller.heard(sender, report, now)
+        self._progress.monitor.heard(sender, report)
         if client is None or client.report.life != report.life:
             number = self.controller.walkers[sender].number
             client = self._clients[sender] = _Client(order, report, number)
@@ -352,7 +362,7 @@ class FloorService:
     def _belongs(self, robot: RobotId, top: Replica) -> bool:
         return robot in self._vehicle_names or top.ledger.may_hold_floor(robot)
 
-    def _control(self, now: float) -> None:
+    def _control(self, config: CoordinatorConfig, team_now: float, now: float) -> None:
         top, controller = self._follow_term(now), self.controller
         if top is None or controller is None:
             return
@@ -372,17 +382,9 @@ class FloorService:
                 one.goals or one.path or one.makes_room for one in controller.walkers.values()
             )
             self._round_at = now + (2 * ROUND_S if is_busy else IDLE_ROUND_S)
-            for code, text in floor_alerts(controller.walkers, now).items():
-                self._warn(Warn(code, bool(text), text))
-            duty = ledger.duty
-            text, remedies = self._roll_call.missing(
-                controller.walkers, duty.is_evacuating, duty.paused, now
-            )
-            self._warn(
-                Warn(
-                    'evacuation_incomplete', bool(text), text, is_critical=True, remedies=remedies
-                )
-            )
+            assert self._progress is not None
+            for alert in self._progress.tick(config, ledger, Instant(now, team_now)):
+                self._warn(alert)
             if holds:
                 top.propose(PROPOSAL, SetFloor(holds), concerns_followers=False)
                 self.due = min(self.due, now + 0.02)
@@ -403,6 +405,8 @@ class FloorService:
             report, last, walker = client.report, client.answer, controller.walkers[robot]
             is_fresh = walker.number > client.fresh_after
             grant = controller.grant(robot, report.life, report.sent_at, is_fresh)
+            assert self._progress is not None
+            grant = self._progress.monitor.complete(robot, grant)
             if last is not None:
                 is_asked = last.heard_at != grant.heard_at
                 is_late = not walker.is_acknowledged or now - client.answered_at >= ANSWER_S
@@ -441,6 +445,7 @@ def _gist(grant: FloorGrant) -> tuple[object, ...]:
         grant.is_beside,
         grant.onward_deg,
         grant.is_barred,
+        grant.obstructions,
         grant.lifts_in_use,
         grant.recorded,
         grant.is_recalled,

@@ -75,6 +75,7 @@ from muster.core.coordinator.peers.name_watch import NameWatch
 from muster.core.coordinator.peers.registrar import later_life
 from muster.core.coordinator.peers.release_alert import ReleaseAlert
 from muster.core.coordinator.peers.terms import terms_of
+from muster.core.coordinator.planning.blocked_routes import route_waits
 from muster.core.coordinator.planning.file_check import FileCheck
 from muster.core.coordinator.planning.rerouting import Rerouting
 from muster.core.coordinator.planning.site_alerts import SiteAlerts
@@ -108,6 +109,7 @@ from muster.core.membership.units import (
     UnitReport,
 )
 from muster.core.membership.watch import Watch
+from muster.core.progress.obstructions import Obstructions
 from muster.core.queues import Urgency
 from muster.core.raft.messages import Append, AppendReply
 from muster.core.rollout.agent import ModelOrder, RolloutAgent
@@ -174,7 +176,10 @@ class Coordinator:
         terms = terms_of(config)
         own = msgspec.structs.replace(config.profile, terms=terms)
         founders = {**config.founders, config.me: own}
-        config = dataclasses.replace(config, roadmap=roadmap, founders=founders)
+        self.obstructions = Obstructions()
+        config = dataclasses.replace(
+            config, roadmap=roadmap, founders=founders, obstructions=self.obstructions
+        )
         self.config = config
         """With a roadmap of this robot's own: it follows the lanes that the ledger closes."""
         self.began_at = now.steady
@@ -278,6 +283,11 @@ class Coordinator:
         """Its work overruns or waits without a bound, so it leaves tasks to others."""
         return self._performer.state.hold_up.is_any
 
+    def finds_blocked(self, task: Task) -> bool:
+        """Whether it leaves a task alone because a teammate blocks the way; for checkers."""
+        state = self._performer.state
+        return bool(state.reason_if_blocked(task.id, self.time.now.steady))
+
     @property
     def can_make_room(self) -> bool:
         """The body has no work, and would walk away for a teammate."""
@@ -316,9 +326,16 @@ class Coordinator:
             state.evacuation.refuge, self._work_due = grant.refuge, -math.inf
         if departure.intent is not None and grant.turn != departure.turn:
             departure.turn, self._work_due = grant.turn, -math.inf
-        if (grant.make_room_at, grant.is_barred) != (room.spot, state.is_barred):
-            room.spot, state.is_barred = grant.make_room_at, grant.is_barred
-            self._work_due = -math.inf
+        if self._performer.waiting.heed(grant) or grant.make_room_at != room.spot:
+            room.spot, self._work_due = grant.make_room_at, -math.inf
+
+    def with_progress(self, report: FloorReport) -> FloorReport:
+        """Add to a report what the monitor of progress is to know."""
+        stall = self._performer.waiting.stall(report.can_make_room, report.sent_at)
+        if stall is None and not self.obstructions.all:
+            return report
+        known = tuple(one.robot for one in self.obstructions.all)
+        return msgspec.structs.replace(report, stall=stall, obstructions=known)
 
     @property
     def own_roadmap(self) -> Roadmap:
@@ -505,7 +522,8 @@ class Coordinator:
             missing = missing or missing_capability(task.spec, self.config, self.ledger)
         now = self.time.now.node
         barred = barring_areas(task, self.config, now) if task is not None else ''
-        found = explain(self.ledger, task_id, now, unplaced, missing, barred)
+        of_route = route_waits(task, self.config, self.ledger, self.obstructions) if task else ()
+        found = explain(self.ledger, task_id, now, unplaced, missing, barred, of_route)
         if found is None or task is None or not self.config.learning:
             return found
         return with_learned(found, task.spec, self.config.skills, self.ledger.learned)
@@ -523,7 +541,7 @@ class Coordinator:
         if self._learning is not None:
             self._learning.sensed(report)
             report = msgspec.structs.replace(report, pace=self._learning.pace)
-        self._performer.waiting.of_body = event.wait
+        self._performer.waiting.of_body, self._performer.waiting.request = event.wait, event.floor
         is_news = self._performer.sensed(report, event.whereabouts)
         if event.cargo is not None:
             self._performer.carried(*event.cargo)

@@ -56,8 +56,6 @@ CHECK_S = 2.0
 """[s] between checks whether a robot that is led could steer by itself again."""
 OWN_GRANT_S = 0.25
 """[s] between two grants along one skill's path."""
-BARS_S = 10.0
-"""[s] of a robot's silence after which those who wait for it give their other tasks back."""
 NEAR_M = 2 * TRACK_M
 """[m] from a spot within which a body may count as being there."""
 RECALL_CM = 10
@@ -319,7 +317,7 @@ class TrafficController:
         is_fresh : that grant was made by this controller, for this process of the robot.
         """
         walker, level = self.walkers[robot], self.walkers[robot].request.held.level
-        plan, awaited = self._table.plans[robot], self.walkers.get(walker.waits_for)
+        plan = self._table.plans[robot]
         onward = next((x.b - x.a for x in plan if not x.is_held), None)
         makes_room = walker.makes_room and walker.can_make_room
         return FloorGrant(
@@ -332,7 +330,7 @@ class TrafficController:
             walker.is_beside,
             walker.waits_for,
             round(math.degrees(math.atan2(onward.imag, onward.real))) if onward else None,
-            bool(walker.goals) and awaited is not None and self._now - awaited.heard_at > BARS_S,
+            False,  # the monitor of progress says who is barred
             self._passages.lifts_in_use(robot),
             self._passages.unheard(robot),
             self._admission.turns.get(robot),

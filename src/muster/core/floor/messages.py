@@ -13,11 +13,13 @@ from typing import Annotated
 import msgspec
 
 from muster.core.queues import Urgency
-from muster.core.types import Pose2D, RobotId
+from muster.core.types import Pose2D, RobotId, TaskId
+from muster.core.waits import Wait
 
 MOST_POINTS = 48
 MOST_PLACES = 4
 MOST_SPAN_CM = 3000
+MOST_OBSTRUCTIONS = 32
 UNKNOWN_LEVEL = '?'
 """The level in the ledger's record of a robot that may be anywhere, as after a restore."""
 Centimetres = Annotated[int, msgspec.Meta(ge=-(2**40), le=2**40)]
@@ -204,6 +206,57 @@ class Refuge(msgspec.Struct, frozen=True, array_like=True):
     """Another robot is sent there too, because places are short."""
 
 
+class Immobility(enum.IntEnum):
+    """Why a robot will not move by itself. The values are sent, so never change one."""
+
+    WAITING = 1
+    """For something that is no teammate, and for longer than that should take."""
+    SILENT = 2
+    FALLEN = 3
+    STOPPED = 4
+    UNFIT = 5
+    PAUSED = 6
+    TEAM_PAUSED = 7
+    PARKED = 8
+    """It has no work, and cannot be sent out of the way."""
+
+    @classmethod
+    def _missing_(cls, value: object) -> Immobility:
+        """A later release may send further causes."""
+        return cls.WAITING
+
+
+class Stall(msgspec.Struct, frozen=True, array_like=True):
+    """A robot's lack of progress."""
+
+    seconds: Annotated[int, msgspec.Meta(ge=0, le=10**9)]
+    cause: Immobility | None = None
+    wait: Wait | None = None
+    task: TaskId = ''
+    """The one that it is at, or else the next."""
+    detail: str = ''
+    """Why it is unfit."""
+    is_overdue: bool = False
+    """Its work has taken far longer than estimated."""
+    waited_s: int = 0
+    """For how long `wait` has had the same cause."""
+
+
+class Obstruction(msgspec.Struct, frozen=True, array_like=True):
+    """A robot that will not move by itself."""
+
+    robot: RobotId
+    cause: Immobility
+    floor: tuple[Strip, ...]
+    """All that it may cover, in the graph's plane."""
+    zone: str = ''
+    """The zone that it keeps."""
+
+    @property
+    def shapes(self) -> list[tuple[list[complex], float]]:
+        return [(one.line, one.room_m) for one in self.floor]
+
+
 class FloorReport(msgspec.Struct, frozen=True, array_like=True):
     """From a robot to the traffic controller."""
 
@@ -221,6 +274,9 @@ class FloorReport(msgspec.Struct, frozen=True, array_like=True):
     """[s] since it asked for its goals, so that a new controller keeps the order of a queue."""
     begun: int = 0
     """How many tasks it has begun at a station where it already stood."""
+    stall: Stall | None = None
+    obstructions: Annotated[tuple[RobotId, ...], msgspec.Meta(max_length=MOST_OBSTRUCTIONS)] = ()
+    """Those of its last grant, for a new leader."""
 
 
 class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
@@ -241,7 +297,7 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     onward_deg: Annotated[int, msgspec.Meta(ge=-180, le=180)] | None = None
     """The direction in which its plan goes on after the floor that it holds."""
     is_barred: bool = False
-    """It waits for a robot that has long been silent, so its wait has no bound."""
+    """It waits for a robot that will not move by itself, so its wait has no bound."""
     lifts_in_use: tuple[str, ...] = ()
     """The lifts that another robot has reserved, or whose cabin or door it may be in."""
     unheard: tuple[Strip, ...] | None = None
@@ -256,6 +312,8 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     contender: Urgency | None = None
     """The claim of the first robot that waits for the spot on which this one stands."""
     carrying: Carrying = Carrying.UNMANAGED
+    obstructions: tuple[Obstruction, ...] | None = None
+    """All that have blocked somebody; None until a new leader knows them."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

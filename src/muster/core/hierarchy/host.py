@@ -91,6 +91,7 @@ from muster.core.types import (
     RobotId,
     StrangerError,
     TaskId,
+    TaskState,
 )
 from muster.core.vehicles.messages import VehicleView
 
@@ -165,6 +166,7 @@ class Host:
                 partial(VehicleService, config, rng=rng, watch_above=self._vehicle_watch)
                 if config.vehicles
                 else None,
+                self.explain,
             )
         own = tuple(records.get('', ()))
         if not above:
@@ -262,7 +264,7 @@ class Host:
         if is_told and now.steady < self.traffic.due:
             return effects
         config = None
-        if self.traffic.vehicles is not None:
+        if self.traffic.vehicles is not None or self.traffic.controller is not None:
             self.time.read(now)
             config = self._top_machine.config
         effects += self.traffic.tick(self.coordinator, now.steady, config)
@@ -481,10 +483,12 @@ class Host:
     def explain(self, task_id: TaskId) -> Explanation | None:
         """Why a task is with those who have it, or why nobody has it: from the lowest ledger here
         that knows; None when none does."""
-        found = self.coordinator.explain(task_id)
+        found, obstructions = self.coordinator.explain(task_id), self.coordinator.obstructions
+        if found is not None and found.state is TaskState.CANCELLED and self._floors:
+            found = None  # the squad also records so a task that it has given back
         for station in self.stations.values():
             if found is None or found.state.is_final:
-                found = station.explain(task_id, self.time.now.node) or found
+                found = station.explain(task_id, self.time.now.node, obstructions) or found
         return found
 
     # Within

@@ -9,7 +9,11 @@ from muster.core.ledger.commands import SetBlockers
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.types import Blocker
 
-CAUSES = {'lost': '{} is silent there', 'fallen': '{} has fallen there'}
+CAUSES = {
+    'lost': '{} is silent there',
+    'fallen': '{} has fallen there',
+    'standing': '{} cannot move from there',
+}
 
 
 def set_blockers(state: LedgerState, command: SetBlockers) -> Applied:

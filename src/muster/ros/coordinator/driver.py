@@ -30,6 +30,7 @@ from muster.core.coordinator.base.events import (
 )
 from muster.core.coordinator.base.views import DiskView
 from muster.core.coordinator.base.wire import version_to_send
+from muster.core.coordinator.floor_service import OF_THE_FLOOR
 from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.hierarchy.base.plan import UpperGroup, logs_of
 from muster.core.hierarchy.host import Host
@@ -75,8 +76,6 @@ PEERS_PERIOD_S = 1.0
 WARM_AFTER_S = (5.0, 12.0)
 """[s] range of the delay before a follower loads the search: robots on one computer take turns.
 A leader needs it for its auctions, and loads it as soon as its team has gathered."""
-OF_THE_FLOOR = frozenset({'floor_blocked', 'floor_unprotected', 'evacuation_incomplete'})
-"""Alerts of the one machine that outlasts a change of squad."""
 OF_THE_DRIVER = frozenset({'archive_failed', 'keys_unreadable', 'too_many_requests'}) | ALERTS
 """Alerts that the driver's own parts raise."""
 

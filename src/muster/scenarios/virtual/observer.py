@@ -13,6 +13,7 @@ from msgspec.structs import asdict
 from muster.client.ros.squads import with_crews, with_robots
 from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.coordinator.base.views import Board, Controls, RobotView, TeamView
+from muster.core.coordinator.floor_service import OF_THE_FLOOR
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
@@ -93,16 +94,21 @@ class VirtualObserver:
                     if not board.group:
                         self.team_stamp = self.time_of(name)
                         self.team_heard_at = self._run.agenda.now
-        self.alerts = {
-            k: x for k, x in self.alerts.items() if self._raised_by[k] is self._source(*k)
-        }
+        self.end_orphaned_alerts()
         if top := self.boards.get(''):
             squads = [one for one in self.boards.values() if one.group]
             self.team = with_robots(top.view, {one.group: one.view for one in squads})
             by_squad = {one.group: {task.id: task for task in one.tasks} for one in squads}
             self.tasks, self.controls = with_crews(top.tasks, by_squad), top.controls
 
+    def end_orphaned_alerts(self) -> None:
+        """Drop the alerts of processes that have ended."""
+        self.alerts = {
+            k: x for k, x in self.alerts.items() if self._raised_by[k] is self._source(*k)
+        }
+
     def _source(self, name: RobotId, code: str) -> object:
         """The machine with which an alert ends. That of the floor outlasts a change of squad."""
         robot = self._run.robots[name]
-        return robot.host if code.startswith(('floor_', 'webhook_')) else robot.coordinator
+        is_of_host = code in OF_THE_FLOOR or code.startswith('webhook_')
+        return robot.host if is_of_host else robot.coordinator

@@ -193,6 +193,7 @@ class ProgressReferee:
             [
                 mate.spec.robot in ('', robot)
                 and not _is_barred(self._shared.robots[robot], mate)
+                and not _is_blocked(self._shared.robots[robot], mate)
                 and not shortfall(
                     mate.spec,
                     skill_of(mate.spec, config.skills) or UNKNOWN_SKILL,
@@ -242,6 +243,11 @@ def _is_barred(robot: SimulatedRobot, task: Task) -> bool:
     docks = [roadmap.places[name] for name in robot.config.docks]
     has_no_dock = docks and all(roadmap.rules_against((*stops[-1:], dock)) for dock in docks)
     return bool(has_no_dock) or any(roadmap.rules_against((at, *stops)) for at in starts)
+
+
+def _is_blocked(robot: SimulatedRobot, task: Task) -> bool:
+    """A teammate that cannot move leaves it no way. The check of I15 tests that this is true."""
+    return robot.coordinator is not None and robot.coordinator.finds_blocked(task)
 
 
 def _must_stand(robot: SimulatedRobot) -> bool:

@@ -19,6 +19,7 @@ from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.membership.config import MembershipConfig
 from muster.core.missions import GO_TO
 from muster.core.model_versions import ModelFile
+from muster.core.progress.obstructions import Obstructions
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
@@ -148,6 +149,8 @@ class CoordinatorConfig:
     """The places along curves, which vehicles do not know as nodes."""
     site_digests: Mapping[str, int] = field(default_factory=dict)
     """Of the sections of `world_file` that restrict motion and are not in `Terms`."""
+    obstructions: Obstructions = field(default_factory=Obstructions, compare=False)
+    """The robots that block the floor. Like the roadmap, each coordinator has its own."""
     date_at: Callable[[float], float] = float
     """Gives the date at the present team time. They differ under a simulator's clock."""
     own_body: FloorConfig | None = None

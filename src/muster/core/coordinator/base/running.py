@@ -9,6 +9,7 @@ import enum
 from dataclasses import dataclass
 
 from muster.core.coordinator.base.config import WALK
+from muster.core.floor.messages import Obstruction
 from muster.core.types import Pose2D, RobotId, Stop, TaskId, TaskSpec
 from muster.core.waits import Wait
 
@@ -37,6 +38,8 @@ class Running:
     activity: str = 'starting'
     wait: Wait | None = None
     """For a person or a partner, while the body has no step to do."""
+    blocker: Obstruction | None = None
+    """The robot that leaves the body no way, by the word of the monitor of progress."""
     has_begun: bool = False
     stopping_because: str = ''
     is_alone: bool = False

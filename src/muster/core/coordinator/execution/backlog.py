@@ -26,6 +26,7 @@ from muster.core.ledger.commands import (
 )
 from muster.core.ledger.hand_over.turns import is_awaited
 from muster.core.ledger.task import Task
+from muster.core.progress.obstructions import refusal_for
 from muster.core.types import (
     Instant,
     Outcome,
@@ -100,8 +101,13 @@ class Backlog:
         )
 
     def reason_to_interrupt(self, running: Running, chosen: Task | None) -> str:
-        """Why the running task must stop for the next one; empty when it goes on."""
+        """Why the running task must stop for other work; empty when it goes on."""
         task = self._replica.ledger.tasks.get(running.task_id)
+        if running.blocker is not None and task is not None:
+            self._state.returns.found_blocked(
+                task.id, running.blocker.robot, self._time.now.steady
+            )
+            return refusal_for(running.blocker)
         if chosen is None or task is None or running.is_alone or task.sets_out_together:
             return ''
         if may_interrupt(self._config.skills, task.spec, chosen.spec.priority):
@@ -187,12 +193,15 @@ class Backlog:
             or report.limits
             or self._state.charging.has_tasks_beyond_battery
             or self._alone.has_tried_any
+            or self._config.obstructions.all
         )
         known, self._profile = self._profile, self._replica.ledger.members.get(self._config.me)
         if not is_nominal or known is not self._profile or len(self._sound) > 2 * len(schedule):
             self._sound.clear()
         for task in [one for one in schedule if self._sound.get(one.id) is not one]:
             reason = task.trouble or self._reason_to_drop(task, retires, now.node)
+            if self._config.obstructions.all and not (reason or task.has_set_out):
+                reason = self._state.reason_if_blocked(task.id, now.steady)
             reason = reason or self._reason_to_hand_on(task)
             if reason:
                 self.give_back(task, Outcome.STOPPED, reason, now)

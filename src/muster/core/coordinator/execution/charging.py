@@ -76,10 +76,8 @@ LAST_RESERVE = 0.5
 back the task that it is at."""
 RAN_LOW = 'its battery lasts only for the way to a dock'
 BLOCKED = 'the way to the dock stays blocked; it tries another'
-BLOCKED_S, BLOCKED_M = 30.0, 1.5
-"""A robot that stays so long [s] within so many [m] on its way to a dock gives that dock up."""
 BLOCKED_REST_S = 120.0
-"""[s] for which it then leaves that dock alone."""
+"""[s] for which a robot leaves a dock alone that it could not get to."""
 NOT_LOOKED_AT = Endurance()
 
 
@@ -104,8 +102,6 @@ class _Stay:
     enough: float
     """[0..1] from here on, the robot goes if there is work or, often, if others wait."""
     is_for_work: bool
-    stands_at: Pose2D
-    stands_since: float
     is_blocked: bool = False
 
 
@@ -120,6 +116,8 @@ class Charging:
         planner: Planner,
         outbox: Outbox,
     ) -> None:
+        self.is_stuck = False
+        """The monitor of progress finds that the body gets no nearer to its dock."""
         self._me = config.me
         self._motion = config.own_motion
         self._team = planner.team
@@ -159,7 +157,7 @@ class Charging:
         """The body charges no more, or has never begun."""
         stay = self._stay
         assert stay is not None, f'{running.task_id} ended, but was not begun'
-        self._stay = None
+        self._stay, self.is_stuck = None, False
         self._over.add(stay.number)
         self._looked_at = self._mode = None
         rest = self._rests.get(stay.dock) or Rest()
@@ -217,8 +215,9 @@ class Charging:
         elif report.battery >= FULL:
             self._is_hungry = False
         self._see_to_docks(report, now.steady)
-        if self._stay is not None:
-            self._watch_approach(self._stay, report, now.steady)
+        if self._stay is not None and self.is_stuck and not self.is_docked(report):
+            left = self._left_at_docks(report, report.pose, report.battery)
+            self._stay.is_blocked = any(left[x] > 0 for x in left if x != self._stay.dock)
         is_at_work = running is not None and self._stay is None
         if is_at_work or not (schedule and self._can_charge):
             self._looked_at, self._look = None, NOT_LOOKED_AT
@@ -240,15 +239,6 @@ class Charging:
             self._looked_at = seen
             model = RobotModel(robot=self._me, report=report, outlook=outlook)
             self._look = self._endurance(model, schedule, now)
-
-    def _watch_approach(self, stay: _Stay, report: RobotReport, now: float) -> None:
-        """Waiting for floor has no end if a robot has broken down before the dock."""
-        if separation(stay.stands_at, report.pose) > BLOCKED_M or self.is_docked(report):
-            stay.stands_at, stay.stands_since = report.pose, now
-        elif now - stay.stands_since > BLOCKED_S:
-            stay.stands_since = now
-            left = self._left_at_docks(report, report.pose, report.battery)
-            stay.is_blocked = any(left[dock] > 0 for dock in left if dock != stay.dock)
 
     def reason_to_wait(self, task: Task) -> str:
         """Why the body must not begin a task of the schedule yet; empty when it may."""
@@ -378,9 +368,7 @@ class Charging:
         turn = turns[wish.dock]
         is_for_work = self._look.stopover is not None or prospect.due in self._look.before
         pose = self._team.roadmap.places[wish.dock]
-        self._stay = _Stay(
-            wish.dock, pose, turn.number, wish.until, is_for_work, report.pose, now.steady
-        )
+        self._stay = _Stay(wish.dock, pose, turn.number, wish.until, is_for_work)
         self._looked_at = None
         waited_s = round(now.steady - self._queued_at.get(turn.number, now.steady), 2)
         data = _about(self._stay, battery=report.battery, waited_s=waited_s)

@@ -16,7 +16,7 @@ from collections.abc import Callable
 from muster.core.coordinator.base.running import Errand, Running
 from muster.core.ledger.state import Reservation
 
-BARRED = 'a silent robot bars its way'
+BARRED = 'a robot that cannot move bars its way'
 UNCONFIRMED = 'it waits for a confirmation'
 NEEDS_HELP = 'it waits for help'
 OVERRUNS = 'its work takes far longer than estimated'
@@ -69,7 +69,7 @@ class HoldUp:
         Parameters
         ----------
         estimate_s : [s] until the robot is free; asked once, when the work begins.
-        is_barred : the body waits for floor that a silent robot holds.
+        is_barred : the body waits for floor of a robot that will not move by itself.
         is_unconfirmed : a mission has waited for a confirmation for longer than was planned.
         is_paused : an operator has paused the robot. It keeps all tasks, and the estimate is taken
             again afterwards.

@@ -307,7 +307,7 @@ class Performer:
         if self._mission is not None and (end := self._mission.tick(now.steady)) is not None:
             self._end_mission(self._mission, end, now.steady)
         self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease)
-        self.waiting.tick(self._way.standstill, now.node)
+        self.waiting.tick(self._way.standstill, now)
         self.bidding.tick(now)
         if self._described_at != self._replica.applied_index:
             self._described_at = self._replica.applied_index

@@ -14,10 +14,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from muster.core.coordinator.execution.rest import FIRST_S, LONGEST_S
-from muster.core.types import TaskId
+from muster.core.types import RobotId, TaskId
 
 FREE = 2
 """So many times in a row do not count."""
+BLOCKED_S = 120.0
+"""[s] after which a task is tried again although the robot that has blocked it is still there."""
 
 
 @dataclass(frozen=True)
@@ -33,6 +35,7 @@ class Returns:
 
     def __init__(self) -> None:
         self._streaks: dict[TaskId, _Streak] = {}
+        self._blocked: dict[TaskId, tuple[RobotId, float]] = {}
 
     def gave_back(self, task_id: TaskId, attempt: int, now: float) -> None:
         """An attempt is of no use here. Repetitions do no harm."""
@@ -46,6 +49,16 @@ class Returns:
             one: streak for one, streak in self._streaks.items() if now - streak.at < 2 * LONGEST_S
         }
         self._streaks[task_id] = _Streak(attempt, count, now, until)
+
+    def found_blocked(self, task_id: TaskId, blocker: RobotId, now: float) -> None:
+        """The body got no further with a task, whatever the map says of its stops."""
+        self._blocked = {one: x for one, x in self._blocked.items() if now < x[1]}
+        self._blocked[task_id] = blocker, now + BLOCKED_S
+
+    def blocker(self, task_id: TaskId, now: float) -> RobotId:
+        """The robot that has lately blocked a task; empty if there is none."""
+        robot, until = self._blocked.get(task_id, ('', now))
+        return robot if now < until else ''
 
     def began(self, task_id: TaskId) -> None:
         """Its body is at the task: what was before does not count."""

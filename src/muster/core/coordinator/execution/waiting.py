@@ -1,16 +1,28 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Chooses the one wait that a robot reports, and notes when it began."""
+"""A robot's side of the monitor of progress: the one wait that it reports, for how long it has
+made no progress, and whether it is to give its task back."""
 
 from __future__ import annotations
 
+import math
+
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.work_state import WorkState
+from muster.core.floor.messages import FloorGrant, FloorRequest, Immobility, Stall
 from muster.core.ledger.state import DOCK, TOOL, ZONE
+from muster.core.progress.headway import Headway
+from muster.core.progress.monitor import IMMOBILE_S, PERIOD_S, STUCK_S
+from muster.core.progress.obstructions import wait_for
+from muster.core.types import STOPPED, Instant
 from muster.core.waits import Wait, WaitKind
+
+MOST_CHARACTERS = 120
+"""Of the reason why a robot is unfit, as it is reported."""
 
 
 class Waiting:
@@ -21,17 +33,93 @@ class Waiting:
     ) -> None:
         self.wait: Wait | None = None
         self.of_body: Wait | None = None
-        """From the body's newest report."""
+        self.request: FloorRequest | None = None
+        """Both are from the body's newest report."""
         self._config, self._replica, self._state = config, replica, state
         self._departure = departure
+        self._headway = Headway()
+        self._immobile_since = math.inf
+        self._waited_s = 0.0
 
-    def tick(self, standstill: Wait | None, now: float) -> None:
-        """Update `wait`, given why the body must stand, and the team time."""
+    def tick(self, standstill: Wait | None, now: Instant) -> None:
+        """Update `wait`, given why the body must stand."""
         running = self._state.running
-        wait = standstill or (
-            running.wait or self.of_body if running is not None else self._while_idle()
-        )
-        self.wait = wait.after(self.wait, now) if wait is not None else None
+        if running is None:
+            self._headway.since = math.inf
+            wait = standstill or self._while_idle()
+        else:
+            stalled_s = self._measure(running, now.steady)
+            wait = standstill or self._while_busy(running, stalled_s)
+        self.wait = wait.after(self.wait, now.node) if wait is not None else None
+        self._waited_s = now.node - self.wait.since if self.wait is not None else 0.0
+
+    def heed(self, grant: FloorGrant) -> bool:
+        """Take the monitor's verdict from a grant; returns whether it is news."""
+        state, known = self._state, self._config.obstructions
+        before = known.all, state.is_barred
+        if grant.obstructions is not None and grant.obstructions != known.all:
+            known.all = grant.obstructions
+        state.is_barred = grant.is_barred
+        if (running := state.running) is not None:
+            # A verdict on an earlier report may be about the task before.
+            is_current = grant.heard_at > self._headway.aimed_at + PERIOD_S
+            blocker = known.named(grant.waits_for) if grant.is_barred and is_current else None
+            if blocker != running.blocker:
+                running.blocker = blocker
+                return True
+        return before != (known.all, state.is_barred)
+
+    def stall(self, can_make_room: bool, now: float) -> Stall | None:
+        """What the monitor is to know at a steady time; None while all is well."""
+        state, running = self._state, self._state.running
+        cause = self._immobility(can_make_room)
+        self._immobile_since = min(self._immobile_since, now) if cause else math.inf
+        seconds = max(0.0, now - (self._immobile_since if cause else self._headway.since))
+        if cause is Immobility.PAUSED and running is not None:
+            seconds = min(seconds, self._headway.seconds(now))  # work on the spot goes on
+        if cause is None and seconds < IMMOBILE_S / 2:
+            return None
+        is_task = running is not None and running.errand is None
+        task = running.task_id if running and is_task else next((x.id for x in state.schedule), '')
+        detail = state.report.unfit_reason[:MOST_CHARACTERS] if cause is Immobility.UNFIT else ''
+        is_overdue, waited_s = bool(state.hold_up.reason), int(min(self._waited_s, seconds))
+        return Stall(int(seconds), cause, self.wait, task, detail, is_overdue, waited_s)
+
+    def _immobility(self, can_make_room: bool) -> Immobility | None:
+        state, duty = self._state, self._replica.ledger.duty
+        if state.report.has_fallen:
+            return Immobility.FALLEN
+        if not state.report.is_fit:
+            return Immobility.STOPPED if state.report.unfit_reason == STOPPED else Immobility.UNFIT
+        if self._config.me in duty.paused:
+            return Immobility.PAUSED
+        if state.running is not None or can_make_room:
+            return None
+        return Immobility.TEAM_PAUSED if duty.pause else Immobility.PARKED
+
+    def _measure(self, running: Running, now: float) -> float:
+        """Returns the time [s] without progress."""
+        report, request = self._state.report, self.request
+        goals = request.goals if request is not None else None
+        aim = running.task_id, running.attempt, goals and goals.centimetres[-2:]
+        share = running.progress + (report.battery if running.is_charging else 0.0)
+        self._headway.note(aim, report.pose, 0.0 if goals else share, now)
+        stalled_s = now - self._headway.since
+        if running.is_charging:
+            self._state.charging.is_stuck = stalled_s > STUCK_S or running.blocker is not None
+        return stalled_s
+
+    def _while_busy(self, running: Running, stalled_s: float) -> Wait | None:
+        """A body that paces states its wait only now and then, so the last one stays."""
+        if running.blocker is not None:
+            return wait_for(running.blocker)
+        wait = running.wait or self.of_body or (self.wait if stalled_s > IMMOBILE_S else None)
+        if wait is not None or stalled_s < STUCK_S:
+            return wait
+        if self.request is not None and self.request.path is not None:
+            is_in_lift = self._config.floor and self._config.floor.is_lift_zone(self.request.zone)
+            return Wait(WaitKind.LIFT if is_in_lift else WaitKind.OBSTACLE)
+        return Wait(WaitKind.SKILL, running.spec.kind)
 
     def _while_idle(self) -> Wait | None:
         ledger, state, me = self._replica.ledger, self._state, self._config.me

@@ -27,6 +27,7 @@ from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.coordinator.planning.own_costs import OwnCosts
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.ledger.task import Task
+from muster.core.progress.obstructions import refusal_for
 from muster.core.types import (
     Instant,
     Outlook,
@@ -50,7 +51,7 @@ class WorkState:
     ) -> None:
         self.report = RobotReport(is_fit=False, unfit_reason=NOT_SENSED)
         self.is_barred = False
-        """Its body waits for floor that a silent robot holds."""
+        """Its body waits for floor of a robot that will not move by itself."""
         self.running: Running | None = None
         self.schedule: tuple[Task, ...] = ()
         """Awarded tasks that the body is not at, in the order in which they will be done."""
@@ -107,6 +108,14 @@ class WorkState:
         if is_at_work and self.planner.would_interrupt(self.model(), task.spec.priority):
             return ''
         return self.hold_up.reason
+
+    def reason_if_blocked(self, task_id: TaskId, now: float) -> str:
+        """The refusal that names a teammate who leaves no way for a task, or has lately done so;
+        empty if there is none."""
+        task = self._replica.ledger.tasks.get(task_id)
+        if met := self._config.obstructions.named(self.returns.blocker(task_id, now)):
+            return refusal_for(met)
+        return self.planner.blocked(self.report.pose, task_id, task.spec) if task else ''
 
     def is_leaving(self) -> bool:
         """It is about to leave the team, or belongs to it no more."""

@@ -30,6 +30,8 @@ MOVED_M = 0.5
 MOST_OBSTACLES = 4
 """Taken from one robot."""
 PERIOD_S = 0.5
+STANDING = 'standing'
+"""The cause of a robot that is heard and upright, but will not move by itself."""
 
 
 class BlockerSearch:
@@ -83,6 +85,8 @@ class BlockerSearch:
         report = seen.report
         if report.has_fallen or (is_silent and report.is_fit):
             yield from self._body(robot, FALLEN if report.has_fallen else LOST, report.pose, known)
+        elif self._config.obstructions.named(robot):
+            yield from self._body(robot, STANDING, report.pose, known)
         for at in () if is_silent else report.obstacles[:MOST_OBSTACLES]:
             if near := self._config.roadmap.lanes_near(at, REACH_M):
                 yield Blocker(robot, OBSTACLE, at, (near[0][0],))

@@ -34,6 +34,7 @@ from muster.core.allocation.priority import interrupted, may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import workforce
 from muster.core.coordinator.base.running import Running
+from muster.core.coordinator.planning.blocked_routes import stops_ahead
 from muster.core.coordinator.planning.own_costs import OwnCosts
 from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.coordinator.planning.unknown import DECLINED, UnknownWork
@@ -41,6 +42,7 @@ from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.missions import CHARGE
+from muster.core.progress.obstructions import refusal_for
 from muster.core.types import (
     Outlook,
     Pose2D,
@@ -208,6 +210,13 @@ class Planner:
     def priorities(self, stated: Formulation) -> list[int]:
         """The priority of each slot."""
         return [self._ledger.tasks[task_id].spec.priority for task_id, _ in stated.slots]
+
+    def blocked(self, start: Pose2D, task_id: TaskId, spec: TaskSpec) -> str:
+        """The refusal that names a teammate on every route of a task; empty if there is none."""
+        config = self._config
+        stops = stops_ahead(spec, self._ledger.tasks.get(task_id))
+        found = config.obstructions.blocker(config.floor, config.roadmap, start, stops)
+        return refusal_for(found) if found is not None else ''
 
     def declines(self, task: Task) -> str:
         """Why this robot's files rule a task out; empty when they describe it."""

@@ -19,6 +19,7 @@ import msgspec
 from muster.core.allocation.account import FOR_URGENT, Account, Offer, on_record, with_auction
 from muster.core.allocation.bidder import BARRED, REFUSALS
 from muster.core.allocation.costs import Reason, Term
+from muster.core.coordinator.planning.blocked_routes import wait_for_lane
 from muster.core.coordinator.planning.unknown import DECLINED
 from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.missions import awaits_confirmation, awaits_partner
@@ -79,6 +80,7 @@ def explain(
     unplaced: Account | None = None,
     missing: str = '',
     barred: str = '',
+    of_route: Iterable[Wait] = (),
 ) -> Explanation | None:
     """Explain a task; None when the ledger has no such task.
 
@@ -88,6 +90,7 @@ def explain(
     unplaced : of the newest auction in which the task went to nobody, if this robot held it.
     missing : a skill, place, tool or capability of the task that this robot's files lack.
     barred : the areas that bar its stops at present, in words.
+    of_route : its waits for closed lanes, and for robots that block the floor.
     """
     task = ledger.tasks.get(task_id)
     if task is None:
@@ -97,9 +100,11 @@ def explain(
     auction = None if is_waiting else on_record(task.auction_account)
     full = account if auction is None else with_auction(account, auction)
     crew = () if is_waiting else task.crew or ((task.robot,) if task.robot else ())
-    waits = list(_awaited(ledger, task, now, account))
+    waits = list(_awaited(ledger, task, now))
     if is_waiting:
         waits += (*_barring_rules(account, barred), *_missing_in_files(account, missing))
+    if task.state in (TaskState.PENDING, TaskState.AWARDED):
+        waits += list(of_route) or _closed_lanes(ledger, account)
     waits_for = tuple(one.words for one in waits)
     since = max(task.submitted_at, task.awarded_at, task.started_at)
     if is_waiting:
@@ -148,7 +153,7 @@ def _priced(offer: Offer, crew: Sequence[RobotId]) -> PricedOffer:
 # What a task waits for
 
 
-def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> Iterator[Wait]:
+def _awaited(ledger: LedgerState, task: Task, now: float) -> Iterator[Wait]:
     if awaits_confirmation(task):
         yield Wait(WaitKind.CONFIRMATION)
     if awaits_partner(task):
@@ -183,7 +188,8 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
     if task.spec.earliest_start_s > now:
         left_s = task.spec.earliest_start_s - now
         yield Wait(WaitKind.START_TIME, detail=f'{left_s:.0f} s from now')
-    if task.state is TaskState.AWARDED and not ledger.is_of_units:  # a squad works in parallel
+    is_with_squad = ledger.is_of_units and task.robot not in ledger.vehicles  # works in parallel
+    if task.state is TaskState.AWARDED and not is_with_squad:
         yield from _queues(ledger, task)
     for mate in ledger.setting_out_with(task):
         if mate.id != task.id and mate.state is TaskState.PENDING:
@@ -191,9 +197,12 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
         elif mate.state is TaskState.AWARDED and mate.sets_out_together:
             for robot in _without(mate.crew, mate.ready):
                 yield Wait(WaitKind.READINESS, robot, mate.id)
+
+
+def _closed_lanes(ledger: LedgerState, account: Account) -> Iterator[Wait]:
+    """All of them, for a task that some robot has no route for."""
     if REFUSALS[Reason.UNREACHABLE] in account.refusals.values():
-        for a, b in sorted(ledger.closed_lanes):
-            yield Wait(WaitKind.ROUTE, f'{a}~{b}', f'the lane between {a} and {b} is closed')
+        yield from map(wait_for_lane, sorted(ledger.closed_lanes))
 
 
 def _queues(ledger: LedgerState, task: Task) -> Iterator[Wait]:

@@ -199,9 +199,17 @@ class Squad:
         bids = self._foreseen(robots, held, works, at) or [
             bidder.price(team, one, held[one.robot], works, at, {}, running(one)) for one in robots
         ]
+        if self._config.obstructions.all:
+            bids = [self._unless_blocked(*pair, lots) for pair in zip(robots, bids, strict=True)]
         return tuple(
             _price(lot.spec, [row[place] for row in bids]) for place, lot in enumerate(lots)
         )
+
+    def _unless_blocked(
+        self, model: RobotModel, bids: Sequence[Bid], lots: Sequence[Lot]
+    ) -> tuple[Bid, ...]:
+        whys = (self._planner.blocked(model.report.pose, x.task_id, x.spec) for x in lots)
+        return tuple(Bid(refusal=why) if why else bid for why, bid in zip(whys, bids, strict=True))
 
     def _foreseen(
         self,

@@ -29,6 +29,7 @@ from muster.core.coordinator.base.wire import (
     RequestForwarded,
 )
 from muster.core.coordinator.leader.leader_role import LeaderRole
+from muster.core.coordinator.planning.blocked_routes import route_waits
 from muster.core.coordinator.planning.site_rules import barring_areas
 from muster.core.coordinator.planning.unknown import UnknownWork
 from muster.core.coordinator.status.explanation import Explanation, explain
@@ -40,6 +41,7 @@ from muster.core.ledger.history import HistoryRecorder
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.membership.clocks import ClockReport
 from muster.core.membership.units import AskThere, HomeAsked, UnitReport
+from muster.core.progress.obstructions import Obstructions
 from muster.core.types import Instant, Request, RobotId, TaskId
 
 PACE = 2.0
@@ -181,7 +183,9 @@ class Station:
         attendance = self.directorate.attendance
         return draw_units(self.config, self.group, self.replica, attendance, now)
 
-    def explain(self, task_id: TaskId, at: float) -> Explanation | None:
+    def explain(
+        self, task_id: TaskId, at: float, obstructions: Obstructions | None = None
+    ) -> Explanation | None:
         """Why a task is with the squad that has it, or with none.
 
         Parameters
@@ -191,7 +195,9 @@ class Station:
         task = self.ledger.tasks.get(task_id)
         missing = UnknownWork(self.config).of(task) if task is not None else ''
         barred = barring_areas(task, self.config, at) if task is not None else ''
-        return explain(self.ledger, task_id, at, None, missing, barred)
+        known = obstructions or Obstructions()
+        of_route = route_waits(task, self.config, self.ledger, known) if task else ()
+        return explain(self.ledger, task_id, at, None, missing, barred, of_route)
 
     def _note_leader(self, now: Instant) -> None:
         if self._role.follow(self.replica, now):

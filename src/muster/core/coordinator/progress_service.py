@@ -1,0 +1,69 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Runs the monitor of progress beside the traffic controller, and words its alerts."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.stuck_tasks import Robots, StuckTasks
+from muster.core.floor.evacuation import RollCall
+from muster.core.floor.graph import FloorGraph
+from muster.core.floor.walker import Walker
+from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.missions import awaits_confirmation
+from muster.core.progress.alerts import CODES, RobotAlerts, merged
+from muster.core.progress.monitor import ProgressMonitor
+from muster.core.types import Instant, RobotId, TaskId
+
+EVACUATION = 'evacuation_incomplete'
+ALERTS = (*CODES, EVACUATION)
+
+
+class ProgressService:
+    """Lives as long as the traffic controller whose walkers it reads."""
+
+    def __init__(
+        self,
+        graph: FloorGraph,
+        walkers: Mapping[RobotId, Walker],
+        explain: Callable[[TaskId], Explanation | None],
+        now: float,
+    ) -> None:
+        self.monitor = ProgressMonitor(graph, walkers, now)
+        self._walkers = walkers
+        self._robot_alerts = RobotAlerts()
+        self._tasks = StuckTasks(explain)
+        self._roll_call = RollCall()
+
+    def tick(self, config: CoordinatorConfig, ledger: Ledger, now: Instant) -> list[Warn]:
+        """The state of all its alerts, or nothing if no look is due. The ledger is the team's."""
+        monitor, walkers = self.monitor, self._walkers
+        driving = [name for name in ledger.vehicles if _is_at_work(name, ledger)]
+        if not monitor.tick(ledger.closed_lanes, driving, now.steady):
+            return []
+        lines = self._robot_alerts.lines(monitor.findings, walkers, config.roadmap, now.steady)
+        robots = Robots(
+            idle={name for name, one in walkers.items() if one.can_make_room},
+            hindered={x.walker.name: x.stall.cause for x in monitor.findings if x.stall.cause},
+            present=walkers.keys(),
+            named={name for one in lines for name in one.robots},
+        )
+        lines += self._tasks.lines(config, ledger, robots, now.steady, now.node)
+        duty = ledger.duty
+        left = self._roll_call.missing(walkers, duty.is_evacuating, duty.paused, now.steady)
+        alerts = {code: merged(lines, code) for code in CODES} | {EVACUATION: left}
+        return [
+            Warn(code, bool(text), text, code == EVACUATION, remedies)
+            for code, (text, remedies) in alerts.items()
+        ]
+
+
+def _is_at_work(vehicle: RobotId, ledger: Ledger) -> bool:
+    tasks = ledger.held_by(vehicle)
+    is_halted = ledger.vehicles[vehicle].is_stopped or vehicle in ledger.duty.paused
+    return bool(tasks) and not is_halted and not any(map(awaits_confirmation, tasks))

@@ -1,0 +1,210 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds the tasks that wait for something that only a person can end (invariant I16).
+
+A cause that a robot's own alert names already, such as a fallen robot, is left to that alert. The
+search goes through a long backlog a few tasks at a time, and keeps one task for each cause that it
+has found.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Collection, Iterator, Mapping
+from dataclasses import dataclass
+
+from muster.core.allocation.capabilities import shortfall
+from muster.core.allocation.mission_profile import skill_of
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.roster import vehicle_profiles
+from muster.core.coordinator.planning.blocked_routes import LANE_MARK, lasting_areas
+from muster.core.coordinator.status.explanation import Explanation
+from muster.core.floor.messages import Immobility
+from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.task import Task
+from muster.core.progress.alerts import Line, advice_for
+from muster.core.progress.monitor import IMMOBILE_S, STUCK_S
+from muster.core.remedies import Remedy
+from muster.core.types import RobotId, RobotProfile, TaskId, TaskState
+from muster.core.waits import Wait, WaitKind
+
+CODE = 'tasks_blocked'
+PERIOD_S = 2.0
+TASKS_PER_LOOK = 8
+LINGERS_S = 5.0
+"""[s] for which a cause may be unseen, as while a squad tries a task and gives it back."""
+UNTAKEN_S = 2 * STUCK_S
+"""[s] for which idle robots may leave a task alone: they rest after failures of their bodies."""
+
+
+@dataclass(frozen=True)
+class Robots:
+    """What the monitor of progress knows of the robots and vehicles on the floor."""
+
+    idle: Collection[RobotId]
+    hindered: Mapping[RobotId, Immobility]
+    present: Collection[RobotId]
+    named: Collection[RobotId]
+    """Those that an alert names."""
+
+
+@dataclass
+class _Cause:
+    line: Line
+    task_id: TaskId
+    due_at: float
+    seen_at: float
+
+
+class StuckTasks:
+    """Kept by the team's leader for one term."""
+
+    def __init__(self, explain: Callable[[TaskId], Explanation | None]) -> None:
+        self._explain = explain
+        self._causes: dict[str, _Cause] = {}
+        self._queue: Iterator[TaskId] = iter(())
+        self._due = 0.0
+
+    def lines(
+        self, config: CoordinatorConfig, ledger: Ledger, robots: Robots, now: float, at: float
+    ) -> list[Line]:
+        """One line for each cause that has lasted, at a steady time and a team time."""
+        if now >= self._due:
+            self._due = now + PERIOD_S
+            known = [one.task_id for one in self._causes.values()]
+            for task in map(ledger.tasks.get, dict.fromkeys((*known, *self._next(ledger)))):
+                if task is not None and _is_watched(task, ledger):
+                    self._look(task, config, ledger, robots, now, at)
+            self._causes = {k: x for k, x in self._causes.items() if now - x.seen_at < LINGERS_S}
+        return [one.line for _, one in sorted(self._causes.items()) if now >= one.due_at]
+
+    def _next(self, ledger: Ledger) -> list[TaskId]:
+        some = list(itertools.islice(self._queue, TASKS_PER_LOOK))
+        if len(some) < TASKS_PER_LOOK:
+            self._queue = iter([task.id for task in ledger.open_tasks()])
+            some += itertools.islice(self._queue, TASKS_PER_LOOK - len(some))
+        return some
+
+    def _look(
+        self,
+        task: Task,
+        config: CoordinatorConfig,
+        ledger: Ledger,
+        robots: Robots,
+        now: float,
+        at: float,
+    ) -> None:
+        explanation = self._explain(task.id)
+        if explanation is None or task.spec.earliest_start_s > at:
+            return
+        waits = explanation.waits
+        found = [(x, STUCK_S) for wait in waits for x in _of_wait(wait, task, config, ledger)]
+        is_unexplained = not (found or any(map(_ends_by_itself, waits)))
+        if task.state is TaskState.PENDING and is_unexplained and not _has_timed_area(config, at):
+            found = list(_of_robots(task, explanation, config, ledger, robots))
+        for line, after_s in found:
+            key = line.text.partition(':')[0]
+            cause = self._causes.setdefault(key, _Cause(line, task.id, now + after_s, now))
+            if cause.seen_at != now:
+                cause.line, cause.task_id, cause.seen_at = line, task.id, now
+
+
+def _is_watched(task: Task, ledger: Ledger) -> bool:
+    """A robot reports what holds up its running task. A vehicle does not."""
+    is_driven = task.state is TaskState.EXECUTING and task.robot in ledger.vehicles
+    return is_driven or task.state in (TaskState.PENDING, TaskState.AWARDED)
+
+
+def _ends_by_itself(wait: Wait) -> bool:
+    """Or has another alert, as the robot that blocks the floor has."""
+    return wait.kind not in (WaitKind.ROBOT, WaitKind.PAUSE, WaitKind.AREA)
+
+
+def _of_wait(wait: Wait, task: Task, config: CoordinatorConfig, ledger: Ledger) -> Iterator[Line]:
+    match wait.kind:
+        case WaitKind.EVACUATION:
+            text = 'tasks wait for the end of the evacuation; run `muster evacuate --end`'
+            yield Line(CODE, text, (Remedy('End the evacuation', 'end_evacuation'),))
+        case WaitKind.PAUSE if not (wait.blocked_by or ledger.duty.is_evacuating):
+            text = 'tasks wait because the team is paused; run `muster resume`'
+            yield Line(CODE, text, (Remedy('Resume the team', 'resume'),))
+        case WaitKind.RESUMPTION if not task.may_have_been_done:
+            text = f'{task.id} is interrupted; run `muster interrupt {task.id} --resume`'
+            yield Line(CODE, text, (Remedy(f'Resume {task.id}', 'resume_task', _about(task)),))
+        case WaitKind.ROUTE:
+            for a, b in (x for x in ledger.closed_lanes if LANE_MARK.join(x) == wait.blocked_by):
+                text = f'tasks wait for the closed lane {a} to {b}; run `muster lane open {a} {b}`'
+                yield Line(
+                    CODE, text, (Remedy(f'Open {a} to {b}', 'open_lane', {'a': a, 'b': b}),)
+                )
+        case WaitKind.AREA:
+            for area in lasting_areas(task, config, ledger):
+                advice = 'remove it from the site when the floor is free again'
+                yield Line(CODE, f'tasks wait for {area.words}; {advice}')
+        case WaitKind.CONFIRMATION:
+            text = f'{task.robot} waits for the confirmation of {task.id}; run `muster confirm`'
+            yield Line(CODE, text, (Remedy(f'Confirm {task.id}', 'confirm', _about(task)),))
+
+
+def _of_robots(
+    task: Task,
+    explanation: Explanation,
+    config: CoordinatorConfig,
+    ledger: Ledger,
+    robots: Robots,
+) -> Iterator[tuple[Line, float]]:
+    """The causes of a task that no robot at work will ever get to."""
+    able = [
+        name for name, has in _workers(config, ledger).items() if _can(task, name, has, config)
+    ]
+    duty = ledger.duty
+    out = [x for x in able if x in robots.hindered or x not in robots.present or x in duty.at_home]
+    free = [name for name in able if name not in out]
+    if len(free) < max(task.spec.robots_needed, 1) and out:
+        for name in (x for x in out if x not in robots.named):
+            cause = robots.hindered.get(name)  # the monitor has taken some time to find it
+            after_s = STUCK_S - IMMOBILE_S * (cause is not None)
+            yield _about_robot(name, cause, name in duty.at_home), after_s
+    elif all(name in robots.idle for name in free):
+        whys = '; '.join(f'{x} {why}' for x, why in list(explanation.refusals.items())[:4])
+        text = f'no robot takes {task.id}: {whys or "none of them bids"}; amend or cancel it'
+        yield Line(CODE, text, (Remedy(f'Cancel {task.id}', 'cancel', _about(task)),)), UNTAKEN_S
+
+
+def _has_timed_area(config: CoordinatorConfig, at: float) -> bool:
+    """Whether a keep-out area is in force that will end, and may be why nobody bids."""
+    book = config.roadmap.rules.local
+    names = book.areas_at(config.date_at(at), config.next_cron)[0] - book.permanent
+    return any(one.name in names and not one.speed for one in book.areas)
+
+
+def _about_robot(name: RobotId, cause: Immobility | None, is_at_home: bool) -> Line:
+    if cause is not None:
+        state, advice, remedies = advice_for(name, cause)
+    elif is_at_home:
+        state, advice = 'is sent home', f'run `muster home {name} --release`'
+        remedies = (Remedy(f'Call {name} back', 'call_back', {'robot': name}),)
+    else:
+        state, advice, remedies = 'is off the floor', 'start it, or amend its tasks', ()
+    return Line(CODE, f'tasks wait for {name}, which {state}; {advice}', remedies)
+
+
+def _workers(config: CoordinatorConfig, ledger: Ledger) -> dict[RobotId, RobotProfile]:
+    """With several squads, the team's ledger has no profiles, so those of the team file count."""
+    members = config.founders if ledger.is_of_units else ledger.members
+    gone = {*ledger.leaving, *ledger.duty.leaving, *ledger.duty.left}
+    robots = {k: x for k, x in members.items() if not x.is_witness and k not in gone}
+    return robots | vehicle_profiles(config, ledger)
+
+
+def _can(task: Task, name: RobotId, has: RobotProfile, config: CoordinatorConfig) -> bool:
+    spec, skill = task.spec, skill_of(task.spec, config.skills)
+    if skill is None or spec.robot not in ('', name):
+        return False
+    roles = spec.roles or (None,)
+    return any(not shortfall(spec, skill, x, has.capabilities, has.quantities) for x in roles)
+
+
+def _about(task: Task) -> dict[str, str | bool]:
+    return {'task_id': task.id}

@@ -1,0 +1,195 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Turns the monitor's findings into alerts. Each robot is named in at most one of them, with its
+place and the remedy."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from muster.core.floor.messages import Immobility
+from muster.core.floor.walker import Walker
+from muster.core.progress.monitor import STUCK_S, Finding
+from muster.core.remedies import Remedy
+from muster.core.site.roadmap import Roadmap
+from muster.core.types import Pose2D, RobotId, TaskId, separation
+from muster.core.waits import Wait, WaitKind
+
+UNHEARD_S = 10.0
+"""[s] that a robot gets for its first report."""
+MOST_NAMED = 8
+CODES = (
+    'floor_blocked',
+    'robot_down',
+    'robot_stuck',
+    'tasks_blocked',
+    'member_unheard',
+    'pose_doubted',
+)
+_CLEAR = 'take it off the floor and run `muster floor clear {robot}`'
+_STATES = {
+    Immobility.SILENT: ('is silent', f'restart it, or {_CLEAR}'),
+    Immobility.FALLEN: (
+        'has fallen',
+        f'run `muster get-up {{robot}}`, or switch it off, {_CLEAR}',
+    ),
+    Immobility.STOPPED: ('is stopped', 'run `muster estop {robot} --release`'),
+    Immobility.UNFIT: ('is unfit', f'repair it, or switch it off, {_CLEAR}'),
+    Immobility.PAUSED: ('is paused', 'run `muster resume --robot {robot}`'),
+    Immobility.TEAM_PAUSED: ('stands while the team is paused', 'run `muster resume`'),
+    Immobility.PARKED: ('stands and cannot be asked to make room', 'move it away'),
+    Immobility.WAITING: ('is stuck', 'take its task back'),
+}
+"""What a robot is said to do, and what an operator can do about it."""
+_BUTTONS = {
+    Immobility.SILENT: ('I have carried {robot} away', 'clear_floor'),
+    Immobility.FALLEN: ('Let {robot} get up', 'get_up'),
+    Immobility.STOPPED: ('Release {robot}', 'release_estop'),
+    Immobility.PAUSED: ('Resume {robot}', 'resume_robot'),
+    Immobility.TEAM_PAUSED: ('Resume the team', 'resume'),
+}
+_AFTER_WAITS = {
+    WaitKind.OBSTACLE: 'take the obstacle away, or close the lane',
+    WaitKind.INPUT: 'check that input, or take its task back',
+    WaitKind.AREA: 'remove the area, or take its task back',
+    WaitKind.DOOR: 'check the door, or close its lane',
+    WaitKind.LIFT: 'check the lift',
+    WaitKind.HELP: 'answer it with `muster assist`',
+    WaitKind.CONFIRMATION: 'confirm or cancel its task',
+    WaitKind.SKILL: 'check the skill, or take its task back',
+}
+_DOUBTED = (
+    'its position is in doubt, so it stands, and holds every place where it may be; run '
+    '`muster locate` with its name'
+)
+_UNHEARD = (
+    'has never reported its position, so its start stays blocked (after a restore, the whole '
+    'floor); start it and its driver, or take it off the floor and run `muster floor clear` with '
+    'its name'
+)
+_JAMMED = 'the traffic is jammed: take its task back, or move a robot away'
+_NEEDS_A_PERSON = (Immobility.SILENT, Immobility.FALLEN, Immobility.UNFIT)
+"""These raise an alert even if they block nobody. An operator has chosen the others."""
+
+
+@dataclass(frozen=True)
+class Line:
+    """One cause of an alert."""
+
+    code: str
+    text: str
+    remedies: tuple[Remedy, ...] = ()
+    robots: tuple[RobotId, ...] = ()
+
+
+def merged(lines: Sequence[Line], code: str) -> tuple[str, tuple[Remedy, ...]]:
+    """The text and the remedies of one alert. The text is empty if it is not active."""
+    own = [line for line in lines if line.code == code]
+    more = [f'{len(own) - MOST_NAMED} more are not listed'] if len(own) > MOST_NAMED else []
+    text = '. '.join([*(line.text for line in own[:MOST_NAMED]), *more])
+    return text, tuple(one for line in own[:MOST_NAMED] for one in line.remedies)
+
+
+def place_of(roadmap: Roadmap, pose: Pose2D) -> str:
+    """The name of the nearest place along a lane, or else the position."""
+    near = [name for ends, _ in roadmap.lanes_near(pose, roadmap.access_m)[:4] for name in ends]
+    pose = roadmap.on_level(pose)
+    if name := min(near, key=lambda one: separation(roadmap.places[one], pose), default=''):
+        return name
+    return f'({pose.x:.0f}, {pose.y:.0f})' + (f' on {pose.level}' if pose.level else '')
+
+
+class RobotAlerts:
+    """Words the findings of one monitor."""
+
+    def __init__(self) -> None:
+        self._places: dict[RobotId, tuple[Pose2D, str]] = {}
+
+    def lines(
+        self,
+        findings: Sequence[Finding],
+        walkers: Mapping[RobotId, Walker],
+        roadmap: Roadmap,
+        now: float,
+    ) -> list[Line]:
+        """The lines about the robots that need an operator."""
+        lines = list(_about_positions(walkers, now))
+        named = {name for line in lines for name in line.robots}
+        for finding in sorted(findings, key=lambda one: one.walker.name):
+            if finding.walker.name not in named and (code := _code(finding)):
+                lines.append(_line(code, finding, self._place(finding.walker, roadmap)))
+        named = {name for line in lines for name in line.robots}
+        self._places = {name: x for name, x in self._places.items() if name in named}
+        return lines
+
+    def _place(self, walker: Walker, roadmap: Roadmap) -> str:
+        """A robot that paces keeps its place, because a new text must be acknowledged anew."""
+        held = walker.request.held
+        pose = Pose2D(held.line[0].real, held.line[0].imag, 0.0, held.level)
+        known = self._places.get(walker.name)
+        if known is None or separation(known[0], pose) > roadmap.access_m:
+            known = self._places[walker.name] = pose, place_of(roadmap, pose)
+        return known[1]
+
+
+def _about_positions(walkers: Mapping[RobotId, Walker], now: float) -> Iterator[Line]:
+    doubted, unheard = list[RobotId](), list[RobotId]()
+    for name, one in sorted(walkers.items()):
+        if one.doubt is not None and one.doubt.elsewhere and not one.is_vehicle:
+            doubted.append(name)
+        elif now - one.heard_at > UNHEARD_S and (one.number < 0 or one.may_be_anywhere):
+            unheard.append(name)
+    if doubted:
+        remedies = (Remedy(f'Tell {x} where it stands', 'locate', {'robot': x}) for x in doubted)
+        yield Line('pose_doubted', f'{", ".join(doubted)}: {_DOUBTED}', (*remedies,), (*doubted,))
+    if unheard:
+        remedies = (x for name in unheard for x in advice_for(name, Immobility.SILENT)[2])
+        text = f'{", ".join(unheard)}: {_UNHEARD}'
+        yield Line('member_unheard', text, (*remedies,), (*unheard,))
+
+
+def advice_for(
+    robot: RobotId, cause: Immobility, detail: str = ''
+) -> tuple[str, str, tuple[Remedy, ...]]:
+    """The state of a robot that cannot move, what to do about it, and the buttons for that."""
+    state, advice = (x.format(robot=robot) for x in _STATES[cause])
+    label, operation = _BUTTONS.get(cause, ('', ''))
+    arguments: dict[str, str | bool] = {} if operation == 'resume' else {'robot': robot}
+    remedies = (Remedy(label.format(robot=robot), operation, arguments),) if operation else ()
+    return f'{state} ({detail})' if detail else state, advice, remedies
+
+
+def _code(finding: Finding) -> str:
+    stall = finding.stall
+    if finding.is_blocking:
+        return 'floor_blocked'
+    if stall.seconds < STUCK_S or finding.walker.is_vehicle:
+        return ''
+    if stall.cause in _NEEDS_A_PERSON:
+        return 'robot_down'
+    keeps_work = stall.cause is Immobility.PAUSED and stall.task
+    return 'robot_stuck' if keeps_work or stall.cause in (None, Immobility.WAITING) else ''
+
+
+def _line(code: str, finding: Finding, place: str) -> Line:
+    robot, stall = finding.walker.name, finding.stall
+    if stall.cause is not None and stall.cause is not Immobility.WAITING:
+        state, advice, remedies = advice_for(robot, stall.cause, stall.detail)
+    else:
+        wait = stall.wait or Wait(WaitKind.OTHER)
+        state = f'waits for {wait.words}' if stall.cause else 'gets no further'
+        advice, remedies = _AFTER_WAITS.get(wait.kind, _JAMMED), _ends_of(wait, robot, stall.task)
+    blocks = ', and blocks others' if finding.is_blocking else ''
+    return Line(code, f'{robot}, near {place}, {state}{blocks}; {advice}', remedies, (robot,))
+
+
+def _ends_of(wait: Wait, robot: RobotId, task: TaskId) -> tuple[Remedy, ...]:
+    if wait.kind is WaitKind.HELP:
+        return (Remedy(f'Help {robot}', 'help_take', {'robot': robot}),)
+    if not task:
+        return ()
+    if wait.kind is WaitKind.CONFIRMATION:
+        return (Remedy(f'Confirm {task}', 'confirm', {'task_id': task}),)
+    return (Remedy(f'Take {task} back', 'take_back', {'task_id': task}),)

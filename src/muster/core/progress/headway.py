@@ -1,0 +1,63 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Measures how long one robot has made no progress.
+
+A body that wants to walk makes progress by reaching floor that it has not paced yet. A body that
+works on the spot makes progress when its skill reports more than ever before.
+"""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+
+from muster.core.types import Pose2D, separation
+
+STRIDE_M = 1.0
+"""[m] between two samples of a body's track, and the width of the cells that count them."""
+MOST_VISITS = 2
+"""Visits of one cell that count as progress, so that a body may walk back out of a dead end."""
+MOST_CELLS = 4096
+
+
+class Headway:
+    """Belongs to one robot. Times are steady."""
+
+    def __init__(self) -> None:
+        self.since = math.inf
+        """When the robot last made progress; infinite while none is expected of it. Set it to
+        infinity when the robot has nothing to do."""
+        self.aimed_at = math.inf
+        """When it turned to its present aim."""
+        self._aim: object = None
+        self._best = 0.0
+        self._sampled_at = Pose2D(0.0, 0.0)
+        self._visits: Counter[tuple[int, int, str]] = Counter()
+
+    def note(self, aim: object, pose: Pose2D, share: float, now: float) -> None:
+        """Take the robot's state.
+
+        Parameters
+        ----------
+        aim : identifies the attempt and its next goal. Another one counts as progress.
+        share : [0..1] of the work on the spot that is done; 0 while the body is on its way.
+        """
+        if aim != self._aim or self.since == math.inf:
+            self._aim, self._best, self._sampled_at = aim, share, pose
+            self.since = self.aimed_at = now
+            self._visits.clear()
+        if share > self._best:
+            self._best, self.since = share, now
+        is_known = math.isfinite(pose.x + pose.y)
+        if is_known and not separation(self._sampled_at, pose) < STRIDE_M:
+            if len(self._visits) >= MOST_CELLS:
+                self._visits.clear()
+            cell = (round(pose.x / STRIDE_M), round(pose.y / STRIDE_M), pose.level)
+            self._sampled_at = pose
+            self._visits[cell] += 1
+            self.since = now if self._visits[cell] <= MOST_VISITS else self.since
+
+    def seconds(self, now: float) -> float:
+        """[s] without progress."""
+        return max(0.0, now - self.since)

@@ -1,0 +1,252 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds the robots that will not move by themselves, and those whom they block.
+
+The monitor runs on the team's leader, beside the traffic controller, so it hears the robots of all
+squads. It keeps nothing in the ledger: robots repeat what they know, and a new leader starts from
+that.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass
+from functools import lru_cache, partial
+
+from msgspec.structs import replace
+
+from muster.core.floor import geometry
+from muster.core.floor.config import TRACK_M
+from muster.core.floor.graph import FloorGraph
+from muster.core.floor.messages import (
+    MOST_OBSTRUCTIONS,
+    FloorGrant,
+    FloorReport,
+    Immobility,
+    Obstruction,
+    Stall,
+    Strip,
+)
+from muster.core.floor.walker import Walker
+from muster.core.progress.reach import Reach
+from muster.core.site.rules import Lane
+from muster.core.types import RobotId
+from muster.core.waits import WaitKind
+
+PERIOD_S = 1.0
+SETTLES_S = 2.5
+"""[s] after its start until a monitor has heard all robots that run."""
+IMMOBILE_S = 10.0
+"""[s] after which a robot that cannot move is an obstruction, and one that gets no further may be
+blocked by it. Less, and every restart would send tasks back."""
+STUCK_S = 30.0
+"""[s] without progress after which operators are told, if only they can end it."""
+NEAR_M = 3.0
+"""[m] from an obstruction within which a robot that is stuck is blocked by it, even though the
+graph has a route."""
+STUCK_AFTER_S = {
+    WaitKind.OBSTACLE: STUCK_S,
+    WaitKind.INPUT: STUCK_S,
+    WaitKind.AREA: STUCK_S,
+    WaitKind.DOOR: STUCK_S,
+    WaitKind.HELP: STUCK_S,
+    WaitKind.LIFT: 120.0,
+}
+"""[s] after which a wait of each kind is no longer expected to end by itself."""
+STUCK_WHEN_OVERDUE = (WaitKind.CONFIRMATION, WaitKind.SKILL)
+"""These are part of the work for as long as its estimate allows."""
+JAM_S = 90.0
+"""[s] after which a wait for teammates who make no progress either is a jam."""
+
+
+@dataclass(frozen=True)
+class Finding:
+    """A robot that makes no progress, and is not merely queuing."""
+
+    walker: Walker
+    stall: Stall
+    is_blocking: bool = False
+
+
+class ProgressMonitor:
+    """Lives as long as the traffic controller whose walkers it reads."""
+
+    def __init__(self, graph: FloorGraph, walkers: Mapping[RobotId, Walker], now: float) -> None:
+        self.findings: list[Finding] = []
+        self._graph, self._walkers = graph, walkers
+        self._began_at = self._due = now
+        self._reports: dict[RobotId, FloorReport] = {}
+        self._immobile: dict[RobotId, Stall] = {}
+        self._blocking: tuple[Obstruction, ...] | None = None
+        self._barred: dict[RobotId, RobotId] = {}
+        """The obstruction of each robot that has no way to its goals."""
+        self._reach = lru_cache(4)(partial(Reach, graph))
+        self._stood: dict[RobotId, tuple[Strip, float]] = {}
+        """What each vehicle holds, and since when."""
+
+    def heard(self, robot: RobotId, report: FloorReport) -> None:
+        """Take a robot's newest report."""
+        self._reports[robot] = report
+
+    def tick(self, closed: frozenset[Lane], at_work: Collection[RobotId], now: float) -> bool:
+        """Look at all robots, if that is due; returns whether it was.
+
+        Parameters
+        ----------
+        at_work : the vehicles that have work and may drive.
+        """
+        if now < max(self._due, self._began_at + SETTLES_S):
+            return False
+        self._due, walkers = now + PERIOD_S, self._walkers
+        self._reports = {name: x for name, x in self._reports.items() if name in walkers}
+        if self._blocking is None:
+            known = {name for one in self._reports.values() for name in one.obstructions}
+        else:
+            known = {one.robot for one in self._blocking}
+        stalls = (
+            (x, self._immobility(x, x.name in known, at_work, now)) for x in walkers.values()
+        )
+        self._immobile = {one.name: stall for one, stall in stalls if stall is not None}
+        obstructions = tuple(map(self._obstruction, self._immobile))
+        self._barred = dict(self._find_barred(obstructions, known, closed))
+        known.update(self._barred.values())
+        self._blocking = tuple(x for x in obstructions if x.robot in known)[:MOST_OBSTRUCTIONS]
+        self.findings = [
+            *(Finding(walkers[name], x, name in known) for name, x in self._immobile.items()),
+            *self._jammed(),
+        ]
+        return True
+
+    def complete(self, robot: RobotId, grant: FloorGrant) -> FloorGrant:
+        """Add to a grant who blocks the team, and whether one of them blocks its robot."""
+        if self._blocking is None:
+            return grant
+        blocker = self._barred.get(robot, '') if self._walkers[robot].request.path else ''
+        return replace(
+            grant,
+            is_barred=bool(blocker),
+            waits_for=blocker or grant.waits_for,
+            obstructions=self._blocking,
+        )
+
+    def is_unhindered(self, robot: RobotId) -> bool:
+        """Whether a robot is heard, and can move."""
+        walker = self._walkers.get(robot)
+        return walker is not None and not walker.is_silent and robot not in self._immobile
+
+    def _stall(self, robot: RobotId) -> Stall:
+        report = self._reports.get(robot)
+        return (report and report.stall) or Stall(0)
+
+    def _immobility(
+        self, walker: Walker, is_known: bool, at_work: Collection[RobotId], now: float
+    ) -> Stall | None:
+        """Why a robot will not move by itself, and for how long it has not; None if it will."""
+        silent_s, stall = int(now - walker.heard_at), self._stall(walker.name)
+        if silent_s >= IMMOBILE_S or (is_known and silent_s >= SETTLES_S - 1):
+            return Stall(silent_s, Immobility.SILENT)
+        if walker.is_vehicle:
+            held, since = self._stood.get(walker.name, (None, now))
+            if held != walker.request.held or walker.waits_for or walker.name in at_work:
+                self._stood[walker.name] = walker.request.held, (since := now)
+            return Stall(int(now - since), Immobility.PARKED) if now - since >= JAM_S else None
+        if stall.cause is not None:
+            return stall if is_known or stall.seconds >= IMMOBILE_S else None
+        if stall.wait is None or walker.name in self._barred:
+            return None
+        is_overdue = stall.is_overdue and stall.wait.kind in STUCK_WHEN_OVERDUE
+        after_s = STUCK_S if is_overdue else STUCK_AFTER_S.get(stall.wait.kind, math.inf)
+        # A body states some waits only after it has stood for a few seconds.
+        is_stuck = stall.seconds >= after_s and stall.waited_s >= after_s - IMMOBILE_S
+        return replace(stall, cause=Immobility.WAITING) if is_stuck else None
+
+    def _obstruction(self, robot: RobotId) -> Obstruction:
+        walker, cause = self._walkers[robot], self._immobile[robot].cause
+        shapes = walker.shapes
+        heard = (one for one in self._walkers.values() if not one.is_silent)
+        if walker.is_silent and not walker.is_vehicle and walker.doubt is None:
+            is_seen = all(one.request.senses_others for one in heard)
+            shapes = [(shapes[0][0][:1], TRACK_M)] if is_seen else shapes
+        strips = tuple(Strip.of('', line, room_m) for line, room_m, *_ in shapes)
+        zone = walker.request.shut_in or ('' if walker.is_silent else walker.request.zone)
+        return Obstruction(robot, cause or Immobility.WAITING, strips, zone)
+
+    def _find_barred(
+        self,
+        obstructions: tuple[Obstruction, ...],
+        known: Collection[RobotId],
+        closed: frozenset[Lane],
+    ) -> Iterator[tuple[RobotId, RobotId]]:
+        """Each robot that an obstruction keeps from its goals, with that obstruction's robot.
+
+        The graph alone decides only about obstructions that have blocked somebody before, because
+        a robot that senses its neighbours may find a way where the graph has none.
+        """
+        for walker in self._walkers.values() if obstructions else ():
+            if walker.name in self._immobile or walker.is_silent or not walker.path:
+                continue
+            stall, here = self._stall(walker.name), walker.path[0]
+            is_stalled = stall.seconds >= IMMOBILE_S
+            if not (known or is_stalled or walker.waits_for in self._immobile):
+                continue
+            request = walker.request
+            reach = self._reach(obstructions, closed, request.radius_cm)
+            goals = walker.goals if walker.goals and not request.waits else walker.path[-1:]
+            found = reach.blocker(request.held.level, [here, *goals], request.rules)
+            is_sure = found is not None and (
+                found.robot in known or found.robot == walker.waits_for
+            )
+            if found is not None and (is_stalled or (is_sure and not request.waits)):
+                yield walker.name, found.robot
+            elif stall.seconds >= STUCK_S - 5 * PERIOD_S and not self._queues(walker):
+                metres, robot = min((_gap_m(here, one), one.robot) for one in obstructions)
+                if metres < NEAR_M or self._leads_to(walker, robot):
+                    yield walker.name, robot
+
+    def _chain(self, walker: Walker) -> Iterator[Walker]:
+        """The robot that a robot waits for, the one that this one waits for, and so on."""
+        seen = {walker.name}
+        while (name := self._awaited(walker)) in self._walkers and name not in seen:
+            seen.add(name)
+            yield (walker := self._walkers[name])
+
+    def _awaited(self, walker: Walker) -> RobotId:
+        wait = self._stall(walker.name).wait
+        if wait is None or wait.kind is not WaitKind.ZONE:
+            return '' if walker.name in self._immobile else walker.waits_for
+        users = (x for x in self._walkers.values() if x.request.zone == wait.blocked_by)
+        return next((one.name for one in users if one is not walker), '')
+
+    def _leads_to(self, walker: Walker, robot: RobotId) -> bool:
+        return any(one.name == robot for one in self._chain(walker))
+
+    def _queues(self, walker: Walker) -> bool:
+        """Whether a robot waits, perhaps behind others, for one whose work gets on."""
+        return any(
+            not (one.can_make_room and not one.makes_room)
+            and self.is_unhindered(one.name)
+            and self._gets_on(self._stall(one.name))
+            for one in self._chain(walker)
+        )
+
+    def _gets_on(self, stall: Stall) -> bool:
+        is_in_traffic = stall.wait is not None and stall.wait.kind in (
+            WaitKind.FLOOR,
+            WaitKind.ZONE,
+        )
+        return stall.seconds < STUCK_S or not is_in_traffic
+
+    def _jammed(self) -> Iterator[Finding]:
+        for name, report in self._reports.items():
+            stall, walker = report.stall, self._walkers[name]
+            if stall is None or stall.seconds < JAM_S or self._gets_on(stall):
+                continue
+            is_explained = name in self._barred or not self.is_unhindered(name)
+            if not (is_explained or self._queues(walker)):
+                yield Finding(walker, stall)
+
+
+def _gap_m(point: complex, obstruction: Obstruction) -> float:
+    return min(geometry.to_line(point, line) - room_m for line, room_m in obstruction.shapes)

@@ -1,0 +1,107 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Tells whether bodies that will not move by themselves leave a robot any route to a goal."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Collection, Sequence
+from functools import lru_cache
+
+import numpy as np
+
+from muster.core.floor import geometry
+from muster.core.floor.config import TRACK_M
+from muster.core.floor.geometry import Floats
+from muster.core.floor.graph import ANY_ZONE, FloorGraph
+from muster.core.floor.messages import Footprint, Obstruction
+from muster.core.floor.rule_costs import RuleCosts
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.rules import Lane
+from muster.core.types import Pose2D
+
+BLOCKED_M = 1e7
+"""[m] that a move past an obstruction costs: more than any route that avoids them all."""
+
+
+class Reach:
+    """Answers for one set of obstructions and closed lanes, and for bodies of one radius [cm],
+    where 0 is the team's default. Points are in the graph's plane."""
+
+    def __init__(
+        self,
+        graph: FloorGraph,
+        obstructions: Sequence[Obstruction],
+        closed: Collection[Lane],
+        radius_cm: int = 0,
+    ) -> None:
+        self._graph, self._obstructions = graph, obstructions
+        self._rules = RuleCosts(graph, radius_cm)
+        self._extra_m = graph.extra_m(Footprint(radius_cm))
+        self._open_m = graph.metres(closed, ANY_ZONE, 1.0)
+        self._barred_by = np.full(len(self._open_m), -1)
+        """By arc, the index of an obstruction that bars it."""
+        tails, heads = graph.arc_ends
+        for index, one in enumerate(obstructions):
+            for line, room_m in one.shapes:
+                for a, b in geometry.segments(line):
+                    keys = graph.contacts(a, b, room_m + self._extra_m, 0.0)
+                    moves = [key for key in keys if key < graph.moves]
+                    self._barred_by.reshape(-1, 2)[moves] = index
+            if inside := list(graph.zone_spots(one.zone)):
+                self._barred_by[np.isin(tails, inside) & np.isin(heads, inside)] = index
+        self._to = lru_cache(64)(self._distances)
+
+    def covering(self, point: complex) -> Obstruction | None:
+        """The obstruction that leaves no room to stand at a point."""
+        graph, own_m = self._graph, TRACK_M + self._extra_m
+        for one in self._obstructions:
+            for line, room_m in one.shapes:
+                if geometry.to_line(
+                    point, line
+                ) < graph.config.apart_m + own_m + room_m and not all(
+                    graph.walls.separate((point, point), own_m, segment, room_m)
+                    for segment in geometry.segments(line)
+                ):
+                    return one
+        return None
+
+    def blocker(
+        self, level: str, points: Sequence[complex], rules: bytes = b''
+    ) -> Obstruction | None:
+        """The first obstruction that no walk through some points of one level can avoid.
+
+        None if there is such a walk, and also if there is none for another reason.
+        """
+        graph = self._graph
+        for start, goal in itertools.pairwise(points):
+            if covering := self.covering(goal):
+                return covering
+            metres, to_goal = self._to(level, goal, rules)
+            spot = min(graph.links(start, level), key=to_goal.__getitem__, default=None)
+            while spot is not None and BLOCKED_M <= to_goal[spot] < np.inf:
+                arc = min(graph.arcs(spot), key=lambda x: metres[x.number] + to_goal[x.to])
+                if self._barred_by[arc.number] >= 0:
+                    return self._obstructions[int(self._barred_by[arc.number])]
+                spot = arc.to
+        return None
+
+    def blocker_between(self, roadmap: Roadmap, a: Pose2D, b: Pose2D) -> Obstruction | None:
+        """The same for a journey that may take the lifts which the roadmap prefers."""
+        a, b = roadmap.on_level(a), roadmap.on_level(b)
+        route = (b,) if a.level == b.level else roadmap.route(a, b)
+        for level, poses in itertools.groupby((a, *route), lambda at: roadmap.on_level(at).level):
+            first, *rest = map(self._graph.point, poses)
+            if found := self.blocker(level, [first, *rest[-1:]]):
+                return found
+        return None
+
+    def _distances(self, level: str, goal: complex, rules: bytes) -> tuple[Floats, Floats]:
+        """The cost of each arc, and of the walk from each spot to a goal."""
+        graph = self._graph
+        metres = self._open_m + BLOCKED_M * (self._barred_by >= 0)
+        self._rules.add_to(metres, rules, 1.0)
+        spot = graph.spot_at.get(goal)
+        ends = graph.links(goal, level) if spot is None else (spot,)
+        return metres, graph.distances(metres, dict.fromkeys(ends, 0.0))

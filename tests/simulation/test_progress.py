@@ -1,0 +1,226 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Trouble stays local (I15), and nothing is stuck in silence (I16), as a client sees it."""
+
+import json
+
+import pytest
+from tests.virtual_hall import write_hall
+
+from muster.core.types import TaskState
+from muster.core.waits import WaitKind
+from muster.execution.skills import SkillStep
+from muster.testing import VirtualTeam
+
+ROOMS = {
+    'bounds': [-7, -5, 10, 5],
+    'walls': [{'start': [4, -5], 'end': [4, -0.8]}, {'start': [4, 0.8], 'end': [4, 5]}],
+    'places': {
+        name: {'x': x, 'y': y}
+        for name, (x, y) in {
+            'west': (-4, 0),
+            'a': (0, 0),
+            'c': (0, 3),
+            'door': (4, 0),
+            'east': (8, 0),
+            'desk': (8, 3),
+        }.items()
+    },
+    'lanes': [['west', 'a'], ['a', 'c'], ['a', 'door'], ['door', 'east'], ['east', 'desk']],
+}
+"""Two rooms with one door. The robots start in the western one."""
+PROGRESS_ALERTS = {'floor_blocked', 'robot_down', 'robot_stuck', 'tasks_blocked'}
+
+
+def rooms(folder, squads='aaa', senses=True, skills=None):
+    write_hall(folder, squads, ROOMS)
+    scenario = {
+        'title': 'rooms',
+        'team': 'team.yaml',
+        'time_limit_s': 1e6,
+        'sensors': {'only_odometry': not senses},
+        'requests': [{'at': 0, 'operation': 'resume'}],
+    }
+    (folder / 'scenario.yaml').write_text(json.dumps(scenario))
+    return VirtualTeam(scenario=folder / 'scenario.yaml', skills=skills)
+
+
+def alerts(team):
+    return {one.code: one for one in team.client.alerts() if one.code in PROGRESS_ALERTS}
+
+
+def until_alert(team, code, seconds):
+    for _ in range(seconds // 2):
+        if code in (found := alerts(team)):
+            assert found.keys() == {code}
+            return found[code]
+        team.run(2)
+    pytest.fail(f'no {code} within {seconds} s, but {alerts(team)}')
+
+
+def waits(team, task):
+    return [(one.kind, one.blocked_by) for one in team.client.explain(task.id).waits]
+
+
+def send(team, robot, place):
+    assert team.client.submit('go_to', [place], robot=robot).wait(60).state is TaskState.DONE
+
+
+def fall(team):
+    team.inject('torque_loss', 'r3')
+    return lambda: team.inject('mend', 'r3')
+
+
+def die(team):
+    team.switch_off('r3')
+    return lambda: team.switch_on('r3')
+
+
+def lose_sensor(team):
+    team.inject('sensor_dropout', 'r3')
+    return lambda: team.inject('mend', 'r3')
+
+
+def pause(team):
+    team.client.pause_robot('r3')
+
+
+def stop(team):
+    team.client.estop('r3')
+
+
+@pytest.mark.parametrize(
+    ('trouble', 'squads', 'senses', 'place'),
+    [
+        (fall, 'aaa', True, 'east'),
+        (die, 'aaa', True, 'door'),
+        (die, 'aaa', False, 'door'),
+        (lose_sensor, 'aaa', False, 'east'),
+        (pause, 'aab', False, 'door'),
+        (stop, 'abb', True, 'door'),
+    ],
+)
+def test_blocked_work_goes_back_and_resumes_while_other_work_is_done(
+    tmp_path, trouble, squads, senses, place
+):
+    with rooms(tmp_path, squads, senses) as team:
+        client = team.client
+        send(team, 'r3', place)
+        mend = trouble(team)
+        blocked = [client.submit('go_to', ['east'], retries=0) for _ in range(2)]
+        alert = until_alert(team, 'floor_blocked', 44)
+        assert 'r3' in alert.text
+        assert place in alert.text
+        assert client.submit('go_to', ['west']).wait(40).state is TaskState.DONE
+        for task in blocked:
+            assert client.task(task.id).state is TaskState.PENDING
+            assert (WaitKind.FLOOR, 'r3') in waits(team, task)
+        if mend is None:
+            client.apply_remedy(*alert.remedies)
+        else:
+            mend()
+        for task in blocked:
+            done = task.wait(90)
+            assert (done.state, done.failures) == (TaskState.DONE, 0)
+        assert not alerts(team)
+
+
+def test_a_robot_on_the_far_side_does_the_task_that_the_others_cannot_reach(tmp_path):
+    with rooms(tmp_path, senses=False) as team:
+        send(team, 'r2', 'desk')
+        send(team, 'r3', 'door')
+        fall(team)
+        team.client.submit('go_to', ['east'], robot='r1')
+        until_alert(team, 'floor_blocked', 40)
+        assert team.client.submit('go_to', ['east']).wait(30).robot == 'r2'
+
+
+def test_a_new_leader_knows_the_obstruction_and_sends_nobody_there_again(tmp_path):
+    with rooms(tmp_path, 'aaa', senses=False) as team:
+        leader = team.leader
+        fallen, walker = sorted({'r1', 'r2', 'r3'} - {leader})
+        send(team, fallen, 'door')
+        team.inject('torque_loss', fallen)
+        task = team.client.submit('go_to', ['east'], robot=walker)
+        until_alert(team, 'floor_blocked', 40)
+        team.run(5)
+        attempt = team.client.task(task.id).attempt
+        team.inject('process_pause', leader, duration_s=4)
+        team.run(20)
+        assert team.leader != leader
+        assert fallen in until_alert(team, 'floor_blocked', 2).text
+        assert team.client.task(task.id).attempt == attempt
+
+
+def test_an_idle_robot_of_a_paused_team_does_not_hold_a_running_task_in_silence(tmp_path):
+    with rooms(tmp_path, senses=False) as team:
+        send(team, 'r3', 'door')
+        task = team.client.submit('go_to', ['west', 'east'], robot='r2')
+        team.run(2)
+        team.client.pause()
+        team.client.apply_remedy(*until_alert(team, 'floor_blocked', 40).remedies)
+        assert task.wait(90).state is TaskState.DONE
+
+
+def test_a_robot_that_is_down_and_blocks_nobody_is_reported_once_it_stays_down(tmp_path):
+    with rooms(tmp_path) as team:
+        team.inject('torque_loss', 'r1', duration_s=15)
+        team.run(14)
+        assert not alerts(team)
+        team.run(5)
+        team.inject('torque_loss', 'r1')
+        alert = until_alert(team, 'robot_down', 36)
+        assert [(one.operation, one.arguments) for one in alert.remedies] == [
+            ('get_up', {'robot': 'r1'})
+        ]
+        assert 'west' in alert.text
+
+
+@pytest.mark.parametrize('squads', ['aa', 'ab'])
+@pytest.mark.parametrize(
+    ('operation', 'arguments', 'remedy'),
+    [
+        ('close_lane', {'a': 'a', 'b': 'c'}, 'open_lane'),
+        ('pause', {}, 'resume'),
+        ('pause_robot', {'robot': 'r2'}, 'resume_robot'),
+        ('send_home', {'robot': 'r2'}, 'call_back'),
+    ],
+)
+def test_a_task_that_waits_for_an_operator_raises_an_alert_whose_remedy_frees_it(
+    tmp_path, squads, operation, arguments, remedy
+):
+    with rooms(tmp_path, squads) as team:
+        team.client.close_lane('east', 'desk')  # it is in nobody's way
+        team.client.perform(operation, **arguments)
+        task = team.client.submit('go_to', ['c'], robot='r2')
+        (button,) = until_alert(team, 'tasks_blocked', 40).remedies
+        assert button.operation == remedy
+        assert not team.client.explain(task.id).state.is_final
+        team.client.apply_remedy(button)
+        assert task.wait(40).state is TaskState.DONE
+        assert not alerts(team)
+
+
+class Hangs:
+    def __init__(self, spec, world):
+        pass
+
+    def step(self, body):
+        return SkillStep()
+
+
+def test_a_skill_that_hangs_is_named_but_long_work_and_its_queue_are_no_trouble(tmp_path):
+    with rooms(tmp_path, skills={'ask': Hangs}) as team:
+        client = team.client
+        client.submit('hold', ['c'], robot='r2', duration_s=150)
+        team.run(10)
+        client.submit('go_to', ['c'], robot='r3')
+        hung = client.submit('ask', ['west'], robot='r1')
+        assert until_alert(team, 'robot_stuck', 60).remedies[0].arguments == {'task_id': hung.id}
+        robots = client.status().robots
+        assert (robots['r1'].wait.kind, robots['r1'].wait.blocked_by) == (WaitKind.SKILL, 'ask')
+        assert (robots['r3'].wait.kind, robots['r3'].wait.blocked_by) == (WaitKind.FLOOR, 'r2')
+        hung.cancel()
+        team.run(80)
+        assert not alerts(team)
