@@ -44,6 +44,7 @@ TEAM_ROBOTS, TEAM_SECONDS = 5, 60.0
 SQUADS, SQUAD_ROBOTS = 3, 3
 GROUP_SECONDS = 20.0
 SECONDS = {'consensus': GROUP_SECONDS, 'vehicles': 120.0}
+ON_SITES = ('floors', 'vehicles', 'shifts')
 RANDOM_SEEDS = 10**9
 
 
@@ -62,12 +63,12 @@ class _Runs:
 @click.command()
 @click.option(
     '--group',
-    type=click.Choice(['team', 'squads', 'consensus', 'floors', 'vehicles']),
+    type=click.Choice(['team', 'squads', 'consensus', *ON_SITES]),
     default='team',
     show_default=True,
     help='What to simulate: a team of one squad, a team of several squads, a bare Raft '
-    'group with its clients, a team that walks a generated site, or one that shares such a '
-    'site with VDA 5050 vehicles.',
+    'group with its clients, a team that walks a generated site, one that shares such a '
+    'site with VDA 5050 vehicles, or an unattended shift with a random subset of all features.',
 )
 @click.option(
     '--seeds',
@@ -85,7 +86,7 @@ class _Runs:
     type=click.IntRange(1, 50),
     default=None,
     help='Size of the team or group.  [default: 5; for squads 3 each; for consensus 1, 3, 5 and 7 '
-    'in turn; for floors 2 to 16; for vehicles 2 to 6]',
+    'in turn; for floors 2 to 16; for vehicles and shifts 2 to 6]',
 )
 @click.option(
     '--squads',
@@ -153,6 +154,10 @@ def simulate(
     loses and delays messages, and is cut off from robots and vehicles. Vehicles break down and
     restart.
 
+    In a shift, each seed draws a site, a team, a subset of all features, and requests of any kind.
+    Some faults last until a modelled operator, who acts only on alerts, repairs them. A run also
+    fails if trouble spreads, a stall is silent, or an alert is false.
+
     A seed that fails is printed with a minimal list of faults that violate the same invariant, and
     with its trace. The same seed always repeats the same run.
     """
@@ -200,6 +205,8 @@ def _endless(seeds: range | None, stop: StopSignals) -> Iterator[int]:
 
 
 def _trace(runs: _Runs, seed: int) -> ExitCode:
+    from muster.scenarios.shifts.generator import draw_shift
+    from muster.scenarios.shifts.run import run_shift
     from muster.simulation.campaign import run_of
     from muster.simulation.consensus.run import GroupRun
     from muster.simulation.floors.run import draw_case, run_case
@@ -212,6 +219,8 @@ def _trace(runs: _Runs, seed: int) -> ExitCode:
         )
     elif runs.group == 'vehicles':
         run = vehicles.run_case(vehicles.draw_case(seed, runs.robots, runs.seconds))
+    elif runs.group == 'shifts':
+        run = run_shift(draw_shift(seed, runs.robots, runs.seconds))
     elif runs.group != 'consensus' and runs.robots is not None:
         run = run_of(seed, runs.robots, runs.seconds, squads=runs.squads).run()
     else:
@@ -223,6 +232,7 @@ def _trace(runs: _Runs, seed: int) -> ExitCode:
 def _search(
     runs: _Runs, seeds: Iterable[int], jobs: int | None, shown: RunProgress, scheduler: str
 ) -> CampaignResult | GroupCampaignResult:
+    from muster.scenarios.shifts.run import run_shifts
     from muster.simulation.campaign import run_campaign
     from muster.simulation.consensus.campaign import run_group_campaign
     from muster.simulation.floors.run import run_floors
@@ -241,8 +251,9 @@ def _search(
             scheduler,
             runs.has_rules,
         )
-    if runs.group == 'vehicles':
-        return run_vehicles(seeds, robots, seconds, jobs, shown.after, scheduler)
+    if runs.group in ('vehicles', 'shifts'):
+        run_all = run_vehicles if runs.group == 'vehicles' else run_shifts
+        return run_all(seeds, robots, seconds, jobs, shown.after, scheduler)
     if runs.group != 'consensus' and robots is not None:
         return run_campaign(seeds, robots, seconds, jobs, shown.after, runs.squads, scheduler)
     return run_group_campaign(seeds, robots, seconds, jobs, shown.after, scheduler)
@@ -259,7 +270,7 @@ def _summary(result: CampaignResult | GroupCampaignResult) -> str:
 def _failure(failure: RunResult | GroupResult, runs: _Runs) -> str:
     from muster.simulation.run import RunResult
 
-    if runs.group in ('floors', 'vehicles'):
+    if runs.group in ON_SITES:
         which = f'--group {runs.group}' + f' --robots {runs.robots}' * bool(runs.robots)
         which += ' --neighbours' * runs.has_neighbours + ' --rules' * runs.has_rules
     elif isinstance(failure, RunResult):

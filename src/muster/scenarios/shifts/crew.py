@@ -1,0 +1,151 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What people do to the robots and the site of a shift, with their hands and through a client."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Awaitable, Callable
+from functools import partial
+from typing import Any
+
+from muster.client.asynchronous import AsyncClient
+from muster.core.remedies import Remedy
+from muster.core.types import MusterError, Pose2D, RobotId, Stop, separation
+from muster.runtime.faults.failures import MEND, Failure
+from muster.runtime.files.scenario_file import Stage
+from muster.runtime.files.world_file import World
+from muster.scenarios.play.rehearsal import Rehearsal
+from muster.scenarios.virtual.transport import VirtualTransport
+from muster.simulation.bodies.kinematic import KinematicBody
+from muster.sites.writing import world_text
+
+PATIENCE_S = 60.0
+"""[s] for which a request is repeated while nobody answers."""
+WORKSHOP_M = 1e3
+"""[m] from the origin to where robots are repaired, and between two of them there."""
+CLEAR_M = 3.5
+"""[m] from every walking body at which a robot may be put down. A standing one needs half."""
+SPILL_M = 1.0
+
+
+class Crew:
+    """The people of one shift."""
+
+    def __init__(self, rehearsal: Rehearsal, stage: Stage) -> None:
+        assert rehearsal.link is not None
+        self.spills: dict[str, dict[str, Any]] = {}
+        """The areas that they have drawn and not yet removed."""
+        self.in_workshop: set[RobotId] = set()
+        self.busy = 0
+        """Requests that are under way."""
+        self._rehearsal, self._link, self._stage = rehearsal, rehearsal.link, stage
+        self._run = rehearsal.team_run
+        transport = VirtualTransport(self._link, advances=False)
+        self.client = AsyncClient(transport=transport, timeout=PATIENCE_S)
+        self._numbers = itertools.count(1)
+        self._site_changes = 0
+
+    def ask(
+        self,
+        what: str,
+        call: Callable[[str], Awaitable[object]],
+        if_refused: Callable[[], object] = lambda: None,
+    ) -> None:
+        """Make a request, which gets its id, and count whether it was accepted."""
+
+        async def make() -> None:
+            try:
+                await call(f'crew_{next(self._numbers)}')
+                self._run.bites[f'requests: {what}'] += 1
+                self._run.note(f'request: {what}: accepted')
+            except MusterError as error:
+                self._run.bites['requests refused'] += 1
+                self._run.note(f'request: {what}: {error}')
+                if_refused()
+            self.busy -= 1
+
+        self.busy += 1
+        self._link.start(make().__await__()).add_done_callback(lambda done: done.result())
+
+    def apply(self, remedy: Remedy, **more: str) -> None:
+        """Press the button of an alert."""
+        call = partial(self.client.apply_remedy, remedy, **more)
+        self.ask(remedy.operation, lambda request_id: call(request_id=request_id))
+
+    def repair(self, robot: RobotId) -> None:
+        """End a robot's failures, and start it if it is off."""
+        one = self._run.robots[robot]
+        if robot in self.in_workshop:
+            return
+        self._rehearsal.injector.inject(Failure(robot, MEND))
+        if isinstance(one.body, KinematicBody) and not one.body.battery.level:
+            self._run.bites['batteries swapped'] += 1
+            one.body.battery.lose(-1.0)
+        one.is_away = False
+        one.boot()
+
+    def take_away(self, robot: RobotId, back_after_s: float) -> None:
+        """Switch a robot off, carry it off the floor, and bring it back repaired."""
+        one = self._run.robots.get(robot)
+        if one is None or not isinstance(one.body, KinematicBody) or robot in self.in_workshop:
+            return
+        self.in_workshop.add(robot)
+        one.crash()
+        one.is_away = True
+        self._run.terrain.parcels.release(robot)
+        bench = Pose2D(WORKSHOP_M * (1 + list(self._run.robots).index(robot)), WORKSHOP_M)
+        self._rehearsal.injector.move(robot, Stop(pose=bench))
+
+        def back() -> None:
+            self.in_workshop.discard(robot)
+            self.repair(robot)
+
+        self._run.agenda.after(back_after_s, partial(self.carry_to_a_start, robot, back))
+
+    def carry_to_a_start(self, robot: RobotId, then: Callable[[], object] = lambda: None) -> None:
+        """Put a robot down on a start, as soon as one is in nobody's path."""
+        run, team = self._run, self._stage.team
+        others = [x for name, x in run.terrain.bodies.items() if name != robot]
+        for start in map(team.start_pose, (one.name for one in team.robots)):
+            at = run.robots[robot].config.roadmap.on_level(start)
+            if all(separation(at, x.pose) > CLEAR_M / (1 + _is_idle(x)) for x in others):
+                self._rehearsal.injector.move(robot, Stop(pose=at))
+                then()
+                return
+        run.agenda.after(1.0, partial(self.carry_to_a_start, robot, then))
+
+    def mark_spill(self, place: str) -> None:
+        """Keep robots out of the floor around a place."""
+        at = self._stage.world.pose_of(place)
+        corners = ((-1, -1), (1, -1), (1, 1), (-1, 1))
+        self.spills[f'spill_{next(self._numbers)}'] = {
+            'kind': 'keep_out',
+            'level': at.level,
+            'polygon': [(at.x + SPILL_M * x, at.y + SPILL_M * y) for x, y in corners],
+        }
+        self._apply_site()
+
+    def wipe_up(self, area: str) -> None:
+        """Remove the area of a spill."""
+        del self.spills[area]
+        self._apply_site()
+
+    def _apply_site(self, change: int = 0) -> None:
+        """Give the team the site with the present spills, and again until it has taken that."""
+        if change not in (0, self._site_changes):
+            return
+        self._site_changes += 1
+        fields = self._stage.world.model_dump(exclude_defaults=True)
+        world = World.model_validate(fields | {'areas': fields.get('areas', {}) | self.spills})
+        again = partial(self._apply_site, self._site_changes)
+        self.ask(
+            'apply_site',
+            lambda _: self.client.apply_site(world_text(world)),
+            partial(self._run.agenda.after, PATIENCE_S / 4, again),
+        )
+
+
+def _is_idle(body: object) -> bool:
+    return isinstance(body, KinematicBody) and body.work is None

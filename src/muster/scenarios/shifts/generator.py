@@ -1,0 +1,214 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Draws a shift from a seed: a site, a team, a subset of all features, work and trouble."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+import msgspec
+
+from muster.core.operations.table import OPERATIONS
+from muster.core.types import CONFIRM, MISSION, Step, Stop, TaskSpec
+from muster.core.vehicles.config import VEHICLE
+from muster.runtime.files.world_file import EVACUATION
+from muster.scenarios.shifts.requests import Subjects, draw_arguments
+from muster.scenarios.shifts.shift import Event, Happening, Shift
+from muster.simulation.clock import NODE_TIME_S
+from muster.simulation.floors.generator import Site
+from muster.simulation.floors.rule_generator import equipment, with_rules
+from muster.simulation.vehicles.generator import LEVEL, draw_mixed_site, home_of
+
+FEATURES = (
+    *('absent member', 'witness', 'neighbours', 'pose error', 'sizes', 'charging', 'learning'),
+    *('rules', 'evacuation places', 'vehicles', 'help', 'tools'),
+    *('parcels', 'missions', 'coalitions', 'priorities', 'named robots'),
+    *('falls', 'kills', 'defects', 'network', 'spill', 'power cut', 'carried', 'drill', 'stops'),
+)
+SHARE = 0.3
+"""Of the runs that have each feature."""
+TEAM_SIZES = (2, 2, 3, 3, 3, 3, 4, 4, 4, 5, 5, 6)
+LEAST_FOR_SQUADS = 4
+OPERATOR_S = ((5.0, 15.0), (5.0, 15.0), (5.0, 15.0, 150.0))
+MOST_REQUESTS = 4
+CART, TOOL = 'cart_1', 'lamp'
+FAILURES = {
+    'falls': ('torque_loss',),
+    'kills': ('process_kill', 'process_pause'),
+    'defects': ('sensor_dropout', 'camera_blackout'),
+    'network': ('partition', 'message_loss'),
+}
+
+
+def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
+    """The shift that a seed stands for."""
+
+    def stream(name: str) -> random.Random:
+        return random.Random(f'{seed}/shift/{name}')
+
+    features = tuple(name for name in FEATURES if stream(name).random() < SHARE)
+    count = robots or stream('robots').choice(TEAM_SIZES)
+    site = draw_mixed_site(stream('site'), count + 3, [home_of(CART)] * ('vehicles' in features))
+    if 'rules' in features:
+        site = with_rules(stream('rules'), site, seconds)
+    world = site.world.model_dump(mode='json', exclude_defaults=True)
+    if 'evacuation places' in features:
+        _mark_places(world, site, count)
+    has_squads = count >= LEAST_FOR_SQUADS and stream('squads').random() < SHARE
+    team = _team(stream('team'), seed, site, count, features, 1 + has_squads)
+    work = _Work(stream('work'), site, team, features)
+    events = [*work.orders(seconds), *_troubles(stream('trouble'), work, seconds)]
+    names = [one['name'] for one in team['robots']]
+    is_one_off = 'absent member' in features and count > 2 + 3 * has_squads
+    return Shift(
+        seed=seed,
+        seconds=seconds,
+        world=world,
+        team=team,
+        events=tuple(sorted(events, key=lambda one: one.at)),
+        features=(*features, *sorted(site.features), *['squads'] * has_squads),
+        sensors={
+            'only_odometry': 'neighbours' not in features,
+            **({'pose_error_m': 0.05, 'pose_lag_s': 0.1} if 'pose error' in features else {}),
+        },
+        switched_off=tuple(stream('off').sample(names, int(is_one_off))),
+        operator_s=stream('operator').choice(OPERATOR_S),
+    )
+
+
+def _mark_places(world: dict[str, Any], site: Site, robots: int) -> None:
+    """Turn the spare starts into evacuation places, each with a lane from the nearest place."""
+    poses = {name: site.world.pose_of(name) for name in site.world.places}
+    for number, at in enumerate(site.starts[robots:]):
+        name = f'assembly_{number + 1}'
+        near = (x for x in poses if poses[x].level == at.level and poses[x].x != at.x)
+        hall = min(near, key=lambda x: abs(complex(poses[x].x - at.x, poses[x].y - at.y)))
+        if site.world.is_clear(poses[hall], at, 0.4):
+            world['places'][name] = {'x': at.x, 'y': at.y, 'level': at.level, 'kind': EVACUATION}
+            world['lanes'].append([hall, name])
+
+
+def _team(
+    rng: random.Random, seed: int, site: Site, count: int, features: Sequence[str], squads: int
+) -> dict[str, Any]:
+    entries = []
+    for number, at in enumerate(site.starts[:count]):
+        entry: dict[str, Any] = {'capabilities': ['walk']}
+        entry |= equipment(seed, number) if 'rules' in features else {}
+        entry['capabilities'] = [*entry['capabilities'], 'camera', *['arms'] * (number % 3 != 1)]
+        if 'sizes' in features:
+            entry['body'] = {'radius_m': rng.choice((0.2, 0.25, 0.3))}
+        if 'charging' in features:
+            entry['battery'] = round(rng.uniform(0.27, 0.6), 2)
+        squad = f'squad_{number * squads // count + 1}'
+        start = [round(value, 3) for value in (at.x, at.y, at.yaw)]
+        entries.append({'name': f'robot_{number + 1}', 'squad': squad, 'start': start, **entry})
+    arms = {'requires': ['walk', 'arms'], 'duration_s': 2.0}
+    team: dict[str, Any] = {
+        'team': 'simulated',
+        'world': 'world.yaml',
+        'robots': entries,
+        'learning': 'learning' in features,
+        'skills': {
+            'go_to': {'stops': [1, 2]},
+            'inspect': {'requires': ['camera'], 'tools': [TOOL] * ('tools' in features)},
+            'hold': {},
+            'charge': {},
+            'carry_parcel': {**arms, 'stops': [2, 2]},
+            'pick': {**arms, 'stops': [1, 1]},
+            'drop': {**arms, 'stops': [0, 1]},
+        },
+        'tools': [TOOL] * ('tools' in features),
+        'motion': {'battery_j': 5e5, 'charge_w': 1.5e4, 'charge_below': 0.25},
+    }
+    if 'witness' in features:
+        team['witnesses'] = [{'name': 'witness_1', 'squad': 'squad_1'}]
+    if 'help' in features:
+        team['help'] = {'when': ['stuck', 'fallen', 'out_of_retries']}
+    if 'vehicles' in features:
+        names = {'name': CART, 'manufacturer': 'simulated', 'serial_number': CART}
+        cart = {**names, 'control': 'command', 'home': home_of(CART), 'charger': home_of(CART)}
+        team['vda5050'] = {'broker': {'host': 'localhost'}, 'vehicles': [cart]}
+    return team
+
+
+class _Work:
+    """Draws the tasks that a team's features allow."""
+
+    def __init__(
+        self, rng: random.Random, site: Site, team: dict[str, Any], features: Sequence[str]
+    ) -> None:
+        self.site, self.features = site, features
+        self.robots = [one['name'] for one in team['robots']]
+        self.squads = sorted({one['squad'] for one in team['robots']})
+        self._rng = rng
+
+    def orders(self, seconds: float) -> Iterator[Event]:
+        for _ in range(len(self.robots) + 1):
+            at, spec = round(self._rng.uniform(0.0, 0.6 * seconds), 1), self.task()
+            yield Event(at, Happening.ORDER, {'spec': msgspec.to_builtins(spec)})
+
+    def task(self) -> TaskSpec:
+        rng, has = self._rng, self.features.__contains__
+        a, b = (Stop(place=one) for one in rng.sample(self.site.stations, 2))
+        kinds = [
+            TaskSpec(
+                kind='go_to', stops=(a,), robot=rng.choice(self.robots) * has('named robots')
+            ),
+            TaskSpec(kind='inspect', stops=(a,), duration_s=rng.choice((3.0, 20.0))),
+        ]
+        if has('parcels'):
+            kinds.append(TaskSpec(kind='carry_parcel', stops=(a, b)))
+        if has('missions'):
+            steps = (
+                Step(kind='pick', stops=(a,)),
+                Step(kind=CONFIRM),
+                Step(kind='drop', stops=(b,)),
+            )
+            kinds.append(TaskSpec(kind=MISSION, steps=rng.choice((steps, steps[::2]))))
+        if has('coalitions'):
+            kinds.append(TaskSpec(kind='go_to', stops=(a,), robots_needed=2))
+        if has('vehicles') and self.site.world.pose_of(a.place).level == LEVEL:
+            kinds.append(TaskSpec(kind='go_to', stops=(a,), capabilities=(VEHICLE,)))
+        spec = rng.choice(kinds)
+        if has('priorities'):
+            deadline_s = rng.choice((0.0, 0.0, 100.0))
+            spec = msgspec.structs.replace(
+                spec,
+                priority=rng.choice((10, 100, 255)),
+                earliest_start_s=rng.choice((0.0, 0.0, 40.0)),
+                deadline_s=deadline_s,
+                deadline_is_soft=bool(deadline_s),
+            )
+        return spec
+
+
+def _troubles(rng: random.Random, work: _Work, seconds: float) -> Iterator[Event]:
+    def event(kind: Happening, operation: str = '', **arguments: Any) -> Event:
+        return Event(round(rng.uniform(2.0, seconds), 1), kind, arguments, operation)
+
+    features, robots = work.features, work.robots
+    for feature in filter(FAILURES.__contains__, features):
+        failure = rng.choice(FAILURES[feature])
+        heals = feature == 'network' or rng.random() < 0.3
+        duration_s = rng.choice((4.0, 25.0)) if heals and failure != 'process_kill' else 0.0
+        yield event(
+            Happening.FAILURE, robot=rng.choice(robots), failure=failure, duration_s=duration_s
+        )
+    if 'spill' in features:
+        yield event(Happening.SPILL, place=rng.choice(sorted(work.site.world.places)))
+    if 'power cut' in features:
+        yield event(Happening.POWER_CUT, seconds=rng.choice((2.0, 15.0)))
+    if 'carried' in features:
+        yield event(Happening.CARRIED, robot=rng.choice(robots))
+    if 'drill' in features:
+        yield event(Happening.REQUEST, 'evacuate')
+    if 'stops' in features:
+        yield event(Happening.REQUEST, 'estop', robot=rng.choice(robots))
+    lanes = [(a, b) for a, b in work.site.world.lanes]
+    subjects = Subjects(robots, work.squads, lanes, work.task, NODE_TIME_S + seconds)
+    for name in rng.choices(sorted(OPERATIONS), k=rng.randint(0, MOST_REQUESTS)):
+        yield event(Happening.REQUEST, name, **draw_arguments(rng, OPERATIONS[name], subjects))

@@ -1,0 +1,81 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A modelled operator who acts only on alerts, does what they say, and is sometimes slow."""
+
+from __future__ import annotations
+
+import random
+import re
+from collections.abc import Sequence
+from functools import partial
+
+from muster.core.remedies import Remedy
+from muster.core.types import RobotId, Stop
+from muster.scenarios.shifts.crew import Crew
+from muster.scenarios.virtual.link import VirtualLink
+
+WORKSHOP_S = 40.0
+"""[s] for which a robot that was carried away stays off the floor."""
+
+
+class Operator:
+    """Comes some time after an alert, and again for as long as that stays.
+
+    Parameters
+    ----------
+    delays_s : each visit draws one.
+    """
+
+    def __init__(
+        self, link: VirtualLink, crew: Crew, rng: random.Random, delays_s: Sequence[float]
+    ) -> None:
+        self.visits = 0
+        self._link, self._run, self._crew = link, link.run, crew
+        self._rng, self._delays_s = rng, delays_s
+        self._coming: set[str] = set()
+        """The codes of the alerts that the operator is on the way for."""
+
+    def look(self) -> None:
+        """Set out for each alert that is new."""
+        for code in sorted({code for _, code in self._link.observer.alerts} - self._coming):
+            self._coming.add(code)
+            self._run.agenda.after(self._rng.choice(self._delays_s), partial(self._visit, code))
+
+    def _visit(self, code: str) -> None:
+        self._coming.remove(code)
+        observer = self._link.observer
+        observer.end_orphaned_alerts()
+        for (robot, _), alert in [x for x in observer.alerts.items() if x[0][1] == code]:
+            self.visits += 1
+            self._run.bites[f'visits: {code}'] += 1
+            self._run.note(f'the operator reads {code} of {robot}: {alert.detail}')
+            words = set(re.findall(r'\w+', alert.detail))
+            remedies = observer.remedies(robot, code)
+            carried = {x.arguments['robot'] for x in remedies if x.operation == 'clear_floor'}
+            for name in self._run.robots:
+                if name in words and name not in carried:
+                    self._crew.repair(name)
+            for area in sorted(words & self._crew.spills.keys()):
+                self._crew.wipe_up(area)
+            for remedy in remedies:
+                self._follow(remedy)
+
+    def _follow(self, remedy: Remedy) -> None:
+        crew, robot = self._crew, str(remedy.arguments.get('robot', ''))
+        if remedy.operation == 'clear_floor':
+            if robot in self._run.robots and not self._prefers_to_carry(robot):
+                crew.repair(robot)
+            elif robot in self._run.robots:
+                crew.take_away(robot, WORKSHOP_S)
+                crew.apply(remedy)
+        elif remedy.operation == 'locate':
+            at = self._run.robots[robot].body.pose
+            crew.ask('locate', lambda _: crew.client.locate(robot, Stop(pose=at)))
+        elif remedy.operation == 'help_take':
+            crew.apply(Remedy('', 'help_retry', remedy.arguments))
+        elif remedy.operation != 'get_up' or self._run.robots[robot].body.has_fallen:
+            crew.apply(remedy)
+
+    def _prefers_to_carry(self, robot: RobotId) -> bool:
+        return robot in self._crew.in_workshop or self._rng.random() < 0.5
