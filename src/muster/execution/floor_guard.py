@@ -211,7 +211,9 @@ class FloorGuard:
         if self.load.is_towed and not self._is_recalled:
             is_idle = False  # Its floor is the track of its leader, which it could not find again.
         must_narrow |= self.load.is_turning
-        if view.is_fallen or ((is_idle or must_narrow) and now - self._walked_at > STOPS_S):
+        if view.is_fallen:
+            held.lie(here)
+        elif (is_idle or must_narrow) and now - self._walked_at > STOPS_S:
             held.shrink(here)
         self._note_refusal(share == 0.0, now)
         self.is_waiting = (

@@ -13,7 +13,7 @@ import math
 from collections.abc import Sequence
 
 from muster.core.floor import geometry
-from muster.core.floor.config import TRACK_M, FloorConfig
+from muster.core.floor.config import SLIDES_M, TRACK_M, FloorConfig
 from muster.core.floor.messages import Strip
 from muster.core.types import Pose2D
 from muster.execution.values import Twist2D
@@ -96,6 +96,15 @@ class HeldFloor:
             slack_m = self.room_m - TRACK_M
             self.line = [foot + offset * min(1.0, slack_m / abs(offset)) if offset else foot]
         self.line, self.room_m = Strip.of('', self.line[-1:]).line, TRACK_M
+
+    def lie(self, here: Pose2D) -> None:
+        """Keep only the point at which a fallen body is."""
+        if (
+            len(self.line) > 1
+            or self.is_wide
+            or abs(complex(here.x, here.y) - self.line[0]) > SLIDES_M
+        ):
+            self._place(here)
 
     def shorten(self, metres: float) -> None:
         """Give back what lies beyond the first point that is at least so far ahead."""

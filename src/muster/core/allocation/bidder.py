@@ -132,7 +132,7 @@ def shortcomings(team: TeamProfile, me: RobotModel, lot: Work) -> list[str]:
     if any(team.roadmap.pose_of(stop) is None for stop in lot.spec.stops):
         return ['it goes to a place that the roadmap does not have']
     lacks = [shortcoming(team, me, lot.spec, role) for role in range(lot.size)]
-    has_rules = team.roadmap_for(me).conditions.rules.names
+    has_rules = team.roadmap.rules.local or team.roadmap.conditions.rules.names
     barred = _barred(team, me, lot.spec) if has_rules and not all(lacks) else ''
     return [words or barred for words in lacks]
 

@@ -30,6 +30,7 @@ from muster.core.allocation.search import Plan, plan_of
 from muster.core.allocation.tables import Tables, tables
 from muster.core.learning.corrections import STATED, Corrections
 from muster.core.site.roadmap import Roadmap
+from muster.core.site.sizes import FITS_ANY_SITE_M
 from muster.core.types import Pose2D, RobotId, RobotProfile, TaskId, TaskSpec
 
 SECOND_CHANCE_COST = 60.0
@@ -64,17 +65,18 @@ class TeamProfile:
     def has_restrictions(self) -> bool:
         """Some robots may have to take other routes than `roadmap` gives."""
         book = self.roadmap.rules.local
-        sizes = (book.too_narrow(has.quantities, self.radius_m) for has in self.robots.values())
-        return bool(book.restrictions) or any(sizes)
+        return bool(book.restrictions) or book.is_too_narrow(self.robots, self.radius_m)
 
     def roadmap_of(self, has: RobotProfile, lost: Collection[str] = ()) -> Roadmap:
         """The roadmap with the restrictions that refuse a robot which has lost some capabilities;
         `roadmap` itself if it has them already."""
         book, rules = self.roadmap.rules.local, self.roadmap.conditions.rules
-        if not (book.restrictions or book.too_narrow(has.quantities, self.radius_m)):
+        if not (book.restrictions or has.quantities or self.radius_m > FITS_ANY_SITE_M):
             return self.roadmap
         capabilities = set(has.capabilities).difference(lost)
         names = rules.names | book.barring(capabilities, has.quantities, self.radius_m)
+        if names == rules.names:
+            return self.roadmap
         return self.roadmap.with_rules(msgspec.structs.replace(rules, names=names))
 
     def roadmap_for(self, model: RobotModel) -> Roadmap:

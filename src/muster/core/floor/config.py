@@ -11,6 +11,8 @@ TRACK_M = 0.2
 """[m] by which a body may leave the line of a planned route."""
 WIDE_M = 0.8
 """[m] by which a skill that steers by itself may leave its path, where there is room."""
+SLIDES_M = 0.04
+"""[m] by which a fallen body may leave the point that it holds."""
 LAPSE_S = 2.5
 """[s] without an answer from the traffic controller, after which a robot returns the floor
 ahead."""
@@ -32,7 +34,7 @@ class FloorConfig:
     """[m/s^2] with which the body can always brake."""
     pose_limit_m: float = 0.5
     """The standard deviation of the position above which the robot stops."""
-    height_m: float = 1.3
+    height_m: float = 1.2
     """How far the body may reach from its position after a fall. Too small: robots step on it."""
 
     @property
@@ -46,8 +48,10 @@ class FloorConfig:
         return self.apart_m + 2.0 * TRACK_M
 
     def reach_m(self, is_fallen: bool) -> float:
-        """The radius of a circle around the body."""
-        return max(self.radius_m, self.height_m) if is_fallen else self.radius_m
+        """How far the body reaches beyond the floor of its centre. A fallen one does not use the
+        room of that floor, so part of its length lies there."""
+        lying_m = self.height_m + SLIDES_M - TRACK_M
+        return max(self.radius_m, lying_m) if is_fallen else self.radius_m
 
     def stopping_m(self, speed: float) -> float:
         """How far a body goes from its last command at a speed [m/s]."""

@@ -363,10 +363,10 @@ class TrafficController:
         """
         graph, strips, pair = self._graph, walker.strips, walker.pair
         walker.extra_m = graph.extra_m(walker.footprint)
-        self._note_shapes(walker)
         if pair is not None:
             pair.follow()
             self._note_shapes(pair.mate_of(walker))
+        self._note_shapes(walker)
         (self._table.towed.add if walker.is_towed else self._table.towed.discard)(walker.name)
         shapes = [(graph.line(x), x.room_m + walker.extra_m) for x in strips]
         is_lost = walker.doubt is not None and (walker.doubt.elsewhere or walker.is_silent)
@@ -403,9 +403,10 @@ class TrafficController:
     def _note_shapes(self, walker: Walker) -> None:
         graph, pair = self._graph, walker.pair
         walker.shapes = shapes_of(graph, walker.strips, walker.doubt, walker.extra_m)
-        for strip in walker.strips if pair is not None and not walker.is_towed else ():
-            assert pair is not None
-            walker.shapes += pair.load_floor(walker, graph.line(strip), strip.room_m)
+        if pair is not None and not walker.is_towed:
+            for strip in walker.strips:
+                walker.shapes += pair.load_floor(walker, graph.line(strip), strip.room_m)
+            walker.shapes.append((pair.track, walker.room_m))  # The follower will need all of it.
 
     def _advance(self, walker: Walker, line: list[complex], room_m: float) -> bool:
         """Mark the steps of a plan that lie along a line as held; False if it has none."""

@@ -159,7 +159,7 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     """The pose of a new process, until the controller or an operator has accepted it."""
     is_fallen: bool = False
     radius_cm: RadiusCm = 0
-    """Of a circle around the body, which is its height after a fall; 0 for the team's default."""
+    """By which the body reaches beyond its strip; 0 for the team's default."""
     load: Load | None = None
 
 

@@ -19,8 +19,16 @@ import msgspec
 import numpy as np
 
 from muster.core.site.regions import TOLERANCE_M, Floats, Points, Region
-from muster.core.site.sizes import TOO_WIDE, excess_m, radius_of, too_wide, whole_cm
+from muster.core.site.sizes import (
+    FITS_ANY_SITE_M,
+    TOO_WIDE,
+    excess_m,
+    radius_of,
+    too_wide,
+    whole_cm,
+)
 from muster.core.site.sizes import WIDTH as WIDTH
+from muster.core.types import RobotId, RobotProfile
 
 CENTRE_M = 0.15
 """[m] that a robot's centre keeps from the floor of a restriction. Its body may reach over it."""
@@ -193,6 +201,14 @@ class Rulebook:
         radius_m = radius_of(quantities, radius_m)
         rule = self._narrow(whole_cm(radius_m)) if excess_m(radius_m) else None
         return frozenset(() if rule is None else (rule.name,))
+
+    def is_too_narrow(self, robots: Mapping[RobotId, RobotProfile], radius_m: float) -> bool:
+        """Whether some robot may not fit everywhere. It is asked for every task, so it is quick
+        for a team in which no robot states a quantity."""
+        stated = [has.quantities for has in robots.values() if has.quantities]
+        if not stated and radius_m <= FITS_ANY_SITE_M:
+            return False
+        return any(self.too_narrow(quantities, radius_m) for quantities in (*stated, {}))
 
     def barring(
         self, capabilities: Collection[str], quantities: Mapping[str, float], radius_m: float

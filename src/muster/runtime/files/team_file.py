@@ -81,7 +81,7 @@ class BodySize(Strict):
 
     radius_m: float = Field(default=0.25, gt=0, le=2)
     """[m] of a circle around the body and its load."""
-    height_m: float = Field(default=1.3, gt=0, le=3)
+    height_m: float = Field(default=1.2, gt=0, le=3)
     """[m] by which the body may reach from its position after a fall."""
 
 

@@ -46,7 +46,10 @@ def objections_of_rules(
         best of these, because a refusal is final.
     heeds_areas : if not, only restrictions count.
     """
-    book, body, skill = config.roadmap.rules.local, body_of(config), skill_of(spec, config.skills)
+    book, body = config.roadmap.rules.local, body_of(config)
+    if not (book or book.is_too_narrow((ledger.members or config.founders), body.radius_m)):
+        return
+    skill = skill_of(spec, config.skills)
     stops = [at for at in map(config.roadmap.pose_of, spec.stops) if at is not None]
     if not stops or skill is None:
         return
@@ -65,8 +68,6 @@ def objections_of_rules(
 
     workers = Roster(config, ledger).workers()
     robots = [has for name, has in workers.items() if spec.robot in ('', name)]
-    if not (book or any(book.too_narrow(has.quantities, body.radius_m) for has in robots)):
-        return
     capable = [
         [not shortfall(spec, skill, role, has.capabilities, has.quantities) for has in robots]
         for role in slots(spec)

@@ -81,6 +81,11 @@ class Pair:
         track[: behind + 1] = [tail]
 
     @property
+    def track(self) -> list[complex]:
+        """The line on which the leader has walked, from the follower on."""
+        return list(self._track)
+
+    @property
     def train(self) -> Train:
         """Where the two are."""
         ends = self._position(self.follower), self._position(self.leader)
