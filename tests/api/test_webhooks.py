@@ -191,6 +191,8 @@ def test_alerts_and_stops_arrive_once_from_several_servers(site, monkeypatch):
         await until(lambda: len(site.notices()) == 3)
         warn(site, False)
         await until(lambda: len(site.notices()) == 4)
+        last_id = site.receiver.attempts[-1][0].removeprefix('ntc_')
+        await until(lambda: last_id in str(site.team.simulation.ledger.deliveries))
         await site.stop(site.record.sender)
         warn(site)
         await until(lambda: len(site.notices()) == 5)
@@ -230,7 +232,7 @@ def test_somebody_is_paged_without_a_leader_and_when_all_robots_fall_silent(site
         return [(one['kind'], one['data']['code']) for one in site.receiver.taken]
 
     async def story():
-        await site.start('a', kinds=PAGED)
+        await site.start('a', 'b', kinds=PAGED)
         site.team.switch_off('r2')
         site.team.switch_off('r3')
         await until(lambda: ('alert_raised', 'no_leader') in codes())
@@ -244,6 +246,7 @@ def test_somebody_is_paged_without_a_leader_and_when_all_robots_fall_silent(site
         )
 
     asyncio.run(story())
+    assert codes().count(('alert_raised', 'team_silent')) == 1
 
 
 @pytest.mark.parametrize('hall', [{'squads': 'aaabbb'}])

@@ -53,6 +53,8 @@ class Look:
 
     now: float = 0.0
     """[s] team time, or 0."""
+    position: tuple[int, int] | None = None
+    """The term and commit index that a leader last reported."""
     is_settled: bool = False
     """The link is old enough to have discovered every robot."""
     is_led: bool = False
@@ -89,6 +91,7 @@ class Listener:
         views = [observer.robots[one] for one in observer.heard if one in observer.robots]
         return Look(
             now=link.now if observer.team is not None else 0.0,
+            position=observer.team and (observer.team.term, observer.team.commit_index),
             is_settled=link.monotonic() - self._since > FIND_S,
             is_led=observer.team is not None and link.silence < FIND_S,
             alerts=active_alerts(observer),
@@ -119,6 +122,7 @@ class Conditions:
         self._commanded_at: dict[RobotId, float] = {}
         self._clock_offset = math.nan
         self._has_heard = False
+        self._position: tuple[int, int] | None = None
 
     @property
     def now(self) -> float | None:
@@ -128,6 +132,7 @@ class Conditions:
     def take(self, look: Look) -> list[Notice]:
         """Take the next look, and return what has begun and ended."""
         self.look, self._has_heard = look, self._has_heard or bool(look.heard)
+        self._position = look.position or self._position
         if look.now:
             self._clock_offset = look.now - time.monotonic()
         notices = [notice for record in look.records for notice in self._of_record(record)]
@@ -211,15 +216,15 @@ class Conditions:
         """A stop whose event this server has missed, or the silence of the whole team."""
         if key[1] == STOP:
             event = Event(id='', kind='robot_stopped', at=self.now, robot=key[0])
-        else:
-            detail = 'this server hears no robot; check the power and the network of the site'
-            data = {'code': TEAM_SILENT, 'level': 2, 'remedies': []}
-            event = Event(id='', kind=ALERT_RAISED, at=self.now, detail=detail, data=data)
-        return self._open(key, event, time.time())
+            return self._open(key, event, time.time())
+        detail = 'this server hears no robot; check the power and the network of the site'
+        data = {'code': TEAM_SILENT, 'level': 2, 'remedies': []}
+        event = Event(id='', kind=ALERT_RAISED, at=self.now, detail=detail, data=data)
+        return self._open(key, event, self._position or time.time())
 
-    def _open(self, key: Key, event: Event, at: float) -> Notice:
+    def _open(self, key: Key, event: Event, occasion: object) -> Notice:
         """An alert returns unchanged when its silent robot does, and then needs a new id."""
-        about = _id(key, at)
+        about = _id(key, occasion)
         last_about, last_id = self._last_ids.get(key, ('', ''))
         notice = Notice(key, _id(last_id) if about == last_about else about, False, event)
         self.active[key], self._last_ids[key] = notice, (about, notice.id)
