@@ -14,6 +14,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.execution.work_state import WorkState
+from muster.core.coordinator.planning.zone_queues import has_zone_queue
 from muster.core.membership.accrual import Link
 from muster.core.membership.congestion import Congestion
 from muster.core.membership.messages import Grant, Heartbeat
@@ -112,6 +113,8 @@ class Heartbeats:
         is_hindered = self._state.hold_up.is_any or bool(self._config.obstructions.all)
         has_reasons = has_reasons or is_hindered
         has_own_view = self._config.costs or self._state.planner.has_declined()
+        if self._replica.ledger.reservations and has_zone_queue(self._replica.ledger):
+            return False
         if self._replica.ledger.learned.parameters and not self._config.learning:
             return False
         return not has_own_view and has_all_docks and not has_reasons

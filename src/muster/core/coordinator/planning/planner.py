@@ -38,6 +38,7 @@ from muster.core.coordinator.planning.blocked_routes import stops_ahead
 from muster.core.coordinator.planning.own_costs import OwnCosts
 from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.coordinator.planning.unknown import DECLINED, UnknownWork
+from muster.core.coordinator.planning.zone_queues import has_zone_queue, zone_wait_s
 from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
@@ -144,6 +145,9 @@ class Planner:
         known = [task for task in known if task.id not in declined]
         held = [self.work_of(task) for task in schedule]
         extras = {task.id: self.extra(me, task, at) for task in known}
+        for task in known if has_zone_queue(self._ledger) else ():
+            if wait_s := zone_wait_s(self._config, self._ledger, me, task.spec):
+                extras[task.id] = extras[task.id] | {'zone_queue': round(wait_s, 2)}
         team = self.team
         if self.docks != team.docks:
             team = dataclasses.replace(team, docks=self.docks)
