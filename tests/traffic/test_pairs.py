@@ -70,6 +70,7 @@ BY_THE_STORE = [(-2, 1.5), (1.5, -1.5)]
 
 
 @pytest.mark.parametrize(('width', 'side', 'error_m'), [(2.0, 1, 0.0), (1.9, -1, 0.05)])
+@pytest.mark.sweep
 def test_a_beam_goes_round_the_corner_of_a_corridor(tmp_path, width, side, error_m):
     world = corner(width, side)
     site = with_beams(tmp_path, world, BY_THE_STORE, beam('b', 'store'), pose_error_m=error_m)
@@ -95,6 +96,7 @@ def test_the_referee_finds_a_beam_that_passes_through_a_wall(tmp_path, monkeypat
 
 
 @pytest.mark.parametrize('senses', [False, True])
+@pytest.mark.sweep
 def test_two_pairs_swap_ends_of_one_lane(tmp_path, senses):
     starts = [(-1, 2), (1, -2), (11, 2), (13, -2)]
     beams = beam('b', 'p0_0'), beam('c', 'p6_0', 3.0)
@@ -118,6 +120,7 @@ def crossing(tmp_path, **more):
 
 
 @pytest.mark.parametrize('squads', [1, 2])
+@pytest.mark.sweep
 def test_nobody_walks_between_the_carriers(tmp_path, squads):
     until_delivered(crossing(tmp_path, squads=squads), 120)
 

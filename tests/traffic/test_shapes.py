@@ -131,6 +131,7 @@ def test_a_small_robot_of_a_large_team_takes_the_narrow_door(tmp_path):
 
 
 @pytest.mark.parametrize('door', [(3.38, 4.62), (3.6, 5.0)])
+@pytest.mark.sweep
 def test_a_wide_robot_passes_a_door_that_is_tight_or_beside_its_lane(tmp_path, door):
     site = Site(tmp_path, two_doors(door), [(0, 0)], **WIDE)
     site.submit('east')
@@ -169,6 +170,7 @@ def test_the_referee_finds_a_body_that_does_not_fit_its_door(tmp_path, monkeypat
 
 
 @pytest.mark.parametrize('radii', [(0.25, 0.7), (0.6, 0.6), (0.15, 0.5)])
+@pytest.mark.sweep
 def test_robots_of_different_sizes_pass_each_other(tmp_path, radii):
     entries = [{'body': {'radius_m': one}} for one in radii]
     site = Site(tmp_path, hall(5, 1), [(0, 0), (8, 0)], has_neighbours=False, entries=entries)
@@ -178,6 +180,7 @@ def test_robots_of_different_sizes_pass_each_other(tmp_path, radii):
 
 
 @pytest.mark.parametrize('senses', [False, True])
+@pytest.mark.sweep
 def test_robots_work_back_to_back_with_a_wall_between_them(tmp_path, senses):
     site = Site(tmp_path, back_to_back(4), [(1, 4), (8, 4)], has_neighbours=senses)
     site.submit('bench_w', kind='inspect', robot='r0', duration_s=120.0)

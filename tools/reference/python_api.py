@@ -52,6 +52,8 @@ SKILL_INTERFACE = {
         'core.types.Pose2D',
         'execution.skills.BodyView',
         'execution.skills.Sight',
+        'execution.skills.SharedLoad',
+        'core.floor.messages.Carrying',
     ),
     'Outputs': ('execution.skills.SkillStep', 'execution.skills.Twist2D', 'core.types.Outcome'),
     'Walking': (
