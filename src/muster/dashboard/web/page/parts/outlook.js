@@ -34,7 +34,7 @@ export function waitsFor(id, { now, tasks, robots, vehicles, team, closed, cut_o
   const crew = task.state === 'PENDING' ? [name] : (task.crew ?? []);
   const paused = crew.find((one) => controls.paused?.includes(one));
   if (paused) return `${paused}, which is paused`;
-  if (robot?.task === id) return waitOf(robot);
+  if (robot?.task === id && task.state !== 'PENDING') return waitOf(robot);
   if (task.state === 'EXECUTING') return '';
   if (task.earliest && task.earliest > now) return `its start time, ${moment(task.earliest, now)}`;
   if (cut_off[id]) {
