@@ -72,6 +72,7 @@ class SharedLoad:
     span_m: float
     """Between the two robots."""
     width_m: float
+    """Of the load, across the line between them."""
     leads: bool
     """The robot would rather lead. `BodyView.carrying` says whether it does."""
     top_speed: float

@@ -91,7 +91,9 @@ class Carrying(enum.IntEnum):
     WAITS = 1
     """The two do not hold the floor under the load, so they may not lift it."""
     LEADS = 2
+    """They hold that floor, and are led to the end of this robot's path."""
     FOLLOWS = 3
+    """They hold that floor, and this robot is led in its partner's track."""
     NO_ROUTE = 4
     """Whoever leads, the load does not fit any route to its goal."""
     TAKES_FAR_END = 5

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import itertools
 import math
-import operator
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
@@ -39,8 +38,6 @@ ADJOINS_M = 1.1
 """[m] between two keep-out areas that leave no room for a route."""
 ESCAPE_FACTOR = 3.0
 """What a metre on forbidden floor adds to a route, so that a robot leaves it by a short way."""
-
-_QUANTITIES = operator.attrgetter('quantities')
 
 NextCron = Callable[[str, str, float], float]
 
@@ -208,7 +205,7 @@ class Rulebook:
     def is_too_narrow(self, robots: Mapping[RobotId, RobotProfile], radius_m: float) -> bool:
         """Whether some robot may not fit everywhere. It is asked for every task, so it is quick
         for a team in which no robot states a quantity."""
-        stated = list(filter(None, map(_QUANTITIES, robots.values())))
+        stated = [has.quantities for has in robots.values() if has.quantities]
         if not stated and radius_m <= FITS_ANY_SITE_M:
             return False
         return any(self.too_narrow(quantities, radius_m) for quantities in (*stated, {}))

@@ -46,10 +46,14 @@ def objections_of_rules(
         best of these, because a refusal is final.
     heeds_areas : if not, only restrictions count.
     """
-    book, body = config.roadmap.rules.local, body_of(config)
-    if not (book or book.is_too_narrow((ledger.members or config.founders), body.radius_m)):
+    book, floor, members = (
+        config.roadmap.rules.local,
+        config.floor,
+        ledger.members or config.founders,
+    )
+    if not (book or (floor is not None and book.is_too_narrow(members, floor.config.radius_m))):
         return
-    skill = skill_of(spec, config.skills)
+    body, skill = body_of(config), skill_of(spec, config.skills)
     stops = [at for at in map(config.roadmap.pose_of, spec.stops) if at is not None]
     if not stops or skill is None:
         return
