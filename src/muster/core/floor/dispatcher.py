@@ -21,7 +21,7 @@ from msgspec import structs
 from muster.core.floor.carrying.search import PairSearch
 from muster.core.floor.config import TRACK_M, WIDE_M
 from muster.core.floor.geometry import Floats, segments
-from muster.core.floor.graph import ANY_ZONE, NEVER_S, ON_LANE_S, FloorGraph
+from muster.core.floor.graph import ANY_ZONE, BARRED_M, NEVER_S, ON_LANE_S, FloorGraph
 from muster.core.floor.long_waits import PULL, waiting_query, with_waits_beside_lanes
 from muster.core.floor.messages import FloorRequest
 from muster.core.floor.rule_costs import RuleCosts
@@ -237,7 +237,8 @@ class Dispatcher:
             return
         if walker.waits_for_goals != walker.goals:
             self._restore_order(walker)
-        is_taken = self._is_taken_by_crew(walker)
+        if is_taken := bool(mate := self._mate_on_goal(walker)):
+            walker.waits_for = mate
         query = None if is_taken or walker.request.waits else self._query(walker)
         if query is None:
             walker.fails_since = math.inf
@@ -246,6 +247,8 @@ class Dispatcher:
         self._retime(walker.name)
         way = self._lead(walker, replace(query, at=self._rest_query(walker).at))
         if way is not None:
+            in_the_way = (x.name for x in self._ending_on(way) if x is not walker)
+            walker.waits_for = next(in_the_way, walker.waits_for)
             self._note_failure(walker, way)
             walker.plans_at += min(2.0, (self._now - walker.fails_since) / 5)
             self._wait(walker, open_floor[0], walker.keeps_clear)
@@ -468,18 +471,19 @@ class Dispatcher:
         keys = (graph.conflicts(*leg, reach_m + x.room_m) for x in way for leg in x.sweep)
         return {key - graph.moves for near in keys for key in near if key >= graph.moves}
 
-    def _is_taken_by_crew(self, walker: Walker) -> bool:
+    def _mate_on_goal(self, walker: Walker) -> RobotId:
+        """The robot of its crew that has taken a robot's goal; empty if there is none."""
         goal, crew = walker.goals[-1], walker.request.crew
         if not crew or len(walker.goals) > 1 or walker.pair:
-            return False
+            return ''
         mates = (x for x in self._walkers.values() if x is not walker and x.request.crew == crew)
         for mate in mates:
             at = self._table.plans[mate.name][-1].b
             if mate.goals:
                 at = mate.goals[-1] if self.serves_goals(mate) else complex(math.inf)
             if self._table.meet((at, at), mate.room_m, (goal, goal), walker.room_m):
-                return True
-        return False
+                return mate.name
+        return ''
 
     # Searches
 
@@ -537,8 +541,10 @@ class Dispatcher:
             if len(goals) > 1 and step.b == goals[0]:
                 goals = goals[1:]
         metres, fixed = query.metres.copy(), self._fixed(walker)
-        for step in fixed:
-            metres[self._arcs_barred_by(step, query)] = np.inf
+        barred_by = np.full(len(metres), -1)
+        for index, step in enumerate(fixed):
+            barred_by[self._arcs_barred_by(step, query)] = index
+        metres[barred_by >= 0] = np.inf
         to_goals: list[list[float]] = []
         for goal in goals:
             stay = Step(walker.name, goal, goal, room_m=walker.room_m)
@@ -548,6 +554,11 @@ class Dispatcher:
                 if self._connects(query, goals, to_goals):
                     continue
                 to_goals.pop()
+                dear = query.metres + BARRED_M * (barred_by >= 0)
+                to_goal = self._to(goal, replace(query, metres=dear))
+                starts = self._spots_at((query.start, *goals)[len(to_goals)], query)
+                if (arc := self._graph.first_barred(dear, to_goal, starts)) is not None:
+                    on_goal = [fixed[barred_by[arc]]]
             nearest = min(on_goal or fixed, key=lambda x: abs(x.b - query.start), default=None)
             walker.waits_for = nearest.robot if nearest else ''
             break

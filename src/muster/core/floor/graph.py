@@ -45,6 +45,8 @@ NEAR_LANE_S = 3.0
 """[s] likewise for each metre, in order to leave a second track beside a lane free."""
 NEVER_S = 1e4
 """The cost of waiting in a zone or at its mouth."""
+BARRED_M = 1e7
+"""[m] that an arc past a robot which stays costs: more than any route that avoids all such."""
 TOLERANCE_M = 0.005
 """[m] by which conflicts are overestimated, so that rounding hides none."""
 
@@ -270,6 +272,19 @@ class FloorGraph:
         rows = np.append(firsts, np.int32(len(tails)))
         reverse = scipy.sparse.csr_array((costs, tails, rows), shape=(count + 1, count + 1))
         return np.asarray(scipy.sparse.csgraph.dijkstra(reverse, indices=count)[:count])
+
+    def first_barred(
+        self, metres: Floats, to_goal: Floats | Sequence[float], starts: Iterable[int]
+    ) -> int | None:
+        """The first arc that costs `BARRED_M` on the best walk from some spots to a goal; None if
+        that walk has none, or if there is no walk."""
+        spot = min(starts, key=lambda one: to_goal[one], default=None)
+        while spot is not None and BARRED_M <= to_goal[spot] < np.inf:
+            arc = min(self.arcs(spot), key=lambda one: metres[one.number] + to_goal[one.to])
+            if metres[arc.number] >= BARRED_M:
+                return arc.number
+            spot = arc.to
+        return None
 
     @cached_property
     def _by_head(self) -> tuple[Ints, NDArray[np.int32], NDArray[np.int32]]:

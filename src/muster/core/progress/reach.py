@@ -14,15 +14,12 @@ import numpy as np
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats
-from muster.core.floor.graph import ANY_ZONE, FloorGraph
+from muster.core.floor.graph import ANY_ZONE, BARRED_M, FloorGraph
 from muster.core.floor.messages import Footprint, Obstruction
 from muster.core.floor.rule_costs import RuleCosts
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane
 from muster.core.types import Pose2D
-
-BLOCKED_M = 1e7
-"""[m] that a move past an obstruction costs: more than any route that avoids them all."""
 
 
 class Reach:
@@ -79,12 +76,8 @@ class Reach:
             if covering := self.covering(goal):
                 return covering
             metres, to_goal = self._to(level, goal, rules)
-            spot = min(graph.links(start, level), key=to_goal.__getitem__, default=None)
-            while spot is not None and BLOCKED_M <= to_goal[spot] < np.inf:
-                arc = min(graph.arcs(spot), key=lambda x: metres[x.number] + to_goal[x.to])
-                if self._barred_by[arc.number] >= 0:
-                    return self._obstructions[int(self._barred_by[arc.number])]
-                spot = arc.to
+            if (arc := graph.first_barred(metres, to_goal, graph.links(start, level))) is not None:
+                return self._obstructions[int(self._barred_by[arc])]
         return None
 
     def blocker_between(self, roadmap: Roadmap, a: Pose2D, b: Pose2D) -> Obstruction | None:
@@ -100,7 +93,7 @@ class Reach:
     def _distances(self, level: str, goal: complex, rules: bytes) -> tuple[Floats, Floats]:
         """The cost of each arc, and of the walk from each spot to a goal."""
         graph = self._graph
-        metres = self._open_m + BLOCKED_M * (self._barred_by >= 0)
+        metres = self._open_m + BARRED_M * (self._barred_by >= 0)
         self._rules.add_to(metres, rules, 1.0)
         spot = graph.spot_at.get(goal)
         ends = graph.links(goal, level) if spot is None else (spot,)
