@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import random
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -14,7 +15,7 @@ import msgspec
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import CONFIRM, MISSION, Step, Stop, TaskSpec
 from muster.core.vehicles.config import VEHICLE
-from muster.runtime.files.world_file import EVACUATION
+from muster.runtime.files.world_file import DOCK, EVACUATION
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.scenarios.shifts.shift import Event, Happening, Shift
 from muster.simulation.clock import NODE_TIME_S
@@ -25,16 +26,18 @@ from muster.simulation.vehicles.generator import LEVEL, draw_mixed_site, home_of
 FEATURES = (
     *('absent member', 'witness', 'neighbours', 'pose error', 'sizes', 'charging', 'learning'),
     *('rules', 'evacuation places', 'vehicles', 'help', 'tools'),
-    *('parcels', 'missions', 'coalitions', 'priorities', 'named robots'),
+    *('parcels', 'missions', 'coalitions', 'pairs', 'priorities', 'named robots'),
     *('falls', 'kills', 'defects', 'network', 'spill', 'power cut', 'carried', 'drill', 'stops'),
 )
 SHARE = 0.3
 """Of the runs that have each feature."""
 TEAM_SIZES = (2, 2, 3, 3, 3, 3, 4, 4, 4, 5, 5, 6)
+SITE_DRAWS = (1, 4, 4)
+"""The smallest of so many sites is taken, because long walks make a run costly."""
 LEAST_FOR_SQUADS = 4
 OPERATOR_S = ((5.0, 15.0), (5.0, 15.0), (5.0, 15.0, 150.0))
 MOST_REQUESTS = 4
-CART, TOOL = 'cart_1', 'lamp'
+CART, TOOL, BEAM = 'cart_1', 'lamp', 'beam'
 FAILURES = {
     'falls': ('torque_loss',),
     'kills': ('process_kill', 'process_pause'),
@@ -51,12 +54,18 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
 
     features = tuple(name for name in FEATURES if stream(name).random() < SHARE)
     count = robots or stream('robots').choice(TEAM_SIZES)
-    site = draw_mixed_site(stream('site'), count + 3, [home_of(CART)] * ('vehicles' in features))
+    homes, spare = [home_of(CART)] * ('vehicles' in features), 'evacuation places' in features
+    draws = range(stream('extent').choice(SITE_DRAWS))
+    sites = (draw_mixed_site(stream(f'site {n}'), count + 3 * spare, homes) for n in draws)
+    site = min(sites, key=lambda one: len(one.world.places))
     if 'rules' in features:
         site = with_rules(stream('rules'), site, seconds)
     world = site.world.model_dump(mode='json', exclude_defaults=True)
     if 'evacuation places' in features:
         _mark_places(world, site, count)
+    if 'pairs' in features:
+        beam = {'name': BEAM, 'size': [1.6, 0.12, 0.12], 'carriers': 2}
+        world['parcels'] = [{**beam, 'place': _halls(site)[0]}]
     has_squads = count >= LEAST_FOR_SQUADS and stream('squads').random() < SHARE
     team = _team(stream('team'), seed, site, count, features, 1 + has_squads)
     work = _Work(stream('work'), site, team, features)
@@ -77,6 +86,13 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
         switched_off=tuple(stream('off').sample(names, int(is_one_off))),
         operator_s=stream('operator').choice(OPERATOR_S),
     )
+
+
+def _halls(site: Site) -> list[str]:
+    """The places in the middle of the halls on the ground. Each hall has a dock."""
+    world = site.world
+    middles = (a for a, b in world.lanes if world.places[b].kind == DOCK)
+    return [name for name in middles if world.pose_of(name).level == LEVEL]
 
 
 def _mark_places(world: dict[str, Any], site: Site, robots: int) -> None:
@@ -118,6 +134,7 @@ def _team(
             'hold': {},
             'charge': {},
             'carry_parcel': {**arms, 'stops': [2, 2]},
+            'carry_together': {'stops': [2, 2]},
             'pick': {**arms, 'stops': [1, 1]},
             'drop': {**arms, 'stops': [0, 1]},
         },
@@ -147,6 +164,14 @@ class _Work:
         self._rng = rng
 
     def orders(self, seconds: float) -> Iterator[Event]:
+        if 'pairs' in self.features:
+            beam = TaskSpec(
+                kind='carry_together',
+                stops=tuple(Stop(place=one) for one in _halls(self.site)[:2]),
+                robots_needed=2,
+                parameters=json.dumps({'parcel': BEAM}),
+            )
+            yield Event(1.0, Happening.ORDER, {'spec': msgspec.to_builtins(beam)})
         for _ in range(len(self.robots) + 1):
             at, spec = round(self._rng.uniform(0.0, 0.6 * seconds), 1), self.task()
             yield Event(at, Happening.ORDER, {'spec': msgspec.to_builtins(spec)})

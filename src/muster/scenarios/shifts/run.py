@@ -61,7 +61,9 @@ class ShiftRun:
             Path(folder, team.world).write_text(world_text(world), encoding='utf-8')
             file = Path(folder, 'team.yaml')
             stage = Stage(scenario, file, team, file, world)
-            self._rehearsal = Rehearsal(stage, shift.seed, has_clients=True, start_s=NODE_TIME_S)
+            self._rehearsal = Rehearsal(
+                stage, shift.seed, supplies_parcels=True, has_clients=True, start_s=NODE_TIME_S
+            )
         assert self._rehearsal.link is not None
         link = self._link = self._rehearsal.link
         self.team = self._rehearsal.team_run
