@@ -4,12 +4,14 @@
 """Fallen robots, robots of different sizes, and walls between robots, in virtual time."""
 
 import math
+from types import SimpleNamespace
 
 import pytest
 
 from muster.core.floor.config import FloorConfig
 from muster.core.site.local_rules import Rulebook
 from muster.core.types import TaskState, separation
+from muster.execution.skills import SkillStep, Twist2D
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import floor_graph_of
@@ -130,12 +132,21 @@ def test_a_small_robot_of_a_large_team_takes_the_narrow_door(tmp_path):
     assert abs(crossing_y(site, 'r0', 20)) < 0.3
 
 
-@pytest.mark.parametrize('door', [(3.38, 4.62), (3.6, 5.0)])
+@pytest.mark.parametrize('door', [(3.35, 4.65), (3.6, 5.0)])
 @pytest.mark.sweep
 def test_a_wide_robot_passes_a_door_that_is_tight_or_beside_its_lane(tmp_path, door):
     site = Site(tmp_path, two_doors(door), [(0, 0)], **WIDE)
     site.submit('east')
     site.until_all_done(60)
+
+
+def test_a_wide_robot_whose_skill_heads_for_a_door_post_does_not_touch_it(tmp_path):
+    def straight_on(spec, world):
+        return SimpleNamespace(step=lambda body: SkillStep(Twist2D(0.5)))
+
+    site = Site(tmp_path, two_doors(), [(1, 3.3)], programs={'go_to': straight_on}, **WIDE)
+    site.submit('ne')
+    assert crossing_y(site, 'r0', 20) > 3.55
 
 
 @pytest.mark.parametrize('squads', [1, 2])
@@ -163,6 +174,7 @@ def test_an_operator_is_told_where_a_robot_does_not_fit(tmp_path):
 def test_the_referee_finds_a_body_that_does_not_fit_its_door(tmp_path, monkeypatch):
     monkeypatch.setattr(Rulebook, 'too_narrow', lambda *given: frozenset())
     monkeypatch.setattr('muster.skills.navigation.excess_m', lambda radius_m: 0.0)
+    monkeypatch.setattr('muster.execution.executor.excess_m', lambda radius_m: 0.0)
     site = Site(tmp_path, two_doors(), [(0, 0)], **WIDE)
     site.submit('east')
     with pytest.raises(InvariantViolationError, match='r0 hits a wall'):

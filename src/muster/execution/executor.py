@@ -31,6 +31,7 @@ from muster.core.floor.config import FloorConfig
 from muster.core.floor.messages import FloorRequest
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.renames import renamed_spec
+from muster.core.site.sizes import excess_m
 from muster.core.site.zones import Zones
 from muster.core.traffic.spots import Spots
 from muster.core.types import (
@@ -61,6 +62,7 @@ from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.safeguards.site_change import OutdatedAttempt
+from muster.execution.safeguards.wall_keeper import off_walls
 from muster.execution.skills import (
     BodyView,
     Carrying,
@@ -72,6 +74,7 @@ from muster.execution.skills import (
 )
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.execution.values import replace
+from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import spots_of
 
@@ -416,9 +419,11 @@ class SkillExecutor:
     def _obey_site(
         self, step: SkillStep, view: BodyView, cleared: ClearZone, now: float
     ) -> SkillStep:
-        """Apply collision monitoring, zones, doors, lifts and speed limits."""
+        """Apply walls, collision monitoring, zones, doors, lifts and speed limits."""
         here, path = view.pose, step.path
         route = self.guard.route() if self.guard is not None else ()
+        if excess_m(self._body.radius_m):
+            step = off_walls(step, here, floor_of(self.world, here.level), self._body)
         if self._piloting is not None:
             step = replace(step, command=self._piloting.pilot.screen(step.command))
         if route and self.zones.ahead((here, *route), math.inf)[0]:

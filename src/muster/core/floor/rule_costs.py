@@ -19,8 +19,9 @@ from muster.core.site.sizes import WALL_GAP_M, excess_m, whole_cm
 
 LEAVES_M = 1.5
 """[m] from the floor of a restricted lane within which a robot may still follow that lane away."""
-SWAY_M, TIGHT_FACTOR = 0.1, 3.0
-"""A move that leaves a large body less than so many metres to spare counts so many times."""
+SWAY_M, TIGHT_FACTOR = 0.15, 30.0
+"""[m] that a large body likes to have to spare, and the metres of walking that each one less is
+worth. It therefore takes the middle of a door."""
 
 
 class RuleCosts:
@@ -50,7 +51,7 @@ class RuleCosts:
             metres[arcs] += extra_m
         if self._room_m:
             least_m, start_m = self._graph.arc_room_m
-            metres[least_m < self._room_m + SWAY_M] *= TIGHT_FACTOR
+            metres += TIGHT_FACTOR * np.clip(self._room_m + SWAY_M - least_m, 0.0, 2 * SWAY_M)
             metres[least_m < np.minimum(self._room_m, start_m) - TOLERANCE_M] = np.inf
 
     def allows(self, request: FloorRequest, a: complex, b: complex) -> bool:

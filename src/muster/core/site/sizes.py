@@ -13,9 +13,9 @@ WIDTH = 'width_m'
 RADIUS = 'body_radius_m'
 """The quantity by which a robot tells the team that its radius is not the default."""
 MOST_RADIUS_M = 10.0
-WALL_GAP_M = 0.05
-"""[m] that a body needs between itself and anything solid."""
-FITS_ANY_SITE_M = 0.35
+WALL_GAP_M = 0.1
+"""[m] that a body needs between itself and anything solid, for its sway and its pose error."""
+FITS_ANY_SITE_M = 0.3
 """[m] the largest radius that fits wherever `muster check` accepts a lane."""
 TOO_WIDE = 'too wide: '
 """What the names of the restrictions begin with that follow from a body's radius."""

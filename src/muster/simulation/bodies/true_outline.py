@@ -12,6 +12,7 @@ import numpy as np
 
 from muster.core.floor.config import LAPSE_S, FloorConfig
 from muster.core.floor.spots import as_xy
+from muster.core.site.sizes import excess_m
 from muster.core.types import Pose2D, RobotId
 from muster.runtime.files.floor import floor_of
 from muster.simulation.bodies.executor_body import Setting
@@ -85,7 +86,7 @@ class TrueOutline:
 
     def _at_wall(self, pose: Pose2D, load: Outline | None) -> str:
         """What has just come up against something solid. Usual bodies may brush along walls."""
-        if load is None and self.radius_m <= ROOM_M:
+        if load is None and not excess_m(self.radius_m):
             return ''
         floor = floor_of(self._terrain.world, pose.level)
         if load is not None:
@@ -94,4 +95,4 @@ class TrueOutline:
                 return load.words
         before_m, self._room_m = self._room_m, floor.room_at(pose)
         is_pressing = self._room_m < min(before_m, self.radius_m + GRAZES_M)
-        return self._robot if is_pressing and self.radius_m > ROOM_M else ''
+        return self._robot if is_pressing and excess_m(self.radius_m) else ''
