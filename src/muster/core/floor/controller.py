@@ -228,8 +228,12 @@ class TrafficController:
             )
 
     def _reconcile_pairs(self) -> None:
-        for walker in list(pairing.reconcile(self._graph, self.walkers)):
+        changed = list(pairing.reconcile(self._graph, self.walkers))
+        for walker in changed:
             self._note_floor(walker, is_new=True)
+        for walker in changed:
+            if walker.pair is None:  # Its floor was granted without regard to its former partner.
+                self._recall_around(walker)
 
     def _grant_loads(self, now: float) -> None:
         """Give pairs the floor under their loads, once everybody else has left it."""

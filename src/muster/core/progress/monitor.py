@@ -33,7 +33,7 @@ from muster.core.floor.walker import Walker
 from muster.core.progress.reach import Reach
 from muster.core.site.rules import Lane
 from muster.core.types import RobotId
-from muster.core.waits import WaitKind
+from muster.core.waits import Wait, WaitKind
 
 PERIOD_S = 1.0
 SETTLES_S = 2.5
@@ -83,8 +83,10 @@ class ProgressMonitor:
         self._barred: dict[RobotId, RobotId] = {}
         """The obstruction of each robot that has no way to its goals."""
         self._reach = lru_cache(4)(partial(Reach, graph))
-        self._stood: dict[RobotId, tuple[Strip, float]] = {}
-        """What each vehicle holds, and since when."""
+        self._vehicles: dict[RobotId, tuple[object, float, Stall]] = {}
+        """The state of each vehicle, since when it has had that, and its lack of progress."""
+        self._jams: dict[RobotId, float] = {}
+        """Since when each robot has seemed to be in a jam."""
 
     def heard(self, robot: RobotId, report: FloorReport) -> None:
         """Take a robot's newest report."""
@@ -101,6 +103,8 @@ class ProgressMonitor:
             return False
         self._due, walkers = now + PERIOD_S, self._walkers
         self._reports = {name: x for name, x in self._reports.items() if name in walkers}
+        vehicles = (one for one in walkers.values() if one.is_vehicle)
+        self._vehicles = {x.name: self._follow(x, x.name in at_work, now) for x in vehicles}
         if self._blocking is None:
             known = {name for one in self._reports.values() for name in one.obstructions}
         else:
@@ -112,10 +116,17 @@ class ProgressMonitor:
         obstructions = tuple(map(self._obstruction, self._immobile))
         self._barred = dict(self._find_barred(obstructions, known, closed))
         known.update(self._barred.values())
+        known.update(
+            x.wait.blocked_by for x in self._immobile.values() if _is_behind(x) and x.wait
+        )
         self._blocking = tuple(x for x in obstructions if x.robot in known)[:MOST_OBSTRUCTIONS]
         self.findings = [
-            *(Finding(walkers[name], x, name in known) for name, x in self._immobile.items()),
-            *self._jammed(),
+            *(
+                Finding(walkers[name], stall, name in known)
+                for name, stall in self._immobile.items()
+                if not _is_behind(stall)
+            ),
+            *self._jammed(now),
         ]
         return True
 
@@ -136,7 +147,20 @@ class ProgressMonitor:
         walker = self._walkers.get(robot)
         return walker is not None and not walker.is_silent and robot not in self._immobile
 
+    def _follow(
+        self, vehicle: Walker, is_at_work: bool, now: float
+    ) -> tuple[object, float, Stall]:
+        """A vehicle reports no stall, so it makes progress whenever its floor changes."""
+        state = vehicle.request.held, is_at_work
+        before, since, stall = self._vehicles.get(vehicle.name, (None, now, Stall(0)))
+        since, wait = (since, stall.wait) if state == before else (now, None)
+        if vehicle.waits_for:
+            wait = Wait(WaitKind.FLOOR, vehicle.waits_for)
+        return state, since, Stall(int(now - since), wait=wait)
+
     def _stall(self, robot: RobotId) -> Stall:
+        if robot in self._vehicles:
+            return self._vehicles[robot][2]
         report = self._reports.get(robot)
         return (report and report.stall) or Stall(0)
 
@@ -147,11 +171,12 @@ class ProgressMonitor:
         silent_s, stall = int(now - walker.heard_at), self._stall(walker.name)
         if silent_s >= IMMOBILE_S or (is_known and silent_s >= SETTLES_S - 1):
             return Stall(silent_s, Immobility.SILENT)
-        if walker.is_vehicle:
-            held, since = self._stood.get(walker.name, (None, now))
-            if held != walker.request.held or walker.waits_for or walker.name in at_work:
-                self._stood[walker.name] = walker.request.held, (since := now)
-            return Stall(int(now - since), Immobility.PARKED) if now - since >= JAM_S else None
+        if walker.is_vehicle:  # it can neither give its task back nor step aside
+            if stall.wait is not None and stall.wait.blocked_by in self._immobile:
+                is_stuck = stall.seconds >= IMMOBILE_S
+                return replace(stall, cause=Immobility.WAITING) if is_stuck else None
+            is_parked = walker.name not in at_work and stall.seconds >= JAM_S
+            return Stall(stall.seconds, Immobility.PARKED) if is_parked else None
         if stall.cause is not None:
             return stall if is_known or stall.seconds >= IMMOBILE_S else None
         if stall.wait is None or walker.name in self._barred:
@@ -185,7 +210,8 @@ class ProgressMonitor:
         a robot that senses its neighbours may find a way where the graph has none.
         """
         for walker in self._walkers.values() if obstructions else ():
-            if walker.name in self._immobile or walker.is_silent or not walker.path:
+            is_out = walker.name in self._immobile or walker.is_silent or walker.is_vehicle
+            if is_out or not walker.path:
                 continue
             stall, here = self._stall(walker.name), walker.path[0]
             is_stalled = stall.seconds >= IMMOBILE_S
@@ -201,8 +227,9 @@ class ProgressMonitor:
             if found is not None and (is_stalled or (is_sure and not request.waits)):
                 yield walker.name, found.robot
             elif stall.seconds >= STUCK_S - 5 * PERIOD_S and not self._queues(walker):
-                metres, robot = min((_gap_m(here, one), one.robot) for one in obstructions)
-                if metres < NEAR_M or self._leads_to(walker, robot):
+                metres, nearest = min((_gap_m(here, one), one.robot) for one in obstructions)
+                awaited = (one.name for one in self._chain(walker) if one.name in self._immobile)
+                if robot := next(awaited, nearest if metres < NEAR_M else ''):
                     yield walker.name, robot
 
     def _chain(self, walker: Walker) -> Iterator[Walker]:
@@ -215,17 +242,15 @@ class ProgressMonitor:
     def _awaited(self, walker: Walker) -> RobotId:
         wait = self._stall(walker.name).wait
         if wait is None or wait.kind is not WaitKind.ZONE:
-            return '' if walker.name in self._immobile else walker.waits_for
+            stated = wait.blocked_by if wait is not None and wait.kind is WaitKind.FLOOR else ''
+            return '' if walker.name in self._immobile else walker.waits_for or stated
         users = (x for x in self._walkers.values() if x.request.zone == wait.blocked_by)
         return next((one.name for one in users if one is not walker), '')
-
-    def _leads_to(self, walker: Walker, robot: RobotId) -> bool:
-        return any(one.name == robot for one in self._chain(walker))
 
     def _queues(self, walker: Walker) -> bool:
         """Whether a robot waits, perhaps behind others, for one whose work gets on."""
         return any(
-            not (one.can_make_room and not one.makes_room)
+            (one.is_vehicle or one.makes_room or not one.can_make_room)
             and self.is_unhindered(one.name)
             and self._gets_on(self._stall(one.name))
             for one in self._chain(walker)
@@ -238,14 +263,22 @@ class ProgressMonitor:
         )
         return stall.seconds < STUCK_S or not is_in_traffic
 
-    def _jammed(self) -> Iterator[Finding]:
+    def _jammed(self, now: float) -> Iterator[Finding]:
+        before, self._jams = self._jams, {}
         for name, report in self._reports.items():
             stall, walker = report.stall, self._walkers[name]
-            if stall is None or stall.seconds < JAM_S or self._gets_on(stall):
+            if stall is None or stall.seconds < JAM_S - IMMOBILE_S or self._gets_on(stall):
                 continue
             is_explained = name in self._barred or not self.is_unhindered(name)
             if not (is_explained or self._queues(walker)):
-                yield Finding(walker, stall)
+                self._jams[name] = before.get(name, now)
+                if now - self._jams[name] >= IMMOBILE_S:
+                    yield Finding(walker, stall)
+
+
+def _is_behind(stall: Stall) -> bool:
+    """Whether a stall is that of a vehicle behind an obstruction."""
+    return stall.cause is Immobility.WAITING and (stall.wait and stall.wait.kind) is WaitKind.FLOOR
 
 
 def _gap_m(point: complex, obstruction: Obstruction) -> float:

@@ -24,8 +24,9 @@ from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.referees.referee import InvariantViolationError
 
 PERIOD_S = 1.0
-CAUSE_S = 35.0
-"""[s] without progress after which a robot or a task must state a cause."""
+CAUSE_S, AGAIN_S = 35.0, 12.0
+"""[s] without progress after which a robot or a task must state a cause, and between two
+questions to a task that has none."""
 ALERT_S = 50.0
 """[s] under one leader after which an alert must name a robot that is down."""
 SILENCE_S = 150.0
@@ -87,6 +88,7 @@ class ShiftReferee:
         self._heard_at = 0.0
         """When something last got on, or an alert was active."""
         self._asked: dict[TaskId, float] = {}
+        self._unexplained: set[TaskId] = set()
         self._doable: dict[TaskId, float] = {}
         """Since when a free robot could have done each waiting task."""
         self._active: set[object] = set()
@@ -168,8 +170,13 @@ class ShiftReferee:
             if now - max(since, self._asked.get(task_id, 0.0)) > CAUSE_S:
                 self._asked = {k: x for k, x in self._asked.items() if k in self._tasks}
                 self._asked[task_id] = now
-                if not self._has_cause(task_id):
+                if self._has_cause(task_id):
+                    self._unexplained.discard(task_id)
+                elif task_id in self._unexplained:
                     yield (kind, task_id), f'{task_id} makes no progress, and states no cause'
+                else:  # its turn may just have come, so it is asked once more
+                    self._unexplained.add(task_id)
+                    self._asked[task_id] = now - CAUSE_S + AGAIN_S
         due = (run.ledger.tasks[one] for one in self._tasks)
         if self._link.observer.alerts or all(x.spec.earliest_start_s > run.node_time for x in due):
             self._heard_at = now

@@ -40,6 +40,7 @@ from muster.sites.writing import world_text
 
 DRAIN_S = 1200.0
 """[s] after the last event within which all tasks must have ended."""
+FAIR_FAILURES = (' gave up: ', 'fits through no route')
 OFF_THE_FLOOR = ('clear_floor', 'leave')
 """Operations by which an operator states that a robot has been taken away."""
 
@@ -174,9 +175,10 @@ class ShiftRun:
 
 
 def _has_ended_well(task: Task) -> bool:
-    """Operators may cancel a task, or give it up."""
-    is_given_up = task.state is TaskState.FAILED and 'gave' in task.detail
-    return task.state in (TaskState.DONE, TaskState.CANCELLED) or is_given_up
+    """Operators may cancel a task or give it up, and a site may be too tight for a beam."""
+    if task.state is TaskState.FAILED:
+        return any(reason in task.detail for reason in FAIR_FAILURES)
+    return task.state.is_final
 
 
 def run_shift(shift: Shift) -> RunResult:
