@@ -91,7 +91,7 @@ class Listener:
         views = [observer.robots[one] for one in observer.heard if one in observer.robots]
         return Look(
             now=link.now if observer.team is not None else 0.0,
-            position=observer.team and (observer.team.term, observer.team.commit_index),
+            position=(observer.team.term, link.commit_index) if observer.team else None,
             is_settled=link.monotonic() - self._since > FIND_S,
             is_led=observer.team is not None and link.silence < FIND_S,
             alerts=active_alerts(observer),

@@ -56,7 +56,7 @@ class SiteWatch:
         building = building_rows(self._building, document['floor'], resources)
         return self._outlooks.add_to(document, resources, steady) | building
 
-    def _topics(self) -> Iterator[tuple[Any, str, Callable[[Any], object]]]:
+    def _topics(self) -> Iterator[tuple[Any, str, Callable[[Any], Any]]]:
         yield String, names.of_team(self._node, names.TEAM_OUTLOOK), self._hear_outlook
         yield BuildingState, names.of_team(self._node, names.BUILDING_STATE), self._hear_building
         try:
