@@ -10,7 +10,7 @@ import pytest
 
 from muster.core.floor.config import FloorConfig
 from muster.core.site.local_rules import Rulebook
-from muster.core.types import TaskState, separation
+from muster.core.types import ConfigurationError, TaskState, separation
 from muster.execution.skills import SkillStep, Twist2D
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
@@ -124,6 +124,11 @@ def test_each_robot_takes_the_shortest_way_that_it_fits_through(tmp_path, size):
     assert abs(crossing_y(site, 'r1', 40)) < 0.3
     assert abs(crossing_y(site, 'r0', 40) - 4) < 0.5
     site.until_all_done(60)
+
+
+def test_a_robot_may_state_no_bound_that_the_whole_team_shares(tmp_path):
+    with pytest.raises(ConfigurationError, match='pose_error_m'):
+        Site(tmp_path, two_doors(), [(0, 0)], entries=[{'body': {'pose_error_m': 0.2}}])
 
 
 def test_a_small_robot_of_a_large_team_takes_the_narrow_door(tmp_path):

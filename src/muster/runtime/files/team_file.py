@@ -74,8 +74,9 @@ class Motion(Strict):
         )
 
 
-class BodySize(Strict):
-    """How much floor a robot covers."""
+class BodyBounds(Strict):
+    """What keeps robots from touching rests on these bounds. The size is that of robots which
+    state none; for the rest, give the bounds of the worst robot."""
 
     model_config = FINITE
 
@@ -83,12 +84,6 @@ class BodySize(Strict):
     """[m] of a circle around the body and its load."""
     height_m: float = Field(default=1.2, gt=0, le=3)
     """[m] by which the body may reach from its position after a fall."""
-
-
-class BodyBounds(BodySize):
-    """What keeps robots from touching rests on these bounds. The size is that of robots which
-    state none; for the rest, give the bounds of the worst robot."""
-
     pose_error_m: float = Field(default=0.05, ge=0, le=2)
     """[m] by which a robot's reported position may be wrong."""
     pose_limit_m: float = Field(default=0.5, ge=0, le=4)
@@ -146,13 +141,23 @@ class RobotEntry(MemberEntry):
     """[m/s] that no command of any skill exceeds."""
     walking_states: tuple[Annotated[int, Field(ge=0)], ...] = ()
     """Further ids of a real G1's state machine in which it follows velocity commands."""
-    body: BodySize | None = None
+    body: BodyBounds | None = None
     """Only what it names counts: there the robot is unlike the team."""
 
     @model_validator(mode='after')
     def _gait_has_ladder(self) -> RobotEntry:
         if self.gait and not self.walks_by:
             raise ValueError('has a gait, but no policy; name its ladder file in `walks_by`')
+        return self
+
+    @model_validator(mode='after')
+    def _body_is_a_size(self) -> RobotEntry:
+        named = self.body.model_fields_set if self.body is not None else set()
+        if shared := sorted(named - {'radius_m', 'height_m'}):
+            raise ValueError(
+                f'body names {", ".join(shared)}, but a robot states only radius_m and height_m; '
+                "give the worst robot's value in the team's `body`"
+            )
         return self
 
     @property

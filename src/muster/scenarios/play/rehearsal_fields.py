@@ -26,7 +26,6 @@ HONOURED: Mapping[str, str] = {
     'charge_below charge_to silent_s',
     'Help': 'when timeout_s',
     'MemberEntry': 'name squad',
-    'BodySize': 'radius_m height_m',
     'BodyBounds': 'radius_m height_m pose_error_m pose_limit_m reaction_s deceleration',
     'Retention': 'request_days',
     'RobotEntry': 'name squad start level home capabilities quantities motion battery max_speed '
