@@ -214,3 +214,18 @@ def test_a_pair_keeps_a_zone_until_its_follower_has_left_it(tmp_path):
         site.until(lambda now=site.run.agenda.now: site.run.agenda.now > now, 1)
         assert site.run.agenda.now < 90
     until_delivered(site, 60)
+
+
+def test_a_robot_waits_for_a_partner_that_has_far_to_walk(tmp_path):
+    places = {'store': (0, 0), 'goal': (-4, 0), 'far': (48, 0)}
+    world = {
+        'name': 'w',
+        'bounds': [-8, -4, 52, 4],
+        'places': {name: {'x': x, 'y': y} for name, (x, y) in places.items()},
+        'lanes': [['goal', 'store'], ['store', 'far']],
+    }
+    site = with_beams(tmp_path, world, [(-2, 1.5), (48, 0)], beam('beam', 'store'))
+    carry(site, 'beam', 'store', 'goal')
+    site.until(lambda: carriers(site), 130)
+    assert site.run.agenda.now > 70
+    until_delivered(site, 40)

@@ -147,7 +147,7 @@ class CarryTogether:
         if body.carrying is Carrying.TAKES_FAR_END:
             self._mates_side, self._changed_at = self._side, body.now_s
             return self._enter(self._approach, body)
-        if body.is_held:
+        if body.is_held or body.carrying is Carrying.AWAITS_PARTNER:
             self._since_s = body.now_s
         if self._elapsed(body) > MATE_S:
             detail = f'nobody came to the other end of {self._name}'
@@ -171,7 +171,7 @@ class CarryTogether:
                 f'to {self._goal_name}: a door or a corner is too tight for it'
             )
             return failed(detail, Trouble.NO_WAY, self._progress, grip=False)
-        if body.carrying is Carrying.WAITS:
+        if body.carrying in (Carrying.WAITS, Carrying.AWAITS_PARTNER):
             return self._doing('').waiting(Wait(WaitKind.PARTNER, self._name))
         if not self._leads:
             self._navigator = None

@@ -100,6 +100,8 @@ class Carrying(enum.IntEnum):
     """It stands at one end, and its partner cannot get past it to the other."""
     TAKES_NEAR_END = 6
     """It is that partner."""
+    AWAITS_PARTNER = 7
+    """Its partner is still on the way, however long that takes."""
 
 
 class Footprint(msgspec.Struct, frozen=True, array_like=True):

@@ -38,6 +38,8 @@ STALE_S = 20.0
 STRIDE_M, PASSES = 0.7, 4
 AROUND_M = 2.5
 """[m] from a robot that cannot move within which no lane counts as free."""
+NEVER_TRUE = ('files_differ', 'other_constants', 'two_teams', 'floor_unprotected')
+"""Alerts for which no shift gives a cause."""
 ABOUT_ROBOTS = ('floor_blocked', 'robot_down', 'robot_stuck')
 
 
@@ -207,6 +209,8 @@ class ShiftReferee:
                             ('false alerts', name),
                             f'{name} is well, but {code} says: {alert.detail}',
                         )
+            if code in NEVER_TRUE:
+                yield ('false alerts', code), f'{code} says: {alert.detail}'
             if code == 'robot_stuck' and 'jammed' in alert.detail:
                 yield ('jams', ''), alert.detail
 

@@ -137,7 +137,10 @@ class FileCheck:
         own, me = self._own[1], self._config.me
         for robot, files in sorted(self._ledger.files.items()):
             if robot != me and self._ledger.is_present(robot):
-                differences = [*_differences(own, _part(files, False))]
+                theirs = _part(files, False)
+                if self._config.site_version:  # a peer lists docks until it has that version too
+                    theirs = {key: x for key, x in theirs.items() if not key.startswith('dock ')}
+                differences = [*_differences(own, theirs)]
                 if me in sites and robot in sites:
                     differences += _differences(sites[me], sites[robot])
                 for difference in differences:
