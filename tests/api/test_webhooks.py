@@ -27,6 +27,8 @@ from muster.runtime.access.webhooks import WebhooksFile
 
 from .receiver import Receiver
 
+PAGED = ['alert_raised', 'alert_cleared', 'robot_stopped', 'robot_released']
+
 
 class Site:
     def __init__(self, folder, team, receiver):
@@ -59,8 +61,11 @@ class Site:
         await asyncio.wait([self.servers.pop(name)])
 
     async def all_arrive(self):
-        await until(lambda: len(self.receiver.taken) >= len(self.submitted))
-        assert [one['task_id'] for one in self.receiver.taken] == self.submitted
+        def events():  # after a while, the tasks of this idle team also raise an alert
+            return [one for one in self.receiver.taken if one['kind'] not in PAGED]
+
+        await until(lambda: len(events()) >= len(self.submitted))
+        assert [one['task_id'] for one in events()] == self.submitted
 
 
 async def until(is_true):
@@ -167,9 +172,6 @@ def test_the_command_keeps_addresses_and_secrets_in_a_private_file(tmp_path, mon
     file.path.write_text('{"format_version": 2}')
     with pytest.raises(ConfigurationError, match='newer release'):
         file.all()
-
-
-PAGED = ['alert_raised', 'alert_cleared', 'robot_stopped', 'robot_released']
 
 
 def warn(site, is_active=True, robot='r1'):

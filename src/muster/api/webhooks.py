@@ -106,7 +106,8 @@ async def _watch(
 
     async def look() -> None:
         try:
-            seen = await team.run(listener.look)
+            # Unlike `run`, this lets no time pass in a simulated team.
+            seen = await asyncio.wrap_future(await team.start(listener.look))
         except NoTeamError:
             seen = Look(is_settled=True)
         for notice in conditions.take(seen):
