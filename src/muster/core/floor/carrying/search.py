@@ -6,7 +6,6 @@ the follower is. The pair walks forwards only, and swings out so that the load c
 
 from __future__ import annotations
 
-import cmath
 import math
 from collections.abc import Mapping
 
@@ -87,7 +86,8 @@ class PairSearch(Search):
 
     def _node(self, spot: int, train: Train) -> int:
         tail, head = train.load
-        key = spot, round(cmath.phase(head - tail) / math.tau * SECTORS) % SECTORS
+        angle = math.atan2(head.imag - tail.imag, head.real - tail.real)
+        key = spot, round(angle / math.tau * SECTORS) % SECTORS
         return self._nodes.setdefault(key, len(self._graph.spots) + len(self._nodes))
 
     def _at_end(self, arc: Arc) -> Windows:
