@@ -28,7 +28,7 @@ from muster.runtime.files.limits import MAX_ITEMS
 from muster.runtime.files.scenario_file import Stage, read_scenario
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.text_file import InputWarning
-from muster.runtime.files.world_file import DOCK, EVACUATION, PARKING, WAYPOINT, World, read_world
+from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, World, read_world
 from muster.runtime.files.yaml_file import read_yaml
 from muster.scenarios.campaigns.campaign_file import (
     DEFAULT_ROBOTS,
@@ -219,8 +219,7 @@ def _with_docks(world: World, count: int | None) -> World:
         return world
     kinds = dict.fromkeys(docks[count:], WAYPOINT)
     if count > len(docks):
-        # A charging robot would block a place of work.
-        free = (WAYPOINT, PARKING, EVACUATION)
+        free = (WAYPOINT, PARKING)  # not a place of work, which a charging robot would block
         taken = [world.pose_of(name) for name, one in world.places.items() if one.kind not in free]
         world, added = standing_places(world, count - len(docks), taken, 'more docks')
         kinds = dict.fromkeys(added, DOCK)
