@@ -19,9 +19,10 @@ from pydantic import Field, model_validator
 
 from muster import __version__
 from muster.runtime.files.limits import MAX_ITEMS
-from muster.runtime.files.share import find_config, is_file
+from muster.runtime.files.share import find_config, is_file, share_folder
 from muster.runtime.files.team_file import FINITE, Team, read_team
 from muster.runtime.files.text_file import decode, read_bytes
+from muster.runtime.files.world_file import EVACUATION, WAYPOINT, read_world
 from muster.runtime.files.yaml_document import parse_yaml
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Notes, typed
@@ -318,7 +319,27 @@ class Plan:
         release = self.release or __version__
         if self.slows_heartbeats and release != '0.2.0':
             fields['heartbeats'] = 'slow'
-        return _digest([release, fields, self.world, self.team, self.health, self.orders])
+        world = _as_released(self.world) if release in EARLIER_RELEASES else self.world
+        return _digest([release, fields, world, self.team, self.health, self.orders])
+
+
+def _as_released(text: str) -> str:
+    """A shipped world as releases up to 0.3.0 had it, so that their results keep their keys.
+
+    Evacuation places have been marked since: some waypoints, and new places named `assembly_...`.
+    Any other world is returned as it is.
+    """
+    shipped = map(read_world, sorted((share_folder() / 'config' / 'worlds').glob('*.yaml')))
+    world = next((one for one in shipped if world_text(one) == text), None)
+    if world is None:
+        return text
+    places = {
+        name: one.model_copy(update={'kind': WAYPOINT}) if one.kind == EVACUATION else one
+        for name, one in world.places.items()
+        if not name.startswith('assembly_')
+    }
+    lanes = tuple(ends for ends in world.lanes if places.keys() >= set(ends))
+    return world_text(world.model_copy(update={'places': places, 'lanes': lanes}))
 
 
 def _digest(value: Any) -> str:
