@@ -98,7 +98,10 @@ def make_shift(
         is_apart = all(separation(places[name], places[one]) > APART_M for one in roomy)
         if is_apart and spots.near(places[name]) and not spots.is_in_aisle(places[name]):
             roomy.append(name)
-    starts = [at for name in roomy for at in spots.near(places[name])[:1]][:ROBOTS]
+    starts: list[Pose2D] = []
+    for at in (spots.near(places[name])[0] for name in roomy):
+        if len(starts) < ROBOTS and all(separation(at, one) > APART_M for one in starts):
+            starts.append(at)
     if len(starts) < ROBOTS or len(places) < 2 * ROBOTS:
         raise SystemExit(
             f'{world.name} has too little room for {ROBOTS} robots: give a larger site'

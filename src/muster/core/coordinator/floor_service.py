@@ -330,7 +330,10 @@ class FloorService:
                 self._starts,
             )
             walkers = self.controller.walkers
-            self._progress = ProgressService(graph, walkers, self._explain, now)
+            if self._progress is None or is_new:
+                self._progress = ProgressService(graph, walkers, self._explain, now)
+            else:
+                self._progress.monitor.take_site(graph, walkers, now)
             if not top.ledger.floor:
                 self.controller.expect(self._starts, now)
         return top

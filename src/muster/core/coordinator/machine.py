@@ -129,6 +129,7 @@ from muster.core.types import (
     TaskId,
 )
 from muster.core.vehicles.relay import LinkReport, SpeakFor
+from muster.core.waits import Wait
 
 WORK_S = 0.15
 """[s] after which a tick or a report of the body has the robot's work looked through, though
@@ -522,7 +523,11 @@ class Coordinator:
             missing = missing or missing_capability(task.spec, self.config, self.ledger)
         now = self.time.now.node
         barred = barring_areas(task, self.config, now) if task is not None else ''
-        of_route = route_waits(task, self.config, self.ledger, self.obstructions) if task else ()
+        of_route: Iterable[Wait] = (
+            route_waits(task, self.config, self.ledger, self.obstructions) if task else ()
+        )
+        if task is not None and (turn := self.departure.wait) and self.departure.is_for(task):
+            of_route = (*of_route, turn)
         found = explain(self.ledger, task_id, now, unplaced, missing, barred, of_route)
         if found is None or task is None or not self.config.learning:
             return found

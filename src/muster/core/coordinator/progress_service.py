@@ -25,7 +25,7 @@ ALERTS = (*CODES, EVACUATION)
 
 
 class ProgressService:
-    """Lives as long as the traffic controller whose walkers it reads."""
+    """Lives on the team's leader for one term."""
 
     def __init__(
         self,
@@ -35,14 +35,13 @@ class ProgressService:
         now: float,
     ) -> None:
         self.monitor = ProgressMonitor(graph, walkers, now)
-        self._walkers = walkers
         self._robot_alerts = RobotAlerts()
         self._tasks = StuckTasks(explain)
         self._roll_call = RollCall()
 
     def tick(self, config: CoordinatorConfig, ledger: Ledger, now: Instant) -> list[Warn]:
         """The state of all its alerts, or nothing if no look is due. The ledger is the team's."""
-        monitor, walkers = self.monitor, self._walkers
+        monitor, walkers = self.monitor, self.monitor.walkers
         driving = [name for name in ledger.vehicles if _is_at_work(name, ledger)]
         if not monitor.tick(ledger.closed_lanes, driving, now.steady):
             return []
@@ -51,6 +50,7 @@ class ProgressService:
             idle={name for name, one in walkers.items() if one.can_make_room},
             hindered={x.walker.name: x.stall.cause for x in monitor.findings if x.stall.cause},
             present=walkers.keys(),
+            has_stood=monitor.has_stood,
             named={name for one in lines for name in one.robots},
         )
         lines += self._tasks.lines(config, ledger, robots, now.steady, now.node)

@@ -71,11 +71,11 @@ class Finding:
 
 
 class ProgressMonitor:
-    """Lives as long as the traffic controller whose walkers it reads."""
+    """Lives on the team's leader for one term, and reads the traffic controller's walkers."""
 
     def __init__(self, graph: FloorGraph, walkers: Mapping[RobotId, Walker], now: float) -> None:
         self.findings: list[Finding] = []
-        self._graph, self._walkers = graph, walkers
+        self._graph, self.walkers = graph, walkers
         self._began_at = self._due = now
         self._reports: dict[RobotId, FloorReport] = {}
         self._immobile: dict[RobotId, Stall] = {}
@@ -85,8 +85,16 @@ class ProgressMonitor:
         self._reach = lru_cache(4)(partial(Reach, graph))
         self._vehicles: dict[RobotId, tuple[object, float, Stall]] = {}
         """The state of each vehicle, since when it has had that, and its lack of progress."""
+        self._unheard: dict[RobotId, tuple[float, float]] = {}
+        """When each robot was heard before the last change of the site, and when that was."""
         self._jams: dict[RobotId, float] = {}
         """Since when each robot has seemed to be in a jam."""
+
+    def take_site(self, graph: FloorGraph, walkers: Mapping[RobotId, Walker], now: float) -> None:
+        """Go on beside the controller of another version of the site, which knows of no silence."""
+        self._unheard = {x.name: (self._heard_at(x), now) for x in self.walkers.values()}
+        self._graph, self.walkers, self._began_at = graph, walkers, now
+        self._reach = lru_cache(4)(partial(Reach, graph))
 
     def heard(self, robot: RobotId, report: FloorReport) -> None:
         """Take a robot's newest report."""
@@ -101,7 +109,7 @@ class ProgressMonitor:
         """
         if now < max(self._due, self._began_at + SETTLES_S):
             return False
-        self._due, walkers = now + PERIOD_S, self._walkers
+        self._due, walkers = now + PERIOD_S, self.walkers
         self._reports = {name: x for name, x in self._reports.items() if name in walkers}
         vehicles = (one for one in walkers.values() if one.is_vehicle)
         self._vehicles = {x.name: self._follow(x, x.name in at_work, now) for x in vehicles}
@@ -134,7 +142,7 @@ class ProgressMonitor:
         """Add to a grant who blocks the team, and whether one of them blocks its robot."""
         if self._blocking is None:
             return grant
-        blocker = self._barred.get(robot, '') if self._walkers[robot].request.path else ''
+        blocker = self._barred.get(robot, '') if self.walkers[robot].request.path else ''
         return replace(
             grant,
             is_barred=bool(blocker),
@@ -144,7 +152,7 @@ class ProgressMonitor:
 
     def is_unhindered(self, robot: RobotId) -> bool:
         """Whether a robot is heard, and can move."""
-        walker = self._walkers.get(robot)
+        walker = self.walkers.get(robot)
         return walker is not None and not walker.is_silent and robot not in self._immobile
 
     def _follow(
@@ -158,6 +166,14 @@ class ProgressMonitor:
             wait = Wait(WaitKind.FLOOR, vehicle.waits_for)
         return state, since, Stall(int(now - since), wait=wait)
 
+    def _heard_at(self, walker: Walker) -> float:
+        before, changed_at = self._unheard.get(walker.name, (0.0, -math.inf))
+        return before if walker.heard_at <= changed_at else walker.heard_at
+
+    def has_stood(self, robot: RobotId) -> bool:
+        """Whether a robot or a vehicle has made no progress for a while."""
+        return self._stall(robot).seconds >= IMMOBILE_S
+
     def _stall(self, robot: RobotId) -> Stall:
         if robot in self._vehicles:
             return self._vehicles[robot][2]
@@ -168,7 +184,7 @@ class ProgressMonitor:
         self, walker: Walker, is_known: bool, at_work: Collection[RobotId], now: float
     ) -> Stall | None:
         """Why a robot will not move by itself, and for how long it has not; None if it will."""
-        silent_s, stall = int(now - walker.heard_at), self._stall(walker.name)
+        silent_s, stall = int(now - self._heard_at(walker)), self._stall(walker.name)
         if silent_s >= IMMOBILE_S or (is_known and silent_s >= SETTLES_S - 1):
             return Stall(silent_s, Immobility.SILENT)
         if walker.is_vehicle:  # it can neither give its task back nor step aside
@@ -188,9 +204,9 @@ class ProgressMonitor:
         return replace(stall, cause=Immobility.WAITING) if is_stuck else None
 
     def _obstruction(self, robot: RobotId) -> Obstruction:
-        walker, cause = self._walkers[robot], self._immobile[robot].cause
+        walker, cause = self.walkers[robot], self._immobile[robot].cause
         shapes = walker.shapes
-        heard = (one for one in self._walkers.values() if not one.is_silent)
+        heard = (one for one in self.walkers.values() if not one.is_silent)
         if walker.is_silent and not walker.is_vehicle and walker.doubt is None:
             is_seen = all(one.request.senses_others for one in heard)
             shapes = [(shapes[0][0][:1], TRACK_M)] if is_seen else shapes
@@ -209,7 +225,7 @@ class ProgressMonitor:
         The graph alone decides only about obstructions that have blocked somebody before, because
         a robot that senses its neighbours may find a way where the graph has none.
         """
-        for walker in self._walkers.values() if obstructions else ():
+        for walker in self.walkers.values() if obstructions else ():
             is_out = walker.name in self._immobile or walker.is_silent or walker.is_vehicle
             if is_out or not walker.path:
                 continue
@@ -235,16 +251,16 @@ class ProgressMonitor:
     def _chain(self, walker: Walker) -> Iterator[Walker]:
         """The robot that a robot waits for, the one that this one waits for, and so on."""
         seen = {walker.name}
-        while (name := self._awaited(walker)) in self._walkers and name not in seen:
+        while (name := self._awaited(walker)) in self.walkers and name not in seen:
             seen.add(name)
-            yield (walker := self._walkers[name])
+            yield (walker := self.walkers[name])
 
     def _awaited(self, walker: Walker) -> RobotId:
         wait = self._stall(walker.name).wait
         if wait is None or wait.kind is not WaitKind.ZONE:
             stated = wait.blocked_by if wait is not None and wait.kind is WaitKind.FLOOR else ''
             return '' if walker.name in self._immobile else walker.waits_for or stated
-        users = (x for x in self._walkers.values() if x.request.zone == wait.blocked_by)
+        users = (x for x in self.walkers.values() if x.request.zone == wait.blocked_by)
         return next((one.name for one in users if one is not walker), '')
 
     def _queues(self, walker: Walker) -> bool:
@@ -266,7 +282,7 @@ class ProgressMonitor:
     def _jammed(self, now: float) -> Iterator[Finding]:
         before, self._jams = self._jams, {}
         for name, report in self._reports.items():
-            stall, walker = report.stall, self._walkers[name]
+            stall, walker = report.stall, self.walkers[name]
             if stall is None or stall.seconds < JAM_S - IMMOBILE_S or self._gets_on(stall):
                 continue
             is_explained = name in self._barred or not self.is_unhindered(name)

@@ -91,6 +91,10 @@ class Departure:
         here = roadmap.on_level(self._state.report.pose)
         return at is not None and separation(at, here) < AT_STATION_M
 
+    def is_for(self, task: Task) -> bool:
+        """Whether the robot has asked for this task's turn."""
+        return self._task is not None and self._task.id == task.id
+
     def choose(self, first: Task | None, able: Sequence[Task]) -> Task | None:
         """Ask for the turn of the next task, and return the task that the robot turns to now.
 
@@ -118,11 +122,11 @@ class Departure:
 
     def awaits_answer(self, task: Task) -> bool:
         """Whether the robot has asked for a task's turn, and has not been answered yet."""
-        return self._task is not None and self._task.id == task.id and self._seconds_left() is None
+        return self.is_for(task) and self._seconds_left() is None
 
     def wait_s(self, task: Task) -> float:
         """[s] that a task is expected to wait for its turn, here and before the dead end."""
-        seconds = self._seconds_left() if self._task and self._task.id == task.id else None
+        seconds = self._seconds_left() if self.is_for(task) else None
         return seconds + EARLY_S if seconds else 0.0
 
     def _seconds_left(self) -> int | None:

@@ -12,12 +12,13 @@ from collections.abc import Collection, Iterator
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
 from muster.core.progress.obstructions import Obstructions, wait_for
 from muster.core.site.local_rules import InForce, Rule
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane, RouteConditions, lane
-from muster.core.types import Pose2D, RobotId, Stop, TaskSpec
+from muster.core.types import Pose2D, RobotId, Stop, TaskSpec, TaskState
 from muster.core.waits import Wait, WaitKind
 
 MOST_STARTS = 16
@@ -34,7 +35,7 @@ def wait_for_lane(ends: Lane) -> Wait:
 
 def stops_ahead(spec: TaskSpec, task: Task | None) -> tuple[Stop, ...]:
     """The stops that the next attempt must reach. A load that was moved is fetched where it is."""
-    steps = spec.steps[spec.first_step :]
+    steps = spec.steps[steps_done(task) if task is not None else spec.first_step :]
     stops = tuple(stop for step in steps for stop in step.stops) if steps else spec.stops
     cargo = task.cargo if task is not None else None
     if cargo is None or stops[:1] != (cargo.source,):
@@ -76,7 +77,8 @@ def _starts(
     task: Task, config: CoordinatorConfig, ledger: Ledger, but: Collection[RobotId] = ()
 ) -> list[Pose2D]:
     """Where the ledger has the robots that may get a task, or else where they began."""
-    able = (x for x in ledger.floor if task.spec.robot in ('', x) and x not in but)
+    only = task.robot if task.state is TaskState.EXECUTING else task.spec.robot
+    able = (x for x in ledger.floor if only in ('', x) and x not in but)
     strips = [ledger.floor[name].strips[0] for name in itertools.islice(able, MOST_STARTS)]
     known = [Pose2D(one.line[0].real, one.line[0].imag, 0.0, one.level) for one in strips]
     return known or list(config.starts.values())[:MOST_STARTS]

@@ -23,7 +23,7 @@ from muster.core.coordinator.planning.blocked_routes import wait_for_lane
 from muster.core.coordinator.planning.unknown import DECLINED
 from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.missions import awaits_confirmation, awaits_partner
-from muster.core.ledger.state import LedgerState
+from muster.core.ledger.state import DOCK, TOOL, LedgerState
 from muster.core.ledger.task import RESTORED, Task
 from muster.core.types import RobotId, TaskId, TaskState
 from muster.core.waits import Wait, WaitKind
@@ -212,6 +212,10 @@ def _queues(ledger: LedgerState, task: Task) -> Iterator[Wait]:
         running = (one for one in held if one.state is TaskState.EXECUTING)
         if ahead := [*dict.fromkeys(one.id for one in (*running, *planned))]:
             yield Wait(WaitKind.QUEUE, robot, _all_of(ahead))
+        if (tools := ledger.reservation_of(robot, TOOL)) and tools.is_waiting and not ahead:
+            yield Wait(WaitKind.TOOL, ', '.join(tools.names))
+        if dock := ledger.reservation_of(robot, DOCK):
+            yield Wait(WaitKind.DOCK, ', '.join(dock.names), f'{robot} charges first')
 
 
 def _barring_rules(account: Account, barred: str) -> Iterator[Wait]:

@@ -18,13 +18,14 @@ from muster.core.allocation.capabilities import shortfall
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import vehicle_profiles
-from muster.core.coordinator.planning.blocked_routes import LANE_MARK, lasting_areas
+from muster.core.coordinator.planning.blocked_routes import LANE_MARK, lasting_areas, route_waits
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.floor.messages import Immobility
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.progress.alerts import Line, advice_for
 from muster.core.progress.monitor import IMMOBILE_S, STUCK_S
+from muster.core.progress.obstructions import Obstructions
 from muster.core.remedies import Remedy
 from muster.core.types import RobotId, RobotProfile, TaskId, TaskState
 from muster.core.waits import Wait, WaitKind
@@ -45,6 +46,7 @@ class Robots:
     idle: Collection[RobotId]
     hindered: Mapping[RobotId, Immobility]
     present: Collection[RobotId]
+    has_stood: Callable[[RobotId], bool]
     named: Collection[RobotId]
     """Those that an alert names."""
 
@@ -99,6 +101,8 @@ class StuckTasks:
         if explanation is None or task.spec.earliest_start_s > at:
             return
         waits = explanation.waits
+        if task.state is TaskState.EXECUTING and robots.has_stood(task.robot):
+            waits += (Wait(WaitKind.AREA), *route_waits(task, config, ledger, Obstructions()))
         found = [(x, STUCK_S) for wait in waits for x in _of_wait(wait, task, config, ledger)]
         is_unexplained = not (found or any(map(_ends_by_itself, waits)))
         if task.state is TaskState.PENDING and is_unexplained and not _has_timed_area(config, at):
