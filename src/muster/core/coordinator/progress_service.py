@@ -13,6 +13,7 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.stuck_tasks import Robots, StuckTasks
 from muster.core.floor.evacuation import RollCall
 from muster.core.floor.graph import FloorGraph
+from muster.core.floor.messages import Immobility
 from muster.core.floor.walker import Walker
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
@@ -42,8 +43,8 @@ class ProgressService:
     def tick(self, config: CoordinatorConfig, ledger: Ledger, now: Instant) -> list[Warn]:
         """The state of all its alerts, or nothing if no look is due. The ledger is the team's."""
         monitor, walkers = self.monitor, self.monitor.walkers
-        driving = [name for name in ledger.vehicles if _is_at_work(name, ledger)]
-        if not monitor.tick(ledger.closed_lanes, driving, now.steady):
+        halts = {name: _halt_of(name, ledger) for name in ledger.vehicles}
+        if not monitor.tick(ledger.closed_lanes, halts, now.steady):
             return []
         lines = self._robot_alerts.lines(monitor.findings, walkers, config.roadmap, now.steady)
         robots = Robots(
@@ -63,7 +64,11 @@ class ProgressService:
         ]
 
 
-def _is_at_work(vehicle: RobotId, ledger: Ledger) -> bool:
-    tasks = ledger.held_by(vehicle)
-    is_halted = ledger.vehicles[vehicle].is_stopped or vehicle in ledger.duty.paused
-    return bool(tasks) and not is_halted and not any(map(awaits_confirmation, tasks))
+def _halt_of(vehicle: RobotId, ledger: Ledger) -> Immobility | None:
+    """Why a vehicle does not drive; None if it does whenever it has work or is in the way."""
+    if ledger.vehicles[vehicle].is_stopped:
+        return Immobility.STOPPED
+    if vehicle in ledger.duty.paused:
+        return Immobility.PAUSED
+    is_unconfirmed = any(map(awaits_confirmation, ledger.held_by(vehicle)))
+    return None if ledger.commands_vehicle(vehicle) and not is_unconfirmed else Immobility.PARKED

@@ -14,6 +14,7 @@ import math
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import lru_cache, partial
+from typing import TypeAlias
 
 from msgspec.structs import replace
 
@@ -59,6 +60,7 @@ STUCK_WHEN_OVERDUE = (WaitKind.CONFIRMATION, WaitKind.SKILL)
 """These are part of the work for as long as its estimate allows."""
 JAM_S = 90.0
 """[s] after which a wait for teammates who make no progress either is a jam."""
+Halts: TypeAlias = Mapping[RobotId, Immobility | None]
 
 
 @dataclass(frozen=True)
@@ -91,7 +93,7 @@ class ProgressMonitor:
         """Since when each robot has seemed to be in a jam."""
 
     def take_site(self, graph: FloorGraph, walkers: Mapping[RobotId, Walker], now: float) -> None:
-        """Go on beside the controller of another version of the site, which knows of no silence."""
+        """Go on beside the controller of a new site, which knows of no silence yet."""
         self._unheard = {x.name: (self._heard_at(x), now) for x in self.walkers.values()}
         self._graph, self.walkers, self._began_at = graph, walkers, now
         self._reach = lru_cache(4)(partial(Reach, graph))
@@ -100,26 +102,24 @@ class ProgressMonitor:
         """Take a robot's newest report."""
         self._reports[robot] = report
 
-    def tick(self, closed: frozenset[Lane], at_work: Collection[RobotId], now: float) -> bool:
+    def tick(self, closed: frozenset[Lane], halts: Halts, now: float) -> bool:
         """Look at all robots, if that is due; returns whether it was.
 
         Parameters
         ----------
-        at_work : the vehicles that have work and may drive.
+        halts : by vehicle, why it does not drive even if it has work or is in the way.
         """
         if now < max(self._due, self._began_at + SETTLES_S):
             return False
         self._due, walkers = now + PERIOD_S, self.walkers
         self._reports = {name: x for name, x in self._reports.items() if name in walkers}
         vehicles = (one for one in walkers.values() if one.is_vehicle)
-        self._vehicles = {x.name: self._follow(x, x.name in at_work, now) for x in vehicles}
+        self._vehicles = {x.name: self._follow(x, halts.get(x.name), now) for x in vehicles}
         if self._blocking is None:
             known = {name for one in self._reports.values() for name in one.obstructions}
         else:
             known = {one.robot for one in self._blocking}
-        stalls = (
-            (x, self._immobility(x, x.name in known, at_work, now)) for x in walkers.values()
-        )
+        stalls = ((x, self._immobility(x, x.name in known, halts, now)) for x in walkers.values())
         self._immobile = {one.name: stall for one, stall in stalls if stall is not None}
         obstructions = tuple(map(self._obstruction, self._immobile))
         self._barred = dict(self._find_barred(obstructions, known, closed))
@@ -156,10 +156,10 @@ class ProgressMonitor:
         return walker is not None and not walker.is_silent and robot not in self._immobile
 
     def _follow(
-        self, vehicle: Walker, is_at_work: bool, now: float
+        self, vehicle: Walker, halt: Immobility | None, now: float
     ) -> tuple[object, float, Stall]:
         """A vehicle reports no stall, so it makes progress whenever its floor changes."""
-        state = vehicle.request.held, is_at_work
+        state = vehicle.request.held, halt
         before, since, stall = self._vehicles.get(vehicle.name, (None, now, Stall(0)))
         since, wait = (since, stall.wait) if state == before else (now, None)
         if vehicle.waits_for:
@@ -181,7 +181,7 @@ class ProgressMonitor:
         return (report and report.stall) or Stall(0)
 
     def _immobility(
-        self, walker: Walker, is_known: bool, at_work: Collection[RobotId], now: float
+        self, walker: Walker, is_known: bool, halts: Halts, now: float
     ) -> Stall | None:
         """Why a robot will not move by itself, and for how long it has not; None if it will."""
         silent_s, stall = int(now - self._heard_at(walker)), self._stall(walker.name)
@@ -191,8 +191,9 @@ class ProgressMonitor:
             if stall.wait is not None and stall.wait.blocked_by in self._immobile:
                 is_stuck = stall.seconds >= IMMOBILE_S
                 return replace(stall, cause=Immobility.WAITING) if is_stuck else None
-            is_parked = walker.name not in at_work and stall.seconds >= JAM_S
-            return Stall(stall.seconds, Immobility.PARKED) if is_parked else None
+            cause = halts.get(walker.name, Immobility.PARKED)
+            after_s = JAM_S if cause is Immobility.PARKED else IMMOBILE_S
+            return Stall(stall.seconds, cause) if cause and stall.seconds >= after_s else None
         if stall.cause is not None:
             return stall if is_known or stall.seconds >= IMMOBILE_S else None
         if stall.wait is None or walker.name in self._barred:

@@ -54,6 +54,7 @@ class _Track:
     """When its work last got on."""
     stalled_at: float = -math.inf
     """When it last could not move, or had got nowhere for a while."""
+    explained_at: float = 0.0
     down_since: float = math.inf
     free_since: float = math.inf
     """Since when it has been healthy, and idle or behind a robot that cannot move."""
@@ -166,7 +167,9 @@ class ShiftReferee:
                 yield (kind, name), f'{name} is down, and no alert names it'
             is_stalled = track.work is not None and now - track.advanced_at > CAUSE_S
             host = self._link.observer.hosts.get(name) if is_stalled else None
-            if host is not None and host.robot_view(run.robots[name].now()).wait is None:
+            if host is None or host.robot_view(run.robots[name].now()).wait is not None:
+                track.explained_at = now
+            elif now - track.explained_at > AGAIN_S:  # it may just have set out
                 yield (kind, name), f'{name} makes no progress, and states no cause'
         for task_id, (_, since) in self._tasks.items() if led_s > CAUSE_S else ():
             if now - max(since, self._asked.get(task_id, 0.0)) > CAUSE_S:

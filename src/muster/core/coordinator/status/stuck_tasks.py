@@ -27,7 +27,7 @@ from muster.core.progress.alerts import Line, advice_for
 from muster.core.progress.monitor import IMMOBILE_S, STUCK_S
 from muster.core.progress.obstructions import Obstructions
 from muster.core.remedies import Remedy
-from muster.core.types import RobotId, RobotProfile, TaskId, TaskState
+from muster.core.types import Pause, RobotId, RobotProfile, TaskId, TaskState
 from muster.core.waits import Wait, WaitKind
 
 CODE = 'tasks_blocked'
@@ -100,10 +100,17 @@ class StuckTasks:
         explanation = self._explain(task.id)
         if explanation is None or task.spec.earliest_start_s > at:
             return
-        waits = explanation.waits
+        waits, found = explanation.waits, list[tuple[Line, float]]()
         if task.state is TaskState.EXECUTING and robots.has_stood(task.robot):
             waits += (Wait(WaitKind.AREA), *route_waits(task, config, ledger, Obstructions()))
-        found = [(x, STUCK_S) for wait in waits for x in _of_wait(wait, task, config, ledger)]
+            if ledger.duty.team_pause is Pause.HOLDING:
+                waits += (
+                    Wait(WaitKind.EVACUATION if ledger.duty.is_evacuating else WaitKind.PAUSE),
+                )
+            cause = robots.hindered.get(task.robot)
+            if cause in (Immobility.STOPPED, Immobility.PAUSED) and task.robot not in robots.named:
+                found.append((_about_robot(task.robot, cause, False), STUCK_S - IMMOBILE_S))
+        found += [(x, STUCK_S) for wait in waits for x in _of_wait(wait, task, config, ledger)]
         is_unexplained = not (found or any(map(_ends_by_itself, waits)))
         if task.state is TaskState.PENDING and is_unexplained and not _has_timed_area(config, at):
             found = list(_of_robots(task, explanation, config, ledger, robots))
