@@ -34,7 +34,8 @@ def off_walls(step: SkillStep, here: Pose2D, floor: Floor, body: FloorConfig) ->
         return step
     velocity = wanted = complex(wish.vx, wish.vy) * to_map
     for seconds in AHEAD_S:
-        room_m, east, north, west, south = floor.clearance(as_xy(at + seconds * velocity + PROBES))
+        probes = np.asarray(at + seconds * velocity + PROBES, complex)
+        room_m, east, north, west, south = floor.clearance(as_xy(probes))
         away, short_m = complex(east - west, north - south), body.radius_m + WALL_GAP_M - room_m
         if short_m > 0.0 and away:
             velocity += away / abs(away) * short_m / seconds
