@@ -170,7 +170,7 @@ def test_work_behind_a_task_that_a_dead_robot_bars_goes_to_others(tmp_path):
     site.submit('p1_1')
     site.until(lambda: site.ended() == 1, 60)
     assert [task.state for task in site.run.ledger.tasks.values()] == [
-        TaskState.EXECUTING,
+        TaskState.PENDING,
         TaskState.DONE,
     ]
     assert attempts_failed(site) == 0

@@ -225,7 +225,7 @@ def test_silence_frees_neither_the_floor_nor_the_task_of_a_vehicle():
     yard.submit(20, 'onto it', 'go_to', 'sw', robot='robot_1')
     seen = note(yard, 90, lambda: (yard.task('job').robot, yard.task('onto it').state))
     cart = play(yard)
-    assert seen == [('cart', TaskState.EXECUTING)]
+    assert seen == [('cart', TaskState.PENDING)]
     assert (actions(cart), actions(yard.vehicles['spare'])) == (['pick', 'drop'], [])
     assert yard.task('onto it').state is TaskState.DONE
 

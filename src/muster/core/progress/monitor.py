@@ -41,7 +41,9 @@ SETTLES_S = 2.5
 """[s] after its start until a monitor has heard all robots that run."""
 IMMOBILE_S = 10.0
 """[s] after which a robot that cannot move is an obstruction, and one that gets no further may be
-blocked by it. Less, and every restart would send tasks back."""
+blocked by it."""
+BLOCKS_S = 20.0
+"""[s] after which the tasks that it blocks go back. With less, every restart would do that."""
 STUCK_S = 30.0
 """[s] without progress after which operators are told, if only they can end it."""
 NEAR_M = 3.0
@@ -123,10 +125,10 @@ class ProgressMonitor:
         self._immobile = {one.name: stall for one, stall in stalls if stall is not None}
         obstructions = tuple(map(self._obstruction, self._immobile))
         self._barred = dict(self._find_barred(obstructions, known, closed))
-        known.update(self._barred.values())
-        known.update(
-            x.wait.blocked_by for x in self._immobile.values() if _is_behind(x) and x.wait
-        )
+        behind = (x.wait.blocked_by for x in self._immobile.values() if x.wait and _is_behind(x))
+        for name in (*self._barred.values(), *behind):
+            if name in self._immobile and self._immobile[name].seconds >= BLOCKS_S:
+                known.add(name)
         self._blocking = tuple(x for x in obstructions if x.robot in known)[:MOST_OBSTRUCTIONS]
         self.findings = [
             *(
