@@ -73,7 +73,7 @@ DOCK_M = 0.5
 """From a dock's middle, within which a robot has contact."""
 FALLEN_TILT = 0.5
 """A body whose upward axis has a z below this (60 degrees from upright) has fallen."""
-COMPANY_M = 2.0
+COMPANY_M = 3.0
 """[m] to a fallen robot within which another one stands by it."""
 STILL_M_S = 0.2
 """[m/s] below which a body stands, though it sways."""

@@ -68,7 +68,7 @@ def test_a_robot_waits_for_a_dead_one_until_its_floor_is_cleared(squads: int) ->
 
     def carry_away_and_clear() -> None:
         task = run.ledger.tasks[run.operators.answers['go'].task_id]
-        before.append((task.state, task.attempt, separation(dead.pose, STARTS['dead']) < 0.3))
+        before.append((task.state, task.failures, separation(dead.pose, STARTS['dead']) < 0.3))
         dead.carried_to(Pose2D(13.0, 3.0))
         run.traffic.crowd.appears('dead', dead.pose)
         run.operators.ask(ClearFloor('alice/1', 'dead'))
@@ -79,9 +79,9 @@ def test_a_robot_waits_for_a_dead_one_until_its_floor_is_cleared(squads: int) ->
     run.agenda.at(CLEARED_AT + 5.0, lambda: run.operators.ask(ClearFloor('alice/2', 'dead')))
     assert run.run().violation == ''
 
-    assert before == [(TaskState.EXECUTING, 1, True)]
+    assert before == [(TaskState.PENDING, 0, True)]
     task = run.ledger.tasks[run.operators.answers['go'].task_id]
-    assert (task.state, task.attempt) == (TaskState.DONE, 1)
+    assert (task.state, task.attempt, task.failures) == (TaskState.DONE, 2, 0)
     assert run.operators.answers['alice/1'].accepted
     assert told(run, 'answers alice/1') > 1
     assert told(run, 'floor_cleared dead') == 1

@@ -23,7 +23,6 @@ def test_a_robot_behind_a_dead_one_names_it_and_keeps_the_start_of_its_wait(tmp_
     site.run.robots['r1'].crash()
     site.submit('d0', robot='r0')
     site.until(lambda: view().wait and view().wait.blocked_by == 'r1', 40)
-    site.run.agenda.run(site.run.agenda.now + 10)
     wait, (first,) = view().wait, site.run.ledger.tasks
     assert (wait.kind, wait.blocked_by) == (WaitKind.FLOOR, 'r1')
     site.submit('w0', predecessors=(first,))
@@ -40,5 +39,9 @@ def test_a_robot_behind_a_dead_one_names_it_and_keeps_the_start_of_its_wait(tmp_
     assert (of_task.kind, of_task.blocked_by) == (WaitKind.PREDECESSOR, first)
     assert of_task.since >= second.submitted_at > 0
 
+    site.until(lambda: view().wait is None, 10)
+    (of_task,) = robot.coordinator.explain(first).waits
+    assert (of_task.kind, of_task.blocked_by) == (WaitKind.FLOOR, 'r1')
+
     site.run.robots['r1'].boot()
-    site.until(lambda: view().wait is None, 30)
+    site.until(lambda: not robot.coordinator.explain(first).waits, 30)

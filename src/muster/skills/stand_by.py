@@ -25,6 +25,11 @@ from muster.skills.steering import facing
 
 BESIDE_M = 1.5
 """[m] from the middle of who lies: out of reach of its arms and legs, and of those who help."""
+FARTHER_M, FARTHEST_M = 0.6, 2.7
+"""[m] by which it stays farther away when it is given no floor, and how far at most. A fallen robot
+holds floor for its length, which the skill does not know."""
+HELD_S = 2.0
+"""[s] without floor after which it does so."""
 SPOTS = 16
 """Around it, of which the nearest free one is taken."""
 MOVED_M = 0.5
@@ -57,6 +62,9 @@ class StandBy:
         self._seen_s: float | None = None
         """When it was last seen on the floor, or looked for first."""
         self._arrived_s: float | None = None
+        self._beside_m = BESIDE_M
+        self._unheld_s = math.inf
+        """When it was last free to walk."""
 
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period."""
@@ -70,13 +78,23 @@ class StandBy:
         if lies_at is None:
             return self._look_again(body)
         self._seen_s = body.now_s
-        if gap(lies_at, self._lies_at) > MOVED_M:
+        if self._steps_back(body) or gap(lies_at, self._lies_at) > MOVED_M:
             spot = self._spot_beside(lies_at, body)
-            if spot is None:
+            if spot is not None:
+                self._lies_at, self._navigator = lies_at, Navigator(self._router, spot)
+                self._arrived_s = None
+            elif gap(lies_at, self._lies_at) > MOVED_M:
                 return self._fail(f'there is no room beside {self._robot}', Trouble.NO_WAY)
-            self._lies_at, self._navigator = lies_at, Navigator(self._router, spot)
-            self._arrived_s = None
         return self._walk(body) if self._arrived_s is None else self._stay(body, self._arrived_s)
+
+    def _steps_back(self, body: BodyView) -> bool:
+        """Choose a greater distance if the robot has been held on its way to the spot."""
+        is_held = body.is_held and self._arrived_s is None and self._beside_m < FARTHEST_M - 0.01
+        self._unheld_s = min(self._unheld_s, body.now_s) if is_held else body.now_s
+        if body.now_s - self._unheld_s < HELD_S:
+            return False
+        self._unheld_s, self._beside_m = body.now_s, self._beside_m + FARTHER_M
+        return True
 
     def _look_again(self, body: BodyView) -> SkillStep:
         if self._seen_s is None:
@@ -113,8 +131,8 @@ class StandBy:
         angles = (2.0 * math.pi * number / SPOTS for number in range(SPOTS))
         spots = [
             Pose2D(
-                lies_at.x + BESIDE_M * math.cos(angle),
-                lies_at.y + BESIDE_M * math.sin(angle),
+                lies_at.x + self._beside_m * math.cos(angle),
+                lies_at.y + self._beside_m * math.sin(angle),
                 0.0,
                 lies_at.level,
             )

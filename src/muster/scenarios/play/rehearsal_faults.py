@@ -37,7 +37,7 @@ FAULT_MARK = 'fault: '
 """Begins the line of a trace that tells of an injected fault."""
 HOIST_S = 10.0
 """[s] until a fallen robot is helped up."""
-COMPANY_M = 2.5
+COMPANY_M = 3.0
 """[m] within which a robot stands by a fallen one."""
 AHEAD_M = 1.5
 """[m] before a robot from which on an obstacle is put on its route."""

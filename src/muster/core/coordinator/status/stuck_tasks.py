@@ -107,9 +107,9 @@ class StuckTasks:
                 waits += (
                     Wait(WaitKind.EVACUATION if ledger.duty.is_evacuating else WaitKind.PAUSE),
                 )
-            cause = robots.hindered.get(task.robot)
-            if cause in (Immobility.STOPPED, Immobility.PAUSED) and task.robot not in robots.named:
-                found.append((_about_robot(task.robot, cause, False), STUCK_S - IMMOBILE_S))
+            state = robots.hindered.get(task.robot)
+            if state in (Immobility.STOPPED, Immobility.PAUSED) and task.robot not in robots.named:
+                found.append((_about_robot(task.robot, state, False), STUCK_S - IMMOBILE_S))
         found += [(x, STUCK_S) for wait in waits for x in _of_wait(wait, task, config, ledger)]
         is_unexplained = not (found or any(map(_ends_by_itself, waits)))
         if task.state is TaskState.PENDING and is_unexplained and not _has_timed_area(config, at):
