@@ -48,6 +48,13 @@ BACKLOG = 2 * ROBOTS
 SET_ASIDE_S = 240.0
 POWER_CUT_S = 60.0
 APART_M = 2.0
+BITES = {
+    'fall': 'falls',
+    'spill': 'requests: apply_site',
+    'power cut': 'power cuts',
+    'fire drill': 'requests: evacuate',
+}
+"""What the simulation counts when each kind of trouble has taken effect."""
 
 
 @dataclass(frozen=True)
@@ -143,7 +150,7 @@ def make_shift(
     trouble = (
         *falls,
         Event(0.3 * seconds, Happening.SPILL, {'place': rng.choice(sorted(places))}),
-        Event(0.55 * seconds, Happening.POWER_CUT, {'seconds': POWER_CUT_S}),
+        Event(0.55 * seconds, Happening.POWER_CUT, {'seconds': min(POWER_CUT_S, 0.1 * seconds)}),
         Event(0.8 * seconds, Happening.REQUEST, {}, 'evacuate'),
     )
     shift = Shift(
@@ -250,7 +257,11 @@ def main() -> int:
         report.row(name, f'{value:.3g}', verdict)
     report.notes += [*troubled.notes[:10], *(f'calm: {one}' for one in calm.notes[:10])]
     publish(report, arguments.json)
-    return exit_status([one.violation for one in (troubled, calm) if one.violation])
+    failures = [one.violation for one in (troubled, calm) if one.violation]
+    failures += [
+        f'the shift had no {x}' for x, bite in BITES.items() if bite not in troubled.bites
+    ]
+    return exit_status(failures)
 
 
 if __name__ == '__main__':

@@ -117,7 +117,12 @@ SHORT_RUNS = (
         ('load_large_s', 'derive_from_map_s', 'award_latency_large_vs_25'),
         REAL_TIME,
     ),
-    short_run('shift', '--quick', '', ('throughput_vs_calm', 'silent_stalls', 'contacts')),
+    short_run(
+        'shift',
+        '--quick',
+        'bench.OPERATOR_S = 10.0',
+        ('throughput_vs_calm', 'silent_stalls', 'contacts'),
+    ),
     short_run('startup', '--quick', '', ('ready_vs_bare_nodes', 'rejoin_s'), REAL_TIME),
     short_run('talk', '', 'bench.SEEDS = 1', ('envelopes_wifi_working',)),
     short_run('traffic', '--quick', '', ('waiting_share_4', 'contacts'), (pytest.mark.physics,)),

@@ -26,8 +26,8 @@ from muster.skills.steering import facing
 BESIDE_M = 1.5
 """[m] from the middle of who lies: out of reach of its arms and legs, and of those who help."""
 FARTHER_M, FARTHEST_M = 0.6, 2.7
-"""[m] by which it stays farther away when it is given no floor, and how far at most. A fallen robot
-holds floor for its length, which the skill does not know."""
+"""[m] by which it stays farther away when it is given no floor, and how far at most. A fallen
+robot holds floor for its length, which the skill does not know."""
 HELD_S = 2.0
 """[s] without floor after which it does so."""
 SPOTS = 16

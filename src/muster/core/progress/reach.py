@@ -21,6 +21,9 @@ from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane
 from muster.core.types import Pose2D
 
+GRID_M = 0.2
+"""[m] to which the start of a journey is rounded, so that the answer serves for several steps."""
+
 
 class Reach:
     """Answers for one set of obstructions and closed lanes, and for bodies of one radius [cm],
@@ -49,6 +52,7 @@ class Reach:
             if inside := list(graph.zone_spots(one.zone)):
                 self._barred_by[np.isin(tails, inside) & np.isin(heads, inside)] = index
         self._to = lru_cache(64)(self._distances)
+        self._between = lru_cache(512)(self._journey)
 
     def covering(self, point: complex) -> Obstruction | None:
         """The obstruction that leaves no room to stand at a point."""
@@ -82,6 +86,10 @@ class Reach:
 
     def blocker_between(self, roadmap: Roadmap, a: Pose2D, b: Pose2D) -> Obstruction | None:
         """The same for a journey that may take the lifts which the roadmap prefers."""
+        x, y = (round(one / GRID_M) * GRID_M for one in (a.x, a.y))
+        return self._between(roadmap, roadmap.version, Pose2D(x, y, 0.0, a.level), b)
+
+    def _journey(self, roadmap: Roadmap, _: int, a: Pose2D, b: Pose2D) -> Obstruction | None:
         a, b = roadmap.on_level(a), roadmap.on_level(b)
         route = (b,) if a.level == b.level else roadmap.route(a, b)
         for level, poses in itertools.groupby((a, *route), lambda at: roadmap.on_level(at).level):

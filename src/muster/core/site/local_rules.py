@@ -254,6 +254,7 @@ class Obeyed:
         self.rules = rules
         self.forbidding = [rule for rule in rules if not rule.speed]
         self._body_m, self._speed = body_m, speed
+        self._against: dict[tuple[str, tuple[complex, ...]], list[Rule]] = {}
 
     def __bool__(self) -> bool:
         return bool(self.rules)
@@ -264,8 +265,13 @@ class Obeyed:
 
     def against(self, level: str, line: Sequence[complex]) -> list[Rule]:
         """The rules that forbid a walk along a polyline."""
-        extras = self._extras(self.forbidding, level, line)
-        return [rule for rule, metres in extras if math.isinf(metres)]
+        key = level, tuple(line)
+        if key not in self._against:  # a blocked task is asked about the same lanes every second
+            if len(self._against) >= 1024:
+                self._against.clear()
+            extras = self._extras(self.forbidding, level, line)
+            self._against[key] = [rule for rule, metres in extras if math.isinf(metres)]
+        return list(self._against[key])
 
     def near(self, level: str, line: Sequence[complex], more_m: float = 0.0) -> list[Rule]:
         """The rules whose forbidden floor, with its margin and some more, a polyline touches."""

@@ -92,6 +92,7 @@ class Parcels:
         """
         spec, work = start.spec, (start.task_id, start.spec.first_step)
         self._meant.pop(robot, None)
+        self._put_down.pop(robot, None)  # what an earlier attempt dropped was not delivered
         if not (self._supplied and spec.kind in FETCHING and spec.stops):
             return spec
         given = json.loads(spec.parameters or '{}')

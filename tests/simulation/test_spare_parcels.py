@@ -1,0 +1,25 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A spare parcel of the simulation vanishes when it is delivered, and only then."""
+
+from tests.sim.stage import warehouse
+
+from muster.core.coordinator.base.effects import StartTask
+from muster.core.types import Stop, TaskSpec
+from muster.simulation.bodies.parcels import Parcels
+
+
+def test_a_dropped_parcel_stays_when_its_carrier_finishes_another_task():
+    world = warehouse()
+    name, place = world.parcels[0].name, world.parcels[0].place
+    parcels = Parcels(world, lambda: 0.0, spare=[name])
+    carry = TaskSpec(kind='carry_parcel', stops=(Stop(place=place), Stop(place='middle_west')))
+    parcels.supply('a', StartTask('task_1', 1, carry))
+    parcels.take('a', world.pose_of(place))
+    assert parcels.held_by('a') == name
+    parcels.release('a')
+
+    parcels.supply('a', StartTask('task_2', 1, TaskSpec(kind='go_to', stops=carry.stops[1:])))
+    parcels.take_away('a')
+    assert name in parcels.poses
