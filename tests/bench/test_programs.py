@@ -104,6 +104,12 @@ SHORT_RUNS = (
         ('virtual_s_to_allocate', 'detect_s_p50'),
     ),
     short_run(
+        'shift',
+        '--quick',
+        'bench.OPERATOR_S = 10.0',
+        ('throughput_vs_calm', 'silent_stalls', 'contacts'),
+    ),
+    short_run(
         'simulation',
         '--quick --only dynamic tracking camera',
         '',
@@ -116,12 +122,6 @@ SHORT_RUNS = (
         NO_SETTLING,
         ('load_large_s', 'derive_from_map_s', 'award_latency_large_vs_25'),
         REAL_TIME,
-    ),
-    short_run(
-        'shift',
-        '--quick',
-        'bench.OPERATOR_S = 10.0',
-        ('throughput_vs_calm', 'silent_stalls', 'contacts'),
     ),
     short_run('startup', '--quick', '', ('ready_vs_bare_nodes', 'rejoin_s'), REAL_TIME),
     short_run('talk', '', 'bench.SEEDS = 1', ('envelopes_wifi_working',)),
