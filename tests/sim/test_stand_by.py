@@ -19,7 +19,7 @@ from .tasks import task
 @pytest.mark.physics
 def test_who_has_fallen_is_up_again_once_somebody_stands_by() -> None:
     world = warehouse()
-    starts = {'a': (0.2, 0.0, 0.0), 'b': (4.5, 0.0, math.pi)}
+    starts = {'a': (0.2, 0.0, 0.0), 'b': (6.0, 0.0, math.pi)}
     stage = Stage(world, starts, hoist_after_s=1.0, hoist_needs_company=True)
     stage.fell('a')
     assert stage.snapshot.is_fallen[0], 'nobody was there who could have helped it up'
