@@ -23,6 +23,9 @@ from muster.core.waits import Wait, WaitKind
 
 MOST_CHARACTERS = 120
 """Of the reason why a robot is unfit, as it is reported."""
+REPLAN_S = 3.0
+"""[s] for which a robot before an obstacle may wait for the floor of a new route, and still be
+taken to wait for the obstacle."""
 
 
 class Waiting:
@@ -40,6 +43,7 @@ class Waiting:
         self._headway = Headway()
         self._immobile_since = math.inf
         self._waited_s = 0.0
+        self._obstructed_at = -math.inf
 
     def tick(self, standstill: Wait | None, now: Instant) -> None:
         """Update `wait`, given why the body must stand."""
@@ -49,7 +53,7 @@ class Waiting:
             wait = standstill or self._while_idle()
         else:
             stalled_s = self._measure(running, now.steady)
-            wait = standstill or self._while_busy(running, stalled_s)
+            wait = standstill or self._while_busy(running, stalled_s, now.steady)
         self.wait = wait.after(self.wait, now.node) if wait is not None else None
         self._waited_s = now.node - self.wait.since if self.wait is not None else 0.0
 
@@ -109,11 +113,15 @@ class Waiting:
             self._state.charging.is_stuck = stalled_s > STUCK_S or running.blocker is not None
         return stalled_s
 
-    def _while_busy(self, running: Running, stalled_s: float) -> Wait | None:
+    def _while_busy(self, running: Running, stalled_s: float, now: float) -> Wait | None:
         """A body that paces states its wait only now and then, so the last one stays."""
         if running.blocker is not None:
             return wait_for(running.blocker)
-        wait = running.wait or self.of_body or (self.wait if stalled_s > IMMOBILE_S else None)
+        wait = running.wait or self.of_body
+        if wait is not None and wait.kind is WaitKind.OBSTACLE:
+            self._obstructed_at = now
+        elif stalled_s > IMMOBILE_S and (wait is None or now - self._obstructed_at < REPLAN_S):
+            wait = self.wait
         if wait is not None or stalled_s < STUCK_S:
             return wait
         if self.request is not None and self.request.path is not None:
