@@ -100,7 +100,7 @@ def test_a_leader_that_raises_no_alert_breaks_i16(monkeypatch):
 
 def test_a_robot_that_states_no_cause_breaks_i16(monkeypatch):
     monkeypatch.setattr(Waiting, 'heed', lambda self, grant: False)
-    monkeypatch.setattr(Waiting, '_while_busy', lambda self, running, stalled_s: None)
+    monkeypatch.setattr(Waiting, '_while_busy', lambda *_: None)
     assert run_shift(fall_in_the_door(300.0)).violation.startswith('I16')
 
 
