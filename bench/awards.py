@@ -35,7 +35,7 @@ IDLE_S = 3.0
 RELEASE = '866afaf9'
 FOLDER = ROOT / 'build' / 'bench' / 'awards'
 EXPORTS = ROOT / 'build' / 'bench' / 'versions'
-COMPILE = 'from muster.core.allocation.search import warm; warm()'
+COMPILE = 'from muster.core.kernels import warm; warm()'
 AIMS = {
     'award_latency_ms_p50': Aim(Bound.AT_MOST, 20.0),
     'award_latency_ms_p99': Aim(Bound.AT_MOST, 60.0),

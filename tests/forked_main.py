@@ -15,13 +15,14 @@ from pathlib import Path
 
 def preload():
     from muster.cli.main import COMMANDS, cli
-    from muster.core.allocation import kernel, search
+    from muster.core import kernels
+    from muster.core.allocation import kernel
 
     for name in COMMANDS:
         cli.get_command(None, name)
     for name in ('client.ros.transport', 'dashboard.server.service', 'ros.preload'):
         importlib.import_module(f'muster.{name}')
-    search.warm()
+    kernels.warm()
     kernel.use_compiled(False)  # A robot still switches to them when it usually does.
 
 

@@ -6,6 +6,7 @@
 from muster.core.floor.admission import Admission
 from muster.core.floor.messages import FloorRequest, Intent, Strip
 from muster.core.floor.walker import Walker
+from muster.core.floor.work import Work
 from muster.core.queues import MOST_OVERTAKEN, Urgency
 
 from .floors import Site, dead_end
@@ -18,7 +19,7 @@ def test_urgent_work_that_never_asks_does_not_keep_a_task_from_a_dead_end(tmp_pa
     request = FloorRequest(Strip.of('', [3 + 1.5j]), stay_s=60.0)
     patient = Walker('patient', request, 0.0, intent=Intent(1, 10, Strip.of('', [end])))
     urgent = Walker('urgent', request, 0.0, goals=[end], urgency=Urgency(255))
-    admission, may_begin = Admission(graph), []
+    admission, may_begin = Admission(graph, Work()), []
     for now in range(MOST_OVERTAKEN + 1):
         urgent.wants_since = now
         admission.update([patient, urgent], now)

@@ -85,7 +85,7 @@ def test_bodies_get_past_each_other_outside_aisles(tmp_path, ends):
 
 def test_the_referee_finds_bodies_that_overlap_on_open_floor(tmp_path, monkeypatch):
     monkeypatch.setattr(Terrain, 'neighbours', lambda self, robot: ())
-    monkeypatch.setattr(TrafficController, '_others', lambda self, walker: iter(()))
+    monkeypatch.setattr(TrafficController, '_others', lambda *given: iter(()))
     with pytest.raises(InvariantViolationError, match='I9'):
         swapping(tmp_path, hall(4, 1), 'p0_0', 'p3_0').until_all_done(40)
 

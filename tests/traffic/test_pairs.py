@@ -9,7 +9,7 @@ import json
 import pytest
 
 from muster.core.floor.carrying import pairing
-from muster.core.floor.carrying.search import PairSearch
+from muster.core.floor.carrying.positions import Positions
 from muster.core.types import PauseRobot, TaskState, separation
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.run import REAL_SKILLS
@@ -88,7 +88,7 @@ def test_a_beam_that_fits_round_no_corner_is_set_down_with_the_reason(tmp_path):
 
 
 def test_the_referee_finds_a_beam_that_passes_through_a_wall(tmp_path, monkeypatch):
-    monkeypatch.setattr(PairSearch, '_spare_m', lambda *given: 0.3)
+    monkeypatch.setattr(Positions, '_spare_m', lambda *given: 0.3)
     site = with_beams(tmp_path, corner(1.2), BY_THE_STORE, beam('b', 'store', 3.5))
     carry(site, 'b', 'store', 'end')
     with pytest.raises(InvariantViolationError, match='carried b hits a wall'):

@@ -121,8 +121,17 @@ def test_each_robot_takes_the_shortest_way_that_it_fits_through(tmp_path, size):
     site = Site(tmp_path, two_doors(), [(0, 0), (-2, -1)], has_neighbours=False, entries=[size])
     site.submit('east', 'ne', robot='r0')
     site.submit('east', robot='r1')
-    assert abs(crossing_y(site, 'r1', 40)) < 0.3
-    assert abs(crossing_y(site, 'r0', 40) - 4) < 0.5
+    crossed_at = {}
+
+    def have_crossed():
+        for name in ('r0', 'r1'):
+            if site.pose(name).x > 4:
+                crossed_at.setdefault(name, site.pose(name).y)
+        return len(crossed_at) == 2
+
+    site.until(have_crossed, 40)
+    assert abs(crossed_at['r1']) < 0.3
+    assert abs(crossed_at['r0'] - 4) < 0.5
     site.until_all_done(60)
 
 

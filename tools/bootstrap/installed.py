@@ -47,7 +47,7 @@ class SharedInstallation(Installation):
 def compile_kernels(clone: Clone, runner: Runner) -> None:
     """In a colcon workspace, muster is found by PYTHONPATH."""
     path = os.environ.get('PYTHONPATH', '')
-    sources = Path(str(resources.files('muster')), 'core', 'allocation')
+    sources = Path(str(resources.files('muster')), 'core')
     kernels.compile_cached(clone, runner, sources, Path(sys.executable), PYTHONPATH=path)
 
 

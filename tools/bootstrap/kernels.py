@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The allocation's kernels, compiled and put into numba's cache.
+"""The kernels of traffic planning and allocation, compiled and put into numba's cache.
 
 Without this every robot would compile them when it first starts, all at the same time. Nothing
 depends on it: where it cannot be done, kernels run as plain Python until somebody has compiled
@@ -17,8 +17,9 @@ from bootstrap.clone import Clone
 from bootstrap.command import Runner
 from bootstrap.stage import Stage
 
-SOURCES = 'src/muster/core/allocation'
-PROGRAM = 'from muster.core.allocation.search import warm; warm()'
+SOURCES = 'src/muster/core'
+PACKAGES = ('allocation', 'floor')
+PROGRAM = 'from muster.core.kernels import warm; warm()'
 
 
 def compile_all(clone: Clone, runner: Runner) -> None:
@@ -33,7 +34,7 @@ def compile_cached(
     numba checks those files against the source and the processor, and compiles what is missing.
     """
     versions = cache.installed_versions(clone, 'numba', 'llvmlite', 'numpy')
-    entry = cache.Entry('kernels', Clone(sources).digest('.'), versions)
+    entry = cache.Entry('kernels', Clone(sources).digest(*PACKAGES), versions)
     cached = entry.load(runner)
     try:
         cache.write_files(sources, cached)
@@ -46,12 +47,12 @@ def compile_cached(
 
 
 def inputs(clone: Clone) -> str:
-    return clone.digest(SOURCES)
+    return clone.digest(*(f'{SOURCES}/{name}' for name in PACKAGES))
 
 
 STAGE = Stage(
     name='kernels',
-    doing='Compiling the kernels of allocation',
+    doing='Compiling the kernels',
     act=compile_all,
     inputs=inputs,
     after=('sources',),

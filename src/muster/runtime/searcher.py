@@ -16,9 +16,10 @@ import time
 from collections.abc import Callable
 from queue import SimpleQueue
 
-from muster.core.allocation.search import improve, warm
+from muster.core.allocation.search import improve
 from muster.core.coordinator.base.effects import Search
 from muster.core.coordinator.base.events import SearchEnded
+from muster.core.kernels import warm
 
 
 class Searcher:

@@ -42,6 +42,7 @@ def floor_graph_of(world: World, config: FloorConfig) -> FloorGraph:
             parking = [name for name, place in world.places.items() if place.kind == PARKING]
             parts = world.roadmap(), partial(_clearance, world), world.one_at_a_time()
             _graphs[:] = [(world, FloorGraph(*parts, config, parking))]
+            _graphs[0][1].prepare()
         return _graphs[0][1]
 
 

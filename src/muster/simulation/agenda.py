@@ -9,6 +9,8 @@ from __future__ import annotations
 import heapq
 from collections.abc import Callable
 
+from muster.core.allocation import kernel
+
 
 class Agenda:
     """A queue of actions at virtual times, in seconds from the start of the run."""
@@ -31,10 +33,11 @@ class Agenda:
         self.at(self.now + delay, action)
 
     def run(self, until: float) -> None:
-        """Perform everything up to a time."""
+        """Perform everything up to a time, with compiled kernels."""
         entries = self._entries
-        while entries and entries[0][0] <= until:
-            self.now, _, action = heapq.heappop(entries)
-            self.count += 1
-            action()
+        with kernel.quickened():
+            while entries and entries[0][0] <= until:
+                self.now, _, action = heapq.heappop(entries)
+                self.count += 1
+                action()
         self.now = until

@@ -68,6 +68,8 @@ from muster.simulation.vehicles.broker import Broker, Client
 
 SEARCH_STEPS = 20
 """Of the search for a better plan: enough to find trades in so small a team."""
+LEAST_CHARGE_S, LONG_STEP_S = 0.002, 0.02
+"""[s] up to which counted work is added up before it takes time, and from which it is noted."""
 
 
 @dataclass
@@ -124,12 +126,17 @@ class SimulatedRobot:
     has_lost_log: bool = False
     """Its disk was wiped or restored, and it does not vote and work again yet."""
     search_steps: int = SEARCH_STEPS
+    slowness: float = 1.0
+    """By which its computer takes longer for traffic planning than the work counts."""
     sent: int = 0
     """Envelopes since the process started."""
     sent_bytes: int = 0
     _alarm: float = 0.0
     _due: float = 0.0
     """Steady time for which the machine last asked for a tick."""
+    _charged_s: float = 0.0
+    """The part of its counted work that has taken time."""
+    _busy_until: float = 0.0
     _lives: int = 0
     _wall_set_by_s: float = 0.0
     _backlog: list[Event] = field(default_factory=list)
@@ -179,6 +186,7 @@ class SimulatedRobot:
         self.clock = replace(self.clock, skew_s=self.clock.skew_s + self._wall_set_by_s)
         self._wall_set_by_s = 0.0
         self.sent = self.sent_bytes = 0
+        self._charged_s = self._busy_until = 0.0
         if self._keyring is not None:
             self._doorkeeper = Doorkeeper(self._keyring)
         rng = random.Random(f'{self.seed}/{self.name}/{self._lives}')
@@ -314,8 +322,12 @@ class SimulatedRobot:
         if self.is_stalled:
             self._backlog.append(event)
             return
+        agenda = self.shared.agenda
+        if agenda.now < self._busy_until:
+            agenda.at(self._busy_until, partial(self._from_body, self._lives, event))
+            return
         try:
-            self._perform(self.host.step(event, self.clock.read(self.shared.agenda.now)))
+            self._perform(self.host.step(event, self.clock.read(agenda.now)))
         except StrangerError:
             self.shared.bites['strangers not believed'] += 1
         self._set_alarm()
@@ -338,8 +350,17 @@ class SimulatedRobot:
             return
         self._due = machine.next_tick()
         now, due = self.shared.agenda.now, self.clock.when(self._due)
+        if self.host is not None and (traffic := self.host.traffic) and traffic.controller:
+            self._charge(traffic.work.seconds, now)
         if self._alarm <= now or (due < self._alarm - 1e-9 and now + 0.001 < self._alarm - 1e-9):
             self._arm(max(due, now + 0.001))
+
+    def _charge(self, work_s: float, now: float) -> None:
+        """The process takes no event and no tick for as long as its planning has taken."""
+        if (seconds := self.slowness * (work_s - self._charged_s)) >= LEAST_CHARGE_S:
+            self._charged_s, self._busy_until = work_s, now + seconds
+            if seconds >= LONG_STEP_S:
+                self.shared.bites['long steps of planning'] += 1
 
     def _arm(self, at: float) -> None:
         self._alarm = at
@@ -349,7 +370,7 @@ class SimulatedRobot:
         """As on a robot, there is no tick for something that has been done meanwhile."""
         if self._alarm != at:
             return
-        due = self.clock.when(self._due)
+        due = max(self.clock.when(self._due), self._busy_until)
         if due > at + 1e-9:
             self._arm(due)
         else:

@@ -14,7 +14,6 @@ from typing import TypeVar
 
 import msgspec
 
-from muster.core.allocation import kernel
 from muster.core.allocation.config import MotionProfile, SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Report
@@ -289,8 +288,7 @@ class TeamRun:
         """Run to the end, or to the first violation."""
         violation = ''
         try:
-            with kernel.quickened():
-                self._run()
+            self._run()
         except InvariantViolationError as error:
             violation = str(error)
         except (MusterError, AssertionError) as error:

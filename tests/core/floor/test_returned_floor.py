@@ -8,7 +8,9 @@ import itertools
 from muster.core.floor import geometry
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.messages import FloorReport, FloorRequest, Hold, Strip
-from muster.core.floor.timetable import Step, Timetable
+from muster.core.floor.steps import Step
+from muster.core.floor.timetable import Timetable
+from muster.core.floor.work import Work
 from muster.core.site.rules import RouteConditions
 from muster.runtime.site_traffic import floor_graph_of
 
@@ -16,18 +18,18 @@ from .test_grants import CONFIG, WORLD
 
 
 def test_a_returned_step_does_not_go_before_the_step_that_leads_to_it():
-    table = Timetable(floor_graph_of(WORLD, CONFIG))
+    table = Timetable(floor_graph_of(WORLD, CONFIG), Work())
     own = [
         Step('a', 0, 2.5, 4.0, starts=9.0, is_held=True),
         Step('a', 2.5, 5, 4.0, starts=5.0, is_held=True),
     ]
     table.replace('a', 0, own)
     table.retime(20.0, {})
-    for step in own:
-        step.is_held = False
     table.stand('a')
+    table.advance('a', 0, 0, 1)
     table.retime(21.0, {})
-    assert own[0].ends <= own[1].starts
+    assert not own[0].is_held
+    assert table.ends(own[0]) <= table.starts(own[1])
 
 
 def test_a_robot_that_kept_one_of_two_recorded_strips_is_not_sent_across_to_the_other():

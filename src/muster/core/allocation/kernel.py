@@ -51,7 +51,7 @@ class Kernel(Generic[P, T]):
         self.__module__ = plain.__module__
 
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> T:
-        if is_compiled() or _is_quickened.get():
+        if runs_compiled():
             return self.compiled(*args, **kwargs)
         return self.plain(*args, **kwargs)
 
@@ -135,6 +135,11 @@ def is_compiled() -> bool:
     """Kernels run compiled."""
     form = _form.get()
     return _Switch.is_compiled if form is None else form
+
+
+def runs_compiled() -> bool:
+    """A kernel that is called now runs compiled, also where it is only `quickened`."""
+    return _is_quickened.get() or is_compiled()
 
 
 @contextmanager

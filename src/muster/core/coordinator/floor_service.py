@@ -38,6 +38,7 @@ from muster.core.floor.messages import (
     Intent,
     Strip,
 )
+from muster.core.floor.work import Work
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
 from muster.core.site.rules import RouteConditions
@@ -106,6 +107,8 @@ class FloorService:
     ) -> None:
         self.controller: TrafficController | None = None
         """While this robot leads the team."""
+        self.work = Work()
+        """What its controllers have done."""
         self.outbox = Outbox(me)
         self.vehicles = vehicles(self.outbox) if vehicles is not None else None
         self._vehicle_names = self.vehicles.names if self.vehicles is not None else frozenset()
@@ -328,6 +331,7 @@ class FloorService:
                 now,
                 self._vehicle_names | top.ledger.vehicles.keys(),
                 self._starts,
+                self.work,
             )
             walkers = self.controller.walkers
             if self._progress is None or is_new:
@@ -385,6 +389,8 @@ class FloorService:
                 one.goals or one.path or one.makes_room for one in controller.walkers.values()
             )
             self._round_at = now + (2 * ROUND_S if is_busy else IDLE_ROUND_S)
+            if controller.dispatcher.is_behind:
+                self._round_at = now + ROUND_S
             assert self._progress is not None
             for alert in self._progress.tick(config, ledger, Instant(now, team_now)):
                 self._warn(alert)

@@ -21,6 +21,7 @@ from muster.core.floor.dead_ends import DeadEnds
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Intent, Turn
 from muster.core.floor.walker import Walker
+from muster.core.floor.work import Work
 from muster.core.queues import MOST_OVERTAKEN, Rank, Urgency, rank
 from muster.core.types import RobotId
 
@@ -47,10 +48,10 @@ class _Visit(NamedTuple):
 class Admission:
     """Kept by the traffic controller. A later controller works everything out again."""
 
-    def __init__(self, graph: FloorGraph) -> None:
+    def __init__(self, graph: FloorGraph, work: Work) -> None:
         self.turns: dict[RobotId, Turn] = {}
         """The answers to the robots that have an intent."""
-        self._graph = graph
+        self._graph, self._work = graph, work
         self._dead_ends = DeadEnds(graph)
         self._admitted: dict[RobotId, tuple[Intent, float]] = {}
         """The intents that may begin, and until when each counts if it is not repeated."""
@@ -59,8 +60,16 @@ class Admission:
         self._stands: dict[RobotId, tuple[complex, float]] = {}
 
     def update(self, walkers: Collection[Walker], now: float) -> None:
-        """Answer the intents in the order of `muster.core.queues`, by the age of their tasks."""
+        """Answer the intents in the order of `muster.core.queues`, by the age of their tasks.
+
+        Raises
+        ------
+        SliceSpentError
+            before it has changed anything, if it needs further rounds.
+        """
         heard = [one for one in walkers if not one.is_silent]
+        if stops := [at for x in heard if x.intent for at in self._graph.line(x.intent.stops)]:
+            self._dead_ends.learn((*stops, *(at for x in heard for at in x.goals)), self._work)
         before, self._admitted, self.turns = self._admitted, {}, {}
         waiting: list[tuple[Walker, Intent]] = []
         for walker in heard:

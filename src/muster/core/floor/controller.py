@@ -17,8 +17,11 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from functools import lru_cache
 
+import numpy as np
 from msgspec.structs import replace
 
 from muster.core.floor import conflicts, geometry, occupancy
@@ -38,9 +41,12 @@ from muster.core.floor.messages import (
     Strip,
 )
 from muster.core.floor.passages import PassageUse
-from muster.core.floor.timetable import Step, Timetable
-from muster.core.floor.uncertainty import FirstPoses, Slack, shapes_of, with_earlier_places
+from muster.core.floor.paths import Paths
+from muster.core.floor.steps import Step, Way
+from muster.core.floor.timetable import Timetable
+from muster.core.floor.uncertainty import FirstPoses, Shape, Slack, shapes_of, with_earlier_places
 from muster.core.floor.walker import Walker
+from muster.core.floor.work import SliceSpentError, Work
 from muster.core.queues import Urgency
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D, RobotId
@@ -60,6 +66,9 @@ NEAR_M = 2 * TRACK_M
 """[m] from a spot within which a body may count as being there."""
 RECALL_CM = 10
 """[cm] by which a margin must grow at once for floor to be recalled. Less fits into a track."""
+REPORT_US, WALKER_US, GRANT_US, CHECK_US = 80.0, 25.0, 80.0, 120.0
+"""[µs] of work for a report, for each robot in a round, for checking a strip, and for checking
+whether a skill may steer."""
 SETTLE_S = 0.6
 """[s] for which new plans wait for a robot that has been told to follow one."""
 
@@ -81,13 +90,17 @@ class TrafficController:
         now: float,
         vehicles: Collection[RobotId] = (),
         starts: Mapping[RobotId, Pose2D] | None = None,
+        work: Work | None = None,
     ) -> None:
         self.walkers: dict[RobotId, Walker] = {}
         self._graph, self._vehicles = graph, vehicles
-        self._table = Timetable(graph)
-        self.dispatcher = Dispatcher(graph, self._table, self.walkers)
-        self._admission = Admission(graph)
-        self._refuges = Refuges(graph)
+        self._work = work = work or Work()
+        self._table = Timetable(graph, work)
+        self.dispatcher = Dispatcher(graph, self._table, self.walkers, work)
+        self._admission = Admission(graph, work)
+        self._refuges = Refuges(graph, work)
+        self._paths = Paths(graph.config)
+        self._recorded_floor = lru_cache(512)(self._floor_of)
         self._first_poses = FirstPoses(graph, starts or {})
         self._slack = Slack()
         self._settles_at = -math.inf
@@ -120,6 +133,7 @@ class TrafficController:
     def heard(self, robot: RobotId, report: FloorReport, now: float) -> None:
         """Take a robot's newest report."""
         graph, request = self._graph, report.request
+        self._work.add(REPORT_US)
         walker = self.walkers.get(robot)
         if walker is None:
             walker = self.walkers[robot] = Walker(robot, request, now, robot in self._vehicles)
@@ -240,7 +254,7 @@ class TrafficController:
         for pair in list(pairing.claims(self._graph, self.walkers)):
             both, held = (pair.follower, pair.leader), pair.leader.request.held
             floor = pair.load_floor(pair.leader, self._graph.line(held), held.room_m)
-            others = (x for x in self._others(pair.leader) if x not in both)
+            others = (x for x in self._others(pair.leader, self.walkers.values()) if x not in both)
             found = conflicts.contacts(self._graph, pair.leader, floor, others)
             blocker = next((other for other, _, _ in found), None)
             for one in both:
@@ -271,6 +285,8 @@ class TrafficController:
         """Plan and grant, given the ledger's records. Returns the changes to those, which must be
         committed before this is called again."""
         self._now = now
+        self._work.begin_round()
+        self._work.add(WALKER_US * len(self.walkers))
         self._passages = PassageUse(self._graph, self.walkers.values(), now)
         if now < self._opens_at and any(x.request.number < 0 for x in self.walkers.values()):
             return {}
@@ -285,14 +301,16 @@ class TrafficController:
             if not walker.is_silent and now - walker.heard_at > SILENT_S:
                 walker.is_silent = True
                 self._note_floor(walker)
+        for walker in sorted(self.walkers.values(), key=lambda one: one.checks_at):
             if not walker.is_silent:
                 self._choose_who_steers(walker, now)
         is_settling = now < self._settles_at and any(
             one.is_led and not (one.is_on_track or one.is_silent) for one in self.walkers.values()
         )
+        with suppress(SliceSpentError):
+            self._refuges.update(self.walkers.values(), conditions.closed, now)
+            self._admission.update(self.walkers.values(), now)
         self.dispatcher.round(now, is_settling)
-        self._admission.update(self.walkers.values(), now)
-        self._refuges.update(self.walkers.values(), conditions.closed, now)
         changed: dict[RobotId, Hold] = {}
         unplaced = next((one.name for one in self.walkers.values() if one.may_be_anywhere), '')
         for walker in self.walkers.values():
@@ -322,7 +340,7 @@ class TrafficController:
         """
         walker, level = self.walkers[robot], self.walkers[robot].request.held.level
         plan = self._table.plans[robot]
-        onward = next((x.b - x.a for x in plan if not x.is_held), None)
+        onward = next((x.b - x.a for x in plan[self._table.held(robot) :][:1]), None)
         makes_room = walker.makes_room and walker.can_make_room
         return FloorGrant(
             life,
@@ -411,14 +429,16 @@ class TrafficController:
             for strip in walker.strips:
                 walker.shapes += pair.load_floor(walker, graph.line(strip), strip.room_m)
             walker.shapes.append((pair.track, walker.room_m))  # The follower will need all of it.
+        walker.box = geometry.box_of(walker.shapes)
 
     def _advance(self, walker: Walker, line: list[complex], room_m: float) -> bool:
         """Mark the steps of a plan that lie along a line as held; False if it has none."""
         plan, ahead = self._table.plans.get(walker.name, []), line[1:] or line
         if plan and line == [plan[0].a] and plan[0].a != plan[0].b and plan[0].room_m == room_m:
             self._table.stand(walker.name)
-        for first, step in enumerate(plan):
-            if step.room_m != room_m or (first and not plan[first - 1].is_held):
+        held = self._table.held(walker.name) if plan else 0
+        for first, step in enumerate(plan[: held + 1]):
+            if step.room_m != room_m:
                 break
             if (step.b == line[0] and len(line) > 1) or step.b != ahead[0]:
                 continue
@@ -428,11 +448,9 @@ class TrafficController:
                 and (step.is_held or len(line) > 1)
                 and [x.b for x in plan[first : first + len(ahead)]] == ahead
                 # A robot that held several strips may have kept one from which no plan goes on.
-                and all(x.b == y.a for x, y in itertools.pairwise(plan[first:]))
+                and all(x.b == y.a for x, y in itertools.pairwise(plan[first : held + 1]))
             ):
-                self._table.advance(walker.name, first, line[0])
-                for index, one in enumerate(plan):
-                    one.is_held = index < len(ahead)
+                self._table.advance(walker.name, first, line[0], len(ahead))
                 return True
         return False
 
@@ -465,27 +483,43 @@ class TrafficController:
         self, recorded: Mapping[RobotId, Hold], changed: Mapping[RobotId, Hold]
     ) -> Iterator[Walker]:
         """The robots whose records still show floor that they have left and others now get."""
-        graph = self._graph
-        new = [shape for robot in changed for shape in self.walkers[robot].shapes]
+        graph, new = self._graph, [self.walkers[robot] for robot in changed]
         for robot, hold in recorded.items():
-            if robot not in changed and hold.strips != self.walkers[robot].strips:
-                old = shapes_of(graph, hold.strips, hold.doubt, graph.extra_m(hold.footprint))
-                is_near = (conflicts.are_near(graph, one, other) for one in old for other in new)
-                if hold.footprint.mate or any(is_near):
+            if robot in changed:
+                continue
+            old, (west, south, east, north) = self._recorded_floor(hold)
+            near = [x for x in new if x.box[0] <= east and west <= x.box[2]]
+            near = [x for x in near if x.box[1] <= north and south <= x.box[3]]
+            if (near or hold.footprint.mate) and hold.strips != self.walkers[robot].strips:
+                pairs = ((one, other) for x in near for other in x.shapes for one in old)
+                if hold.footprint.mate or any(conflicts.are_near(graph, *x) for x in pairs):
                     yield self.walkers[robot]
+
+    def _floor_of(self, hold: Hold) -> tuple[list[Shape], geometry.Box]:
+        """The shapes of a record, and a box around all floor that is too near to them."""
+        graph = self._graph
+        shapes = shapes_of(graph, hold.strips, hold.doubt, graph.extra_m(hold.footprint))
+        return shapes, geometry.box_of((line, m + graph.config.apart_m) for line, m in shapes)
 
     def _in_the_way(
         self, walker: Walker, line: Sequence[complex], room_m: float, may_escape: bool
     ) -> RobotId:
         """A robot that could be touched from a strip; empty if there is none."""
-        others = list(self._others(walker))
+        self._work.add(GRANT_US)
+        near: Iterable[Walker] = self.walkers.values()
+        if walker.pair is None and not self._graph.is_lift_zone(walker.request.zone):
+            reach_m = room_m + walker.margin_m + walker.extra_m + self._graph.config.apart_m
+            west, south, east, north = geometry.box_of([(line, reach_m)])
+            near = [x for x in near if x.box[0] <= east and west <= x.box[2]]
+            near = [x for x in near if x.box[1] <= north and south <= x.box[3]]
+        others = list(self._others(walker, near))
         return conflicts.in_the_way(self._graph, walker, (list(line), room_m), others, may_escape)
 
-    def _others(self, walker: Walker) -> Iterator[Walker]:
+    def _others(self, walker: Walker, among: Iterable[Walker]) -> Iterator[Walker]:
         """The robots that the floor keeps a robot away from. Its own senses keep it away from one
         that has stopped in silence, and its skill from one that carries the same load."""
         mine = walker.request
-        for other in self.walkers.values():
+        for other in among:
             is_coupled = mine.is_coupled or other.request.is_coupled
             is_mate = walker.pair is not None and other.pair is walker.pair
             if other is walker or is_mate or (is_coupled and mine.crew == other.request.crew):
@@ -504,6 +538,8 @@ class TrafficController:
             walker.is_led = False
         elif walker.pair is not None:
             walker.plans_at, walker.is_led = walker.plans_at if walker.is_led else now, True
+        elif self._work.slices > 0.5:
+            pass  # Its check is then the first of the next round.
         elif now >= walker.checks_at or (walker.request.needs_floor and not walker.is_led):
             walker.checks_at = now + (CHECK_S if walker.is_led else OWN_GRANT_S)
             met = self._met_on_path(walker)
@@ -524,23 +560,19 @@ class TrafficController:
 
     def _met_on_path(self, walker: Walker) -> Walker | None:
         """A robot that is near a skill's path, or will be."""
-        others = {one.name: one for one in self._others(walker)}
-        plan, room_m = self._table.plans[walker.name], WIDE_M + walker.extra_m
-        heard = (x for x in others.values() if x.path and not x.is_silent)
-        unplanned = (x for x in heard if not (x.is_led and self.dispatcher.serves_goals(x)))
-        for other in unplanned if walker.path else ():
-            if conflicts.are_near(
-                self._graph, (walker.path, room_m), (other.path, WIDE_M + other.extra_m)
-            ):
-                return other
-        for step in (x for own in plan if own.is_held for x in own.conflicts):
-            if step.robot in others:
-                return others[step.robot]
-        for a, b in geometry.segments(walker.path or [plan[0].a]):
-            for step in self._table.near(a, b, room_m):
-                if step.robot in others:
-                    return others[step.robot]
-        return None
+        table, others = self._table, list(self._others(walker, self.walkers.values()))
+        self._work.add(CHECK_US + 3.0 * len(others) + 2.0 * len(walker.path))
+        heard = [x for x in others if x.path and not x.is_silent]
+        unplanned = [x for x in heard if not (x.is_led and self.dispatcher.serves_goals(x))]
+        if (met := self._paths.first_near(walker, unplanned)) is not None:
+            return met
+        plan, ignored = table.plans[walker.name], self.walkers.keys() - {x.name for x in others}
+        for own in plan[: table.held(walker.name)]:
+            if name := next((x.robot for x in table.conflicts(own) if x.robot not in ignored), ''):
+                return self.walkers[name]
+        ends = np.array(geometry.segments(walker.path or [plan[0].a]), dtype=np.complex128)
+        way = Way.along(ends[:, 0], ends[:, 1], WIDE_M + walker.extra_m)
+        return self.walkers.get(table.first_met(walker.name, way, ignored))
 
     def _next_strip(self, walker: Walker, now: float) -> Strip | None:
         if walker.pair is not None and walker.is_towed and not walker.request.needs_floor:
@@ -570,18 +602,18 @@ class TrafficController:
         if metres > REFILL_M or not (is_walking and walker.can_be_led):
             return None
         last = self.dispatcher.last_step(walker)
-        for before, step in zip(plan[held - 1 :], plan[held:], strict=False):
+        for before, step in itertools.pairwise(itertools.islice(plan, held - 1, None)):
             if metres > AHEAD_M or before is last:
                 break
             if self._now + metres / walker.request.speed < step.not_before:
-                ahead = (x.robot for one in plan[held:] for x in self._table.ahead_of(one))
-                walker.waits_for = next(ahead, '')
+                ahead = self._table.ahead_of(plan[held], or_later=True)
+                walker.waits_for = ahead[0].robot if ahead else ''
                 if walker.waits_for:
                     break
-            first = next(self._table.ahead_of(step), None)
-            walker.waits_for = (
-                first.robot if first else self._in_the_way(walker, (step.a, step.b), TRACK_M, True)
-            )
+            if ahead := self._table.ahead_of(step):
+                walker.waits_for = ahead[0].robot
+            else:
+                walker.waits_for = self._in_the_way(walker, (step.a, step.b), TRACK_M, True)
             if walker.waits_for:
                 if metres < CLOSES_UP_M and (end := self._free_part(walker, step)) is not None:
                     self._table.split(step, end)
@@ -596,12 +628,13 @@ class TrafficController:
         """How far a robot can walk into a step that is not free as a whole."""
         graph, level, end = self._graph, walker.request.held.level, None
         parts = int(abs(step.b - step.a) / PART_M)
-        earlier = list(self._table.ahead_of(step))
+        earlier = self._table.ahead_of(step)
         for number in range(1, parts):
             at = step.a + (step.b - step.a) * number / parts
             (at,) = graph.line(graph.strip(level, [at], 0.0))
             part = Step(walker.name, step.a, at, room_m=step.room_m + 0.02, train=step.train)
-            if any(self._table.touch(part, other) for other in earlier):
+            part.clear_m = step.clear_m
+            if self._table.touched([part], earlier):
                 break
             if self._in_the_way(walker, (step.a, at), TRACK_M + 0.02, False):
                 break

@@ -8,13 +8,14 @@ Nobody can pass a robot there, so each visitor must walk in and out again before
 
 from __future__ import annotations
 
-from functools import cached_property
+from collections.abc import Iterable
 from typing import NamedTuple
 
 import numpy as np
 
 from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import FloorGraph
+from muster.core.floor.work import Work
 
 DEEP_M = 6.0
 """[m] from the nearest waiting spot from which a dead end counts as deep."""
@@ -45,24 +46,25 @@ class DeadEnds:
             self._found[spot] = self._examine(spot)
         return self._found[spot]
 
-    @cached_property
-    def _waiting_spots(self) -> dict[int, float]:
-        spots = range(len(self.graph.spots))
-        return {spot: 0.0 for spot in spots if not self.graph.is_on_lane(spot)}
-
-    @cached_property
-    def _to_waiting_m(self) -> Floats:
-        return self.graph.distances(self.graph.arc_lengths(), self._waiting_spots)
+    def learn(self, points: Iterable[complex], work: Work) -> None:
+        """Examine some points ahead of `at`; SliceSpentError if that needs further rounds."""
+        graph = self.graph
+        for point in points:
+            spot = graph.spot_at.get(point)
+            if spot is not None and spot not in self._found and graph.to_waiting_m[spot] >= DEEP_M:
+                self.at(point)
+                work.add(2 * graph.distances_us)
+                work.stop_if_spent()
 
     def _examine(self, spot: int) -> DeadEnd | None:
         """A spot is in a dead end if a body halfway to the nearest waiting spot shuts it in."""
-        graph, depth_m = self.graph, float(self._to_waiting_m[spot])
+        graph, depth_m = self.graph, float(self.graph.to_waiting_m[spot])
         if not DEEP_M <= depth_m < np.inf:
             return None
         lengths = graph.arc_lengths()
-        metres = graph.distances(lengths, {spot: 0.0})
-        halfway = graph.spots[int(np.maximum(metres, self._to_waiting_m).argmin())]
+        metres = graph.distances(lengths, [spot])
+        halfway = graph.spots[int(np.maximum(metres, graph.to_waiting_m).argmin())]
         blocked = graph.conflicts(halfway, halfway, graph.config.spacing_m)
         lengths.reshape(-1, 2)[[key for key in blocked if key < graph.moves]] = np.inf
-        is_shut_in = np.isinf(graph.distances(lengths, self._waiting_spots)[spot])
+        is_shut_in = np.isinf(graph.distances(lengths, graph.waiting_spots)[spot])
         return DeadEnd(depth_m, metres) if is_shut_in else None

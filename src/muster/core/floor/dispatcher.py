@@ -11,42 +11,36 @@ argument why this ends with everybody served.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
-from functools import lru_cache, partial
 
 import numpy as np
-from msgspec import structs
 
-from muster.core.floor.carrying.search import PairSearch
-from muster.core.floor.config import TRACK_M, WIDE_M
+from muster.core.floor import improvement
+from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats, segments
-from muster.core.floor.graph import ANY_ZONE, BARRED_M, NEVER_S, ON_LANE_S, FloorGraph
-from muster.core.floor.long_waits import PULL, waiting_query, with_waits_beside_lanes
-from muster.core.floor.messages import FloorRequest
-from muster.core.floor.rule_costs import RuleCosts
-from muster.core.floor.search import MOST_VISITS, Query, Search
-from muster.core.floor.timetable import Step, Timetable
+from muster.core.floor.graph import ANY_ZONE, NEVER_S, FloorGraph
+from muster.core.floor.kernels.arrays import MOST_STAGES
+from muster.core.floor.long_waits import waiting_query, with_waits_beside_lanes
+from muster.core.floor.planner import HANDOVER_S, Planner
+from muster.core.floor.search import Query
+from muster.core.floor.spots import Ints
+from muster.core.floor.steps import Step, Way
+from muster.core.floor.timetable import Timetable
 from muster.core.floor.walker import Walker
+from muster.core.floor.work import SliceSpentError, Work
 from muster.core.site.rules import RouteConditions
-from muster.core.types import OBSTACLE, RobotId
+from muster.core.types import RobotId
 
-VISITS_PER_ROUND = 3000
-"""Search effort after which further robots wait for the next round."""
-REVIEW_VISITS = 2500
-"""Search effort for a quicker route."""
-RETRY_S, REVIEW_S = 0.7, 2.0
-"""[s] between attempts for a robot without a route, and between looks for a quicker one."""
-GAIN_S = 1.0
-"""[s] of waiting from which a quicker route is looked for, and by which it must be quicker."""
-PAUSES, MOST_PAUSE_S = (0.0, 0.5, 0.2), 20.0
-"""Shares of a robot's wait for which the others are taken to pause, in turn, and the most [s]."""
-YIELDS_S = 40.0
-"""[s] by which a robot may be delayed for the team's gain, on the way to one set of goals."""
-LATE_S = 4.0
-"""[s] by which a robot with a new goal may hold up those who were to follow it."""
-HANDOVER_S = 1.0
-"""[s] at a goal until a robot has its next one."""
+RETRY_S = 0.7
+"""[s] between attempts for a robot without a route."""
+LEAVE_S = 2.0
+"""[s] between looks whether an idle robot stands in an area that is forbidden to it."""
+MOST_SHARE = 3.0
+"""Of its usual work, that a search may take after earlier ones were given up."""
+REVIEW_SLICES = 0.5
+"""The share of a round's work after which no quicker plans are looked for."""
 PATIENCE_S = 5.0
 """[s] for which a robot that cannot be moved keeps the rest of its plan."""
 STUCK_S = 5.0
@@ -59,8 +53,6 @@ IN_THE_WAY_S = 500.0
 """The cost of waiting on a route that is to be cleared."""
 NOT_PARKING_S = 50.0
 """[s] that an idle robot walks to a parking place."""
-BLOCKER_M = 200.0
-"""[m] that a route may be longer in order to avoid a reported obstacle."""
 BESIDE_M = 2.5
 """[m] from a goal within which a robot counts as being there with its crew."""
 
@@ -69,28 +61,29 @@ class Dispatcher:
     """Keeps a timetable in line with what robots want."""
 
     def __init__(
-        self, graph: FloorGraph, table: Timetable, walkers: Mapping[RobotId, Walker]
+        self, graph: FloorGraph, table: Timetable, walkers: Mapping[RobotId, Walker], work: Work
     ) -> None:
-        self.visits = 0
-        """The effort of all searches so far."""
-        self._graph, self._table, self._walkers = graph, table, walkers
-        self._rules = lru_cache(32)(partial(RuleCosts, graph))
-        self._conditions = RouteConditions()
-        self._metres: dict[tuple[str, float, bytes, int], Floats] = {}
-        self._timed_at = self._now = -math.inf
-
-    def rules(self, request: FloorRequest) -> RuleCosts:
-        """The costs of rules and walls for a body of a request's size."""
-        return self._rules(0 if request.is_fallen else request.radius_cm)
+        self.is_behind = False
+        """The last round had no time for all robots that lack a plan."""
+        self._graph, self._table, self._walkers, self._work = graph, table, walkers, work
+        self._planner = Planner(graph, table, walkers, work)
+        self.rules = self._planner.costs.rules
+        self._now = -math.inf
+        self._pass_at = math.inf
+        """When the pass through the queue began, if that has taken more than one round."""
 
     def heed(self, conditions: RouteConditions) -> None:
-        """Plan with these closed lanes and obstacles from now on."""
-        obstacles = tuple(one for one in conditions.blockers if one.cause == OBSTACLE)
-        conditions = RouteConditions(conditions.closed, obstacles)
-        if conditions != self._conditions:
-            self._conditions, self._metres = conditions, {}
-            for walker in self._walkers.values():
+        """Plan with these closed lanes and obstacles from now on. Plans that they do not touch
+        stay."""
+        if (change := self._planner.costs.heed(conditions)) is None:
+            return
+        dearer, has_new_routes = set(change[0].tolist()), change[1]
+        for walker in self._walkers.values():
+            plan = self._table.plans[walker.name]
+            is_touched = any(step.arc in dearer for step in plan if not step.is_held)
+            if is_touched or not self.serves_goals(walker):
                 self.drop_plan(walker)
+            walker.has_new_routes |= has_new_routes
 
     def drop_plan(self, walker: Walker) -> None:
         """End a robot's plan where its floor ends."""
@@ -98,41 +91,68 @@ class Dispatcher:
         walker.waits_for_goals, walker.makes_room, walker.plans_at = [], False, -math.inf
 
     def round(self, now: float, is_settling: bool) -> None:
-        """Mend broken plans, and make or improve those that are due.
+        """Mend broken plans, and make or improve those that are due, for one slice of work.
 
         Parameters
         ----------
         is_settling : some robots are about to become movable, so new plans had better wait.
         """
-        self._now, budget = now, self.visits + VISITS_PER_ROUND
+        self._now = self._planner.now = now
+        work, self.is_behind = self._work, False
         for walker in self._walkers.values():
             self._drop_needless(walker)
-        while name := next(self._table.stranded(), ''):
-            self._mend(self._walkers[name], may_search=self.visits < budget)
+        while stranded := self._table.stranded():
+            self._mend(self._walkers[stranded[0]])
         for walker in self._walkers.values():
-            if walker.request.rules and self.visits < budget:
-                self._leave_forbidden_floor(walker)
+            if walker.request.rules and not work.is_spent:
+                with suppress(SliceSpentError):
+                    self._leave_forbidden_floor(walker)
+        if is_settling:
+            return
         led = [one for one in self._walkers.values() if one.goals and one.can_be_led]
-        served = {walker: self.serves_goals(walker) for walker in led}
-        due = [one for one in led if now >= one.plans_at]
-        last = max((one.rank for one in due if not served[one]), default=None)
-        queued = (x for x in led if not served[x] and x.fails_since == math.inf and x not in due)
-        due += [one for one in queued if last and one.rank < last]  # nobody jumps a queue
-        for walker in sorted(due, key=lambda one: (served[one], one.rank)):
-            if self.visits >= budget or is_settling:
+        unserved = sorted((x for x in led if not self.serves_goals(x)), key=lambda x: x.rank)
+        served = [one for one in led if now >= one.plans_at and one not in unserved]
+        for number, walker in enumerate(self._due(unserved)):
+            # Each round plans one robot at least, unless mending has taken far too long.
+            if work.slices >= (1.0 if number else 2.5) or not self._try(self._plan, walker):
+                self.is_behind = True
                 return
-            if served[walker]:
-                self._improve(walker)
-            else:
-                self._plan(walker)
+            walker.planned_at = now
+        self._pass_at = math.inf
+        for walker in sorted(served, key=lambda one: (one.plans_at, one.rank)):
+            if work.slices >= REVIEW_SLICES:
+                return
+            if self.serves_goals(walker):
+                self._try(self._review, walker)
+
+    def _due(self, queue: Sequence[Walker]) -> list[Walker]:
+        """Those of the robots without a plan to their goals that are due. Nobody jumps the queue,
+        so those before them are tried too. Each is tried once in a pass."""
+        now, self._pass_at = self._now, min(self._pass_at, self._now)
+        last = max((n for n, one in enumerate(queue) if now >= one.plans_at), default=-1)
+        due = (x for x in queue[: last + 1] if now >= x.plans_at or x.fails_since == math.inf)
+        return [one for one in due if one.planned_at < self._pass_at]
+
+    def _try(self, plan: Callable[[Walker], None], walker: Walker) -> bool:
+        """Returns False if the robot's planning must go on in the next round."""
+        plans_at = walker.plans_at
+        try:
+            plan(walker)
+        except SliceSpentError:
+            walker.plans_at = min(plans_at, self._now)
+            return False
+        return True
+
+    def _review(self, walker: Walker) -> None:
+        improvement.review(self._planner, walker)
 
     def serves_goals(self, walker: Walker) -> bool:
         """Whether a robot's plan leads to its next goal."""
-        return self._goal_index(walker) is not None
+        return self._planner.goal_index(walker) is not None
 
     def last_step(self, walker: Walker) -> Step | None:
         """The step with which a robot's plan has passed all its goals in turn, if it does."""
-        index = self._goal_index(walker)
+        index = self._planner.goal_index(walker)
         step = None if index is None else self._table.plans[walker.name][index]
         return step if step is not None and step.b == walker.stops[-1] else None
 
@@ -142,112 +162,67 @@ class Dispatcher:
         if walker.is_vehicle:
             room_m = walker.request.held.room_m + 0.05
         way = [Step(walker.name, a, b, room_m=room_m) for a, b in segments(line)]
-        self._retime()
-        self._make_room([x for x in self._ending_on(way) if x is not walker], way)
+        self._planner.retime()
+        with suppress(SliceSpentError):
+            self._make_room(self._ending_on(walker, way), way)
 
     # Which plans stay
 
     def _drop_needless(self, walker: Walker) -> None:
-        plan = self._table.plans[walker.name]
-        walker.busy_since = math.inf if walker.can_be_led else min(walker.busy_since, self._now)
+        plan, can_be_led = self._table.plans[walker.name], walker.can_be_led
+        walker.busy_since = math.inf if can_be_led else min(walker.busy_since, self._now)
         if plan[-1].is_held:
             walker.makes_room &= plan[0].a != plan[-1].b
-        elif not walker.can_be_led:
+        elif not can_be_led:
             is_gone = walker.is_silent or (walker.goals and not walker.is_led)
             if is_gone or self._now - walker.busy_since > PATIENCE_S:
                 self.drop_plan(walker)
         elif walker.can_make_room and not walker.makes_room:
-            held = (step for step in plan if step.is_held)
-            walker.makes_room = any(not x.is_held for step in held for x in step.conflicts)
+            held = plan[: self._table.held(walker.name)]
+            conflicts = (other for step in held for other in self._table.conflicts(step))
+            walker.makes_room = any(not other.is_held for other in conflicts)
             if not walker.makes_room:
                 self.drop_plan(walker)
 
-    def _goal_index(self, walker: Walker) -> int | None:
-        """Which step of its plan ends at the last of a robot's goals that the plan is for."""
-        goals, stage = walker.stops, 0
-        for index, step in enumerate(self._table.plans[walker.name] if goals else ()):
-            if step.b == goals[stage]:
-                if step.stay_s is not None:
-                    return index
-                stage = min(stage + 1, len(goals) - 1)
-        return None
-
-    def _mend(self, walker: Walker, may_search: bool) -> None:
+    def _mend(self, walker: Walker) -> None:
         """Replace a plan that leads through a robot which will not move."""
-        query, steps = None, None
-        if may_search and walker.can_be_led and self.serves_goals(walker):
-            self._retime(walker.name)
-            self._restore_order(walker)
-            if (query := self._query(walker)) is not None:
-                steps = self._search(query)
-        if query is None or steps is None:
-            self.drop_plan(walker)
-        else:
-            self._adopt(walker, query, steps)
-            if walker.name in self._table.stranded():
-                self.drop_plan(walker)
+        planner = self._planner
+        if not self._work.is_spent and walker.can_be_led and self.serves_goals(walker):
+            with suppress(SliceSpentError):
+                planner.retime(walker.name)
+                self._restore_order(walker)
+                query = planner.query(walker)
+                if query is not None and (steps := planner.search(query)) is not None:
+                    self._adopt(walker, query, steps)
+                    if walker.name not in self._table.stranded():
+                        return
+        self.drop_plan(walker)
 
     # New plans
 
-    def _improve(self, walker: Walker) -> None:
-        """Look for a quicker plan for a robot that is held up, as if the others paused for a
-        while.
-
-        It is kept if it saves the team time, and delays nobody beyond a bound.
-        """
-        walker.plans_at = self._now + REVIEW_S
-        self._retime()
-        table, index = self._table, self._goal_index(walker) or 0
-        plan, held = table.plans[walker.name], table.held(walker.name)
-        waits_s = plan[index].ends - self._now - sum(step.seconds for step in plan[: index + 1])
-        if index < held or waits_s < 2 * GAIN_S or walker.pair:
-            return
-        walker.reviews += 1
-        pause_s = min(MOST_PAUSE_S, waits_s * PAUSES[walker.reviews % len(PAUSES)])
-        before, times, old = self._arrivals(), table.times(), plan[held:]
-        table.retime(self._now, dict.fromkeys(table.plans.keys() - {walker.name}, pause_s))
-        query, by = self._query(walker), before[walker] - GAIN_S
-        steps = self._search(replace(query, by=by), REVIEW_VISITS) if query is not None else None
-        if query and steps and any(x.stay_s is not None and x.b == plan[index].b for x in steps):
-            steps = with_waits_beside_lanes(self._graph, self._search, query, steps)
-            for step in steps:
-                step.not_before -= pause_s
-            table.replace(walker.name, held, steps)
-            table.retime(self._now, {})
-            losses = {one: at - before[one] for one, at in self._arrivals().items()}
-            is_fair = all(one.yielded_s + loss <= YIELDS_S for one, loss in losses.items())
-            if is_fair and sum(losses.values()) < -GAIN_S:
-                for one, loss in losses.items():
-                    one.yielded_s += max(0.0, loss)
-                return
-            table.replace(walker.name, held, old)
-        table.restore(times)
-
-    def _arrivals(self) -> dict[Walker, float]:
-        """When each robot with a plan through its goals is expected at the last of them."""
-        found = ((one, self._goal_index(one)) for one in self._walkers.values())
-        return {one: self._table.plans[one.name][n].ends for one, n in found if n is not None}
-
     def _plan(self, walker: Walker) -> None:
-        walker.plans_at, walker.is_beside = self._now + RETRY_S, False
-        rest = self._rest_query(walker)
-        open_floor = [self._to(goal, rest) for goal in walker.goals]
-        if not self._connects(rest, walker.goals, open_floor):
-            walker.must_steer_until, walker.checks_at = self._now + OWN_WAY_S, -math.inf
-            return
+        planner, walker.plans_at, walker.is_beside = self._planner, self._now + RETRY_S, False
+        rest = planner.rest_query(walker)
+        goals = walker.goals[:MOST_STAGES]
+        open_floor = [planner.to(goal, rest) for goal in goals]
+        for start, to_goal in zip((rest.start, *goals), open_floor, strict=False):
+            if to_goal[planner.first_spots(start, rest)].min(initial=math.inf) == math.inf:
+                walker.must_steer_until, walker.checks_at = self._now + OWN_WAY_S, -math.inf
+                return
         if walker.waits_for_goals != walker.goals:
             self._restore_order(walker)
         if is_taken := bool(mate := self._mate_on_goal(walker)):
             walker.waits_for = mate
-        query = None if is_taken or walker.request.waits else self._query(walker)
+        query = None if is_taken or walker.request.waits else planner.query(walker)
         if query is None:
             walker.fails_since = math.inf
             self._wait(walker, open_floor[0], is_close=is_taken)
             return
-        self._retime(walker.name)
-        way = self._lead(walker, replace(query, at=self._rest_query(walker).at))
+        planner.retime(walker.name)
+        last = self._table.plans[walker.name][self._table.held(walker.name) - 1]
+        way = self._lead(walker, replace(query, at=planner.start_time(last)))
         if way is not None:
-            in_the_way = (x.name for x in self._ending_on(way) if x is not walker)
+            in_the_way = (one.name for one in self._ending_on(walker, way))
             walker.waits_for = next(in_the_way, walker.waits_for)
             self._note_failure(walker, way)
             walker.plans_at += min(2.0, (self._now - walker.fails_since) / 5)
@@ -262,7 +237,7 @@ class Dispatcher:
         """
         if walker.fails_since == math.inf:
             walker.fails_since, walker.keeps_clear = self._now, set()
-        near = self._spots_near(way, walker)
+        near = set(self._spots_near(way, walker).tolist())
         walker.keeps_clear.update(
             filter(self._graph.is_on_lane, near) if walker.keeps_clear else near
         )
@@ -270,40 +245,46 @@ class Dispatcher:
     def _restore_order(self, walker: Walker) -> None:
         """Drop the plans of robots that rank lower and are to stay at one of a robot's goals,
         unless they get there before it could. A more urgent robot passes short visits too."""
+        planner, rank = self._planner, walker.rank
+        claimants = planner.claimants(walker.stops)
         for other in self._walkers.values():
-            if other.rank <= walker.rank:
+            is_claimant = other.name in claimants and not planner.is_movable(other)
+            if not (is_claimant or self._are_rivals(walker, other)) or other.rank <= rank:
                 continue
             end: Step | None = self._table.plans[other.name][-1]
-            if not self._claims(other, walker.stops) or self._is_movable(other):
-                is_passed = walker.rank.outranks(other.rank) and self._are_rivals(walker, other)
-                end = self.last_step(other) if is_passed and other.can_be_led else None
+            if not is_claimant:
+                is_passed = rank.outranks(other.rank) and other.can_be_led
+                end = self.last_step(other) if is_passed else None
             if end is not None and not end.is_held:
-                query = self._rest_query(walker)
-                metres, spots = self._to(end.b, query), self._spots_at(query.start, query)
-                if any(query.at + metres[spot] / query.speed < end.ends for spot in spots):
+                query = planner.rest_query(walker)
+                metres = planner.to(end.b, query)[planner.spots_at(query.start, query)]
+                if (query.at + metres / query.speed < self._table.ends(end)).any():
                     self.drop_plan(other)
 
     def _are_rivals(self, walker: Walker, other: Walker) -> bool:
         """Whether another robot's last goal is one of a robot's own."""
-        spacing_m = self._table.spacing_m
-        return any(abs(a - b) < spacing_m for a in walker.stops for b in other.stops[-1:])
+        if not other.stops:
+            return False
+        goal, spacing_m = other.goals[-1], self._table.spacing_m
+        return any(abs(at - goal) < spacing_m for at in walker.stops)
 
     def _note_overtaking(self, walker: Walker) -> None:
         """Count a robot's new plan against those that asked for its goal before it."""
         for other in self._walkers.values():
-            is_earlier = other.wants_since < walker.wants_since and self._are_rivals(other, walker)
-            if is_earlier and not self.serves_goals(other):
+            is_earlier = other.wants_since < walker.wants_since and not self.serves_goals(other)
+            if is_earlier and self._are_rivals(other, walker):
                 other.overtaken_by.add((walker.name, walker.wants_since))
-
-    def _claims(self, walker: Walker, goals: Sequence[complex]) -> bool:
-        """Whether a robot's plan ends with a long stay at one of some goals."""
-        end, stays = self._table.plans[walker.name][-1], (Step('', at, at) for at in goals)
-        return walker.stays_long and any(self._table.passes_end(stay, end) for stay in stays)
 
     def _lead(self, walker: Walker, query: Query) -> list[Step] | None:
         """Give a robot a plan through its goals. If that fails, return the route that it needs."""
-        others = (x for x in self._walkers.values() if x is not walker and self._is_movable(x))
-        steps = self._search(replace(query, movable={x.name for x in others}))
+        planner = self._planner
+        others = [
+            x.name for x in self._walkers.values() if x is not walker and planner.is_movable(x)
+        ]
+        self._work.add(4.0 * len(self._walkers))
+        steps = planner.search(replace(query, movable=others), walker.search_share)
+        is_cut = steps is None and planner.searches.was_cut
+        walker.search_share = min(2 * walker.search_share, MOST_SHARE) if is_cut else 1.0
         if steps is None:
             self._drop_if_stale(walker)
             self._note_if_too_long(walker, query)
@@ -313,7 +294,7 @@ class Dispatcher:
         wanted = steps
         for part in (count, len(wanted)) if self._blockers(walker, wanted) else ():
             self._make_room(self._blockers(walker, wanted[:part]), way[: part or 1])
-            if (steps := self._search(query)) is not None:
+            if (steps := planner.search(query)) is not None or self._work.slices > 2.5:
                 break
         if steps is None:
             return way
@@ -322,14 +303,13 @@ class Dispatcher:
 
     def _note_if_too_long(self, walker: Walker, query: Query) -> None:
         """Note that a pair which stands would have no route even if it were alone on the site."""
-        pair, plan = walker.pair, self._table.plans[walker.name]
+        planner, pair, plan = self._planner, walker.pair, self._table.plans[walker.name]
         if pair is not None and plan[0].a == plan[-1].b and not pair.has_no_route:
-            metres = self._arc_metres(walker.request.zone, walker)
-            alone = replace(query, metres=metres, obstacles=(), movable=())
-            alone = replace(alone, to_goals=[self._to(goal, alone) for goal in query.goals])
-            search = PairSearch(self._graph, Timetable(self._graph), alone)
-            pair.has_no_route = search.run() is None
-            self.visits += search.visits
+            costs = planner.arc_costs(walker, walker.request.zone)
+            alone = replace(query, costs=costs, obstacles=(), movable=())
+            alone = replace(alone, to_goals=[planner.to(goal, alone) for goal in query.goals])
+            empty = Timetable(self._graph, self._work)
+            pair.has_no_route = planner.searches.run(empty, alone, MOST_SHARE) is None
 
     def _drop_if_stale(self, walker: Walker) -> None:
         """Drop a plan that was made for other goals."""
@@ -339,23 +319,24 @@ class Dispatcher:
             walker.plans_at = plans_at
 
     def _adopt(self, walker: Walker, query: Query, steps: list[Step]) -> None:
+        table = self._table
         if walker.pair is None:
-            steps = with_waits_beside_lanes(self._graph, self._search, query, steps)
+            steps = with_waits_beside_lanes(self._planner, query, steps)
         else:
             walker.pair.has_turned = walker.pair.has_no_route = False
-        held = self._table.held(walker.name)
-        last = self._table.plans[walker.name][held - 1]
-        is_there = all(step.stay_s is None for step in steps)
-        last.stay_s = self._stay_s(walker) if is_there else None
-        self._table.replace(walker.name, held, steps)
+        held, is_there = table.held(walker.name), all(step.stay_s is None for step in steps)
+        stay_s = walker.request.stay_s + HANDOVER_S if is_there else None
+        table.set_stay(table.plans[walker.name][held - 1], stay_s)
+        table.replace(walker.name, held, steps)
         walker.waits_for_goals, walker.fails_since, walker.waits_for = [], math.inf, ''
-        walker.plans_at, walker.makes_room = self._now + REVIEW_S, False
+        walker.plans_at, walker.makes_room = self._now, False
+        walker.has_new_routes = False
         self._note_overtaking(walker)
 
     def _wait(
         self,
         walker: Walker,
-        to_goal: list[float],
+        to_goal: Floats,
         in_the_way: Collection[int] = (),
         is_close: bool = False,
     ) -> None:
@@ -373,15 +354,10 @@ class Dispatcher:
         if not (is_due or is_far or end in in_the_way or self._graph.is_on_lane(end)):
             return
         walker.moves_up_at = self._now + MOVE_UP_S
-        self._retime(walker.name)
-        query, rest_s = self._rest_query(walker), self._graph.rest_s
-
-        def harm_s(spot: int) -> float:
-            if is_close:
-                return 2 * PULL * min(to_goal[spot], 1e4) / query.speed
-            return rest_s[spot] + IN_THE_WAY_S * (spot in in_the_way)
-
-        steps = self._search(waiting_query(query, to_goal, harm_s))
+        self._planner.retime(walker.name)
+        query, harm_s = self._planner.rest_query(walker), self._graph.rest_s.copy()
+        harm_s[list(in_the_way)] += IN_THE_WAY_S
+        steps = self._planner.search(waiting_query(query, to_goal, None if is_close else harm_s))
         if steps is None:
             self._drop_if_stale(walker)
             return
@@ -394,82 +370,85 @@ class Dispatcher:
         """Send an idle robot out of an area that has begun around it."""
         if not (walker.can_make_room and walker.can_be_led) or self._now < walker.plans_at:
             return
-        walker.plans_at, end = self._now + REVIEW_S, self._table.plans[walker.name][-1].b
+        walker.plans_at, end = self._now + LEAVE_S, self._table.plans[walker.name][-1].b
         if not self.rules(walker.request).is_near(walker.request, [end], -TRACK_M / 2):
             return
-        self._retime(walker.name)
+        self._planner.retime(walker.name)
         if self._step_aside(walker, ()):
             walker.fails_since = math.inf
         else:
             walker.fails_since = min(walker.fails_since, self._now)
             self._clear_lanes(walker, ())
 
-    def _is_movable(self, walker: Walker) -> bool:
-        """Whether the end of its plan is where it merely waits."""
-        end = self._table.plans[walker.name][-1]
-        return walker.can_be_led and not (walker.stays_long and walker.goals[-1:] == [end.b])
+    def _ends(self, walker: Walker) -> list[Step]:
+        """The last steps of the plans of all other robots."""
+        return [plan[-1] for name, plan in self._table.plans.items() if name != walker.name]
 
     def _blockers(self, walker: Walker, steps: Sequence[Step]) -> list[Walker]:
         """The robots whose plans end in the way of some steps before those are taken."""
-        found = []
-        for other in self._walkers.values():
-            end = self._table.plans[other.name][-1]
-            is_last = (x is steps[-1] or end.is_held or x.starts > end.starts for x in steps)
-            if not (other is walker or other.is_towed) and any(
-                is_later and self._table.passes_end(x, end, 0.01)
-                for x, is_later in zip(steps, is_last, strict=True)
-            ):
-                found.append(other)
+        ends, found = self._ends(walker), []
+        passes, _ = self._table.meetings(Way.of(steps), ends, True, 0.01)
+        for index in np.flatnonzero(passes >= 0):
+            end, step = ends[index], steps[passes[index]]
+            is_later = step is steps[-1] or end.is_held or step.starts > self._table.starts(end)
+            if is_later and not self._walkers[end.robot].is_towed:
+                found.append(self._walkers[end.robot])
         return found
 
-    def _ending_on(self, way: Sequence[Step]) -> list[Walker]:
-        plans, passes = self._table.plans.items(), self._table.passes_end
-        near = (name for name, plan in plans if any(passes(x, plan[-1], 0.01) for x in way))
-        return [self._walkers[name] for name in near]
+    def _ending_on(self, walker: Walker, way: Sequence[Step]) -> list[Walker]:
+        ends = self._table.touched(way, self._ends(walker), True, 0.01)
+        return [self._walkers[end.robot] for end in ends]
 
     def _clear_lanes(self, walker: Walker, way: Sequence[Step]) -> None:
         """Make room for a robot that has failed to get a plan, now that it steps aside itself."""
-        blockers = self._ending_on(way)
+        blockers = self._ending_on(walker, way)
         if self._now - walker.fails_since > STUCK_S:
             graph, plans = self._graph, self._table.plans
-            others = (x for x in self._walkers.values() if x not in blockers)
+            others = (x for x in self._walkers.values() if x is not walker and x not in blockers)
             blockers += (
                 x for x in others if graph.is_on_lane(graph.spot_at.get(plans[x.name][-1].b))
             )
-        self._make_room([one for one in blockers if one is not walker], way)
+        self._make_room(blockers, way)
 
     def _make_room(self, blockers: Collection[Walker], way: Sequence[Step]) -> None:
-        """Move the ends of some plans off a route. Each that moves may let another out."""
-        left = [one for one in blockers if self._is_movable(one)]
+        """Move the ends of some plans off a route. Each that moves may let another out. If the
+        round is too short for all, those that have waited longest are tried first."""
+        left = sorted(filter(self._planner.is_movable, blockers), key=lambda x: x.sent_aside_at)
+        is_first = self._work.slices < 3.0
         while left:
-            stuck = [one for one in left if not self._step_aside(one, way)]
+            stuck = []
+            for one in left:
+                if self._work.slices > 2.0 and not is_first:
+                    return
+                is_first, one.sent_aside_at = False, self._now
+                if not self._step_aside(one, way):
+                    stuck.append(one)
             left = stuck if len(stuck) < len(left) else []
 
     def _step_aside(self, walker: Walker, way: Sequence[Step]) -> bool:
-        graph, index = self._graph, self._goal_index(walker)
-        in_the_way = self._spots_near(way, walker)
+        graph, planner, index = self._graph, self._planner, self._planner.goal_index(walker)
         kept = max(self._table.held(walker.name), 0 if index is None else index + 1)
-        parks = bool(graph.parking) and walker.can_make_room
-
-        def cost(spot: int) -> float:
-            if spot < 0 or spot in in_the_way or graph.rest_s[spot] >= NEVER_S:
-                return math.inf
-            return graph.rest_s[spot] + NOT_PARKING_S * (parks and spot not in graph.parking)
-
-        query = replace(self._rest_query(walker, kept), rest_s=cost, clears=way)
-        steps = self._search(query)
-        if steps is None and walker.can_make_room:  # its errand will queue for the zone
-            steps = self._search(replace(query, metres=self._arc_metres(ANY_ZONE, walker)))
+        rest_s = np.where(graph.rest_s < NEVER_S, graph.rest_s, math.inf)
+        if graph.parking and walker.can_make_room:
+            rest_s += NOT_PARKING_S
+            rest_s[list(graph.parking)] -= NOT_PARKING_S
+        rest_s[self._spots_near(way, walker)] = math.inf
+        query = planner.rest_query(walker, kept)
+        query = replace(query, rest_s=rest_s, off_graph_s=math.inf, clears=way)
+        steps = planner.search(query)
+        if steps is None and walker.can_make_room:  # Its errand will queue for the zone.
+            steps = planner.search(replace(query, costs=planner.arc_costs(walker, ANY_ZONE)))
         if steps is not None:
             self._table.replace(walker.name, kept, steps)
             walker.makes_room = walker.can_make_room
         return steps is not None
 
-    def _spots_near(self, way: Iterable[Step], walker: Walker) -> set[int]:
+    def _spots_near(self, way: Sequence[Step], walker: Walker) -> Ints:
         """The spots on which a robot would be in the way of some steps."""
-        graph, reach_m = self._graph, self._table.apart_m + walker.room_m
-        keys = (graph.conflicts(*leg, reach_m + x.room_m) for x in way for leg in x.sweep)
-        return {key - graph.moves for near in keys for key in near if key >= graph.moves}
+        legs = np.array([(*leg, x.room_m) for x in way for leg in x.sweep], complex).reshape(-1, 3)
+        self._work.add(100.0 + 5.0 * len(legs))
+        reach_m = self._table.apart_m + walker.room_m + legs[:, 2].real
+        return self._graph.spots_near(legs[:, 0], legs[:, 1], reach_m)
 
     def _mate_on_goal(self, walker: Walker) -> RobotId:
         """The robot of its crew that has taken a robot's goal; empty if there is none."""
@@ -481,166 +460,8 @@ class Dispatcher:
             at = self._table.plans[mate.name][-1].b
             if mate.goals:
                 at = mate.goals[-1] if self.serves_goals(mate) else complex(math.inf)
-            if self._table.meet((at, at), mate.room_m, (goal, goal), walker.room_m):
+            is_near = abs(at - goal) < self._table.apart_m + mate.room_m + walker.room_m
+            walls = self._graph.walls
+            if is_near and not walls.separate((at, at), mate.room_m, (goal, goal), walker.room_m):
                 return mate.name
         return ''
-
-    # Searches
-
-    def _retime(self, late: RobotId = '') -> None:
-        if late or self._timed_at != self._now:
-            self._timed_at = -math.inf if late else self._now
-            self._table.retime(self._now, {late: LATE_S})
-
-    def _search(self, query: Query, most_visits: int = MOST_VISITS) -> list[Step] | None:
-        search = (Search if query.train is None else PairSearch)(self._graph, self._table, query)
-        steps = search.run(most_visits)
-        self.visits += search.visits + 100
-        for step in steps or ():
-            step.ends = step.starts + step.seconds
-        return steps
-
-    def _stay_s(self, walker: Walker) -> float:
-        return walker.request.stay_s + HANDOVER_S
-
-    def _rest_query(self, walker: Walker, kept: int = 0) -> Query:
-        """The search for a spot to stay on, from the end of some steps or of the held ones."""
-        graph, request = self._graph, walker.request
-        last = self._table.plans[walker.name][(kept or self._table.held(walker.name)) - 1]
-        metres = self._arc_metres(request.zone, walker)
-        obstacles = graph.line(request.obstacles) if request.obstacles else []
-        if obstacles:
-            metres = metres.copy()
-            metres[[arc for at in obstacles for arc in graph.arcs_meeting(at)]] = np.inf
-        rest_s: Callable[[int], float] = lambda n: graph.rest_s[n] if n >= 0 else ON_LANE_S  # noqa: E731
-        return Query(
-            walker.name,
-            request.held.level,
-            last.b,
-            max(last.ends, self._now) + (0.0 if last.is_held else last.stay_s or 0.0),
-            (last.b - last.a) / abs(last.b - last.a) if last.a != last.b else 0,
-            request.speed,
-            metres,
-            (),
-            (),
-            self._stay_s(walker),
-            rest_s,
-            graph.to_rest_s,
-            obstacles=obstacles,
-            forbidden=self.rules(request).spots(request.rules),
-            links=partial(self.rules(request).links, request),
-            room_m=walker.room_m,
-            train=last.train and last.train.to(last.b),
-            load_half_m=walker.pair.half_m if walker.pair else 0.0,
-        )
-
-    def _query(self, walker: Walker) -> Query | None:
-        """The search for a plan through as many of a robot's goals as others do not bar."""
-        query, goals = self._rest_query(walker), walker.goals
-        for step in self._table.plans[walker.name][: self._table.held(walker.name)]:
-            if len(goals) > 1 and step.b == goals[0]:
-                goals = goals[1:]
-        metres, fixed = query.metres.copy(), self._fixed(walker)
-        barred_by = np.full(len(metres), -1)
-        for index, step in enumerate(fixed):
-            barred_by[self._arcs_barred_by(step, query)] = index
-        metres[barred_by >= 0] = np.inf
-        to_goals: list[list[float]] = []
-        for goal in goals:
-            stay = Step(walker.name, goal, goal, room_m=walker.room_m)
-            on_goal = [step for step in fixed if self._table.touch(stay, step)]
-            if not on_goal:
-                to_goals.append(self._to(goal, replace(query, metres=metres)))
-                if self._connects(query, goals, to_goals):
-                    continue
-                to_goals.pop()
-                dear = query.metres + BARRED_M * (barred_by >= 0)
-                to_goal = self._to(goal, replace(query, metres=dear))
-                starts = self._spots_at((query.start, *goals)[len(to_goals)], query)
-                if (arc := self._graph.first_barred(dear, to_goal, starts)) is not None:
-                    on_goal = [fixed[barred_by[arc]]]
-            nearest = min(on_goal or fixed, key=lambda x: abs(x.b - query.start), default=None)
-            walker.waits_for = nearest.robot if nearest else ''
-            break
-        if not to_goals:
-            return None
-        is_whole = len(to_goals) == len(goals)
-        return replace(
-            query,
-            goals=goals[: len(to_goals)],
-            to_goals=to_goals,
-            stay_s=query.stay_s if is_whole else 0.0,
-            ends_at_goal=walker.stays_long and is_whole,
-        )
-
-    def _arcs_barred_by(self, step: Step, query: Query) -> list[int]:
-        """The arcs that pass a step, except those by which a robot leaves a large body's floor."""
-        graph, table, walk = self._graph, self._table, partial(Step, '', room_m=query.room_m)
-        keys = table.keys_of(step, query.room_m)
-        arcs = [2 * key + side for key in keys if key < graph.moves for side in (0, 1)]
-        is_large = step.room_m > WIDE_M or step.train or query.train
-        if not is_large or not table.touch(walk(query.start, query.start), step):
-            return arcs
-        tails, heads = graph.arc_ends
-        walks = ((arc, walk(graph.spots[tails[arc]], graph.spots[heads[arc]])) for arc in arcs)
-        return [arc for arc, one in walks if not table.is_escape(one, step)]
-
-    def _fixed(self, walker: Walker) -> list[Step]:
-        """The steps at which other robots will stay for long, as far as they concern a robot."""
-        blocks = self._table.blocks.items()
-        fixed = [step for robot, steps in blocks if robot != walker.name for step in steps]
-        for other in self._walkers.values():
-            plan = self._table.plans[other.name]
-            if other is walker or other.is_towed or self._is_movable(other):
-                continue
-            if other.is_silent:
-                fixed += plan
-            elif plan[-1].is_held or self._claims(other, walker.goals):
-                fixed.append(plan[-1])
-        return fixed
-
-    def _arc_metres(self, zone: str, walker: Walker) -> Floats:
-        """For a pair, each arc costs what it does for the robot that is worse off on it."""
-        metres = self._own_metres(zone, walker.request)
-        if walker.pair is None:
-            return metres
-        follower = structs.replace(walker.pair.follower.request, speed=walker.request.speed)
-        return np.maximum(metres, self._own_metres(zone, follower))
-
-    def _own_metres(self, zone: str, request: FloorRequest) -> Floats:
-        speed, rules = request.speed, request.rules
-        if (key := (zone, speed, rules, request.radius_cm)) not in self._metres:
-            if len(self._metres) > 64:
-                self._metres.clear()
-            metres = self._graph.metres(self._conditions.closed, zone, speed)
-            for blocker in self._conditions.blockers:
-                metres[self._graph.arcs_meeting(self._graph.point(blocker.at))] += BLOCKER_M
-            self.rules(request).add_to(metres, rules, speed)
-            self._metres[key] = metres
-        return self._metres[key]
-
-    def _to(self, goal: complex, query: Query) -> list[float]:
-        """The metres from every spot to a goal."""
-        spots = self._graph.spots
-        targets = {
-            spot: abs(spots[spot] - goal) for spot in self._spots_at(goal, query, is_start=False)
-        }
-        return list(self._graph.distances(query.metres, targets).tolist())
-
-    def _spots_at(self, point: complex, query: Query, is_start: bool = True) -> Sequence[int]:
-        spot = self._graph.spot_at.get(point)
-        request = self._walkers[query.robot].request
-        return self.rules(request).links(request, point, is_start) if spot is None else (spot,)
-
-    def _connects(
-        self, query: Query, goals: Sequence[complex], to_goals: Sequence[Sequence[float]]
-    ) -> bool:
-        """Whether distances lead from the start through all goals."""
-        for at, to_goal in zip((query.start, *goals), to_goals, strict=False):
-            spots = list(self._spots_at(at, query))
-            if at == query.start and len(spots) == 1:  # it may have to step away from somebody
-                arcs = self._graph.arcs(spots[0])
-                spots += (arc.to for arc in arcs if query.metres[arc.number] < math.inf)
-            if all(math.isinf(to_goal[spot]) for spot in spots):
-                return False
-        return True

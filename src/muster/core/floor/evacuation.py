@@ -21,6 +21,7 @@ from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import ANY_ZONE, FloorGraph
 from muster.core.floor.messages import Evacuee, Refuge
 from muster.core.floor.walker import Walker
+from muster.core.floor.work import Work
 from muster.core.remedies import Remedy
 from muster.core.site.rules import Lane
 from muster.core.types import RobotId
@@ -38,27 +39,32 @@ UNREPORTED_S = 10.0
 class Refuges:
     """Kept by the traffic controller."""
 
-    def __init__(self, graph: FloorGraph) -> None:
+    def __init__(self, graph: FloorGraph, work: Work) -> None:
         self.answers: dict[RobotId, Refuge] = {}
-        self._graph = graph
+        self._graph, self._work = graph, work
         self._due = -math.inf
         self._asking: list[RobotId] = []
         self._basis: tuple[object, ...] = ()
         self._arcs: Floats = np.zeros(0)
         self._to: dict[complex, Floats] = {}
+        self._is_measuring = False
+        """The distances take several rounds, so it keeps their basis until it has them all."""
 
     def update(self, walkers: Collection[Walker], closed: Collection[Lane], now: float) -> None:
         """Give out the places of the first group, and those of the next to robots that can reach
-        none of the first."""
+        none of the first. After a SliceSpentError, the earlier answers stand."""
         left = {
             x: x.evacuee for x in walkers if x.evacuee and x.evacuee.places and not x.is_silent
         }
         asking = [one.name for one in left]
         if asking == self._asking and (not asking or now < self._due):
             return
-        self._asking, self._due, self.answers = asking, now + PERIOD_S, {}
-        self._heed([one for one in walkers if one not in left and _stays(one)], closed)
+        if not self._is_measuring:
+            self._heed([one for one in walkers if one not in left and _stays(one)], closed)
+        self._is_measuring = True
         options = {one: self._options(one, evacuee) for one, evacuee in left.items()}
+        self._asking, self._due, self.answers = asking, now + PERIOD_S, {}
+        self._is_measuring = False
         present = {one: self._graph.line(x.place)[0] for one, x in left.items() if x.place}
         given: dict[Walker, complex] = {}
         for one, at in present.items():
@@ -102,7 +108,9 @@ class Refuges:
     def _metres(self, spot: int, place: complex) -> float:
         graph = self._graph
         if place not in self._to:
-            self._to[place] = graph.distances(self._arcs, {graph.nearest_spot(place): 0.0})
+            self._to[place] = graph.distances(self._arcs, [graph.nearest_spot(place)])
+            self._work.add(graph.distances_us)
+            self._work.stop_if_spent()
         to_place = self._to[place]
         if to_place[spot] < BARRED_M:
             return float(to_place[spot])

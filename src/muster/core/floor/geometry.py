@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 from collections.abc import Iterable, Sequence
 from typing import TypeAlias
 
@@ -19,6 +20,8 @@ from muster.core.segments import to_segment as to_segment
 
 Floats: TypeAlias = NDArray[np.float64]
 Segment: TypeAlias = tuple[complex, complex]
+Box: TypeAlias = tuple[float, float, float, float]
+"""Its least x and y, and its greatest."""
 
 ON_M = 0.5
 """[m] from a segment within which a body would touch one that is on it."""
@@ -83,6 +86,17 @@ def prefix(line: Sequence[complex], metres: float) -> list[complex]:
         metres -= abs(b - a)
         kept.append(b)
     return kept
+
+
+def box_of(shapes: Iterable[tuple[Sequence[complex], float]]) -> Box:
+    """A box around some polylines, each with the room around it."""
+    west = south = math.inf
+    east = north = -math.inf
+    for line, room_m in shapes:
+        xs, ys = [at.real for at in line], [at.imag for at in line]
+        west, east = min(west, min(xs) - room_m), max(east, max(xs) + room_m)
+        south, north = min(south, min(ys) - room_m), max(north, max(ys) + room_m)
+    return west, south, east, north
 
 
 def between_all(a: complex, b: complex, c: Points, d: Points) -> Floats:

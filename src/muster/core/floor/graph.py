@@ -16,20 +16,16 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
-from numpy.typing import NDArray
+from numpy.typing import ArrayLike, NDArray
 
 from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.floor.geometry import Floats, Points, between_all, feet, leads_away, to_line
+from muster.core.floor.kernels.arrays import Network
+from muster.core.floor.kernels.intervals import descend
+from muster.core.floor.kernels.shapes import TOLERANCE_M
 from muster.core.floor.messages import Footprint, Strip
-from muster.core.floor.spots import (
-    ROOM_M,
-    Clearance,
-    Ints,
-    LanePieces,
-    as_xy,
-    beside_lanes,
-    least_along,
-)
+from muster.core.floor.moves import MOVE_M, Moves, moves_off_lanes
+from muster.core.floor.spots import ROOM_M, Ints, LanePieces, as_xy, beside_lanes, least_along
 from muster.core.floor.walls import Walls
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane
@@ -37,8 +33,6 @@ from muster.core.site.sizes import whole_cm
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D
 
-MOVE_M = 1.75
-"""[m] of the longest move between two spots."""
 ON_LANE_S = 60.0
 """[s] that a robot would walk in order not to wait on a lane."""
 NEAR_LANE_S = 3.0
@@ -47,9 +41,6 @@ NEVER_S = 1e4
 """The cost of waiting in a zone or at its mouth."""
 BARRED_M = 1e7
 """[m] that an arc past a robot which stays costs: more than any route that avoids all such."""
-TOLERANCE_M = 0.005
-"""[m] by which conflicts are overestimated, so that rounding hides none."""
-
 
 ANY_ZONE = '*'
 """In place of the name of the zone that a robot may walk in."""
@@ -71,7 +62,6 @@ class Arc(NamedTuple):
     move: int
     number: int
     """`2 * move`, plus 1 for the reverse direction."""
-    heading: complex
 
 
 class FloorGraph:
@@ -101,9 +91,7 @@ class FloorGraph:
         self.lanes = sorted(roadmap.lanes)
         self.rulebook = roadmap.rules.local
         self.spots: list[complex] = []
-        self._ends: list[tuple[int, int]] = []
-        self._follows: list[tuple[int, int, float]] = []
-        """A move, a lane whose rules it obeys, and the cosine of the angle between them."""
+        self._moves = Moves.none()
         self._lane_m: list[float] = []
         """From each spot to the nearest lane."""
         self._zone_moves: dict[str, list[int]] = {}
@@ -112,12 +100,19 @@ class FloorGraph:
             first = len(self.spots)
             self._lay_level(level, {name: at for name, at in poses.items() if at.level == level})
             self._spots_by_level[level] = range(first, len(self.spots))
-        self.moves = len(self._ends)
+        self.moves = len(self._moves.ends)
+        self.distances_us = 150.0 + 0.05 * self.moves
+        """[µs] of work for one call of `distances`."""
+        self.has_speed_limits = bool(roadmap.rules.speed_limits)
         self.spot_at = {point: number for number, point in enumerate(self.spots)}
         points = np.array(self.spots, dtype=np.complex128)
-        ends = np.array(self._ends, dtype=np.intp).reshape(-1, 2)
+        ends = self._moves.ends
         self._tails, self._heads = ends.ravel(), ends[:, ::-1].ravel()
         self._a, self._b = (np.concatenate((points[side], points)) for side in ends.T)
+        order = self._tails.argsort(kind='stable')
+        firsts = np.searchsorted(self._tails[order], np.arange(len(points) + 1))
+        numbers = (one.astype(np.int32) for one in (firsts, order, self._heads))
+        self.network = Network(points, *numbers, self._moves.clear_m)
         self._tree = scipy.spatial.KDTree(as_xy((self._a + self._b) / 2))
         self._spot_tree = scipy.spatial.KDTree(as_xy(points))
         self.conflicts = lru_cache(8192)(self._conflicts)
@@ -141,6 +136,11 @@ class FloorGraph:
             name: zones.at(poses[next(iter(lift.stops))])
             for name, lift in roadmap.rules.lifts.items()
         }
+
+    def prepare(self) -> None:
+        """Work out now what a new traffic controller would otherwise need first."""
+        for name in ('to_rest_s', 'to_waiting_m', 'arc_room_m', 'arcs_by_lane', '_ruled_arcs'):
+            getattr(self, name)
 
     # Coordinates
 
@@ -217,25 +217,40 @@ class FloorGraph:
 
     def arc_lengths(self) -> Floats:
         """[m] by arc, in a new array."""
-        return np.repeat(np.maximum(np.abs(self._b - self._a)[: self.moves], 0.01), 2)
+        return np.repeat(self._move_m, 2)
 
     def metres(self, closed: Collection[Lane], zone: str, speed: float) -> Floats:
         """The length of each arc; more under a speed limit, and infinite where it is forbidden."""
-        rules, lengths = self._roadmap.rules, np.abs(self._b - self._a)[: self.moves]
-        metres = self.arc_lengths()
-        is_ruled = closed or rules.one_way or rules.speed_limits
-        for move, number, cosine in self._follows if is_ruled else ():
-            ends = self.lanes[number]
-            for arc, along in ((2 * move, cosine), (2 * move + 1, -cosine)):
-                way = ends if along > 0 else ends[::-1]
-                if ends in closed or (abs(along) > 0.05 and way[::-1] in rules.one_way):
-                    metres[arc] = np.inf
-                elif limit := rules.speed_limits.get(way):
-                    metres[arc] = max(metres[arc], lengths[move] * speed / limit)
+        metres, (arcs, limits, forbidden) = self.arc_lengths(), self._ruled_arcs
+        np.maximum.at(metres, arcs, metres[arcs] * speed / limits)
+        metres[forbidden] = metres[self.arcs_of(closed)] = np.inf
         for name, moves in self._zone_moves.items():
             if zone not in (name, ANY_ZONE):
                 metres.reshape(-1, 2)[moves] = np.inf
         return metres
+
+    def arcs_of(self, lanes: Collection[Lane]) -> Ints:
+        """The arcs that obey the rules of some lanes."""
+        if not lanes:
+            return np.zeros(0, np.intp)
+        is_named = np.array([ends in lanes for ends in self.lanes], dtype=np.bool_)
+        moves = self._moves.ruled[is_named[self._moves.lanes]]
+        return np.concatenate((2 * moves, 2 * moves + 1))
+
+    @cached_property
+    def _move_m(self) -> Floats:
+        return np.asarray(np.maximum(np.abs(self._b - self._a)[: self.moves], 0.01))
+
+    @cached_property
+    def _ruled_arcs(self) -> tuple[Ints, Floats, Ints]:
+        """The arcs under a speed limit, their limits, and the arcs against a one-way lane."""
+        rules, (arcs, lanes, _) = self._roadmap.rules, self.arcs_by_lane
+        along = np.concatenate((self._moves.cosines, -self._moves.cosines))
+        ways = [way for ends in self.lanes for way in (ends[::-1], ends)]
+        own = 2 * lanes + (along > 0)
+        limits = np.array([rules.speed_limits.get(way) or 0.0 for way in ways])[own]
+        is_against = np.array([way[::-1] in rules.one_way for way in ways], dtype=np.bool_)[own]
+        return arcs[limits > 0], limits[limits > 0], arcs[is_against & (np.abs(along) > 0.05)]
 
     def room_along(self, level: str, a: Points, b: Points) -> Floats:
         """[m] from each of some segments of the graph's plane to the nearest solid thing."""
@@ -245,13 +260,11 @@ class FloorGraph:
     @cached_property
     def arc_room_m(self) -> tuple[Floats, Floats]:
         """By arc, the least distance to anything solid, and the distance at its start."""
-        least_m, start_m = np.zeros((2, len(self._tails)))
-        a, b = self._a[self.moves + self._tails], self._a[self.moves + self._heads]
+        at_spot, points = np.zeros(len(self.spots)), self.network.points
         for level, spots in self._spots_by_level.items():
-            own = (spots.start <= self._tails) & (self._tails < spots.stop)
-            least_m[own] = self.room_along(level, a[own], b[own])
-            start_m[own] = self.room_along(level, a[own], a[own])
-        return least_m, start_m
+            own = slice(spots.start, spots.stop)
+            at_spot[own] = self._room(level, points[own] - self._shift(level))
+        return np.repeat(self._moves.clear_m, 2), at_spot[self._tails]
 
     def arcs_meeting(self, obstacle: complex) -> list[int]:
         """The numbers of the arcs that lead to an obstacle."""
@@ -263,65 +276,96 @@ class FloorGraph:
             if meets(self.spots[self._tails[arc]], self.spots[self._heads[arc]], obstacle)
         ]
 
-    def distances(self, metres: Floats, targets: dict[int, float]) -> Floats:
+    def distances(
+        self, metres: Floats, targets: Sequence[int] | Ints, costs: ArrayLike = 0.0
+    ) -> Floats:
         """From every spot to the nearest of some spots, each of which adds its own cost."""
-        count, (order, tails, firsts) = len(self.spots), self._by_head
+        count, (arcs, tails) = len(self.spots), self._inward
         # The arcs are reversed, and one more node leads to the targets.
-        costs = np.concatenate((metres[order], np.array(list(targets.values())) + 1e-6))
-        tails = np.concatenate((tails, np.array(list(targets), dtype=np.int32)))
-        rows = np.append(firsts, np.int32(len(tails)))
-        reverse = scipy.sparse.csr_array((costs, tails, rows), shape=(count + 1, count + 1))
+        weights = np.concatenate((metres[arcs], np.full(len(targets), 1e-6) + costs))
+        tails = np.concatenate((tails, np.array(targets, dtype=np.int32)))
+        rows = np.append(self.network.firsts, np.int32(len(tails)))
+        reverse = scipy.sparse.csr_array((weights, tails, rows), shape=(count + 1, count + 1))
         return np.asarray(scipy.sparse.csgraph.dijkstra(reverse, indices=count)[:count])
 
-    def first_barred(
-        self, metres: Floats, to_goal: Floats | Sequence[float], starts: Iterable[int]
-    ) -> int | None:
-        """The first arc that costs `BARRED_M` on the best walk from some spots to a goal; None if
-        that walk has none, or if there is no walk."""
-        spot = min(starts, key=lambda one: to_goal[one], default=None)
-        while spot is not None and BARRED_M <= to_goal[spot] < np.inf:
-            arc = min(self.arcs(spot), key=lambda one: metres[one.number] + to_goal[one.to])
-            if metres[arc.number] >= BARRED_M:
-                return arc.number
-            spot = arc.to
-        return None
+    def parts(self, is_open: NDArray[np.bool_]) -> Ints:
+        """A label for each spot, which it shares with those that open arcs lead to and back."""
+        (arcs, tails), count = self._inward, len(self.spots)
+        kept = is_open[arcs]
+        rows = np.append(0, kept.cumsum())[self.network.firsts].astype(np.int32)
+        reverse = scipy.sparse.csr_array((np.ones(rows[-1]), tails[kept], rows), (count, count))
+        return np.asarray(scipy.sparse.csgraph.connected_components(reverse, True, 'strong')[1])
+
+    def walk(self, metres: Floats, to_goal: Floats, starts: Iterable[int]) -> Ints:
+        """The arcs of the best walk from some spots to a goal; none if there is no walk."""
+        spot, arcs = min(starts, key=to_goal.item, default=None), np.empty(len(to_goal), np.intp)
+        if spot is None or to_goal[spot] == np.inf:
+            return arcs[:0]
+        return arcs[: descend(self.network, metres, to_goal, spot, arcs)]
+
+    def first_barred(self, metres: Floats, to_goal: Floats, starts: Iterable[int]) -> int | None:
+        """The first arc of that walk which costs `BARRED_M`; None if it has none."""
+        arcs = self.walk(metres, to_goal, starts)
+        return next(iter(arcs[metres[arcs] >= BARRED_M].tolist()), None)
 
     @cached_property
-    def _by_head(self) -> tuple[Ints, NDArray[np.int32], NDArray[np.int32]]:
-        """The arcs in order of the spot that they lead to, their tails, and each spot's first."""
-        order = self._heads.argsort(kind='stable')
-        firsts = np.searchsorted(self._heads[order], np.arange(len(self.spots) + 1))
-        return order, self._tails[order].astype(np.int32), firsts.astype(np.int32)
+    def _inward(self) -> tuple[Ints, NDArray[np.int32]]:
+        """The arcs in order of the spot that they lead to, and the spots that they leave."""
+        arcs = self.network.arcs.astype(np.intp)
+        return arcs ^ 1, self.network.heads[arcs]
 
     @cached_property
-    def rest_s(self) -> list[float]:
+    def rest_s(self) -> Floats:
         """By spot, how much it harms others that a robot waits there, as seconds of walking."""
         spacing_m, lane_m = self.config.spacing_m, np.array(self._lane_m)
         costs = NEAR_LANE_S * np.maximum(0.0, 2 * spacing_m - lane_m)
         costs = np.where(lane_m < spacing_m, ON_LANE_S * (1 - 0.5 * lane_m / spacing_m), costs)
         costs[list(self.parking)] = 0.0
-        for move in itertools.chain.from_iterable(self._zone_moves.values()):
-            a, b = self._a[move], self._b[move]
-            costs[
-                [key - self.moves for key in self._within(a, b, spacing_m) if key >= self.moves]
-            ] = NEVER_S
-        return list(costs.tolist())
+        moves = list(itertools.chain.from_iterable(self._zone_moves.values()))
+        reach_m = np.full(len(moves), spacing_m - TOLERANCE_M)
+        costs[self.spots_near(self._a[moves], self._b[moves], reach_m)] = NEVER_S
+        return costs
 
     @cached_property
-    def to_rest_s(self) -> list[float]:
+    def to_rest_s(self) -> Floats:
         """By spot, a lower bound on the cost of walking to a spot and waiting there."""
-        seconds = self.arc_lengths() / 0.6
-        return list(self.distances(seconds, dict(enumerate(self.rest_s))).tolist())
+        return self.distances(self.arc_lengths() / 0.6, np.arange(len(self.spots)), self.rest_s)
+
+    @cached_property
+    def waiting_spots(self) -> Ints:
+        """Those on which a robot blocks no lane."""
+        return np.flatnonzero(self.rest_s < ON_LANE_S / 2)
+
+    @cached_property
+    def to_waiting_m(self) -> Floats:
+        """By spot, the walk to the nearest of those."""
+        return self.distances(self.arc_lengths(), self.waiting_spots)
 
     # Queries
 
     def is_on_lane(self, spot: int | None) -> bool:
         """Whether a robot on a spot blocks a lane. None stands for a point off the graph."""
-        return spot is None or self.rest_s[spot] >= ON_LANE_S / 2
+        return spot is None or self.rest_s.item(spot) >= ON_LANE_S / 2
 
     def nearest_spot(self, point: complex) -> int:
         """By straight distance, so it may be behind a wall."""
         return int(self._spot_tree.query((point.real, point.imag))[1])
+
+    def nearest_spots(self, points: Sequence[complex]) -> Ints:
+        """The same for several points."""
+        return np.asarray(self._spot_tree.query([(at.real, at.imag) for at in points])[1])
+
+    def spots_near(self, a: Points, b: Points, reach_m: Floats) -> Ints:
+        """The spots that are within its reach of any of some segments, perhaps more than once."""
+        rows, spots = _in_circles(self._spot_tree, (a + b) / 2, np.abs(b - a) / 2 + reach_m + 0.01)
+        points = self.network.points[spots]
+        metres = np.abs(points - feet(points, a[rows], b[rows]))
+        return np.asarray(spots[metres < reach_m[rows] + TOLERANCE_M])
+
+    def arcs_near(self, centres: Points, radii_m: Floats) -> Ints:
+        """In order, all arcs that enter one of some circles, and a few more."""
+        keys = np.unique(_in_circles(self._tree, centres, radii_m + MOVE_M / 2)[1])
+        return (2 * keys[keys < self.moves, None] + (0, 1)).ravel()
 
     def _conflicts(self, a: complex, b: complex, reach_m: float) -> dict[int, bool]:
         keys = np.array(self._within(a, b, reach_m + TOLERANCE_M), dtype=np.intp)
@@ -359,18 +403,9 @@ class FloorGraph:
         return ()
 
     def _arcs(self, spot: int) -> tuple[Arc, ...]:
-        order, firsts = self._by_tail
-        arcs = []
-        for number in order[firsts[spot] : firsts[spot + 1]].tolist():
-            to = int(self._heads[number])
-            step = self.spots[to] - self.spots[spot]
-            arcs.append(Arc(to, number // 2, number, step / abs(step) if step else 1))
-        return tuple(arcs)
-
-    @cached_property
-    def _by_tail(self) -> tuple[Ints, Ints]:
-        order = self._tails.argsort(kind='stable')
-        return order, np.searchsorted(self._tails[order], np.arange(len(self.spots) + 1))
+        _, firsts, arcs, heads, _ = self.network
+        numbers = arcs[firsts[spot] : firsts[spot + 1]].tolist()
+        return tuple(Arc(heads.item(number), number // 2, number) for number in numbers)
 
     @property
     def arc_ends(self) -> tuple[Ints, Ints]:
@@ -381,7 +416,7 @@ class FloorGraph:
     def arcs_by_lane(self) -> tuple[Ints, Ints, tuple[Points, Points]]:
         """One row for each arc and each lane whose rules it obeys: the arc, the number of the
         lane, and the ends of the lane in the map frame."""
-        moves, lanes = np.array([x[:2] for x in self._follows], dtype=np.intp).reshape(-1, 2).T
+        moves, lanes = self._moves.ruled, self._moves.lanes
         places = (self._roadmap.places[name] for ends in self.lanes for name in ends)
         ends = np.array([complex(at.x, at.y) for at in places], dtype=np.complex128).reshape(-1, 2)
         lanes = np.tile(lanes, 2)
@@ -389,7 +424,11 @@ class FloorGraph:
 
     def zone_spots(self, zone: str) -> set[int]:
         """The spots at the ends of the moves that touch a zone."""
-        return {spot for move in self._zone_moves.get(zone, ()) for spot in self._ends[move]}
+        return {
+            spot
+            for move in self._zone_moves.get(zone, ())
+            for spot in self._moves.ends[move].tolist()
+        }
 
     # Construction
 
@@ -420,80 +459,27 @@ class FloorGraph:
         own = [n for n, (a, b) in enumerate(self.lanes) if a in numbers and b in numbers]
         lanes = [(numbers[a], numbers[b]) for a, b in map(self.lanes.__getitem__, own)]
         pieces = LanePieces.of([complex(at.x, at.y) for at in poses.values()], lanes)
-        points, first, first_move = pieces.points, len(self.spots), len(self._ends)
-        ends = [(a, b) for a, b in pieces.ends.tolist()]
-        follows = [(move, lane, 1.0) for move, lane in enumerate(pieces.lanes.tolist())]
-        lane_m = np.zeros(len(points))
+        points, first, first_move = pieces.points, len(self.spots), len(self._moves.ends)
+        room, lane_m = partial(self._room, level), np.zeros(len(points))
+        moves = Moves.on_lanes(pieces, room)
         if lanes:
-            room = partial(self._room, level)
             aside = beside_lanes(pieces, room, self.config.spacing_m, self._roadmap.access_m)
             points = np.concatenate((points, aside))
             lane_m = pieces.near(points)[1][:, 0]
-            for pair, rules in self._moves_off_lanes(level, points, pieces, lanes, room):
-                follows += ((len(ends), lane, cosine) for lane, cosine in rules)
-                ends.append(pair)
+            zones = partial(self._zones_along, level, margin_m=ZONE_EDGE_M)
+            moves = moves.joined(moves_off_lanes(points, pieces, np.array(lanes), room, zones))
         on_lanes = self._zones_along(level, *pieces.points[pieces.ends.T])
         for move, zone in enumerate(on_lanes, first_move):
             if zone:
                 self._zone_moves.setdefault(zone, []).append(move)
-        self.spots += (point + self._shift(level) for point in points.tolist())
-        self._ends += ((first + a, first + b) for a, b in ends)
-        self._follows += ((first_move + move, own[n], cosine) for move, n, cosine in follows)
+        self.spots += (points + self._shift(level)).tolist()
+        of_site = np.array(own, dtype=np.intp)[moves.lanes]
+        self._moves = self._moves.joined(moves._replace(ends=moves.ends + first, lanes=of_site))
         self._lane_m += lane_m.tolist()
 
-    def _moves_off_lanes(
-        self,
-        level: str,
-        points: Points,
-        pieces: LanePieces,
-        lanes: list[tuple[int, int]],
-        room: Clearance,
-    ) -> Iterable[tuple[tuple[int, int], list[tuple[int, float]]]]:
-        """Short free lines between spots, each with the lanes whose rules it obeys.
 
-        They join only lanes that meet, or the floor beside two lanes that a third one joins. So
-        they shorten the routes of the world file, but open no others.
-        """
-        pairs = scipy.spatial.KDTree(as_xy(points)).query_pairs(MOVE_M, output_type='ndarray')
-        pairs = pairs[np.lexsort(pairs.T)]
-        a, b = points[pairs.T]
-        pairs = pairs[(least_along(room, a, b) >= ROOM_M - 0.02) & (np.abs(b - a) > 0.05)]
-        at_spot = _nearest_lanes(pieces, points)
-        ends = [{end for lane in near for end in lanes[lane]} for near in at_spot]
-        count = len(pieces.points)
-        pairs = pairs[_have_common_end(ends, pairs) | (pairs.max(axis=1, initial=0) >= count)]
-        a, b = points[pairs.T]
-        at_middle = _nearest_lanes(pieces, (a + b) / 2)
-        taken = set(map(frozenset, pieces.ends.tolist()))
-        places = pieces.points.tolist()
-        headings = [(places[j] - places[i]) or 1 for i, j in lanes]
-        between = {frozenset(pair): number for number, pair in enumerate(lanes)}
-        zones, steps = self._zones_along(level, a, b, ZONE_EDGE_M), (b - a).tolist()
-        for (i, j), middle, zone, step in zip(
-            pairs.tolist(), at_middle, zones, steps, strict=True
-        ):
-            if zone or frozenset((i, j)) in taken:
-                continue
-            ruling = middle.union(*(at_spot[n] for n in (i, j) if len(at_spot[n]) == 1))
-            if ends[i].isdisjoint(ends[j]):
-                joins = map(frozenset, itertools.product(ends[i], ends[j]))
-                if (join := max(between.get(pair, -1) for pair in joins)) < 0:
-                    continue
-                ruling.add(join)
-            turns = ((n, step / headings[n]) for n in sorted(ruling))
-            yield (i, j), [(n, turn.real / abs(turn)) for n, turn in turns]
-
-
-def _have_common_end(ends: list[set[int]], pairs: Ints) -> NDArray[np.bool_]:
-    """For each pair of spots, whether their nearest lanes meet. `ends` has those lanes' ends."""
-    rows = np.repeat(np.arange(len(ends)), [len(one) for one in ends])
-    columns = np.fromiter(itertools.chain.from_iterable(ends), dtype=np.intp)
-    has_end = scipy.sparse.csr_array((np.ones(len(rows)), (rows, columns)))
-    return np.asarray(has_end[pairs[:, 0]].multiply(has_end[pairs[:, 1]]).sum(axis=1) > 0)
-
-
-def _nearest_lanes(pieces: LanePieces, points: Points) -> list[set[int]]:
-    """For each point the nearest lane, and those that are as near."""
-    near, metres = pieces.near(points)
-    rows = zip(pieces.lanes[near].tolist(), (metres < metres[:, :1] + 0.03).tolist(), strict=True)
-    return [set(itertools.compress(*row)) for row in rows]
+def _in_circles(tree: scipy.spatial.KDTree, centres: Points, radii_m: Floats) -> tuple[Ints, Ints]:
+    """One row for each point of a tree in each circle: the numbers of the circle and the point."""
+    found = tree.query_ball_point(as_xy(centres), radii_m) if len(centres) else ()
+    rows = np.repeat(np.arange(len(found)), list(map(len, found))) if len(found) else ()
+    return np.asarray(rows, np.intp), np.fromiter(itertools.chain.from_iterable(found), np.intp)

@@ -11,15 +11,17 @@ just in time to keep its turn.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
 import numpy as np
 
+from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import NEVER_S, FloorGraph
+from muster.core.floor.planner import Planner
 from muster.core.floor.search import Query
-from muster.core.floor.timetable import Step
+from muster.core.floor.steps import Step
 
 LONG_WAIT_S = 15.0
 """[s] of waiting on lanes, on the way to one goal, from which a robot waits beside them."""
@@ -32,8 +34,6 @@ MARGINS_S = (2.0, 10.0)
 LATER_S = 1.0
 """[s] by which a robot may reach its goal later, and still count as having kept its turn."""
 
-Searcher = Callable[[Query], list[Step] | None]
-
 
 class _Leg(NamedTuple):
     """The steps of a plan that lead from one goal to the next."""
@@ -44,51 +44,44 @@ class _Leg(NamedTuple):
     lane_wait_s: float
 
 
-def with_waits_beside_lanes(
-    graph: FloorGraph, search: Searcher, query: Query, steps: list[Step]
-) -> list[Step]:
+def with_waits_beside_lanes(planner: Planner, query: Query, steps: list[Step]) -> list[Step]:
     """A plan through the same goals whose long waits are beside the lanes, where one is found."""
     for stage in range(len(query.goals)):
-        leg = next((one for one in _legs(graph, query, steps) if one.stage == stage), None)
-        if leg is not None and leg.lane_wait_s > LONG_WAIT_S:
+        leg = next((one for one in _legs(planner.graph, query, steps) if one.stage == stage), None)
+        if leg is not None and leg.lane_wait_s > LONG_WAIT_S and planner.work.slices < 2.5:
             onward = _after(query, steps[: leg.first], stage)
-            if (rest := _by_waiting_spot(graph, search, onward, leg)) is not None:
+            if (rest := _by_waiting_spot(planner, onward, leg)) is not None:
                 steps = [*steps[: leg.first], *rest]
     return steps
 
 
-def waiting_query(query: Query, to_goal: Sequence[float], harm_s: Callable[[int], float]) -> Query:
-    """The search for a spot near a goal, given the cost of waiting on each spot."""
-
-    def cost(spot: int) -> float:
-        if spot < 0:
-            return math.inf
-        return harm_s(spot) + PULL * min(to_goal[spot], 1e4) / query.speed
-
-    estimate = np.minimum(to_goal, 1e4) / query.speed
+def waiting_query(query: Query, to_goal: Floats, harm_s: Floats | None) -> Query:
+    """The search for a spot near a goal, given the cost of waiting on each spot. Without that,
+    only the distance counts."""
+    walk_s = np.minimum(to_goal, 1e4) / query.speed
     return replace(
         query,
         goals=(),
         to_goals=(),
         by=math.inf,
         ends_at_goal=False,
-        rest_s=cost,
-        to_rest_s=estimate.tolist(),
+        rest_s=3 * PULL * walk_s if harm_s is None else harm_s + PULL * walk_s,
+        to_rest_s=walk_s,
+        off_graph_s=math.inf,
     )
 
 
-def _by_waiting_spot(
-    graph: FloorGraph, search: Searcher, query: Query, leg: _Leg
-) -> list[Step] | None:
+def _by_waiting_spot(planner: Planner, query: Query, leg: _Leg) -> list[Step] | None:
     """A plan that reaches the first goal of a query as soon as a leg does."""
-    aside = search(waiting_query(query, query.to_goals[0], graph.rest_s.__getitem__))
+    graph, search = planner.graph, planner.search
+    aside = search(waiting_query(query, query.to_goals[0], graph.rest_s))
     if aside is None:
         return None
     onward = _after(query, aside, 0)
     spot = graph.spot_at[onward.start]
     if graph.is_on_lane(spot) or graph.rest_s[spot] >= NEVER_S:
         return None
-    walk_s = TURNS_FACTOR * query.to_goals[0][spot] / query.speed
+    walk_s = TURNS_FACTOR * float(query.to_goals[0][spot]) / query.speed
     for margin_s in MARGINS_S:
         later = replace(onward, at=max(onward.at, leg.arrives - walk_s - margin_s))
         steps = search(later)

@@ -13,6 +13,7 @@ import numpy as np
 from muster.core.floor.geometry import Floats, feet
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import FloorRequest, Footprint
+from muster.core.floor.spots import Ints
 from muster.core.site.local_rules import Obeyed, Rule
 from muster.core.site.regions import TOLERANCE_M
 from muster.core.site.sizes import WALL_GAP_M, excess_m, whole_cm
@@ -43,6 +44,8 @@ class RuleCosts:
         self._spots = lru_cache(256)(self._spots_of)
         self.spots = lru_cache(64)(self._forbidden_spots)
         """The spots on which a robot with some packed rules may not wait."""
+        self.forbidden = lru_cache(64)(self._as_array)
+        """The same as an array; None if there are none."""
 
     def add_to(self, metres: Floats, rules: bytes, speed: float) -> None:
         """Add the cost of some packed rules to the lengths of all arcs."""
@@ -103,6 +106,9 @@ class RuleCosts:
 
     def _forbidden_spots(self, rules: bytes) -> frozenset[int]:
         return frozenset[int]().union(*map(self._spots, self._obeyed(rules).forbidding))
+
+    def _as_array(self, rules: bytes) -> Ints | None:
+        return np.fromiter(self.spots(rules), np.intp) if self.spots(rules) else None
 
     def _spots_of(self, rule: Rule) -> list[int]:
         found: list[int] = []

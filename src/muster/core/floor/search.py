@@ -1,37 +1,34 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Finds one robot's plan among the plans of all others: safe interval path planning (Phillips and
-Likhachev 2011), through the robot's goals and on to a spot where it can stay."""
+"""Finds one robot's plan among the plans of all others: through its goals, and on to a spot where
+it can stay. The search itself is `kernels.intervals`."""
 
 from __future__ import annotations
 
-import heapq
-import itertools
 import math
-from bisect import bisect_left, bisect_right
-from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
+from functools import lru_cache, partial
 
-import msgspec
-
+from muster.core.floor.arc_costs import Costs
+from muster.core.floor.carrying.positions import Positions
 from muster.core.floor.carrying.train import Train
-from muster.core.floor.config import TRACK_M, WIDE_M
+from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats
-from muster.core.floor.graph import Arc, FloorGraph, meets
-from muster.core.floor.timetable import HEADWAY_S, Step, Timetable
+from muster.core.floor.graph import FloorGraph, meets
+from muster.core.floor.kernels import intervals
+from muster.core.floor.kernels.arrays import NO_BODIES, Bodies, new_scratch
+from muster.core.floor.spots import Ints
+from muster.core.floor.steps import Step, Way
+from muster.core.floor.timetable import Timetable
+from muster.core.floor.work import SEARCH_S, UNIT_S, Work
 from muster.core.types import RobotId
 
-TURN_S = 0.9
-"""[s] that a turn costs, times one minus the cosine of its angle."""
-PUSH_S = 3.0
-"""[s] that a move costs for each robot that has to make room for it."""
-ONCOMING_S = 0.15
-"""[s] that a move costs for each step planned against it: their delays would become its own."""
-GREED = 1.25
-"""Weight of the heuristic. Higher: quicker searches and longer routes."""
-MOST_VISITS = 15_000
+PLAIN_SHARE = 0.05
+"""Of its usual work, after which a search is given up while the kernels are not compiled."""
+SEARCH_US, STEP_US = 70.0, 3.0
+"""[µs] of work around each search, and for each step that it finds."""
 
 
 @dataclass(frozen=True)
@@ -39,36 +36,36 @@ class Query:
     """What to search for."""
 
     robot: RobotId
-    level: str
     start: complex
     at: float
     """When the robot will be at the start."""
     heading: complex
     """Of its last step; 0 if it has none."""
     speed: float
-    metres: Floats
-    """By arc."""
-    goals: Sequence[complex]
-    to_goals: Sequence[Sequence[float]]
-    """For each goal the metres to it, by spot."""
-    stay_s: float
-    rest_s: Callable[[int], float]
-    """The cost of ending at a spot."""
-    to_rest_s: Sequence[float]
+    costs: Costs
+    links: Callable[[complex, bool], Sequence[int]]
+    """The spots that the site's rules allow to join a point off the graph, as a start or a goal.
+    For arcs, `costs` says what they allow."""
+    rest_s: Floats
+    """By spot, the cost of ending there."""
+    to_rest_s: Floats
     """By spot, an estimate of that cost and of the walk to it."""
-    movable: Container[RobotId] = ()
+    off_graph_s: float = math.inf
+    """The cost of ending at a point off the graph."""
+    forbidden: Ints | None = None
+    """Spots at which the plan may not end."""
+    goals: Sequence[complex] = ()
+    to_goals: Sequence[Floats] = ()
+    """For each goal the metres to it, by spot."""
+    stay_s: float = 0.0
+    movable: Collection[RobotId] = ()
     """Robots that can be asked to leave the ends of their plans."""
     by: float = math.inf
     """The time at which it must have reached its last goal."""
     obstacles: Sequence[complex] = ()
-    """Points to keep away from. `metres` already excludes the arcs that pass them."""
+    """Points to keep away from. `costs` already excludes the arcs that pass them."""
     ends_at_goal: bool = False
     """The plan ends at the last goal, unless another robot is to pass there after the stay."""
-    forbidden: Container[int] = ()
-    """Spots at which the plan may not end."""
-    links: Callable[[complex, bool], Sequence[int]] | None = None
-    """The spots that the site's rules allow to join a point off the graph, as a start or a goal.
-    For arcs, `metres` says what they allow."""
     room_m: float = TRACK_M
     """Around the robot's steps."""
     train: Train | None = None
@@ -79,313 +76,125 @@ class Query:
     """The route of another robot, which that pair is to leave."""
 
 
-class Windows(msgspec.Struct, gc=False):
-    """The intervals of time in which a move or a spot is free."""
-
-    begins: list[float]
-    ends: list[float]
-    toll_s: float
-
-
-class State(msgspec.Struct, gc=False):
-    """A robot's arrival at a spot, in one interval of time."""
-
-    spot: int
-    stage: int
-    arrives: float
-    leaves: float
-    """At the earliest."""
-    must_leave: float
-    cost: float
-    heading: complex
-    starts: float
-    move: int
-    parent: State | None
-    node: int
-    """The same for states that can go on in the same ways. For one robot, that is the spot."""
-    train: Train | None = None
-
-
-_Entry: TypeAlias = tuple[float, int, State, Arc | bool, float]
-"""A bound on the cost, a tie-breaker and a state. Then an arc to follow and its duration; or False
-to expand the state, or True to end the plan there."""
-_ALWAYS = Windows([-math.inf], [math.inf], 0.0)
-
-
 class Search:
-    """Use once. Points off the graph get negative numbers."""
+    """Runs searches on one graph, one after the other."""
 
-    def __init__(self, graph: FloorGraph, table: Timetable, query: Query) -> None:
-        self.visits = 0
-        """The work that it has done."""
-        self._graph, self._table, self._query = graph, table, query
-        self._extra: dict[int, complex] = {}
-        self._extra_arcs: dict[int, list[Arc]] = {}
-        self._windows: dict[object, Windows] = {}
-        self._goals = [self._number(goal, is_start=False) for goal in query.goals]
-        self._start = self._number(query.start, is_start=True)
-        near = table.near(query.start, query.start, query.room_m)
-        self._around = {x for x in near if x.is_held and (x.room_m > WIDE_M or x.train)}
-        """Floor of large bodies that covers the start. It may take several moves to leave it."""
-        stages = range(len(self._goals) + 1)
-        self._closed: set[tuple[int, int, float]] = set()
-        """The node, the stage and the end of the interval of each state that was expanded."""
-        self._finished: list[set[int]] = [set() for _ in stages]
-        """By stage, the spots that were expanded and have no other interval."""
-        self._estimates: list[dict[int, float]] = [{} for _ in stages]
-        self._later = [0.0] * (len(self._goals) + 1)
-        """By stage, an estimate of the cost after its goal."""
-        self._later_m = [0.0] * len(self._goals)
-        """By stage, the metres from its goal to the last."""
-        for stage in reversed(range(len(self._goals) - 1)):
-            if (spot := self._goals[stage]) >= 0:
-                self._later_m[stage] = query.to_goals[stage + 1][spot] + self._later_m[stage + 1]
-        for stage in reversed(range(len(self._goals))):
-            self._later[stage] = self._estimate(self._goals[stage], stage + 1)
+    def __init__(self, graph: FloorGraph, work: Work) -> None:
+        self.was_cut = False
+        """The last search was given up, so there may be a plan although it found none."""
+        self._graph, self._work = graph, work
+        self._count = 0
+        self._scratch = new_scratch(len(graph.spots))
+        self._positions = lru_cache(8)(partial(Positions, graph, work))
 
-    def run(self, most_visits: int = MOST_VISITS) -> list[Step] | None:
-        """The cheapest plan that it finds, which is empty if the robot is to stay."""
-        query, order = self._query, itertools.count()
-        start = self._start
-        first = self._state(
-            None, start, query.at, query.at, self._must_leave(), 0.0, query.heading
+    def run(self, table: Timetable, query: Query, share: float = 1.0) -> list[Step] | None:
+        """The cheapest plan that it finds, which is empty if the robot is to stay.
+
+        Parameters
+        ----------
+        share : of the usual work, after which it gives up.
+
+        Raises
+        ------
+        SliceSpentError
+            if it has to work out more positions of a pair than this round has time for.
+        """
+        store, scratch, rest_s = table.store, self._scratch, query.rest_s
+        robot, *movable = map(store.number, (query.robot, *query.movable))
+        store.arrays.plans['is_movable'] = False
+        store.arrays.plans['is_movable'][movable] = True
+        extra, start, links = self._join(query)
+        if query.forbidden is not None:
+            rest_s = rest_s.copy()
+            rest_s[query.forbidden] = math.inf
+        costs = query.costs.metres, (*query.to_goals, *[rest_s] * 3)[:3], rest_s, query.to_rest_s
+        most = SEARCH_S / UNIT_S * share * (1.0 if self._work.unit_s == UNIT_S else PLAIN_SHARE)
+        fields = (
+            *(robot, start, len(query.goals), links, query.ends_at_goal, query.train is not None),
+            *(query.at, query.heading, query.speed, query.room_m, query.stay_s, query.by),
+            *(query.off_graph_s, int(most), 0, 0, 0, 0, 0.0, 0, 0),
         )
-        queue: list[_Entry] = [(0.0, 0, first, False, 0.0)]
-        closed, finished, push = self._closed, self._finished, heapq.heappush
-        while queue and self.visits < most_visits:
-            bound, _, state, arc, seconds = heapq.heappop(queue)
-            self.visits += 1
-            if arc is True:
-                return self._steps(state)
-            if arc is not False:  # a move is examined only when it is the most promising
-                for reached in self._follow(state, arc, seconds):
-                    bound = reached.cost + self._estimate(reached.spot, reached.stage)
-                    push(queue, (bound, -next(order), reached, False, 0.0))
-                continue
-            spot, stage = state.spot, state.stage
-            if (state.node, stage, state.must_leave) in closed:
-                continue
-            closed.add((state.node, stage, state.must_leave))
-            if stage < len(self._goals) and spot >= 0:
-                metres = query.to_goals[stage][spot] + self._later_m[stage]
-                if state.leaves + metres / query.speed > query.by:
-                    continue
-            if self._at_spot(spot).begins == _ALWAYS.begins:
-                finished[stage].add(state.node)
-            if stage == len(self._goals):
-                if query.ends_at_goal and spot == self._goals[-1] and state.must_leave == math.inf:
-                    return self._steps(state)
-                if (bound := state.cost + self._rest_s(state)) < math.inf:
-                    push(queue, (bound, -next(order), state, True, 0.0))
-            for arc, seconds, estimate in self._onward(state):
-                if (bound := state.cost + seconds + estimate) < math.inf:
-                    push(queue, (bound, -next(order), state, arc, seconds))
-        return None
-
-    def _onward(self, state: State) -> list[tuple[Arc, float, float]]:
-        """The arcs from a state, each with its duration and the estimate at its end."""
-        stage, query, found = state.stage, self._query, []
-        finished, estimates = self._finished[stage], self._estimates[stage]
-        speed, metres_of, back = query.speed, query.metres.item, state.heading.conjugate()
-        for arc in self._arcs(state.spot):
-            to, move, number, heading = arc
-            if to in finished:
-                continue
-            if (estimate := estimates.get(to)) is None:
-                estimate = estimates[to] = self._estimate(to, stage)
-            if move >= 0:
-                metres: float = metres_of(number)
+        while True:
+            self._count += 1
+            self._work.add(SEARCH_US)
+            scratch.query[0] = (self._count, *fields)
+            if query.train is None:
+                parts = self._graph.network, store.arrays, scratch, NO_BODIES
+                last = intervals.search(*parts, *costs)
             else:
-                metres = abs(self._point(to) - self._point(state.spot))
-            turn = 1.0 - (heading * back).real if back else 0.0
-            seconds = metres / speed + TURN_S * (turn + math.sqrt(abs(turn)) / 3)
-            found.append((arc, seconds, estimate))
-        return found
-
-    def _follow(self, state: State, arc: Arc, seconds: float) -> list[State]:
-        """The earliest arrival in each interval in which a move is free, if it is a new state."""
-        there = self._at_end(arc)
-        if self._leads_to_nothing_new(state, arc.to, there, seconds):
-            return []
-        windows, found = self._on_arc(state, arc), []
-        for begins, ends in zip(windows.begins, windows.ends, strict=True):
-            starts = begins if begins > state.leaves else state.leaves
-            if starts > state.must_leave:
+                last = self._with_pair(table, query, query.train, extra, costs)
+            if store.settle():
                 break
-            if (arrives := starts + seconds) <= ends:
-                index = bisect_right(there.begins, arrives) - 1
-                until = (
-                    there.ends[index] if index >= 0 and there.ends[index] >= arrives else arrives
-                )
-                cost = state.cost + arrives - state.leaves + windows.toll_s
-                reached = self._state(
-                    state, arc.to, starts, arrives, until, cost, arc.heading, arc.move
-                )
-                if (reached.node, reached.stage, until) not in self._closed:
-                    found.append(reached)
-        return found
+            self._work.stop_if_spent()
+        self.was_cut = last < 0 and bool(scratch.query['queued'][0])
+        return self._steps(query, extra, last) if last >= 0 else None
 
-    def _leads_to_nothing_new(
-        self, state: State, spot: int, there: Windows, seconds: float
-    ) -> bool:
-        """Whether every interval of a spot in which the robot could arrive is closed already.
-        That is so for most moves, and saves looking at the steps that conflict with them."""
-        stage = state.stage
-        if state.parent is None or (stage < len(self._goals) and spot == self._goals[stage]):
-            return False
-        earliest, latest = state.leaves + seconds, state.must_leave + seconds
-        for index in range(bisect_left(there.ends, earliest), bisect_right(there.begins, latest)):
-            if (spot, stage, there.ends[index]) not in self._closed:
-                return False
-        return True
-
-    def _state(
+    def _with_pair(
         self,
-        parent: State | None,
-        spot: int,
-        starts: float,
-        arrives: float,
-        until: float,
-        cost: float,
-        heading: complex,
-        move: int = -1,
-    ) -> State:
-        stage, leaves, last = parent.stage if parent else 0, arrives, len(self._goals) - 1
-        while stage <= last and spot == self._goals[stage]:
-            if stage == last:
-                if arrives + self._query.stay_s > until:
-                    break
-                leaves += self._query.stay_s
-            stage += 1
-        return self._placed(
-            State(spot, stage, arrives, leaves, until, cost, heading, starts, move, parent, spot)
-        )
+        table: Timetable,
+        query: Query,
+        train: Train,
+        extra: list[complex],
+        costs: tuple[Floats, tuple[Floats, ...], Floats, Floats],
+    ) -> int:
+        positions = self._positions(train, query.load_half_m, tuple(extra))
+        clears, asked = Way.of(query.clears), self._scratch.query[0]
+        while True:
+            known = Bodies(positions.rows, positions.legs, *clears)
+            parts = self._graph.network, table.store.arrays, self._scratch, known
+            last = intervals.search(*parts, *costs)
+            if last >= intervals.NO_PLAN or positions.is_full:
+                return last
+            body = int(asked['body'])
+            if last == intervals.NEEDS_BODY:
+                positions.add(body, int(asked['spot']))
+            else:
+                positions.measure(body)
+            if self._work.slices > 2.0 and positions.has_grown():
+                table.store.settle()
+                self._work.stop_if_spent()
 
-    def _placed(self, state: State) -> State:
-        """A new state, with all that says where the body is."""
-        return state
+    def _join(self, query: Query) -> tuple[list[complex], int, int]:
+        """Number the goals and the start, and join those off the graph to the spots around them.
+        Returns these points, the start's number, and the number of links."""
+        graph, scratch, count = self._graph, self._scratch, len(self._graph.spots)
+        extra: list[complex] = []
+        numbers, links = [], list[tuple[int, int]]()
+        for index, point in enumerate((*query.goals, query.start)):
+            number = graph.spot_at.get(point)
+            if number is None and point not in extra:
+                own = count + len(extra)
+                extra.append(point)
+                links += (
+                    (own, spot)
+                    for spot in query.links(point, True)
+                    if not any(meets(point, graph.spots[spot], at) for at in query.obstacles)
+                )
+                if index < len(query.goals):
+                    links += ((spot, own) for spot in query.links(point, False))
+            numbers.append(count + extra.index(point) if number is None else number)
+        scratch.stages['goal'][: len(query.goals)] = numbers[:-1]
+        if extra:
+            scratch.points[: len(extra)] = extra
+        if links:
+            scratch.links[: len(links)] = links
+        return extra, numbers[-1], len(links)
 
-    def _estimate(self, spot: int, stage: int) -> float:
-        query = self._query
-        if spot < 0:
-            if stage < len(self._goals) and spot == self._goals[stage]:
-                return self._later[stage]
-            links = self._links(self._extra[spot], is_start=True)
-            return min((self._estimate(one, stage) for one in links), default=0.0)
-        if stage == len(self._goals):
-            return query.to_rest_s[spot]
-        return GREED * query.to_goals[stage][spot] / query.speed + self._later[stage]
-
-    def _rest_s(self, state: State) -> float:
-        if state.must_leave < math.inf or state.spot in self._query.forbidden:
-            return math.inf
-        return self._query.rest_s(state.spot) + self._at_spot(state.spot).toll_s
-
-    def _must_leave(self) -> float:
-        """Until when the robot can stay at its start. What others hold is no reason to leave."""
-        query, users = self._query, self._start_users()
-        windows = self._free((step, at_end) for step, at_end in users.items() if not step.is_held)
-        return next((end for end in windows.ends if end >= query.at - HEADWAY_S), -math.inf)
-
-    def _start_users(self) -> Mapping[Step, bool]:
-        start = self._start
-        return self._users(start, start, start + self._graph.moves if start >= 0 else -1)
-
-    def _at_end(self, arc: Arc) -> Windows:
-        return self._at_spot(arc.to)
-
-    def _at_spot(self, spot: int) -> Windows:
-        if (windows := self._windows.get((spot,))) is None:
-            users = self._users(spot, spot, spot + self._graph.moves if spot >= 0 else -1)
-            kept = (x for x in users.items() if x[0] not in self._around)
-            windows = self._windows[spot,] = self._free(kept)
-        return windows
-
-    def _on_arc(self, state: State, arc: Arc) -> Windows:
-        key = (state.spot, arc.to)
-        if state.parent is not None and (windows := self._windows.get(key)) is not None:
-            return windows
-        users = self._users(state.spot, arc.to, arc.move)
-        # A robot that stands too near to another may step away.
-        if near := (users if state.parent is None else self._around):
-            step = Step(
-                '', self._point(state.spot), self._point(arc.to), room_m=self._query.room_m
-            )
-            left = {x for x in near if self._table.is_escape(step, x)}
-            users = {x: at_end for x, at_end in users.items() if x not in left}
-        windows = self._free(users.items(), arc.heading)
-        if state.parent is not None:
-            self._windows[key] = windows
-        return windows
-
-    def _users(self, spot: int, to: int, key: int) -> Mapping[Step, bool]:
-        if key >= 0 and self._query.room_m == TRACK_M:
-            return self._table.at(key)
-        return self._table.near(self._point(spot), self._point(to), self._query.room_m)
-
-    def _free(self, users: Iterable[tuple[Step, bool]], heading: complex = 0) -> Windows:
-        me, movable, busy, toll_s = self._query.robot, self._query.movable, [], 0.0
-        against = -heading.conjugate()
-        for step, at_end in users:
-            if step.robot == me:
-                continue
-            until = step.leaves if at_end else step.ends
-            if until == math.inf and step.robot in movable:
-                until, toll_s = step.ends, toll_s + PUSH_S
-            if against and ((step.b - step.a) * against).real > 0.5:
-                toll_s += ONCOMING_S
-            busy.append((-math.inf if step.is_held else step.starts, until))
-        if not busy:
-            return _ALWAYS
-        busy.sort()
-        begins, ends, free_from = [], [], -math.inf
-        for starts, until in busy:
-            if starts - HEADWAY_S > free_from:
-                begins.append(free_from)
-                ends.append(starts - HEADWAY_S)
-            if until + HEADWAY_S > free_from:
-                free_from = until + HEADWAY_S
-        if free_from < math.inf:
-            begins.append(free_from)
-            ends.append(math.inf)
-        return Windows(begins, ends, toll_s)
-
-    def _arcs(self, spot: int) -> Sequence[Arc]:
-        arcs = self._graph.arcs(spot) if spot >= 0 else ()
-        return (*arcs, *self._extra_arcs[spot]) if spot in self._extra_arcs else arcs
-
-    def _links(self, point: complex, is_start: bool) -> Sequence[int]:
-        links = self._query.links
-        return links(point, is_start) if links else self._graph.links(point, self._query.level)
-
-    def _point(self, spot: int) -> complex:
-        return self._graph.spots[spot] if spot >= 0 else self._extra[spot]
-
-    def _number(self, point: complex, is_start: bool) -> int:
-        """The number of a spot. A point off the graph is joined to the spots around it."""
-        if (spot := self._graph.spot_at.get(point)) is not None:
-            return spot
-        if known := [number for number, at in self._extra.items() if at == point]:
-            return known[0]
-        number = -1 - len(self._extra)
-        self._extra[number], self._extra_arcs[number] = point, []
-        for spot in self._links(point, is_start=True):
-            heading = (self._graph.spots[spot] - point) / abs(self._graph.spots[spot] - point)
-            if not any(meets(point, self._graph.spots[spot], at) for at in self._query.obstacles):
-                self._extra_arcs[number].append(Arc(spot, -1, -1, heading))
-        for spot in () if is_start else self._links(point, is_start=False):
-            heading = (self._graph.spots[spot] - point) / abs(self._graph.spots[spot] - point)
-            self._extra_arcs.setdefault(spot, []).append(Arc(number, -1, -1, -heading))
-        return number
-
-    def _steps(self, state: State) -> list[Step]:
-        steps, robot = [], self._query.robot
-        while (before := state.parent) is not None:
-            a, b = self._point(before.spot), self._point(state.spot)
-            step = Step(robot, a, b, state.arrives - state.starts, state.starts, state.move)
-            step.room_m = self._query.room_m
-            if before.stage < state.stage == len(self._goals):
-                step.stay_s = self._query.stay_s
+    def _steps(self, query: Query, extra: list[complex], last: int) -> list[Step]:
+        graph, states, chain = self._graph, self._scratch.states, [last]
+        parents, count = states['parent'], len(graph.spots)
+        while chain[-1]:
+            chain.append(parents.item(chain[-1]))
+        (_, before, *_), *rows = states[chain[::-1]].tolist()
+        steps, a, train = [], query.start, query.train
+        for spot, stage, _, _, arc, _, starts, walk_s, turn_s, arrives, *_ in rows:
+            b = graph.spots[spot] if spot < count else extra[spot - count]
+            clear_m = graph.network.clear_m.item(arc // 2) if arc >= 0 else 0.0
+            step = Step(query.robot, a, b, walk_s, starts, arrives, turn_s, arc, clear_m)
+            step.room_m, step.train, train = query.room_m, train, train and train.to(b)
+            if before < stage == len(query.goals):
+                step.stay_s = query.stay_s
             steps.append(step)
-            state = before
-        return steps[::-1]
+            a, before = b, stage
+        self._work.add(STEP_US * len(steps))
+        return steps

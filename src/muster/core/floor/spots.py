@@ -28,6 +28,8 @@ ROOM_M = 0.42
 APART_M = 0.8
 """[m] between two spots beside the lanes at least."""
 PROBE_M = 0.15
+FEW_PROBES = 1024
+"""Up to so many points are measured in one call."""
 NEAREST_PIECES = 8
 
 
@@ -46,7 +48,10 @@ def least_along(measure: Clearance, a: Points, b: Points) -> Floats:
     if not len(a):
         return np.zeros(0)
     count = min(40, math.ceil(float(np.abs(b - a).max()) / PROBE_M) + 1)
-    return np.asarray(np.min([measure(a + x * (b - a)) for x in np.linspace(0, 1, count)], axis=0))
+    shares = np.linspace(0, 1, count)
+    if len(a) * count <= FEW_PROBES:
+        return np.asarray(measure((a + np.outer(shares, b - a)).ravel()).reshape(count, -1).min(0))
+    return np.asarray(np.min([measure(a + x * (b - a)) for x in shares], axis=0))
 
 
 @dataclass(frozen=True)

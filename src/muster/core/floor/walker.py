@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from muster.core.floor import geometry
 from muster.core.floor.carrying.pair import Pair
 from muster.core.floor.config import TRACK_M
+from muster.core.floor.geometry import Box
 from muster.core.floor.messages import (
     UNKNOWN_LEVEL,
     Doubt,
@@ -50,6 +51,8 @@ class Walker:
     """The floor of grants that the robot has not acknowledged."""
     shapes: list[tuple[list[complex], float]] = field(default_factory=list)
     """The lines and rooms of all floor that it may be on."""
+    box: Box = (0.0, 0.0, 0.0, 0.0)
+    """Around those."""
     was_recorded: bool = False
     """The ledger has had a record of it since its last report. If that record is gone, an operator
     has cleared its floor."""
@@ -83,7 +86,15 @@ class Walker:
     """The goals for which its plan leads to a waiting spot."""
     moves_up_at: float = -math.inf
     """When it next looks for a better waiting spot."""
+    planned_at: float = -math.inf
+    """When a route to its goals was last searched for."""
+    search_share: float = 1.0
+    """Of the usual work, that the next such search may take."""
     reviews: int = 0
+    has_new_routes: bool = False
+    """A lane was opened or an obstacle is gone since its plan was last looked at."""
+    sent_aside_at: float = -math.inf
+    """When a spot out of somebody's way was last searched for it."""
     yielded_s: float = 0.0
     """By how much its present plan has been delayed in favour of others."""
     fails_since: float = math.inf

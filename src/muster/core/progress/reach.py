@@ -17,10 +17,12 @@ from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import ANY_ZONE, BARRED_M, FloorGraph
 from muster.core.floor.messages import Footprint, Obstruction
 from muster.core.floor.rule_costs import RuleCosts
+from muster.core.floor.spots import Ints
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane
 from muster.core.types import Pose2D
 
+MOST_PARTS = 64
 GRID_M = 0.2
 """[m] to which the start of a journey is rounded, so that the answer serves for several steps."""
 
@@ -50,8 +52,10 @@ class Reach:
                     moves = [key for key in keys if key < graph.moves]
                     self._barred_by.reshape(-1, 2)[moves] = index
             if inside := list(graph.zone_spots(one.zone)):
-                self._barred_by[np.isin(tails, inside) & np.isin(heads, inside)] = index
-        self._to = lru_cache(64)(self._distances)
+                is_inside = np.bincount(inside, minlength=len(graph.spots)) > 0
+                self._barred_by[is_inside[tails] & is_inside[heads]] = index
+        self._parts = lru_cache(4)(self._divide)
+        self._to_parts: dict[tuple[bytes, frozenset[int]], Floats] = {}
         self._between = lru_cache(512)(self._journey)
 
     def covering(self, point: complex) -> Obstruction | None:
@@ -79,8 +83,17 @@ class Reach:
         for start, goal in itertools.pairwise(points):
             if covering := self.covering(goal):
                 return covering
-            metres, to_goal = self._to(level, goal, rules)
-            if (arc := graph.first_barred(metres, to_goal, graph.links(start, level))) is not None:
+            (metres, labels), spot = self._parts(rules), graph.spot_at.get(goal)
+            starts = graph.links(start, level)
+            ends = graph.links(goal, level) if spot is None else (spot,)
+            key = rules, frozenset(map(labels.item, ends))
+            if not key[1].isdisjoint(map(labels.item, starts)):
+                continue
+            if key not in self._to_parts:  # The same obstructions bar all goals in those parts.
+                if len(self._to_parts) >= MOST_PARTS:
+                    self._to_parts.clear()
+                self._to_parts[key] = graph.distances(metres, ends)
+            if (arc := graph.first_barred(metres, self._to_parts[key], starts)) is not None:
                 return self._obstructions[int(self._barred_by[arc])]
         return None
 
@@ -98,11 +111,8 @@ class Reach:
                 return found
         return None
 
-    def _distances(self, level: str, goal: complex, rules: bytes) -> tuple[Floats, Floats]:
-        """The cost of each arc, and of the walk from each spot to a goal."""
-        graph = self._graph
+    def _divide(self, rules: bytes) -> tuple[Floats, Ints]:
+        """The cost of each arc, and the part of the divided site in which each spot lies."""
         metres = self._open_m + BARRED_M * (self._barred_by >= 0)
         self._rules.add_to(metres, rules, 1.0)
-        spot = graph.spot_at.get(goal)
-        ends = graph.links(goal, level) if spot is None else (spot,)
-        return metres, graph.distances(metres, dict.fromkeys(ends, 0.0))
+        return metres, self._graph.parts(metres < BARRED_M)

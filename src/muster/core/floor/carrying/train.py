@@ -17,8 +17,6 @@ LAG_M = 0.5
 CHORD_M = 0.4
 """[m] that a robot walks between two positions of the load that stand for all in between."""
 STRAIGHT_M = 0.02
-LEAST_COSINE = -0.3
-"""Of the angle between the load and the leader's step. A sharper turn pushes the follower back."""
 
 
 class Train(NamedTuple):
@@ -44,11 +42,6 @@ class Train(NamedTuple):
         if point == self.track[-1]:
             return self
         return Train(_last((*self.track, point), self.span_m + LAG_M), self.span_m)
-
-    def can_head(self, heading: complex) -> bool:
-        """Whether the leader can walk off in a direction, which is a unit vector."""
-        tail, head = self.load
-        return ((head - tail).conjugate() * heading).real >= LEAST_COSINE * abs(head - tail)
 
     def sweep(self, point: complex) -> tuple[Segment, ...]:
         """Segments that cover both robots and the load while the leader walks to a point."""

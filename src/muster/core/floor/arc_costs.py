@@ -1,0 +1,123 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What each arc of the floor graph costs one robot, and how far every spot is from a goal."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import lru_cache, partial
+
+import numpy as np
+
+from muster.core.floor.geometry import Floats
+from muster.core.floor.graph import FloorGraph
+from muster.core.floor.messages import FloorRequest
+from muster.core.floor.rule_costs import RuleCosts
+from muster.core.floor.spots import Ints
+from muster.core.floor.work import Work
+from muster.core.site.rules import RouteConditions
+from muster.core.types import OBSTACLE, Blocker
+
+BLOCKER_M = 200.0
+"""[m] that a route may be longer in order to avoid a reported obstacle."""
+CACHED_NUMBERS = 6_000_000
+"""The size of each of the two caches."""
+
+
+@dataclass(frozen=True, eq=False)
+class Costs:
+    """The metres of each arc. Equal requests get the same object."""
+
+    metres: Floats
+
+
+class ArcCosts:
+    """Of one graph, under the closed lanes and obstacles that the team knows."""
+
+    def __init__(self, graph: FloorGraph, work: Work) -> None:
+        self._graph, self._work = graph, work
+        self._conditions = RouteConditions()
+        self._rules = lru_cache(32)(partial(RuleCosts, graph))
+        kept = min(64, max(8, CACHED_NUMBERS // (2 * graph.moves + 1)))
+        self._own = lru_cache(kept)(self._costs_of)
+        self._combined = lru_cache(kept)(self._combine)
+        self._fields: dict[tuple[Costs, tuple[tuple[int, float], ...]], Floats] = {}
+        self._most_fields = min(512, max(16, CACHED_NUMBERS // (len(graph.spots) + 1)))
+
+    def rules(self, request: FloorRequest) -> RuleCosts:
+        """The costs of rules and walls for a body of a request's size."""
+        return self._rules(0 if request.is_fallen else request.radius_cm)
+
+    def heed(self, conditions: RouteConditions) -> tuple[Ints, bool] | None:
+        """Go by these conditions from now on. If they are new, returns the arcs that cost more
+        than before, and whether any costs less."""
+        obstacles = tuple(one for one in conditions.blockers if one.cause == OBSTACLE)
+        conditions, before = RouteConditions(conditions.closed, obstacles), self._conditions
+        if conditions == before:
+            return None
+        self._conditions = conditions
+        self._own.cache_clear()
+        self._combined.cache_clear()
+        self._fields.clear()
+        dearer = [self._graph.arcs_of(conditions.closed - before.closed)]
+        dearer += (self._meeting(x) for x in obstacles if x not in before.blockers)
+        is_lifted = before.closed - conditions.closed or {*before.blockers} - {*obstacles}
+        return np.concatenate(dearer), bool(is_lifted)
+
+    def of(
+        self,
+        request: FloorRequest,
+        zone: str,
+        follower: FloorRequest | None = None,
+        obstacles: tuple[complex, ...] = (),
+    ) -> Costs:
+        """For a pair, each arc costs what it does for the robot that is worse off on it."""
+        costs = []
+        for one in (request, follower or request):
+            speed = request.speed if one.rules or self._graph.has_speed_limits else 1.0
+            costs.append(self._own(zone, speed, one.rules, self.rules(one)))
+        if costs[0] is costs[1] and not obstacles:
+            return costs[0]
+        return self._combined(*costs, obstacles)
+
+    def to(self, costs: Costs, targets: tuple[tuple[int, float], ...]) -> Floats:
+        """The metres from every spot to the nearest of some spots, each with a cost of its own.
+
+        Raises
+        ------
+        SliceSpentError
+            if working them out has taken the rest of the round.
+        """
+        field = self._fields.pop((costs, targets), None)
+        is_new = field is None
+        if field is None:
+            field = self.measure(costs.metres, targets)
+            if len(self._fields) >= self._most_fields:
+                del self._fields[next(iter(self._fields))]
+        self._fields[costs, targets] = field
+        if is_new:
+            self._work.stop_if_spent()
+        return field
+
+    def measure(self, metres: Floats, targets: tuple[tuple[int, float], ...]) -> Floats:
+        """The same for any costs, and without a cache."""
+        self._work.add(self._graph.distances_us)
+        return self._graph.distances(metres, [x for x, _ in targets], [m for _, m in targets])
+
+    def _costs_of(self, zone: str, speed: float, rules: bytes, rule_costs: RuleCosts) -> Costs:
+        metres = self._graph.metres(self._conditions.closed, zone, speed)
+        for blocker in self._conditions.blockers:
+            metres[self._meeting(blocker)] += BLOCKER_M
+        rule_costs.add_to(metres, rules, speed)
+        self._work.add(self._graph.distances_us / 4)
+        return Costs(metres)
+
+    def _combine(self, one: Costs, other: Costs, obstacles: tuple[complex, ...]) -> Costs:
+        metres = np.maximum(one.metres, other.metres)
+        metres[[arc for at in obstacles for arc in self._graph.arcs_meeting(at)]] = np.inf
+        self._work.add(self._graph.distances_us / 8)
+        return Costs(metres)
+
+    def _meeting(self, blocker: Blocker) -> Ints:
+        return np.array(self._graph.arcs_meeting(self._graph.point(blocker.at)), dtype=np.intp)

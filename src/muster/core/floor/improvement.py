@@ -1,0 +1,117 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Looks for quicker plans for a robot that is held up, and for those that hold it up.
+
+Each attempt is a trial in the timetable. It is kept if it saves the team time, and delays nobody
+beyond a bound. Replanning a few robots in another order is one step of a large neighbourhood
+search (MAPF-LNS, Li et al. 2021).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+
+from muster.core.floor.kernels.arrays import Indices
+from muster.core.floor.long_waits import with_waits_beside_lanes
+from muster.core.floor.planner import Planner
+from muster.core.floor.search import Query
+from muster.core.floor.step_store import slots_of
+from muster.core.floor.steps import Step
+from muster.core.floor.walker import Walker
+
+REVIEW_S, REVIEWS_PER_S = 1.0, 16.0
+"""[s] between two looks at one robot's plan at least, and the most looks for the whole team."""
+REVIEW_SHARE = 0.15
+"""Of the work that a search for a first plan may take."""
+GAIN_S = 0.5
+"""[s] by which new plans must be quicker. They are looked for from twice that of waiting."""
+GROUPS = (1, 4, 0, 2)
+"""In turn, how many of those that a robot waits for are planned again after it."""
+YIELDS_S = 40.0
+"""[s] by which a robot may be delayed for the team's gain, on the way to one set of goals."""
+
+
+def review(planner: Planner, walker: Walker) -> None:
+    """Make one attempt for a robot whose plan leads to its goals."""
+    table, index = planner.table, planner.goal_index(walker) or 0
+    plan = table.plans[walker.name]
+    walker.plans_at = planner.now + max(REVIEW_S, len(planner.walkers) / REVIEWS_PER_S)
+    if index < table.held(walker.name) or walker.pair:
+        return
+    planner.retime()
+    walks_s = sum([step.seconds + step.turn_s for step in plan[: index + 1]])
+    if walker.has_new_routes:
+        _attempt(planner, [walker], 1.0)
+    elif table.ends(plan[index]) - planner.now - walks_s >= 2 * GAIN_S:
+        count = GROUPS[walker.reviews % len(GROUPS)]
+        group = _holding_up(planner, walker, plan[index])[:count]
+        _attempt(planner, [walker, *group], REVIEW_SHARE)
+        walker.reviews += 1
+    walker.has_new_routes = False
+
+
+def _holding_up(planner: Planner, walker: Walker, last: Step) -> list[Walker]:
+    """The robots that a robot waits for and may go before, from the one that delays it most."""
+    delays, table = planner.table.delays(last), planner.table
+    others = (planner.walkers[x] for x in sorted(delays, key=lambda x: -delays[x]))
+    return [
+        one
+        for one in others
+        if one.can_be_led and not (one.pair or one.rank.outranks(walker.rank))
+        if (planner.goal_index(one) or 0) >= table.held(one.name)
+        if not (one.stays_long and one.goals[-1] in walker.goals)
+    ]
+
+
+def _attempt(planner: Planner, group: Sequence[Walker], share: float) -> None:
+    """Plan some robots again, in this order, each as if those after it would make room."""
+    table, queries = planner.table, []
+    for one in group:
+        query, goal = planner.query(one), table.plans[one.name][planner.goal_index(one) or 0].b
+        if query is None or query.goals[-1] != goal:
+            return
+        queries.append(query)
+    served, ends = _goal_steps(planner)
+    before, spare_s = table.all_ends(ends), -GAIN_S
+    with table.trial() as trial:
+        for one in group[1:]:
+            table.replace(one.name, table.held(one.name))
+        for number, (one, query) in enumerate(zip(group, queries, strict=True), 1):
+            by = float(before[served.index(one)]) + spare_s
+            query = replace(query, by=by, movable=[later.name for later in group[number:]])
+            if (arrival := _replan(planner, query, share)) is None:
+                return
+            ends[served.index(one)], spare_s = arrival.slot, by - arrival.ends
+        table.retime(planner.now, {})
+        if len(group) > 1 and table.stranded():
+            return
+        losses = table.all_ends(ends) - before
+        late = [(served[n], float(losses[n])) for n in np.flatnonzero(losses > 0.0)]
+        is_fair = all(one.yielded_s + loss <= YIELDS_S for one, loss in late)
+        trial.is_kept = is_fair and bool(losses.sum() < -GAIN_S)
+        for one, loss in late if trial.is_kept else ():
+            one.yielded_s += loss
+
+
+def _replan(planner: Planner, query: Query, share: float) -> Step | None:
+    """Give a robot the plan of a query, if there is one. Returns the step to its last goal."""
+    steps = planner.search(query, share)
+    if not steps or all(step.stay_s is None for step in steps):
+        return None
+    steps = with_waits_beside_lanes(planner, query, steps)
+    planner.table.replace(query.robot, planner.table.held(query.robot), steps)
+    return next(step for step in steps if step.stay_s is not None)
+
+
+def _goal_steps(planner: Planner) -> tuple[list[Walker], Indices]:
+    """The robots whose plans lead through their goals, and the slots of the steps that do."""
+    plans, index_of = planner.table.plans, planner.goal_index
+    found = {
+        x: plans[x.name][n] for x in planner.walkers.values() if (n := index_of(x)) is not None
+    }
+    planner.work.add(30.0 + len(planner.walkers))
+    return list(found), slots_of(list(found.values()))
