@@ -8,11 +8,8 @@ Figures: docs/benchmarks.md. How each is measured: `README.md` in this folder.
 
 from __future__ import annotations
 
-import os
-import re
 import shutil
 import statistics
-import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterable, Sequence
@@ -22,8 +19,8 @@ from pathlib import Path
 from typing import TypeVar
 
 from aims import Aim, Bound
-from award_team import AwardTeam, TeamError, python_path
-from campaign_speed import ROOT, median_ratio, source_of
+from award_team import AwardTeam, TeamError
+from campaign_speed import ROOT, median_ratio, prepared_source
 from harness import Peer, Report, parser, percentile, publish
 
 LATENCIES = 200
@@ -34,8 +31,6 @@ BATCHES = 6
 IDLE_S = 3.0
 RELEASE = '866afaf9'
 FOLDER = ROOT / 'build' / 'bench' / 'awards'
-EXPORTS = ROOT / 'build' / 'bench' / 'versions'
-COMPILE = 'from muster.core.kernels import warm; warm()'
 AIMS = {
     'award_latency_ms_p50': Aim(Bound.AT_MOST, 20.0),
     'award_latency_ms_p99': Aim(Bound.AT_MOST, 60.0),
@@ -115,22 +110,6 @@ def measure(
         Awards(tuple(latencies), used, *others)
         for (latencies, used), *others in zip(singles, rates, early_rates, sizes, strict=True)
     ]
-
-
-def _prepared(version: str) -> Path:
-    """The source of a version, with its kernels compiled. That takes a minute, so an exported
-    commit is kept for the next run."""
-    folder = EXPORTS / version.replace('/', '_')
-    is_commit = re.fullmatch('[0-9a-f]{7,40}', version)
-    if is_commit and (folder / 'src').is_dir():
-        source = folder
-    else:
-        shutil.rmtree(folder, ignore_errors=True)
-        EXPORTS.mkdir(parents=True, exist_ok=True)
-        source = source_of(version, folder)
-    environment = {**os.environ, 'PYTHONPATH': python_path(source)}
-    subprocess.run([sys.executable, '-c', COMPILE], env=environment, check=True)
-    return source
 
 
 def _latencies(team: AwardTeam, count: int) -> tuple[list[float], float]:
@@ -228,7 +207,7 @@ def main() -> int:
     def tell(line: str) -> None:
         print(line, file=sys.stderr, flush=True)
 
-    sources = [_prepared(version) for version in (str(ROOT), chosen.against) if version]
+    sources = [prepared_source(version) for version in (str(ROOT), chosen.against) if version]
     share = 0.2 if chosen.quick else 1.0
     try:
         runs = [

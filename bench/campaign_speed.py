@@ -11,6 +11,8 @@ from __future__ import annotations
 
 import inspect
 import os
+import re
+import shutil
 import statistics
 import subprocess
 import sys
@@ -20,6 +22,14 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 
 ROOT = Path(__file__).parents[1]
+EXPORTS = ROOT / 'build' / 'bench' / 'versions'
+COMPILE = """
+try:
+    from muster.core.kernels import warm
+except ImportError:
+    from muster.core.allocation.search import warm
+warm()
+"""
 
 
 def source_of(version: str, folder: Path) -> Path:
@@ -36,6 +46,28 @@ def source_of(version: str, folder: Path) -> Path:
     folder.mkdir()
     subprocess.run(['tar', '-x', '-C', str(folder)], input=archive.stdout, check=True)
     return folder
+
+
+def prepared_source(version: str) -> Path:
+    """The source of a version, with its kernels compiled. That takes a minute, so an exported
+    commit is kept for the next run."""
+    folder = EXPORTS / version.replace('/', '_')
+    is_commit = re.fullmatch('[0-9a-f]{7,40}', version)
+    if is_commit and (folder / 'src').is_dir():
+        source = folder
+    else:
+        shutil.rmtree(folder, ignore_errors=True)
+        EXPORTS.mkdir(parents=True, exist_ok=True)
+        source = source_of(version, folder)
+    subprocess.run([sys.executable, '-c', COMPILE], env=environment_for(source), check=True)
+    return source
+
+
+def environment_for(source: Path) -> dict[str, str]:
+    """The variables with which a process imports muster from a checkout."""
+    paths = (str(source / 'src'), str(source / 'sim'), os.environ.get('PYTHONPATH'))
+    python_path = os.pathsep.join(filter(None, paths))
+    return {**os.environ, 'PYTHONPATH': python_path, 'OPENBLAS_NUM_THREADS': '1'}
 
 
 def time_in_turns(
@@ -74,10 +106,9 @@ def median_ratio(speeds: list[float], others: list[float]) -> float:
 
 
 def _start(source: Path, scenario: Path, arguments: list[str]) -> subprocess.Popen[str]:
-    paths = os.pathsep.join(str(source / part) for part in ('src', 'sim'))
     return subprocess.Popen(
         [sys.executable, __file__, str(scenario), *arguments],
-        env={**os.environ, 'PYTHONPATH': paths, 'OPENBLAS_NUM_THREADS': '1'},
+        env=environment_for(source),
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         text=True,

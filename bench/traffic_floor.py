@@ -66,3 +66,27 @@ def starts(top_m: float, count: int) -> list[list[float]]:
         ]
         for n in range(count)
     ]
+
+
+def hall(side: int) -> dict[str, Any]:
+    """The world file of an open hall with side x side places, and lanes every 4 m."""
+    cells = list(itertools.product(range(side), repeat=2))
+    lanes = (((i, j), to) for i, j in cells for to in ((i + 1, j), (i, j + 1)) if max(to) < side)
+    return {
+        'name': 'hall',
+        'bounds': [-2, -2, 4 * side - 2, 4 * side - 2],
+        'places': {f'p{i}_{j}': {'x': 4 * i, 'y': 4 * j} for i, j in cells},
+        'lanes': [[f'p{i}_{j}' for i, j in ends] for ends in lanes],
+    }
+
+
+def hall_trips(side: int, count: int) -> list[list[str]]:
+    """For each robot a start, a place next to it, and two far ones. The routes cross."""
+    trips, last = [], side - 1
+    for number in range(count):
+        row = 1 + (number // 4 * 4 + side // 3) % (side - 2)
+        cells = [(1, row), (2, row), (last, last - row), (last - row, 1)]
+        for _ in range(number % 4):
+            cells = [(last - j, i) for i, j in cells]
+        trips.append([f'p{i}_{j}' for i, j in cells])
+    return trips

@@ -84,6 +84,13 @@ SHORT_RUNS = (
         ),
     ),
     short_run(
+        'planner',
+        f'--quick --against {ROOT}',
+        'import planner_teams; planner_teams.SETTLE_S = 0.0',
+        ('longest_step_ms', 'needless_elections', 'leader_cpu_vs_release', 'idle_cpu_vs_release'),
+        (*REAL_TIME, pytest.mark.physics),
+    ),
+    short_run(
         'recovery',
         '--kills 1 --domain {domain} --folder {folder}',
         'bench.ANSWERS = 100',

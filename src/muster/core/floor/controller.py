@@ -410,6 +410,7 @@ class TrafficController:
                     abs(b - a) / walker.request.speed,
                     room_m=room_m,
                     is_held=True,
+                    is_planned=False,
                 )
                 for line, room_m in shapes
                 for a, b in geometry.segments(line)
@@ -449,6 +450,8 @@ class TrafficController:
                 and [x.b for x in plan[first : first + len(ahead)]] == ahead
                 # A robot that held several strips may have kept one from which no plan goes on.
                 and all(x.b == y.a for x, y in itertools.pairwise(plan[first : held + 1]))
+                # Returned floor is granted again only if a search has found it walkable.
+                and all(x.is_planned for x in plan[first + len(ahead) : held])
             ):
                 self._table.advance(walker.name, first, line[0], len(ahead))
                 return True

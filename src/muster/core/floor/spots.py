@@ -126,8 +126,9 @@ def beside_lanes(pieces: LanePieces, room: Clearance, spacing_m: float, reach_m:
         points = rounded(np.asarray(anchors + share * out_m * sides))
         kept = np.flatnonzero(room(points) >= ROOM_M)
         least_m = spacing_m + 0.01 if share >= 0.9 else 0.5 * spacing_m + 0.01
-        kept = kept[pieces.are_away(points[kept], least_m)]
         kept = kept[chosen.could_add(points[kept])]
+        unique, inverse = np.unique(points[kept], return_inverse=True)
+        kept = kept[pieces.are_away(unique, least_m)[inverse]]
         kept = kept[least_along(room, anchors[kept], points[kept]) >= 0.3]
         chosen.add(points[kept])
     return np.array(chosen.points, dtype=np.complex128)
@@ -142,7 +143,8 @@ class _Thinning:
     def could_add(self, points: Points) -> NDArray[np.bool_]:
         if not self.points:
             return np.ones(len(points), dtype=np.bool_)
-        metres, _ = scipy.spatial.KDTree(as_xy(np.array(self.points))).query(as_xy(points))
+        tree = scipy.spatial.KDTree(as_xy(np.array(self.points)))
+        metres, _ = tree.query(as_xy(points), distance_upper_bound=APART_M + 0.01)
         return np.asarray(metres >= APART_M)
 
     def add(self, points: Points) -> None:

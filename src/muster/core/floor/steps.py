@@ -42,6 +42,9 @@ class Step:
     """The least distance to anything solid, as far as that is known."""
     room_m: float = TRACK_M
     is_held: bool = False
+    is_planned: bool = True
+    """False for floor that a robot has got in another way: along its skill's path, or behind a
+    partner."""
     stay_s: float | None = None
     """The expected stay at its end, if that is the robot's last goal."""
     not_before: float = -math.inf

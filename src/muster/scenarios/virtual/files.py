@@ -21,7 +21,7 @@ from muster.runtime.files.text_file import decode
 from muster.runtime.files.world_file import World
 from muster.runtime.site_listing import SiteListing, site_listing
 from muster.simulation.given_team import GivenTeamRun
-from muster.sites.versions import read_version
+from muster.sites.versions import prepare_version, read_version
 
 CLIENT = ''
 """Among the holders of a file, the client that serves it."""
@@ -63,10 +63,13 @@ class VirtualFiles:
 
     def _read_site(self, robot: RobotId, file: ModelFile) -> None:
         stage = self._stage
-        with tempfile.TemporaryDirectory() as folder:
-            path = Path(folder, 'world.yaml')
-            path.write_bytes(self.contents[file.sha256])
-            site = read_version(stage.team, stage.world, robot, file, path)
+        if (known := self._worlds.get(file.sha256)) is not None:  # Robots share its floor graph.
+            site = prepare_version(stage.team, stage.world, robot, file, known)
+        else:
+            with tempfile.TemporaryDirectory() as folder:
+                path = Path(folder, 'world.yaml')
+                path.write_bytes(self.contents[file.sha256])
+                site = read_version(stage.team, stage.world, robot, file, path)
         if isinstance(world := site.world, World):
             self._worlds[file.sha256] = world
             if (world.one_way, world.places) != (stage.world.one_way, stage.world.places):

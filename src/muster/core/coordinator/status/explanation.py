@@ -210,7 +210,8 @@ def _queues(ledger: LedgerState, task: Task) -> Iterator[Wait]:
         held = ledger.held_by(robot)
         planned = takewhile(lambda one: one.id != task.id, held)
         running = (one for one in held if one.state is TaskState.EXECUTING)
-        if ahead := [*dict.fromkeys(one.id for one in (*running, *planned))]:
+        promised = (one for one in held if robot in one.ready and one.id != task.id)
+        if ahead := [*dict.fromkeys(one.id for one in (*running, *promised, *planned))]:
             yield Wait(WaitKind.QUEUE, robot, _all_of(ahead))
         if (tools := ledger.reservation_of(robot, TOOL)) and tools.is_waiting and not ahead:
             yield Wait(WaitKind.TOOL, ', '.join(tools.names))
