@@ -18,6 +18,7 @@ import math
 from collections.abc import Callable
 from dataclasses import replace
 
+from muster.core.site.local_rules import in_words
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.core.waits import Wait, WaitKind
 from muster.execution.skill_parameters import Parameter
@@ -129,12 +130,24 @@ class CarryTogether:
             self._way.set_out(0.0, FETCHED)
         if gap(body.pose, end) < AT_END_M:
             return self._stand_ready(body)
+        if self._router.floor_at(end).room_at(end) <= 0.0:
+            detail = f'an end of {self._name} lies where no robot can stand: move it'
+            return failed(detail, Trouble.NO_WAY, self._progress)
         leg = self._navigator.step(replace(body, is_goal_taken=False))
         if leg.getting is Getting.NOWHERE:
-            return failed(f'{self._name}: {leg.detail}', leg.trouble, self._progress)
+            return self._without_way(body, end, leg)
         if leg.getting is Getting.THERE:
             return self._stand_ready(body)
         return self._walk(leg, body, f'walking to an end of {self._name}')
+
+    def _without_way(self, body: BodyView, end: Pose2D, leg: Leg) -> SkillStep:
+        """An area can be lifted, so the robot waits for that."""
+        rules = self._router.rules_against(body.pose, end)
+        if rules and not any(rule.is_restriction for rule in rules):
+            wait = Wait(WaitKind.AREA, in_words(rules), f'an end of {self._name} lies there')
+            return replace(self._doing(''), path=(end,)).waiting(wait)
+        detail = f'its end is barred by {in_words(rules)}' if rules else leg.detail
+        return failed(f'{self._name}: {detail}', leg.trouble, self._progress)
 
     def _stand_ready(self, body: BodyView) -> SkillStep:
         """Decide who leads while the beam lies still: then both find the same."""

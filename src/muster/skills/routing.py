@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from msgspec import structs
 
 from muster.core import segments
+from muster.core.site.local_rules import Rule
 from muster.core.site.rules import Penalty, RouteConditions, lane
 from muster.core.types import OBSTACLE, Blocker, ConfigurationError, Pose2D, Stop, separation
 from muster.runtime.files.floor import BODY_M, Floor, floor_of
@@ -125,6 +126,10 @@ class Router:
         # A robot that was pushed off the roadmap, or must stand off it, walks there in a line.
         route = route or roadmap.variant(penalties, access_m=ANYWHERE_M).route(start, goal)
         return (*self._round_zones(start, route), *route)
+
+    def rules_against(self, start: Pose2D, goal: Pose2D) -> list[Rule]:
+        """The areas and restrictions that leave no way to a goal."""
+        return self._roadmap.rules_against((start, goal))
 
     def can_cut(
         self, here: Pose2D, corner: Pose2D, beyond: Pose2D, room_m: float = BODY_M

@@ -46,6 +46,8 @@ ANY_ZONE = '*'
 """In place of the name of the zone that a robot may walk in."""
 OBSTACLE_M = 0.7
 """[m] that a route keeps from a point of an obstacle."""
+IN_WALL_M = 0.04
+"""[m] inside something solid beyond which no walk leads to a point, or from it."""
 ZONE_EDGE_M = 0.3
 """[m] that a move off the lanes keeps from zones."""
 
@@ -390,6 +392,8 @@ class FloorGraph:
     def _links(self, point: complex, level: str, is_far: bool = False) -> tuple[int, ...]:
         here, room = point - self._shift(level), partial(self._room, level)
         least_m = min(ROOM_M, float(room(np.array([here]))[0])) - 0.08
+        if least_m < -IN_WALL_M - 0.08:
+            return ()
         zone = self._zones.at(Pose2D(here.real, here.imag, 0.0, level))
         for reach_m in (MOVE_M, self._roadmap.access_m + MOVE_M)[is_far:]:
             near = self._spot_tree.query_ball_point((point.real, point.imag), reach_m)

@@ -164,10 +164,11 @@ class Parcels:
         self._ends[robot] = (side, here)
         partner = next(one for one, held in self._held.items() if held == name and one != robot)
         other = self._ends[partner][1]
+        if separation(here, other) > 2 * (self._ends_m[name] + REACH_M):
+            self.release(robot)  # It falls where it was, also if the robot has been carried off.
+            return
         yaw = math.atan2(side * (here.y - other.y), side * (here.x - other.x))
         self.poses[name] = Pose2D((here.x + other.x) / 2, (here.y + other.y) / 2, yaw, here.level)
-        if separation(here, other) > 2 * (self._ends_m[name] + REACH_M):
-            self.release(robot)
 
     def _is_on_deck(self, name: str, robot: Pose2D) -> bool:
         return name in self.riding and is_reached_over(robot, self.poses[name])
