@@ -521,11 +521,10 @@ class TrafficController:
     def _others(self, walker: Walker, among: Iterable[Walker]) -> Iterator[Walker]:
         """The robots that the floor keeps a robot away from. Its own senses keep it away from one
         that has stopped in silence, and its skill from one that carries the same load."""
-        mine = walker.request
+        crew = walker.request.crew
         for other in among:
-            is_coupled = mine.is_coupled or other.request.is_coupled
             is_mate = walker.pair is not None and other.pair is walker.pair
-            if other is walker or is_mate or (is_coupled and mine.crew == other.request.crew):
+            if other is walker or is_mate or (crew and pairing.is_left_to_skill(walker, other)):
                 continue
             if not (other.is_silent and _is_left_to_senses(walker, other)):
                 yield other

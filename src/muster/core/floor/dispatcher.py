@@ -288,6 +288,7 @@ class Dispatcher:
         if steps is None:
             self._drop_if_stale(walker)
             self._note_if_too_long(walker, query)
+            walker.waits_for = planner.likely_blocker(walker, query)
             return []
         way = steps or [Step(walker.name, query.start, query.start, room_m=query.room_m)]
         count = next((n for n, x in enumerate(steps, 1) if x.stay_s is not None), 0)

@@ -147,8 +147,7 @@ class Planner:
                 if to_goal[starts].min(initial=math.inf) < math.inf:
                     to_goals.append(to_goal)
                     continue
-            nearest = min(bars or fixed, key=lambda x: abs(x.b - query.start), default=None)
-            walker.waits_for = nearest.robot if nearest else ''
+            walker.waits_for = _nearest(bars or fixed, query.start)
             break
         if not to_goals:
             return None
@@ -162,6 +161,10 @@ class Planner:
             stay_s=query.stay_s if is_whole else 0.0,
             ends_at_goal=walker.stays_long and is_whole,
         )
+
+    def likely_blocker(self, walker: Walker, query: Query) -> RobotId:
+        """The nearest robot that will not make room, for one whose search has failed."""
+        return _nearest(self._fixed(walker), query.start)
 
     # Distances
 
@@ -232,3 +235,8 @@ class Planner:
         network, (tails, heads) = self.graph.network, self.graph.arc_ends
         a, b = network.points[tails[arcs]], network.points[heads[arcs]]
         return Way.along(a, b, query.room_m, network.clear_m[arcs // 2])
+
+
+def _nearest(steps: Sequence[Step], point: complex) -> RobotId:
+    step = min(steps, key=lambda one: abs(one.b - point), default=None)
+    return step.robot if step else ''

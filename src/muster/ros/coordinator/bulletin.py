@@ -117,6 +117,10 @@ class Bulletin:
         for publisher in (*publishers, *self._boards.values()):
             self._node.destroy_publisher(publisher)
 
+    def is_behind(self, machine: Host) -> bool:
+        """Whether a change is still to be published."""
+        return bool(self._drafts) or machine.revision != self._shown_revision
+
     def publish(self, machine: Host, mail: Mail, now: Instant) -> None:
         if now.steady >= self._status_due:
             self._status_due = now.steady + self._status_period_s * machine.slowdown

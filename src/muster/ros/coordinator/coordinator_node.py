@@ -43,10 +43,12 @@ from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
 from muster.runtime.backup.generation import read_generation
 
-TICK_RATE = Number('tick_rate_hz', 50.0, 10.0, 500.0, '[Hz] how often time is let pass.')
+TICK_RATE = Number('tick_rate_hz', 50.0, 10.0, 500.0, '[Hz] how often time is let pass, at most.')
 SENSE_RATE = Number('sense_rate_hz', 10.0, 1.0, 50.0, '[Hz] how often the body is looked at.')
 STATUS_RATE = Number('status_rate_hz', 2.0, 0.1, 10.0, '[Hz] of the status topic.')
 PARAMETERS = (AUTOSTART, TICK_RATE, SENSE_RATE, STATUS_RATE)
+RESTS_PER_ELECTION = 5.0
+"""Ticks of an idle robot in one election timeout, at least. `KeepAlive` takes fewer for a stall."""
 CLOCK_PATIENCE_S = 5.0
 """[s] between complaints that simulated time has not been heard."""
 
@@ -119,6 +121,8 @@ class CoordinatorNode(BaseLifecycleNode):
         self._sense_due = 0.0
         self._clock_missed_at = 0.0
         self._tick_late_at = math.inf
+        self._rests_until = -math.inf
+        """The time of the next tick, while ticks are rarer because the robot is idle."""
 
     @guarded_transition
     def on_configure(self, state: LifecycleState) -> TransitionCallbackReturn:
@@ -141,7 +145,7 @@ class CoordinatorNode(BaseLifecycleNode):
     @guarded_transition
     def on_deactivate(self, state: LifecycleState) -> TransitionCallbackReturn:
         self._driver.is_listening = False
-        self._tick_late_at = math.inf
+        self._tick_late_at, self._rests_until = math.inf, -math.inf
         self.destroy_timer(self._timer)
         return super().on_deactivate(state)
 
@@ -182,6 +186,22 @@ class CoordinatorNode(BaseLifecycleNode):
         heard: whoever sends more than the robot can read would stop its time."""
         if steady_now() > self._tick_late_at:
             self._tick()
+        elif self._rests_until > -math.inf and self._driver.needed_at() < self._rests_until:
+            self._pace()
+
+    def _pace(self) -> None:
+        """Tick at the usual rate, unless the robot is idle and needs no tick for longer."""
+        now = steady_now()
+        longest_s = self._config.raft.election_min_s / RESTS_PER_ELECTION
+        due = min(self._driver.needed_at(), self._sense_due, now + longest_s)
+        rests = due > now + self._period_s
+        period_s = due - now if rests else self._period_s
+        if rests or self._rests_until > -math.inf:
+            self._timer.timer_period_ns = round(1e9 * period_s)
+            self._timer.reset()
+        self._rests_until = due if rests else -math.inf
+        # Counted from the end too: after long ticks, only one message would be read between two.
+        self._tick_late_at = now + period_s + self._period_s
 
     def _tick(self) -> None:
         if self._driver.refusal:
@@ -207,9 +227,8 @@ class CoordinatorNode(BaseLifecycleNode):
             self._driver.step(self._sense())
             now = self._driver.now()  # the machine has seen a later time than the one above
         self._driver.tick(machine, now)
-        # Counted from the end too: after long ticks, only one message would be read between two.
-        self._tick_late_at = steady_now() + 2.0 * self._period_s
-        lease_s = machine.robot_view(now).lease_remaining_s
+        self._pace()
+        lease_s = machine.coordinator.lease_remaining_s(now.steady)
         self._authority.renew(now.steady, lease_s)
         if is_sensing:
             self.on_sensed()

@@ -360,6 +360,17 @@ class Driver:
         if self._vehicles is not None:  # last, since its steps see a later time than `now`
             self._vehicles.tick(now.steady)
 
+    def needed_at(self) -> float:
+        """The steady time up to which an idle robot needs no tick; -inf for any other."""
+        machine = self.machine
+        if machine is None or self._vehicles is not None or self._surveyor.is_active:
+            return -math.inf
+        coordinator = machine.coordinator
+        has_work = coordinator.is_at_work or any(coordinator.ledger.open_tasks())
+        if has_work or not coordinator.replica.leader or self._bulletin.is_behind(machine):
+            return -math.inf
+        return machine.next_tick()
+
     def step(self, event: Event) -> None:
         """Something has happened in the robot itself."""
         if self.machine is not None:

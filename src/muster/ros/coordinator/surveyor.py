@@ -49,6 +49,10 @@ class Surveyor:
         self._endpoints = ExitStack()
         self._requests = listen(node, names.TEAM_SURVEY, str, self._on_request)
 
+    @property
+    def is_active(self) -> bool:
+        return self._survey is not None
+
     def destroy(self) -> None:
         self._endpoints.close()
         self._node.destroy_subscription(self._requests)

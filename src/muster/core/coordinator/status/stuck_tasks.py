@@ -169,7 +169,9 @@ def _of_robots(
     able = [
         name for name, has in _workers(config, ledger).items() if _can(task, name, has, config)
     ]
-    duty = ledger.duty
+    parked = (x for x in ledger.vehicles if x not in robots.hindered and not ledger.held_by(x))
+    unsuited = {name for name in parked if name in explanation.refusals}
+    able, duty = [name for name in able if name not in unsuited], ledger.duty
     out = [x for x in able if x in robots.hindered or x not in robots.present or x in duty.at_home]
     free = [name for name in able if name not in out]
     if len(free) < max(task.spec.robots_needed, 1) and out:

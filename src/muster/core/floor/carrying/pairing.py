@@ -45,6 +45,15 @@ def carrying_of(walker: Walker, walkers: Mapping[RobotId, Walker]) -> Carrying:
     return Carrying.WAITS if all(one.request.radius_cm for one in mates) else Carrying.UNMANAGED
 
 
+def is_left_to_skill(walker: Walker, other: Walker) -> bool:
+    """Whether two robots carry a load for which they cannot hold floor, because their skill or
+    their release does not report it. What a silent robot has carried counts no longer."""
+    mine, theirs = walker.request, other.request
+    is_reported = (mine.load or theirs.load) and mine.radius_cm and theirs.radius_cm
+    is_coupled = mine.is_coupled or (theirs.is_coupled and not other.is_silent)
+    return mine.crew == theirs.crew and is_coupled and not is_reported
+
+
 def _bars(ready: Walker, mate: Walker) -> bool:
     """Whether a robot that stands at one end of a load keeps its mate from the other."""
     is_ready = ready.request.load is not None and not ready.request.is_coupled
