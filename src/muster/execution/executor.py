@@ -421,7 +421,7 @@ class SkillExecutor:
     ) -> SkillStep:
         """Apply walls, collision monitoring, zones, doors, lifts and speed limits."""
         here, path = view.pose, step.path
-        route = self.guard.route() if self.guard is not None else ()
+        route = self.guard.route() if self.guard and (self.zones or self._access) else ()
         if excess_m(self._body.radius_m):
             step = off_walls(step, here, floor_of(self.world, here.level), self._body)
         if self._piloting is not None:

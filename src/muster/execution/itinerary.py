@@ -8,6 +8,7 @@ from __future__ import annotations
 import itertools
 import math
 from dataclasses import dataclass
+from typing import TypeAlias
 
 from muster.core.floor import geometry
 from muster.core.floor.messages import Strip
@@ -42,12 +43,19 @@ class Itinerary:
         return self.goals[0] if self.goals and not self.waits else None
 
 
+_Route: TypeAlias = tuple[list[Pose2D], list[complex], list[complex]]
+"""The poses of a path up to its first ride, their points, and the goals among those."""
+
+
 class ItineraryReader:
     """Of one body."""
 
     def __init__(self, zones: Zones) -> None:
         self._zones = zones
         self._basis: tuple[object, ...] = ()
+        self._wanted: tuple[object, ...] = ()
+        self._route: _Route = [], [], []
+        """Of the last step. Most steps have the same as the one before."""
         self._looked_at = -math.inf
         self._next: tuple[str, complex, int] = ('', 0j, 0)
         """The next zone, where to wait for it, and how many stops come before it."""
@@ -58,12 +66,11 @@ class ItineraryReader:
         at = complex(here.x, here.y)
         if not step.path:
             return Itinerary([], [])
-        poses = list(itertools.takewhile(lambda x: x.level in ('', here.level), step.path))
-        path = [at, *(complex(pose.x, pose.y) for pose in poses)]
-        marked = {complex(pose.x, pose.y) for pose in poses}
-        stops = [complex(x.x, x.y) for x in step.stops if x.level in ('', here.level)]
-        goals = list(itertools.takewhile(marked.__contains__, stops))
-        goals += [path[-1]] if goals[-1:] != path[-1:] else []
+        if (wanted := (tuple(step.path), tuple(step.stops), here.level)) != self._wanted:
+            self._wanted, self._route = wanted, _on_level(step, here.level)
+        poses, points, goals = self._route
+        path = [at, *points]
+        goals = goals if points else [at]
         is_whole, barrier = len(poses) == len(step.path) and len(goals) <= MOST_GOALS, ''
         if self._zones:
             basis = (zone, here.level, *goals)
@@ -90,6 +97,14 @@ class ItineraryReader:
         refuge = self._zones.nearest_refuge(zone, entry)
         count = sum(1 for _ in itertools.takewhile(before[1:-1].__contains__, goals))
         return zone, complex(refuge.x, refuge.y), count
+
+
+def _on_level(step: SkillStep, level: str) -> _Route:
+    poses = list(itertools.takewhile(lambda x: x.level in ('', level), step.path))
+    points = [complex(pose.x, pose.y) for pose in poses]
+    stops = [complex(x.x, x.y) for x in step.stops if x.level in ('', level)]
+    goals = list(itertools.takewhile({*points}.__contains__, stops))
+    return poses, points, goals + points[-1:] * (goals[-1:] != points[-1:])
 
 
 def _thinned(path: list[complex]) -> list[complex]:

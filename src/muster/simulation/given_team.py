@@ -41,6 +41,7 @@ from muster.simulation.vehicles.faults import FleetFault, VehicleHalt
 from muster.simulation.vehicles.fleet import Fleet, VehicleSetup
 from muster.simulation.vehicles.referee import VehicleReferee
 
+SLOWNESS = (1.0, 1.0, 2.0, 4.0)
 RELEASE_S = 5.0
 """[s] after which an operator looks whether a released vehicle goes on."""
 
@@ -126,6 +127,12 @@ class GivenTeamRun(TeamRun):
     def ledger(self) -> Ledger:
         """The newest of the whole team."""
         return self._newest()
+
+    def draw_computers(self) -> None:
+        """Give some robots a slow computer, on which planning takes several times as long."""
+        rng = self._stream('computers')
+        for robot in self.robots.values():
+            robot.slowness = rng.choice(SLOWNESS)
 
     def note(self, text: str) -> None:
         """Add a line to the trace."""

@@ -29,7 +29,7 @@ from muster.skills.avoidance import (
     Neighbourhood,
     Surroundings,
 )
-from muster.skills.routing import Router, gap, span
+from muster.skills.routing import Router, distance_to_line, gap, span
 from muster.skills.standoff import PASSING_M, Standoff
 from muster.skills.steering import SIDESTEP_LIMIT, body_command
 
@@ -78,7 +78,9 @@ OBSTACLE_M = 0.6
 STILL_M_S = 0.15
 """[m/s] below which somebody stands, and is not about to make room."""
 LED_M = 1.0
-"""[m] that a body is led before its route is planned again."""
+"""[m] that a body is led before its route is looked at again."""
+ON_ROUTE_M, LED_WAYPOINTS = 0.6, 3
+"""[m] from one of the next so many legs of its route within which a led body keeps that route."""
 IN_CABIN_M = 0.3
 """[m] from a lift's place within which a robot waits for the ride."""
 
@@ -136,6 +138,8 @@ class Navigator:
         """From where the body last had a waypoint in sight, and that waypoint."""
         self._led_at: Pose2D | None = None
         """Where the route was last planned while the body was led."""
+        self._planned_at: Pose2D | None = None
+        """Where the first leg of that route begins."""
         self._best_m = math.inf
         self._headway_s = -math.inf
         self._patience_s = -math.inf
@@ -166,7 +170,8 @@ class Navigator:
         if body.is_led:
             return self._be_led(body)
         if self._led_at is not None:
-            self._led_at, self._route = None, self._find_way(replace(body, is_led=True))
+            self._led_at = self._planned_at = None
+            self._route = self._find_way(replace(body, is_led=True))
             self._best_m = self._remaining(body.pose)
         others, velocities = self._neighbourhood.update(body.now_s, body.neighbours)
         is_close = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
@@ -240,9 +245,21 @@ class Navigator:
             self._look_around(body)
         if not self._route or self._led_at is None or gap(here, self._led_at) > LED_M:
             self._led_at = here
-            if not self._plan(body):
+            if not (self._follow_route(here) or self._plan(body)):
                 return self._nowhere(f'no way leads to ({goal.x:.1f}, {goal.y:.1f})')
         return Leg(Getting.UNDER_WAY, STANDING, self._remaining(here), self._route)
+
+    def _follow_route(self, here: Pose2D) -> bool:
+        """Drop the waypoints that a led body has passed; False if it has left its route."""
+        start, route = self._planned_at, self._route[:LED_WAYPOINTS]
+        legs = itertools.pairwise((start, *route)) if start is not None else ()
+        for index, (a, b) in enumerate(legs):
+            if math.isinf(gap(a, b)):
+                return False
+            if distance_to_line(here, a, b) < ON_ROUTE_M:
+                self._planned_at, self._route = a, self._route[index:]
+                return True
+        return False
 
     def _manoeuvre(self, body: BodyView, others: Array, velocities: Array) -> Twist2D | None:
         """The command that ends a standoff; None if there is none."""
@@ -358,7 +375,7 @@ class Navigator:
         # In a crowd the other way has a queue too, and changing loses the place in this one.
         metres = self._speed * LOOKS_AROUND_S / max(1, len(body.neighbours) - 1)
         self._detours[zone] = self._detours.get(zone, 0.0) + metres
-        self._route = self._find_way(body) or self._route
+        self._route, self._planned_at = self._find_way(body) or self._route, None
 
     def _find_way(self, body: BodyView) -> tuple[Pose2D, ...]:
         known = body.conditions
@@ -368,7 +385,7 @@ class Navigator:
         return self._router.route(body.pose, self.goal, crowd, self._detours)
 
     def _plan(self, body: BodyView) -> bool:
-        self._has_waited = False
+        self._has_waited, self._planned_at = False, body.pose if body.is_led else None
         self._route = self._find_way(body)
         self._best_m = self._remaining(body.pose)
         self._headway_s = body.now_s

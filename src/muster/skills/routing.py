@@ -17,7 +17,7 @@ from muster.core.site.rules import Penalty, RouteConditions, lane
 from muster.core.types import OBSTACLE, Blocker, ConfigurationError, Pose2D, Stop, separation
 from muster.runtime.files.floor import BODY_M, Floor, floor_of
 from muster.runtime.files.world_file import World
-from muster.runtime.routes import roadmap_of
+from muster.runtime.routes import roadmap_of, zones_of
 
 NEAR_M = 3.0
 """[m] from the start within which others count."""
@@ -50,7 +50,7 @@ class Router:
         self._behind_doors = frozenset(lane(*door.lane) for door in doors if door.lane)
         self.floor = floor_of(self._solid)
         """Of the first level."""
-        self.zones = world.one_at_a_time()
+        self.zones = zones_of(world)
         self.heed(RouteConditions())
 
     @property

@@ -166,11 +166,7 @@ class Zones:
 
     def at(self, pose: Pose2D) -> str:
         """The zone that a pose is in; empty when it is in none."""
-        level = self._level_of(pose)
-        if (level, pose.x // CELL_M, pose.y // CELL_M) not in self._cells:
-            return ''
-        inside = self._contains(np.array([[pose.x, pose.y]]), level)[0]
-        return self._names[int(inside.argmax())] if inside.any() else ''
+        return self._zone_at(self._level_of(pose), pose.x, pose.y)
 
     def at_points(self, points: NDArray[np.float64], level: str, margin_m: float) -> list[str]:
         """For each of some points (k, 2), the zone that it is in or within a margin of."""
@@ -188,18 +184,11 @@ class Zones:
         level = self._level_of(way[0])
         before_lift = itertools.takewhile(lambda pose: self._level_of(pose) == level, way)
         probes = _points_on(list(before_lift), within_m)
-        if self._cells.isdisjoint([(level, x // CELL_M, y // CELL_M) for x, y in probes]):
-            return '', math.inf
-        points = np.array(probes)
-        inside = self._contains(points, level)
-        if besides:
-            inside &= np.array(self._names) != besides
-        reached = inside.any(axis=1)
-        if not reached.any():
-            return '', math.inf
-        first = int(reached.argmax())
-        metres = float(np.hypot(*np.diff(points[: first + 1], axis=0).T).sum())
-        return self._names[int(inside[first].argmax())], metres
+        for index, (x, y) in enumerate(probes):
+            is_near = (level, x // CELL_M, y // CELL_M) in self._cells
+            if is_near and (zone := self._zone_at(level, x, y, besides)):
+                return zone, sum(map(math.dist, probes[:index], probes[1:]), 0.0)
+        return '', math.inf
 
     def _lay(self, strips: Sequence[_Strip]) -> None:
         self._start = np.array([one.start for one in strips]).reshape(-1, 2)
@@ -208,9 +197,24 @@ class Zones:
         self._ends = np.array([one.ends for one in strips])
         self._half = np.array([one.half for one in strips])
         self._level = np.array([one.level or self._first_level for one in strips], dtype=np.str_)
-        self._cells = {
-            (one.level or self._first_level, *cell) for one in strips for cell in _cells_of(one)
-        }
+        self._cells: dict[tuple[str, float, float], list[tuple[int, _Strip]]] = {}
+        for number, one in enumerate(strips):
+            for x, y in _cells_of(one):
+                cell = one.level or self._first_level, x, y
+                self._cells.setdefault(cell, []).append((number, one))
+
+    def _zone_at(self, level: str, x: float, y: float, besides: str = '') -> str:
+        """`_contains` for one point, and only the strips near it."""
+        for number, strip in self._cells.get((level, x // CELL_M, y // CELL_M), ()):
+            (dx, dy), (cos, sin) = (x - strip.start[0], y - strip.start[1]), strip.heading
+            is_along = strip.begins <= dx * cos + dy * sin <= strip.ends
+            if (
+                is_along
+                and abs(dy * cos - dx * sin) <= strip.half
+                and self._names[number] != besides
+            ):
+                return self._names[number]
+        return ''
 
     def _level_of(self, pose: Pose2D) -> str:
         return pose.level or self._first_level

@@ -48,7 +48,7 @@ SENSE_RATE = Number('sense_rate_hz', 10.0, 1.0, 50.0, '[Hz] how often the body i
 STATUS_RATE = Number('status_rate_hz', 2.0, 0.1, 10.0, '[Hz] of the status topic.')
 PARAMETERS = (AUTOSTART, TICK_RATE, SENSE_RATE, STATUS_RATE)
 RESTS_PER_ELECTION = 5.0
-"""Ticks of an idle robot in one election timeout, at least. `KeepAlive` takes fewer for a stall."""
+"""Least ticks of an idle robot in an election timeout. `KeepAlive` takes fewer for a stall."""
 CLOCK_PATIENCE_S = 5.0
 """[s] between complaints that simulated time has not been heard."""
 

@@ -28,8 +28,9 @@ sway of its gait."""
 SAMPLE_M = 0.1
 """[m] between the points at which a line is probed."""
 MAP_OBSTACLE = 'an obstacle on the map'
-BATCH_PAIRS = 16_000
-"""Pairs of a point and a rectangle that are measured without first discarding far rectangles."""
+FEW_PAIRS, BATCH_PAIRS = 2000, 16_000
+"""Pairs of a point and a rectangle that are measured without first discarding far rectangles, and
+without dividing the points."""
 BATCH_POINTS = 500_000
 """Points on lines that are held in memory at once."""
 
@@ -169,7 +170,7 @@ def _least_distances(points: Array, rectangles: Array) -> Array:
     to any point if, from the middle of the points, it is farther than the nearest one by more than
     their diameter. The points are halved until few rectangles remain; the result is exact.
     """
-    if len(points) > 1 and len(points) * rectangles.shape[1] > BATCH_PAIRS:
+    if len(points) > 1 and len(points) * rectangles.shape[1] > FEW_PAIRS:
         x, y = points.T
         low, high = np.array([x.min(), y.min()]), np.array([x.max(), y.max()])
         diameter = math.hypot(*(high - low))

@@ -69,6 +69,7 @@ class ShiftRun:
         link = self._link = self._rehearsal.link
         self.team = self._rehearsal.team_run
         self.team.is_over = self._is_over
+        self.team.draw_computers()
         self.crew = Crew(self._rehearsal, stage)
         self.referee = ShiftReferee(link)
         rng = random.Random(f'{shift.seed}/operator')

@@ -93,6 +93,7 @@ def draw_case_on(site: Site, seed: int, seconds: float) -> Case:
 def run_case(case: Case) -> RunResult:
     """Play a case until its tasks have ended."""
     run = GivenTeamRun(given_team(case), case.seed, case.seconds + DRAIN_S, case.faults)
+    run.draw_computers()
     referee = watch_rules(run, case.site.world, team_file_of(case)) if case.has_rules else None
     features = ', '.join(sorted(case.site.features)) or 'open corridors'
     run.note(f'{len(case.robots)} robots and {len(case.tasks)} tasks on a site with {features}')

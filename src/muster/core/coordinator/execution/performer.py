@@ -71,8 +71,8 @@ PAUSED = 'the team is paused'
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
 NO_WORK = Prospect()
 EVACUATION_ERRANDS = (Errand.EVACUATE, Errand.WAY_OUT, Errand.MAKE_ROOM, Errand.SET_DOWN)
-IDLE_LOOK_S = 0.35
-"""[s] between looks at the body of a robot that has nothing ahead of it, if nothing happens."""
+IDLE_LOOK_S = 0.45
+"""[s] between looks at the body of a robot that waits for nothing, if nothing happens."""
 
 
 class Performer:
@@ -322,15 +322,17 @@ class Performer:
 
     def _can_wait(self, now: float) -> bool:
         """Nothing that depends on time is urgent: the lease runs, and no task, step or turn is
-        waited for."""
-        state = self.state
+        waited for. Queued tasks wait for the running one, whose end is news."""
+        state, me = self.state, self._config.me
         return (
             now < self._look_due
             and now < self.lease.expires_at()
             and now < state.charging.next_tick()
             and state.has_lease
             and bool(self._leader)
-            and not (state.schedule or self._mission or self._replica.ledger.reservations)
+            and now < self._backlog.waits_until
+            and not (self._mission or (state.schedule and state.running is None))
+            and all(one.robot != me for one in self._replica.ledger.reservations.values())
             and state.help.request is None
         )
 
