@@ -108,7 +108,9 @@ class CarryParcel:
                 return self._doing('looking for the parcel')
             return self._missing(body)
         if body.is_holding:
-            if gap(at, body.pose) < LIES_AT_M:
+            # After a restart, the hands may hold a neighbour of the parcel.
+            near = [name for name, x in body.objects.items() if gap(x, body.pose) < LIES_AT_M]
+            if near == [self._parcel]:
                 return self._enter(self._bring, body)
             return self._doing('putting down something else', grip=False)
         if self._is_delivered(at):

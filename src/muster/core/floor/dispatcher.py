@@ -37,6 +37,9 @@ RETRY_S = 0.7
 """[s] between attempts for a robot without a route."""
 LEAVE_S = 2.0
 """[s] between looks whether an idle robot stands in an area that is forbidden to it."""
+FIRST_SHARE, HASTY_GREED = 0.35, 2.0
+"""The share of its usual work after which a search begins again with this weight of the
+heuristic."""
 MOST_SHARE = 3.0
 """Of its usual work, that a search may take after earlier ones were given up."""
 REVIEW_SLICES = 0.5
@@ -282,7 +285,10 @@ class Dispatcher:
             x.name for x in self._walkers.values() if x is not walker and planner.is_movable(x)
         ]
         self._work.add(4.0 * len(self._walkers))
-        steps = planner.search(replace(query, movable=others), walker.search_share)
+        steps = planner.search(replace(query, movable=others), FIRST_SHARE)
+        if steps is None and planner.searches.was_cut:
+            query = replace(query, greed=HASTY_GREED)
+            steps = planner.search(replace(query, movable=others), walker.search_share)
         is_cut = steps is None and planner.searches.was_cut
         walker.search_share = min(2 * walker.search_share, MOST_SHARE) if is_cut else 1.0
         if steps is None:

@@ -58,6 +58,8 @@ class Query:
     to_goals: Sequence[Floats] = ()
     """For each goal the metres to it, by spot."""
     stay_s: float = 0.0
+    greed: float = 1.25
+    """The weight of the heuristic. A higher one gives quicker searches and longer routes."""
     movable: Collection[RobotId] = ()
     """Robots that can be asked to leave the ends of their plans."""
     by: float = math.inf
@@ -84,7 +86,7 @@ class Search:
         """The last search was given up, so there may be a plan although it found none."""
         self._graph, self._work = graph, work
         self._count = 0
-        self._scratch = new_scratch(len(graph.spots))
+        self._scratch = new_scratch(len(graph.spots), 2 * graph.moves)
         self._positions = lru_cache(8)(partial(Positions, graph, work))
 
     def run(self, table: Timetable, query: Query, share: float = 1.0) -> list[Step] | None:
@@ -111,7 +113,15 @@ class Search:
         most = SEARCH_S / UNIT_S * share * (1.0 if self._work.unit_s == UNIT_S else PLAIN_SHARE)
         fields = (
             *(robot, start, len(query.goals), links, query.ends_at_goal, query.train is not None),
-            *(query.at, query.heading, query.speed, query.room_m, query.stay_s, query.by),
+            *(
+                query.at,
+                query.heading,
+                query.speed,
+                query.greed,
+                query.room_m,
+                query.stay_s,
+                query.by,
+            ),
             *(query.off_graph_s, int(most), 0, 0, 0, 0, 0.0, 0, 0),
         )
         while True:

@@ -56,6 +56,7 @@ _AFTER_WAITS = {
     WaitKind.AREA: 'remove the area, or take its task back',
     WaitKind.DOOR: 'check the door, or close its lane',
     WaitKind.LIFT: 'check the lift',
+    WaitKind.PARTNER: 'its partner cannot come while it stands there: take its task back',
     WaitKind.HELP: 'answer it with `muster assist`',
     WaitKind.CONFIRMATION: 'confirm or cancel its task',
     WaitKind.SKILL: 'check the skill, or take its task back',

@@ -200,11 +200,27 @@ class ProgressMonitor:
             return stall if is_known or stall.seconds >= IMMOBILE_S else None
         if stall.wait is None or walker.name in self._barred:
             return None
+        if stall.wait.kind is WaitKind.PARTNER:
+            is_stuck = stall.seconds >= STUCK_S and self._holds_up_partner(walker)
+            return replace(stall, cause=Immobility.WAITING) if is_stuck else None
         is_overdue = stall.is_overdue and stall.wait.kind in STUCK_WHEN_OVERDUE
         after_s = STUCK_S if is_overdue else STUCK_AFTER_S.get(stall.wait.kind, math.inf)
         # A body states some waits only after it has stood for a few seconds.
         is_stuck = stall.seconds >= after_s and stall.waited_s >= after_s - IMMOBILE_S
         return replace(stall, cause=Immobility.WAITING) if is_stuck else None
+
+    def _holds_up_partner(self, walker: Walker) -> bool:
+        """Whether a robot waits for a partner that is stuck in a queue behind it."""
+        crew = walker.request.crew
+        for one in (x for x in self.walkers.values() if crew and x.request.crew == crew):
+            seen = set()
+            while (
+                one.name not in seen and self.has_stood(one.name) and one.waits_for in self.walkers
+            ):
+                seen.add(one.name)
+                if (one := self.walkers[one.waits_for]) is walker:
+                    return True
+        return False
 
     def _obstruction(self, robot: RobotId) -> Obstruction:
         walker, cause = self.walkers[robot], self._immobile[robot].cause

@@ -40,7 +40,7 @@ from muster.sites.writing import world_text
 
 DRAIN_S = 1200.0
 """[s] after the last event within which all tasks must have ended."""
-FAIR_FAILURES = (' gave up: ', 'fits through no route')
+FAIR_FAILURES = (' gave up: ', 'fits through no route', 'its end is barred')
 OFF_THE_FLOOR = ('clear_floor', 'leave')
 """Operations by which an operator states that a robot has been taken away."""
 
@@ -176,7 +176,7 @@ class ShiftRun:
 
 
 def _has_ended_well(task: Task) -> bool:
-    """Operators may cancel a task or give it up, and a site may be too tight for a beam."""
+    """Operators may cancel a task or give it up, and a site may leave no way for a beam."""
     if task.state is TaskState.FAILED:
         return any(reason in task.detail for reason in FAIR_FAILURES)
     return task.state.is_final

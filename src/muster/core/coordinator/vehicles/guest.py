@@ -313,6 +313,7 @@ class Guest:
         elif work.failure:
             self.tasks.fail(task, work, now)
         elif task.trouble:
+            self.tasks.note_load(task, work)
             self.tasks.end(task, Outcome.STOPPED, task.trouble, now)
         else:
             reason = self._breakdown(state) or 'cannot do it on this site'

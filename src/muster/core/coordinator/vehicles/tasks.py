@@ -23,7 +23,7 @@ from muster.core.ledger.hand_over.turns import loaded_with
 from muster.core.ledger.missions import may_leave_meeting
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER, Task
 from muster.core.missions import CHARGE, DROP, PICK, is_later, is_same_step, timeout_in_words
-from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskState
+from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskId, TaskSpec, TaskState
 from muster.core.vehicles.records import Work
 from muster.core.vehicles.work import WAITING_KINDS, CannotDoError, Leg, is_loaded
 
@@ -37,6 +37,8 @@ class VehicleTasks:
         self._name, self._top, self._ledger, self._plans = name, top, top.ledger, plans
         self._waits: tuple[Progress, float] | None = None
         """The step that is not cleared, and since when this leader has seen it so."""
+        self._loaded: tuple[TaskId, TaskSpec, int] | None = None
+        """The task whose load is still on the vehicle, and the leg that it had reached."""
 
     def task_of(self, work: Work | None) -> Task | None:
         """The task of an attempt, if the vehicle still holds that."""
@@ -53,6 +55,11 @@ class VehicleTasks:
     def has_load(self, task: Task, work: Work) -> bool:
         """The attempt has picked something up and not dropped it, so nobody else can go on."""
         return is_loaded((self.legs(task) or ())[: work.leg])
+
+    def note_load(self, task: Task, work: Work) -> None:
+        """An attempt is stopped. If the task comes straight back, its pick is not repeated."""
+        is_loaded = self.has_load(task, work) and not task.hand_over
+        self._loaded = (task.id, task.spec, work.leg) if is_loaded else None
 
     def give_back(self, work: Work | None, unable: str, is_low: bool, now: float) -> None:
         """End the attempts that the vehicle has not begun and will not do.
@@ -100,7 +107,9 @@ class VehicleTasks:
         if refusal := self._plans.refusal(task.spec, here):
             self.end(task, Outcome.ROBOT_FAILED, f'{self._name} {refusal}', now)
         elif not task.awaits_others:
-            return Work(task.id, task.attempt)
+            loaded, self._loaded = self._loaded, None
+            is_resumed = loaded is not None and loaded[:2] == (task.id, task.spec)
+            return Work(task.id, task.attempt, leg=loaded[2] if loaded and is_resumed else 0)
         elif not (is_promised or self._awaits_squad(task)):
             self._claim(ReadyForTask(task.id, task.attempt, self._name, now))
         return None

@@ -134,6 +134,7 @@ QUERY = _record(
         'at': 'f8',
         'heading': 'c16',
         'speed': 'f8',
+        'greed': 'f8',  # the weight of the heuristic
         'room_m': 'f8',
         'stay_s': 'f8',
         'by': 'f8',
@@ -196,6 +197,7 @@ class Scratch(NamedTuple):
     points: NDArray[np.complex128]
     links: Rows
     spots: Rows
+    arcs: Rows
     states: Rows
     entries: Rows
     keys: NDArray[np.float64]
@@ -204,14 +206,15 @@ class Scratch(NamedTuple):
     shapes: Rows
 
 
-def new_scratch(spots: int) -> Scratch:
-    """For a graph of so many spots. Only the part that searches use takes up memory."""
+def new_scratch(spots: int, arcs: int) -> Scratch:
+    """For a graph of this size. Only the part that searches use takes up memory."""
     return Scratch(
         np.zeros(1, QUERY),
         np.zeros(MOST_STAGES, STAGE),
         np.zeros(MOST_STAGES + 1, np.complex128),
         np.zeros(MOST_LINKS, LINK),
         np.zeros(spots + MOST_STAGES + 1, SPOT),
+        np.zeros(arcs + 1, SPOT),
         np.empty(MOST_STATES, STATE),
         np.empty(MOST_ENTRIES, ENTRY),
         np.empty(MOST_ENTRIES),

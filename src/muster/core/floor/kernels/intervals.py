@@ -30,8 +30,6 @@ LINGER_S = 2.5
 """[s] that such a robot needs for that."""
 ONCOMING_S = 0.15
 """[s] that a move costs for each step planned against it: their delays would become its own."""
-GREED = 1.25
-"""Weight of the heuristic. Higher: quicker searches and longer routes."""
 LEAST_COSINE = -0.3
 """Of the angle between a load and the leader's step. A sharper turn pushes the follower back."""
 VISIT_WORK = 40
@@ -175,7 +173,7 @@ def _on_graph_s(
 ) -> float:
     if stage == query.stages:
         return float(to_rest_s[spot])
-    return float(GREED * to_goals[stage][spot] / query.speed + stages[stage].later_s)
+    return float(query.greed * to_goals[stage][spot] / query.speed + stages[stage].later_s)
 
 
 @kernel
@@ -360,11 +358,15 @@ def _follow(
         return
     length, shape = math.sqrt(dot(b - a, b - a)), scratch.shapes[0]
     heading = complex((b - a).real / length, (b - a).imag / length) if length else 1 + 0j
-    _place(shape, a, b, clear_m, known.bodies, body)
-    kind = _FIRST_MOVE if before.parent < 0 and body < 0 else _LATER_MOVE
-    last = _free(table, query, shape, known.legs, windows, kind, heading)
-    toll_s = query.toll_s + (known.bodies[body].toll_s if body >= 0 else 0.0)
-    for window in range(query.windows, last):
+    is_usual = entry.arc >= 0 and before.parent >= 0 and body < 0
+    move = _spot(scratch.arcs, query, entry.arc + 1 if is_usual else 0)
+    if move.first < 0 or not is_usual:
+        _place(shape, a, b, clear_m, known.bodies, body)
+        kind = _FIRST_MOVE if before.parent < 0 and body < 0 else _LATER_MOVE
+        last = _free(table, query, shape, known.legs, windows, kind, heading)
+        move.first, move.last, move.toll_s, query.windows = query.windows, last, query.toll_s, last
+    toll_s = move.toll_s + (known.bodies[body].toll_s if body >= 0 else 0.0)
+    for window in range(move.first, move.last):
         starts = max(windows[window, 0], before.leaves)
         if starts > before.must_leave:
             break

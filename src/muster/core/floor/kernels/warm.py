@@ -38,4 +38,4 @@ def warm() -> None:
         shapes.first_line_near(NO_LEGS, zeros, floats, 0, none)
         intervals.descend(network, floats, floats, 0, np.zeros(0, np.intp))
         costs = floats, (floats, floats, floats), floats, floats
-        intervals.search(network, table, new_scratch(1), NO_BODIES, *costs)
+        intervals.search(network, table, new_scratch(1, 0), NO_BODIES, *costs)
