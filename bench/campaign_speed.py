@@ -25,7 +25,7 @@ ROOT = Path(__file__).parents[1]
 EXPORTS = ROOT / 'build' / 'bench' / 'versions'
 COMPILE = """
 try:
-    from muster.core.kernels import warm
+    from muster.core.warm_up import warm
 except ImportError:
     from muster.core.allocation.search import warm
 warm()

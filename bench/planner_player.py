@@ -58,7 +58,7 @@ class LeaderClock:
 
 def play(scenario: Path, warm_up_s: float, seconds: float, kill_s: float = -1.0) -> dict[str, Any]:
     with suppress(ImportError):  # A robot has loaded its kernels before it leads.
-        from muster.core.kernels import warm
+        from muster.core.warm_up import warm
 
         warm()
     gc.set_threshold(200_000)

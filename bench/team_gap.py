@@ -22,7 +22,8 @@ from typing import Any
 import numpy as np
 import yaml
 
-from muster.core.allocation import kernel, search
+from muster.core import kernel
+from muster.core.allocation import search
 from muster.core.allocation.problem import make_problem
 from muster.core.types import Pose2D, Stop, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config, upper_groups

@@ -22,7 +22,7 @@ from typing import Any
 import yaml
 from team_gap import SEARCH_STEPS
 
-from muster.core import kernels
+from muster.core import warm_up
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.types import Outcome, Pose2D, Stop, Submit, TaskSpec, separation
 from muster.execution.skills import SkillStep, Twist2D
@@ -95,7 +95,7 @@ class TrafficRun:
         has_neighbours: bool = False,
     ) -> None:
         self._counts_from = START_S + warm_up_s
-        kernels.warm()
+        warm_up.warm()
         team, self.world = _read(floor, starts)
         configs = {one.name: coordinator_config(team, self.world, one.name) for one in team.robots}
         poses = {name: team.start_pose(name) for name in configs}

@@ -12,7 +12,7 @@ import socket
 import pytest
 from hypothesis import HealthCheck, settings
 
-from muster.core.allocation import kernel
+from muster.core import kernel
 from muster.runtime.processes.dds_profile import robot_environment
 from muster.runtime.processes.isolation import simulation_environment
 

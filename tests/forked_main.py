@@ -15,14 +15,13 @@ from pathlib import Path
 
 def preload():
     from muster.cli.main import COMMANDS, cli
-    from muster.core import kernels
-    from muster.core.allocation import kernel
+    from muster.core import kernel, warm_up
 
     for name in COMMANDS:
         cli.get_command(None, name)
     for name in ('client.ros.transport', 'dashboard.server.service', 'ros.preload'):
         importlib.import_module(f'muster.{name}')
-    kernels.warm()
+    warm_up.warm()
     kernel.use_compiled(False)  # A robot still switches to them when it usually does.
 
 

@@ -11,7 +11,8 @@ from __future__ import annotations
 
 import numpy as np
 
-from muster.core.allocation import kernel, search
+from muster.core import kernel
+from muster.core.allocation import search
 from muster.core.allocation.problem import Problem, make_problem
 from routing.clock import Clock, Timed, least_disturbed
 from routing.instance import Instance, Ints, Routes

@@ -18,7 +18,7 @@ from muster.runtime.storage.wal import WriteAheadLog
 
 pytestmark = [pytest.mark.ros, pytest.mark.team]
 ALL = ('r1', 'r2', 'r3')
-LOAD_KERNELS = 'from muster.core.kernels import warm; warm()'
+LOAD_KERNELS = 'from muster.core.warm_up import warm; warm()'
 """A robot loads them in its first seconds. On a busy host that can depose the first leader."""
 HAND_OVER_S = 1.2
 """A leader gives a hand-over up after the longest election timeout of the `wifi` timing."""

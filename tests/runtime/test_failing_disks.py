@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from muster.core.allocation import kernel
+from muster.core import kernel
 from muster.core.coordinator.base.effects import Reply, Send, Warn
 from muster.runtime.storage.system_calls import SystemCalls
 

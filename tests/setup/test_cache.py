@@ -49,7 +49,7 @@ def build(tmp_path, monkeypatch):
     [
         ('CHANGELOG.md', set()),
         (f'{interfaces.SOURCES}/msg/New.msg', {'interfaces'}),
-        (f'{kernels.SOURCES}/new.py', {'kernels'}),
+        (f'{kernels.SOURCES}/floor/new.py', {'kernels'}),
         (f'{PACKAGES}/ros_rclpy-99.dist-info/RECORD', {'interfaces'}),
         (f'{PACKAGES}/numba-99.dist-info/RECORD', {'kernels'}),
         (f'{PACKAGES}/numpy-99.dist-info/RECORD', BOTH),
@@ -76,5 +76,5 @@ def test_a_cache_that_cannot_be_written_fails_no_build(build, tmp_path):
 
 def test_the_least_recently_used_entry_is_removed(build, monkeypatch):
     monkeypatch.setattr(cache, 'KEPT_ENTRIES', 2)
-    builds = [build(str(n), f'{kernels.SOURCES}/{name}') for n, name in enumerate('abacab')]
+    builds = [build(str(n), f'{kernels.SOURCES}/floor/{name}') for n, name in enumerate('abacab')]
     assert ['kernels' in one for one in builds] == [True, True, False, True, False, True]

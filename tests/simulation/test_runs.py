@@ -13,7 +13,7 @@ from collections import Counter
 import msgspec
 import pytest
 
-from muster.core.allocation import kernel
+from muster.core import kernel
 from muster.simulation.campaign import run_campaign, run_of, shrink_failure
 from muster.simulation.faults import Crash, Partition, Visit
 from muster.simulation.run import RunResult, TeamRun

@@ -5,7 +5,7 @@
 
 import pytest
 
-from muster.core.allocation import kernel
+from muster.core import kernel
 from muster.core.allocation.account import decode_account
 from muster.core.hierarchy.child.squad import Squad
 from muster.core.types import Stop, Submit, TaskSpec, TaskState

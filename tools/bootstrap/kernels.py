@@ -18,8 +18,8 @@ from bootstrap.command import Runner
 from bootstrap.stage import Stage
 
 SOURCES = 'src/muster/core'
-PACKAGES = ('allocation', 'floor')
-PROGRAM = 'from muster.core.kernels import warm; warm()'
+PACKAGES = ('allocation', 'floor', 'kernel.py', 'warm_up.py')
+PROGRAM = 'from muster.core.warm_up import warm; warm()'
 
 
 def compile_all(clone: Clone, runner: Runner) -> None:

@@ -19,7 +19,7 @@ from queue import SimpleQueue
 from muster.core.allocation.search import improve
 from muster.core.coordinator.base.effects import Search
 from muster.core.coordinator.base.events import SearchEnded
-from muster.core.kernels import warm
+from muster.core.warm_up import warm
 
 
 class Searcher:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import heapq
 from collections.abc import Callable
 
-from muster.core.allocation import kernel
+from muster.core import kernel
 
 
 class Agenda:

@@ -15,7 +15,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from muster.core.allocation import kernel
+from muster.core import kernel
 from muster.core.allocation.search import improve
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import (

@@ -17,7 +17,7 @@ from typing import Any, TypeVar
 
 import msgspec
 
-from muster.core.allocation import kernel
+from muster.core import kernel
 from muster.core.allocation.config import AuctionConfig, SkillProfile
 from muster.core.allocation.search import Plan, improve
 from muster.core.coordinator.base.config import CoordinatorConfig

@@ -15,7 +15,7 @@ import pytest
 
 from core.coordinator.metered_team import ROBOTS, MeteredTeam
 from core.coordinator.team import team_at_work
-from muster.core.allocation import kernel
+from muster.core import kernel
 from muster.core.allocation.search import warm
 from muster.core.coordinator.base.replica import HOLD_S
 from muster.core.coordinator.base.wire import decode_message

@@ -12,7 +12,6 @@ from __future__ import annotations
 from typing import Final
 
 from muster.core.allocation.costs import Term
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.problem import Floats, Ints
 from muster.core.allocation.tables import (
     DUE,
@@ -37,6 +36,7 @@ from muster.core.allocation.timing import (
     WALKED_M,
     cost_of_queue,
 )
+from muster.core.kernel import inlined, kernel
 
 TRAVEL: Final = int(Term.TRAVEL)
 WAIT: Final = int(Term.WAIT)

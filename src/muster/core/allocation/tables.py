@@ -14,8 +14,8 @@ from typing import Final, NamedTuple
 
 import numpy as np
 
-from muster.core.allocation.kernel import inlined
 from muster.core.allocation.problem import Floats, Ints, Problem
+from muster.core.kernel import inlined
 
 # Columns of `Tables.robot`.
 READY: Final = 0

@@ -24,7 +24,6 @@ from typing import Final
 import numpy as np
 
 from muster.core.allocation.costs import Reason
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.problem import Floats, Ints
 from muster.core.allocation.tables import (
     CAPACITY,
@@ -59,6 +58,7 @@ from muster.core.allocation.tables import (
     Tables,
     group_of,
 )
+from muster.core.kernel import inlined, kernel
 
 # Columns of `when`.
 SET_OUT: Final = 0

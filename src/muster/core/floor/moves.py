@@ -46,7 +46,7 @@ class Moves(NamedTuple):
     def joined(self, other: Moves) -> Moves:
         """These moves, and then others."""
         other = other._replace(ruled=other.ruled + len(self.ends))
-        return Moves(*map(np.concatenate, zip(self, other, strict=True)))
+        return Moves._make(map(np.concatenate, zip(self, other, strict=True)))
 
 
 def moves_off_lanes(

@@ -109,7 +109,8 @@ class Search:
         if query.forbidden is not None:
             rest_s = rest_s.copy()
             rest_s[query.forbidden] = math.inf
-        costs = query.costs.metres, (*query.to_goals, *[rest_s] * 3)[:3], rest_s, query.to_rest_s
+        first, second, third, *_ = *query.to_goals, rest_s, rest_s, rest_s
+        costs = query.costs.metres, (first, second, third), rest_s, query.to_rest_s
         most = SEARCH_S / UNIT_S * share * (1.0 if self._work.unit_s == UNIT_S else PLAIN_SHARE)
         fields = (
             *(robot, start, len(query.goals), links, query.ends_at_goal, query.train is not None),
@@ -145,7 +146,7 @@ class Search:
         query: Query,
         train: Train,
         extra: list[complex],
-        costs: tuple[Floats, tuple[Floats, ...], Floats, Floats],
+        costs: tuple[Floats, tuple[Floats, Floats, Floats], Floats, Floats],
     ) -> int:
         positions = self._positions(train, query.load_half_m, tuple(extra))
         clears, asked = Way.of(query.clears), self._scratch.query[0]

@@ -125,7 +125,7 @@ class StepStore:
         self._state['questions'], self._answers = 0, self._answers + count
         if self._answers > WALL_ANSWERS * (0.4 if stands else 0.9):
             self.set_slack(slack_m)
-        return stands
+        return bool(stands)
 
     def _shapes(self, steps: Sequence[Step]) -> list[tuple[object, ...]]:
         legs: list[Segment] = []

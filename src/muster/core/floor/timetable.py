@@ -256,7 +256,7 @@ class Timetable:
         if not (way and steps):
             return []
         last_steps, _ = self.meetings(Way.of(way), steps, at_ends, more_m)
-        return [steps[index] for index in np.flatnonzero(last_steps >= 0)]
+        return [steps[index] for index in np.flatnonzero(last_steps >= 0).tolist()]
 
     # Rows
 

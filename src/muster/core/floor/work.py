@@ -9,7 +9,7 @@ The core has no clock. Each piece of work instead adds the time that it takes on
 
 from __future__ import annotations
 
-from muster.core.allocation import kernel
+from muster.core import kernel
 
 SLICE_S = 0.02
 """[s] of work in one round, after which the controller begins nothing that can wait."""

@@ -17,7 +17,7 @@ from muster.client.jobs.link import FIND_S, Job, Link, Result
 from muster.client.jobs.runner import TURN_S, WINDOW, step_job, typed_request
 from muster.client.ros.request_desk import RESEND_S
 from muster.client.transport import OnAnswer
-from muster.core.allocation import kernel
+from muster.core import kernel
 from muster.core.coordinator.base.effects import Effect, Report, Warn
 from muster.core.coordinator.base.views import TeamView
 from muster.core.coordinator.status.expected_ends import ExpectedEnds

@@ -13,7 +13,8 @@ import numpy as np
 import pytest
 from numpy.random import Generator
 
-from muster.core.allocation import kernel, search
+from muster.core import kernel
+from muster.core.allocation import search
 from muster.core.allocation.problem import Problem, make_problem
 from muster.core.allocation.search import Plan
 

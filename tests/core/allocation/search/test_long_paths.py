@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 from core.allocation.search.instances import problem_of
-from muster.core.allocation import kernel
+from muster.core import kernel
 from muster.core.allocation.evaluation import cheapest_insertion
 from muster.core.allocation.problem import Problem
 from muster.core.allocation.search import long_paths, quotes

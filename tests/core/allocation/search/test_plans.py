@@ -16,7 +16,6 @@ from hypothesis import strategies as st
 from core.allocation.search.instances import AT_ONE_DOCK, KINDS, problem_of, problems, scatter
 from muster.core.allocation.costs import Reason
 from muster.core.allocation.evaluation import cheapest_insertion, evaluate_plan
-from muster.core.allocation.kernel import Kernel, can_compile, running
 from muster.core.allocation.problem import Problem, make_problem
 from muster.core.allocation.search import (
     Plan,
@@ -28,6 +27,7 @@ from muster.core.allocation.search import (
     warm,
 )
 from muster.core.allocation.tables import tables
+from muster.core.kernel import Kernel, can_compile, running
 
 FEW = settings(max_examples=40, deadline=None)
 

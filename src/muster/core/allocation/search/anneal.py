@@ -14,7 +14,6 @@ from typing import Final
 
 import numpy as np
 
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.search.chance import draw_exponential
 from muster.core.allocation.search.exchange import wander
 from muster.core.allocation.search.recreate import MEAN_BLINK, draw_order, recreate
@@ -48,6 +47,7 @@ from muster.core.allocation.search.state import (
 )
 from muster.core.allocation.tables import W_MAX, Tables
 from muster.core.allocation.timing import FINE
+from muster.core.kernel import inlined, kernel
 
 REFRESH: Final = 256
 """Iterations between two summings-up: sums that are kept by their changes drift."""

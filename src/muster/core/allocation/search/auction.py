@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import numpy as np
 
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.problem import Floats, Ints
 from muster.core.allocation.search.long_paths import best_insertion
 from muster.core.allocation.search.pricing import fits, holds_partner
@@ -38,6 +37,7 @@ from muster.core.allocation.search.state import (
 )
 from muster.core.allocation.tables import PER_M, W_MAX, Tables, group_of
 from muster.core.allocation.timing import FINE
+from muster.core.kernel import inlined, kernel
 
 OPEN = 0
 """In `State.taken[1]`: not awarded yet."""

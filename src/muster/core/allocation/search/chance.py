@@ -10,8 +10,8 @@ from typing import Final
 
 import numpy as np
 
-from muster.core.allocation.kernel import inlined
 from muster.core.allocation.problem import Floats, Ints
+from muster.core.kernel import inlined
 
 FIRST: Final = 0
 """Entries of `counts` that hold the generator's state."""

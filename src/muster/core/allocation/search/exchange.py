@@ -26,7 +26,6 @@ from typing import Final
 
 import numpy as np
 
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.problem import Floats, Ints
 from muster.core.allocation.search.chance import draw, draw_below, draw_exponential
 from muster.core.allocation.search.gains import rise_by_legs, rise_of_turn, way
@@ -56,6 +55,7 @@ from muster.core.allocation.search.state import (
 )
 from muster.core.allocation.tables import LOAD, LOAD_LIMIT, MAX_TASKS, PER_M, Tables
 from muster.core.allocation.timing import FINE
+from muster.core.kernel import inlined, kernel
 
 TAIL: Final = 1 << 40
 """So many stops that the path ends before."""

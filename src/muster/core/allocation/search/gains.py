@@ -9,10 +9,10 @@ what one is worth, in much less time than it takes to link the paths anew and ba
 
 from __future__ import annotations
 
-from muster.core.allocation.kernel import inlined
 from muster.core.allocation.problem import Floats
 from muster.core.allocation.search.state import END, SIZE, State, softened
 from muster.core.allocation.tables import INNER_M, PACE, PER_M, READY, W_MAX, WORK_S, Tables
+from muster.core.kernel import inlined
 
 
 @inlined

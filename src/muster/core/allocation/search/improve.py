@@ -10,7 +10,6 @@ from collections.abc import Callable
 import numpy as np
 
 from muster.core.allocation.costs import Reason
-from muster.core.allocation.kernel import is_compiled
 from muster.core.allocation.problem import Bools, Problem
 from muster.core.allocation.search.anneal import anneal, refresh, sharpen
 from muster.core.allocation.search.chance import FIRST, SECOND, seeded
@@ -44,6 +43,7 @@ from muster.core.allocation.tables import (
     Tables,
     tables,
 )
+from muster.core.kernel import is_compiled
 
 HOT = 1.0
 """First temperature, in costs of an average leg: higher forgets the plan it began with."""

@@ -15,7 +15,6 @@ from typing import Final
 
 import numpy as np
 
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.search.pricing import price, time_insertion
 from muster.core.allocation.search.state import COST, END, KIND, SIZE, TIMED, State, softened
 from muster.core.allocation.tables import (
@@ -32,6 +31,7 @@ from muster.core.allocation.tables import (
     Tables,
 )
 from muster.core.allocation.timing import BEGIN, DOCK, FINISH, NOT_BEFORE, WAIT_S
+from muster.core.kernel import inlined, kernel
 
 LONG: Final = 12
 """Tasks in a path from which the bounds save more than they cost."""

@@ -13,12 +13,12 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from muster.core.allocation.kernel import kernel
 from muster.core.allocation.problem import Floats, Ints, Problem
 from muster.core.allocation.search.assignment import assign
 from muster.core.allocation.search.auction import quote
 from muster.core.allocation.search.state import OUT, PENALTY, TAKEN, State
 from muster.core.allocation.tables import Tables
+from muster.core.kernel import kernel
 
 
 def is_one_each(problem: Problem, tab: Tables) -> bool:

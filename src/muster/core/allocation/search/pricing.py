@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import numpy as np
 
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.search.chance import draw_exponential
 from muster.core.allocation.search.state import (
     BLINK,
@@ -57,6 +56,7 @@ from muster.core.allocation.timing import (
     cost_of_step,
     step,
 )
+from muster.core.kernel import inlined, kernel
 
 
 @inlined

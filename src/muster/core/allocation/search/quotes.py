@@ -18,7 +18,6 @@ import numpy as np
 from muster.core.allocation.booking import MAKESPAN, book_task
 from muster.core.allocation.costs import TERMS, Reason
 from muster.core.allocation.evaluation import Timeline, evaluate_path
-from muster.core.allocation.kernel import kernel
 from muster.core.allocation.problem import Floats, Ints, Problem
 from muster.core.allocation.search.long_paths import best_insertion
 from muster.core.allocation.search.pricing import fits
@@ -27,6 +26,7 @@ from muster.core.allocation.search.setup import state_for
 from muster.core.allocation.search.state import State, retime_apart
 from muster.core.allocation.tables import W_MAX, Tables, tables
 from muster.core.allocation.timing import FINE, WHEN_COLUMNS, walk
+from muster.core.kernel import kernel
 
 NO_PLACE = -1
 """Instead of a `Reason`."""

@@ -16,7 +16,6 @@ from typing import Final
 
 import numpy as np
 
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.search.chance import draw
 from muster.core.allocation.search.pricing import fits, holds_partner, price
 from muster.core.allocation.search.state import (
@@ -41,6 +40,7 @@ from muster.core.allocation.search.state import (
 )
 from muster.core.allocation.tables import LAST, PARTNERS, PREDS, SUCCS, Tables, group_of
 from muster.core.allocation.timing import FINE, FINISH, NOT_BEFORE, SET_OUT
+from muster.core.kernel import inlined, kernel
 
 WIDE: Final = 4
 """With at most so many robots every path is looked at."""

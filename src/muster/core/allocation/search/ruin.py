@@ -14,7 +14,6 @@ from __future__ import annotations
 
 from typing import Final
 
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.search.chance import draw, draw_below
 from muster.core.allocation.search.state import (
     COUPLED,
@@ -31,6 +30,7 @@ from muster.core.allocation.search.state import (
     unlink,
 )
 from muster.core.allocation.tables import LAST, PARTNERS, SUCCS, Tables, group_of
+from muster.core.kernel import inlined, kernel
 
 STRING: Final = 10
 """Most stops in a string."""

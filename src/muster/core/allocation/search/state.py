@@ -22,7 +22,6 @@ from __future__ import annotations
 
 from typing import Final, NamedTuple
 
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.problem import Floats, Ints
 from muster.core.allocation.tables import (
     INNER_M,
@@ -49,6 +48,7 @@ from muster.core.allocation.timing import (
     schedule,
     walk,
 )
+from muster.core.kernel import inlined, kernel
 
 PLAIN: Final = 0
 TIMED: Final = 1

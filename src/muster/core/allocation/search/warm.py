@@ -8,13 +8,13 @@ from __future__ import annotations
 import numpy as np
 
 from muster.core.allocation.evaluation import evaluate_path
-from muster.core.allocation.kernel import can_compile, running, use_compiled
 from muster.core.allocation.problem import make_problem
 from muster.core.allocation.search.assignment import assign
 from muster.core.allocation.search.construct import construct
 from muster.core.allocation.search.improve import improve
 from muster.core.allocation.search.plan import empty_plan
 from muster.core.allocation.search.quotes import quotes
+from muster.core.kernel import can_compile, running, use_compiled
 
 
 def warm() -> bool:

@@ -24,7 +24,6 @@ from muster.core.allocation.companies import place_companies
 from muster.core.allocation.costs import Reason
 from muster.core.allocation.foresight import foresee
 from muster.core.allocation.formulation import Formulation
-from muster.core.allocation.kernel import is_compiled
 from muster.core.allocation.messages import Bids, Call, RobotModel
 from muster.core.allocation.place_queues import with_queues
 from muster.core.allocation.priority import HIGH_PRIORITY, urgent_first, with_room
@@ -41,6 +40,7 @@ from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
 from muster.core.coordinator.planning.site_rules import areas_around_load
 from muster.core.coordinator.requests.reception import REQUEST_KEY
+from muster.core.kernel import is_compiled
 from muster.core.ledger.commands import Award, AwardTasks
 from muster.core.ledger.task import Task
 from muster.core.membership.watch import Watch

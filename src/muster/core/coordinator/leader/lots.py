@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from operator import attrgetter
 
 from muster.core.allocation.config import AuctionConfig
-from muster.core.allocation.kernel import is_compiled
+from muster.core.kernel import is_compiled
 from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task

@@ -18,8 +18,8 @@ import numpy as np
 
 from muster.core.allocation.config import AuctionConfig
 from muster.core.allocation.formulation import Formulation
-from muster.core.allocation.kernel import is_compiled
 from muster.core.allocation.search import Plan, construct, plan_of
+from muster.core.kernel import is_compiled
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState

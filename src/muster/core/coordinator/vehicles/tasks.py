@@ -107,9 +107,9 @@ class VehicleTasks:
         if refusal := self._plans.refusal(task.spec, here):
             self.end(task, Outcome.ROBOT_FAILED, f'{self._name} {refusal}', now)
         elif not task.awaits_others:
-            loaded, self._loaded = self._loaded, None
-            is_resumed = loaded is not None and loaded[:2] == (task.id, task.spec)
-            return Work(task.id, task.attempt, leg=loaded[2] if loaded and is_resumed else 0)
+            earlier, self._loaded = self._loaded, None
+            is_resumed = earlier is not None and earlier[:2] == (task.id, task.spec)
+            return Work(task.id, task.attempt, leg=earlier[2] if earlier and is_resumed else 0)
         elif not (is_promised or self._awaits_squad(task)):
             self._claim(ReadyForTask(task.id, task.attempt, self._name, now))
         return None

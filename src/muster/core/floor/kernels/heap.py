@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from muster.core.allocation.kernel import kernel
 from muster.core.floor.geometry import Floats
 from muster.core.floor.kernels.arrays import Indices
+from muster.core.kernel import kernel
 
 
 @kernel

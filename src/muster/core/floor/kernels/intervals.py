@@ -14,13 +14,13 @@ from __future__ import annotations
 import math
 from typing import TypeAlias
 
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.floor.config import WIDE_M
 from muster.core.floor.geometry import Floats, Points
 from muster.core.floor.kernels.arrays import UNDER, Bodies, Network, Row, Rows, Scratch, Table
 from muster.core.floor.kernels.heap import pop, push
 from muster.core.floor.kernels.order import HEADWAY_S, near
 from muster.core.floor.kernels.shapes import TOLERANCE_M, dot, is_escape, touches
+from muster.core.kernel import inlined, kernel
 
 TURN_S = 0.9
 """[s] that a turn costs, times one minus the cosine of its angle."""

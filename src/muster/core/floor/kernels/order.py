@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import math
 
-from muster.core.allocation.kernel import kernel
 from muster.core.floor.geometry import Floats, Points
 from muster.core.floor.kernels.arrays import (
     CELL_M,
@@ -21,6 +20,7 @@ from muster.core.floor.kernels.arrays import (
 )
 from muster.core.floor.kernels.heap import pop, push
 from muster.core.floor.kernels.shapes import TOLERANCE_M, boxes_meet, enclose, is_escape, touches
+from muster.core.kernel import kernel
 
 HEADWAY_S = 0.3
 """[s] from the end of a step to the start of one that waits for it."""

@@ -11,11 +11,11 @@ from __future__ import annotations
 
 import math
 
-from muster.core.allocation.kernel import inlined, kernel
 from muster.core.floor.geometry import ON_M, Floats, Points
 from muster.core.floor.kernels.arrays import Indices, Row, Rows, Table
 from muster.core.floor.spots import PROBE_M
 from muster.core.floor.walls import SIDE_M
+from muster.core.kernel import inlined, kernel
 
 TOLERANCE_M = 0.005
 """[m] by which conflicts are overestimated, so that rounding hides none."""

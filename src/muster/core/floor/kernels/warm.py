@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import numpy as np
 
-from muster.core.allocation.kernel import can_compile, running
 from muster.core.floor.kernels import intervals, order, shapes
 from muster.core.floor.kernels.arrays import (
     NO_BODIES,
@@ -17,6 +16,7 @@ from muster.core.floor.kernels.arrays import (
     new_scratch,
     new_table,
 )
+from muster.core.kernel import can_compile, running
 
 
 def warm() -> None:

@@ -24,7 +24,6 @@ from muster.core.allocation import search
 from muster.core.allocation.capabilities import shortfall
 from muster.core.allocation.detours import detours
 from muster.core.allocation.formulation import TeamProfile
-from muster.core.allocation.kernel import is_compiled
 from muster.core.allocation.mission_profile import kinds_of, skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.allocation.priority import HIGH_PRIORITY, priority_factors
@@ -36,6 +35,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.planning.backlog_plan import LONGEST, is_loose
 from muster.core.coordinator.planning.batch import BATCH_TASKS
 from muster.core.hierarchy.parent.attendance import Attendance
+from muster.core.kernel import is_compiled
 from muster.core.learning.corrections import STATED
 from muster.core.ledger.task import Task
 from muster.core.membership.units import RobotSchedule
