@@ -134,3 +134,12 @@ def test_robots_that_start_too_close_are_named(tmp_path: Path) -> None:
         'warning starts_close: robots r1, r2: they start 0.80 m apart, but routes keep 1 m from '
         'other robots, so one may block the other; move one'
     )
+
+
+@pytest.mark.parametrize(('robots', 'is_warned'), [(128, False), (129, True)])
+def test_a_team_that_is_too_large_for_one_leader_is_named(tmp_path, robots, is_warned):
+    starts = [(1.1 * (n % 65), 1.1 * (n // 65)) for n in range(robots)]
+    world = site((-3, -5, 75, 5), 'a-b', a=(0, 0), b=(72, 0))
+    warnings = [one for one in said(tmp_path, world, starts) if 'team_too_large' in one]
+    assert len(warnings) == is_warned
+    assert all(one.startswith('warning') and f'{robots}' in one for one in warnings)

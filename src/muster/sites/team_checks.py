@@ -29,10 +29,19 @@ from muster.sites.world_checks import Finding, Severity
 
 ROUNDING_M = 0.005
 """[m] by which two starts may be too close without a warning."""
+LARGEST_TEAM = 128
+"""The most robots whose traffic one leader plans in real time, as `bench/planner.py` measures."""
 
 
 def check_team(team: Team, world: World) -> Iterator[Finding]:
     """Problems with where robots start and wait, and with what skills require."""
+    if len(team.robots) > LARGEST_TEAM:
+        message = (
+            f'robots: the team has {len(team.robots)}, but one leader plans the traffic of at most '
+            f'{LARGEST_TEAM} in real time, so robots may wait for routes; split the site between '
+            'teams that share no floor'
+        )
+        yield Finding(Severity.WARNING, 'team_too_large', message)
     roadmap, body = world.roadmap(), team.body_of()
     starts = {
         robot.name: roadmap.on_level(team.start_pose(robot.name))
