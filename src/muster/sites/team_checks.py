@@ -37,9 +37,9 @@ def check_team(team: Team, world: World) -> Iterator[Finding]:
     """Problems with where robots start and wait, and with what skills require."""
     if len(team.robots) > LARGEST_TEAM:
         message = (
-            f'robots: the team has {len(team.robots)}, but one leader plans the traffic of at most '
-            f'{LARGEST_TEAM} in real time, so robots may wait for routes; split the site between '
-            'teams that share no floor'
+            f'robots: the team has {len(team.robots)}, but one leader plans the traffic of at '
+            f'most {LARGEST_TEAM} in real time, so robots may wait for routes; split the site '
+            'between teams that share no floor'
         )
         yield Finding(Severity.WARNING, 'team_too_large', message)
     roadmap, body = world.roadmap(), team.body_of()

@@ -6,20 +6,20 @@
 import random
 
 import pytest
+from tests.traffic.floors import hall, shelves
 
 from muster.core import kernel
 from muster.core.floor import geometry
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.kernels import intervals, order, shapes, warm
 from muster.core.floor.messages import FloorReport, FloorRequest, Strip
-from muster.core.floor.planner import Planner
+from muster.core.floor.planning.planner import Planner
+from muster.core.floor.planning.timetable import Timetable
 from muster.core.floor.steps import Step
-from muster.core.floor.timetable import Timetable
 from muster.core.floor.work import Work
 from muster.core.site.rules import RouteConditions
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import floor_graph_of
-from tests.traffic.floors import hall, shelves
 
 from .test_grants import CONFIG, WORLD
 

@@ -8,8 +8,8 @@ import itertools
 from muster.core.floor import geometry
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.messages import FloorReport, FloorRequest, Hold, Strip
+from muster.core.floor.planning.timetable import Timetable
 from muster.core.floor.steps import Step
-from muster.core.floor.timetable import Timetable
 from muster.core.floor.work import Work
 from muster.core.site.rules import RouteConditions
 from muster.runtime.site_traffic import floor_graph_of

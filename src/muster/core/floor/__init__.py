@@ -3,5 +3,5 @@
 
 """Traffic control: a body moves only on floor that it holds (docs/traffic.md).
 
-Imports only `core.site`, `core.segments` and `core.types`.
+Imports only `core.site`, `core.segments`, `core.kernel` and `core.types`.
 """

@@ -28,7 +28,6 @@ from muster.core.floor import conflicts, geometry, occupancy
 from muster.core.floor.admission import Admission
 from muster.core.floor.carrying import pairing
 from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
-from muster.core.floor.dispatcher import Dispatcher
 from muster.core.floor.evacuation import Refuges
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import (
@@ -42,8 +41,9 @@ from muster.core.floor.messages import (
 )
 from muster.core.floor.passages import PassageUse
 from muster.core.floor.paths import Paths
+from muster.core.floor.planning.dispatcher import Dispatcher
+from muster.core.floor.planning.timetable import Timetable
 from muster.core.floor.steps import Step, Way
-from muster.core.floor.timetable import Timetable
 from muster.core.floor.uncertainty import FirstPoses, Shape, Slack, shapes_of, with_earlier_places
 from muster.core.floor.walker import Walker
 from muster.core.floor.work import SliceSpentError, Work

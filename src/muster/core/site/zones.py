@@ -166,7 +166,7 @@ class Zones:
 
     def at(self, pose: Pose2D) -> str:
         """The zone that a pose is in; empty when it is in none."""
-        return self._zone_at(self._level_of(pose), pose.x, pose.y)
+        return self._zone_at(self._level_of(pose), pose.x, pose.y) if self._cells else ''
 
     def at_points(self, points: NDArray[np.float64], level: str, margin_m: float) -> list[str]:
         """For each of some points (k, 2), the zone that it is in or within a margin of."""

@@ -71,7 +71,7 @@ PAUSED = 'the team is paused'
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
 NO_WORK = Prospect()
 EVACUATION_ERRANDS = (Errand.EVACUATE, Errand.WAY_OUT, Errand.MAKE_ROOM, Errand.SET_DOWN)
-IDLE_LOOK_S = 0.45
+IDLE_LOOK_S = 0.35
 """[s] between looks at the body of a robot that waits for nothing, if nothing happens."""
 
 
@@ -323,7 +323,7 @@ class Performer:
     def _can_wait(self, now: float) -> bool:
         """Nothing that depends on time is urgent: the lease runs, and no task, step or turn is
         waited for. Queued tasks wait for the running one, whose end is news."""
-        state, me = self.state, self._config.me
+        state, me, reserved = self.state, self._config.me, self._replica.ledger.reservations
         return (
             now < self._look_due
             and now < self.lease.expires_at()
@@ -332,7 +332,7 @@ class Performer:
             and bool(self._leader)
             and now < self._backlog.waits_until
             and not (self._mission or (state.schedule and state.running is None))
-            and all(one.robot != me for one in self._replica.ledger.reservations.values())
+            and not (reserved and any(one.robot == me for one in reserved.values()))
             and state.help.request is None
         )
 

@@ -16,10 +16,10 @@ from dataclasses import replace
 import numpy as np
 
 from muster.core.floor.kernels.arrays import Indices
-from muster.core.floor.long_waits import with_waits_beside_lanes
-from muster.core.floor.planner import Planner
-from muster.core.floor.search import Query
-from muster.core.floor.step_store import slots_of
+from muster.core.floor.planning.long_waits import with_waits_beside_lanes
+from muster.core.floor.planning.planner import Planner
+from muster.core.floor.planning.search import Query
+from muster.core.floor.planning.step_store import slots_of
 from muster.core.floor.steps import Step
 from muster.core.floor.walker import Walker
 

@@ -12,16 +12,16 @@ from functools import partial
 
 import numpy as np
 
-from muster.core.floor.arc_costs import ArcCosts, Costs
 from muster.core.floor.config import WIDE_M
 from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import BARRED_M, NEVER_S, ON_LANE_S, FloorGraph
 from muster.core.floor.kernels.arrays import MOST_STAGES
-from muster.core.floor.search import Query, Search
+from muster.core.floor.planning.arc_costs import ArcCosts, Costs
+from muster.core.floor.planning.search import Query, Search
+from muster.core.floor.planning.step_store import slots_of
+from muster.core.floor.planning.timetable import Timetable
 from muster.core.floor.spots import Ints
-from muster.core.floor.step_store import slots_of
 from muster.core.floor.steps import Step, Way
-from muster.core.floor.timetable import Timetable
 from muster.core.floor.walker import Walker
 from muster.core.floor.work import Work
 from muster.core.types import RobotId

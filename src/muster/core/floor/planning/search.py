@@ -11,7 +11,6 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from functools import lru_cache, partial
 
-from muster.core.floor.arc_costs import Costs
 from muster.core.floor.carrying.positions import Positions
 from muster.core.floor.carrying.train import Train
 from muster.core.floor.config import TRACK_M
@@ -19,9 +18,10 @@ from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import FloorGraph, meets
 from muster.core.floor.kernels import intervals
 from muster.core.floor.kernels.arrays import NO_BODIES, Bodies, new_scratch
+from muster.core.floor.planning.arc_costs import Costs
+from muster.core.floor.planning.timetable import Timetable
 from muster.core.floor.spots import Ints
 from muster.core.floor.steps import Step, Way
-from muster.core.floor.timetable import Timetable
 from muster.core.floor.work import SEARCH_S, UNIT_S, Work
 from muster.core.types import RobotId
 

@@ -23,7 +23,7 @@ from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.kernels import order, shapes
 from muster.core.floor.kernels.arrays import Indices
-from muster.core.floor.step_store import StepStore, slots_of
+from muster.core.floor.planning.step_store import StepStore, slots_of
 from muster.core.floor.steps import Step, Way
 from muster.core.floor.work import Work
 from muster.core.types import RobotId

@@ -17,17 +17,17 @@ from dataclasses import replace
 
 import numpy as np
 
-from muster.core.floor import improvement
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, FloorGraph
 from muster.core.floor.kernels.arrays import MOST_STAGES
-from muster.core.floor.long_waits import waiting_query, with_waits_beside_lanes
-from muster.core.floor.planner import HANDOVER_S, Planner
-from muster.core.floor.search import Query
+from muster.core.floor.planning import improvement
+from muster.core.floor.planning.long_waits import waiting_query, with_waits_beside_lanes
+from muster.core.floor.planning.planner import HANDOVER_S, Planner
+from muster.core.floor.planning.search import Query
+from muster.core.floor.planning.timetable import Timetable
 from muster.core.floor.spots import Ints
 from muster.core.floor.steps import Step, Way
-from muster.core.floor.timetable import Timetable
 from muster.core.floor.walker import Walker
 from muster.core.floor.work import SliceSpentError, Work
 from muster.core.site.rules import RouteConditions

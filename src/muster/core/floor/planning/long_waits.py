@@ -19,8 +19,8 @@ import numpy as np
 
 from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import NEVER_S, FloorGraph
-from muster.core.floor.planner import Planner
-from muster.core.floor.search import Query
+from muster.core.floor.planning.planner import Planner
+from muster.core.floor.planning.search import Query
 from muster.core.floor.steps import Step
 
 LONG_WAIT_S = 15.0
