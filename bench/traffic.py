@@ -27,8 +27,8 @@ from muster.sites.loading import load_site
 from muster.sites.trial import connected_places
 
 AIMS = {
-    'throughput_vs_peer_16': Aim(Bound.AT_LEAST, 0.9),
-    'throughput_vs_peer_32': Aim(Bound.AT_LEAST, 0.9),
+    'throughput_vs_peer_16': Aim(Bound.AT_LEAST, 1.0),
+    'throughput_vs_peer_32': Aim(Bound.AT_LEAST, 0.95),
     'failed_attempts': Aim(Bound.AT_MOST, 0.0),
     'longest_standstill_s': Aim(Bound.AT_MOST, 60.0),
     'contacts': Aim(Bound.AT_MOST, 0.0),
