@@ -122,8 +122,8 @@ class Robot:
 
 
 @pytest.mark.parametrize('rate_hz', [2, 30, 100])
-def test_steps_are_played_at_their_rate_and_then_the_ladder_is_asked_again(rate_hz):
-    robot = Robot(12 / rate_hz, rate_hz=rate_hz, steps=5).begin()
+def test_without_overlap_steps_are_played_at_their_rate_before_the_next_request(rate_hz):
+    robot = Robot(12 / rate_hz, rate_hz=rate_hz, steps=5, overlap=False).begin()
     end = robot.run()
     assert (end.outcome, end.progress) == (Outcome.SUCCEEDED, 1.0)
     assert robot.steps == [divmod(index, 5) for index in range(12)]
@@ -131,6 +131,57 @@ def test_steps_are_played_at_their_rate_and_then_the_ladder_is_asked_again(rate_
     assert np.diff(times[:5]) == pytest.approx([1 / rate_hz] * 4, abs=1e-4)
     assert robot.asked[1].at == pytest.approx(times[4] + 1 / rate_hz, abs=1e-4)
     assert [one.is_first for one in robot.asked] == [True, False, False]
+
+
+def waving(robot, error, length=LENGTH):
+    """Chunks go on with one wave from the steps played so far, each with an offset of its own."""
+
+    def answer(number):
+        wave = np.sin(0.05 * (len(robot.sent) + np.arange(length))) + error * (-1) ** number
+        return Reply({'actions': np.column_stack([wave, wave])})
+
+    return answer
+
+
+@pytest.mark.parametrize('steps', [None, 4, 10])
+@pytest.mark.parametrize(('rate_hz', 'latency_s'), [(50, 0.0), (50, 0.15), (30, 0.25), (2, 0.9)])
+def test_chunks_follow_each_other_without_a_pause_or_a_repeated_step(rate_hz, latency_s, steps):
+    robot = Robot(120 / rate_hz, rate_hz=rate_hz, steps=steps).begin()
+    robot.answer, robot.latency_s = waving(robot, 0.0), latency_s
+    assert robot.run().outcome is Outcome.SUCCEEDED
+    times, positions, _ = np.transpose(robot.sent)
+    assert np.diff(times) == pytest.approx(1 / rate_hz, abs=1e-3)
+    assert positions == pytest.approx(np.sin(0.05 * np.arange(120)), abs=1e-6)
+    assert [one.is_first for one in robot.asked].count(True) == 1
+
+
+@pytest.mark.parametrize('latency_s', [0.03, 0.15, 0.6])
+def test_chunks_that_disagree_are_joined_without_a_jump_and_stay_in_their_bounds(latency_s):
+    largest = {}
+    for blend_s in (0.0, 0.2):
+        robot = Robot(3.0, blend_s=blend_s).begin()
+        robot.answer, robot.latency_s = waving(robot, 0.3), latency_s
+        assert robot.run().outcome is Outcome.SUCCEEDED
+        positions = np.transpose(robot.sent)[1]
+        largest[blend_s] = np.abs(np.diff(positions)).max()
+        assert np.abs(positions).max() <= 1.3
+    assert largest[0.2] < 0.16 < 0.55 < largest[0.0]
+
+
+def test_a_policy_that_gives_one_step_at_a_time_has_each_played():
+    robot = Robot(0.4).begin()
+    robot.answer = waving(robot, 0.0, length=1)
+    assert robot.run().outcome is Outcome.SUCCEEDED
+    assert np.transpose(robot.sent)[1] == pytest.approx(np.sin(0.05 * np.arange(20)))
+
+
+def test_the_last_step_of_a_blended_last_chunk_is_played_as_it_is():
+    robot = Robot(done_output='done').begin()
+    robot.answer = lambda number: Reply(
+        chunk_of(number) | {'done': (np.arange(LENGTH) >= 7) & (number > 0)}
+    )
+    assert (robot.run().outcome, robot.steps[-1]) == (Outcome.SUCCEEDED, (1, 7))
+    assert len(robot.asked) == 2
 
 
 def test_the_robot_walks_to_the_stop_first_and_plays_for_the_duration_of_the_task():
@@ -273,10 +324,12 @@ def test_the_executor_passes_no_bad_or_final_joint_command_of_a_python_skill(ste
     assert (robot.run().outcome, robot.sent) == (Outcome.TASK_FAILED, [])
 
 
+@pytest.mark.parametrize('overlap', [False, True])
 @pytest.mark.parametrize('seed', range(60))
-def test_no_step_is_played_without_authority_or_from_before_its_loss(seed):
+def test_no_step_is_played_without_authority_or_from_before_its_loss(seed, overlap):
     dice = random.Random(seed)
-    robot = Robot(600.0, rate_hz=dice.choice([10, 30, 100]), steps=dice.randint(2, LENGTH))
+    policy = {'rate_hz': dice.choice([10, 30, 100]), 'steps': dice.randint(2, LENGTH)}
+    robot = Robot(600.0, overlap=overlap, **policy)
     fault, fault_until, lost_at, losses = '', 0.0, -math.inf, 0
     heard_at = robot.now
     while losses < 25:
@@ -303,11 +356,13 @@ def test_no_step_is_played_without_authority_or_from_before_its_loss(seed):
         if step.joints is not None:
             asked = robot.asked[int(step.joints.positions[0])]
             assert not is_lost
-            assert asked.at > lost_at
+            assert asked.at > lost_at  # of a blended step, the older chunk
+            if overlap:
+                continue
             assert asked.latency_s <= robot.entry.timeout_s
             assert now >= asked.at + asked.latency_s
     assert robot.sent
-    for (number, index), after in pairwise(robot.steps):
+    for (number, index), after in () if overlap else pairwise(robot.steps):
         assert after == (number, index + 1) or (after[0] > number and after[1] == 0)
 
 

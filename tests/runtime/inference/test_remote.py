@@ -3,9 +3,12 @@
 
 """A policy server is the best rung, and a rung on the robot serves whatever it does not."""
 
+import asyncio
 import signal
 
+import msgspec
 import pytest
+from aiohttp import test_utils, web
 from policy_server import FAULTS, running
 from tests.waiting import wait_until
 from tiny_models import write_ladder, write_onnx
@@ -13,6 +16,7 @@ from tiny_models import write_ladder, write_onnx
 from muster.core.types import ConfigurationError
 from muster.models.rollout.package import make_package, read_received, require_own_code
 from muster.models.serving.ladder_file import read_ladder
+from muster.models.serving.remote.openpi import PolicyClient, encode
 from muster.models.serving.respondent import Respondent
 
 SERVER = {'inputs': {'state': 'observation.state'}, 'constants': {'prompt': 'wave'}}
@@ -110,3 +114,35 @@ def test_a_roll_out_may_keep_the_server_but_not_name_another(tmp_path, port):
     receive(port)
     with pytest.raises(ConfigurationError, match=str(port + 1)):
         receive(port + 1)
+
+
+@pytest.mark.parametrize('is_closed', [False, True])
+def test_an_idle_client_answers_pings_and_reconnects_if_the_server_has_closed(is_closed):
+    async def play():
+        peers, pongs = [], asyncio.Queue()
+
+        async def serve(request):
+            peers.append(peer := web.WebSocketResponse(autoping=False))
+            await peer.prepare(request)
+            await peer.send_bytes(msgspec.msgpack.encode({}))
+            async for message in peer:
+                if message.type is web.WSMsgType.PONG:
+                    pongs.put_nowait(message)
+                else:
+                    await peer.send_bytes(msgspec.msgpack.encode(len(peers)))
+            return peer
+
+        app = web.Application()
+        app.router.add_get('/', serve)
+        async with test_utils.TestServer(app) as server:
+            client = PolicyClient(f'ws://127.0.0.1:{server.port}')
+            assert await client.infer(encode({})) == 1
+            await peers[0].ping()
+            await pongs.get()
+            if is_closed:
+                await peers[0].close()
+                await asyncio.wait([client._next])
+            assert await client.infer(encode({})) == 1 + is_closed
+            await client.close()
+
+    asyncio.run(asyncio.wait_for(play(), 20))

@@ -12,16 +12,17 @@ from muster.core.rollout.detections import Detections
 from muster.core.rollout.measures import (
     Actions,
     Array,
-    Channels,
     Classes,
     Difference,
     Measure,
     Pooled,
 )
+from muster.core.rollout.regions import ChannelsAndRegions, Regions
 
 MakeMeasure: TypeAlias = Callable[[], Measure]
 MEASURES: Mapping[str, MakeMeasure | None] = {
-    'channels': Channels,
+    'channels': ChannelsAndRegions,
+    'regions': Regions,
     'actions': Actions,
     'detections': Detections,
     'classes': Classes,
@@ -56,7 +57,8 @@ class Comparison:
             self._missing = Difference(1.0, f'{len(old)} outputs became {len(new)}')
         for place, (before, after) in enumerate(zip(old, new, strict=False)):
             name = self._names[place] if place < len(self._names) else f'output_{place}'
-            make = self._chosen.get(name, Channels if before.dtype.kind == 'f' else Classes)
+            usual: MakeMeasure = ChannelsAndRegions if before.dtype.kind == 'f' else Classes
+            make = self._chosen.get(name, usual)
             if make is None:
                 continue
             if name not in self._measures:

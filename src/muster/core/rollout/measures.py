@@ -12,12 +12,12 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Callable
-from typing import Any, NamedTuple, Protocol, TypeAlias
+from typing import NamedTuple, Protocol
 
 import numpy as np
-from numpy.typing import NDArray
 
-Array: TypeAlias = NDArray[Any]
+from muster.core.rollout.pictures import Array as Array
+from muster.core.rollout.pictures import as_picture, classes_of, is_near
 
 WIDE = 64
 """An axis with more channels than this holds features or positions, which share their noise."""
@@ -36,6 +36,9 @@ SCORE_PRIOR = 4.0
 """Squared scores that each class is credited with, so that one sighting cannot decide."""
 CLASS_PRIOR = 10.0
 """Predictions that each class is credited with, for the same reason."""
+ALL_PRIOR, PIXEL_PRIOR, PICTURE_PRIOR = 1e-2, 5e-4, 0.02
+"""It is also credited with a share of all predictions. In pictures, a class may be far rarer and
+still matter, so it gets a smaller share of all pixels, and a share of one picture."""
 LEAST_SPREAD = 0.2
 """Share of a joint's RMS that counts as its spread while it hardly moves."""
 
@@ -202,24 +205,38 @@ class Pooled:
 
 class Classes:
     """The share of predictions that change, in all or within one class. An output holds class
-    numbers, or scores along its last axis."""
+    numbers, or scores along its `channel_axis`. Within one class of a picture, unclear pixels and
+    edges that move by one pixel do not count."""
 
     def __init__(self) -> None:
         self._seen: Counter[int] = Counter()
         self._changed: Counter[int] = Counter()
         self._examples: dict[int, str] = {}
         self._pooled = Pooled()
+        self._all_changed = self._pixels = 0
 
     def add(self, old: Array, new: Array, request: int) -> None:
+        is_clear, is_picture = None, as_picture(old) is not None
         if old.dtype.kind == 'f' and old.size and new.size:
-            old, new = (np.atleast_1d(one).argmax(axis=-1) for one in (old, new))
+            (old, is_clear), (new, _) = classes_of(old), classes_of(new)
+            is_picture = is_clear is not None
         self._pooled.add(old, new, request)
         if old.shape != new.shape:
             return
+        is_changed = old != new
+        self._all_changed += int(np.sum(is_changed))
+        if is_picture:
+            before, after = as_picture(old), as_picture(new)
+            assert before is not None and after is not None
+            self._pixels = before[0].size
+            is_changed = ~is_near(before, after)
+            if is_clear is not None:
+                is_changed &= is_clear.reshape(before.shape)
+            old, new = before, after
         old, new = (np.ravel(one).astype(np.int64) for one in (old, new))
         names, counts = np.unique(old, return_counts=True)
         self._seen.update(dict(zip(names.tolist(), counts.tolist(), strict=True)))
-        old, new = old[old != new], new[old != new]
+        old, new = old[np.ravel(is_changed)], new[np.ravel(is_changed)]
         for name, at, count in zip(
             *np.unique(old, return_index=True, return_counts=True), strict=True
         ):
@@ -228,7 +245,10 @@ class Classes:
 
     def worst(self) -> Difference:
         total, found = self._seen.total(), [self._pooled.shapes()]
-        share, prior = self._changed.total() / max(total, 1), CLASS_PRIOR + total / 100
+        share, prior = self._all_changed / max(total, 1), CLASS_PRIOR + ALL_PRIOR * total
+        if self._pixels:
+            prior = CLASS_PRIOR + PIXEL_PRIOR * total + PICTURE_PRIOR * self._pixels
+            found.append(Difference(share, f'{share:.0%} of the pixels have changed their class'))
         for name, count in self._changed.items():
             size = max(share, count / (self._seen[name] + prior))
             found.append(Difference(size, self._examples[name]))

@@ -9,7 +9,7 @@ import math
 from importlib.util import find_spec
 from pathlib import Path
 
-from pydantic import Field
+from pydantic import Field, PositiveInt
 
 from muster.core.types import ConfigurationError
 from muster.models.selection.ladder import Ladder, Rung
@@ -17,6 +17,8 @@ from muster.models.selection.training import Training
 from muster.models.serving.training_file import read_training
 from muster.runtime.files.share import is_file
 from muster.runtime.files.yaml_file import Strict, read_yaml
+
+GR00T = 'gr00t://'
 
 
 class ServerEntry(Strict):
@@ -26,12 +28,18 @@ class ServerEntry(Strict):
     """The server's key for each input that it names differently. A dot separates nested keys."""
     outputs: dict[str, str] = Field(default_factory=dict)
     """The server's key for each output that it names differently."""
+    parts: dict[str, dict[str, PositiveInt]] = Field(default_factory=dict)
+    """For a tensor that the server splits along its last axis, the key and size of each part."""
     constants: dict[str, str] = Field(default_factory=dict)
     """Texts that every request holds, such as a `prompt`."""
     texts: tuple[str, ...] = ()
     """Inputs that hold UTF-8 bytes, and are sent as texts."""
     api_key_variable: str = ''
     """The environment variable that holds the server's key."""
+
+    def keys_of(self, tensor: str, renamed: dict[str, str]) -> list[str]:
+        """The server's keys for a tensor, given `inputs` or `outputs`."""
+        return list(self.parts.get(tensor, ())) or [renamed.get(tensor, tensor)]
 
 
 class RungEntry(Strict):
@@ -40,7 +48,8 @@ class RungEntry(Strict):
     name: str = Field(min_length=1)
     model: str = Field(min_length=1)
     """A file that `open_network` takes: a path from the ladder file, or `package:path` inside an
-    installed package. For the best rung, it may be a policy server: `ws://host:port`."""
+    installed package. For the best rung, it may be a policy server: `ws://host:port` for
+    openpi, or `gr00t://host:port`."""
     server: ServerEntry = Field(default_factory=ServerEntry)
     sha256: str = Field(default='', pattern='^([0-9a-f]{64})?$')
     """Of the file; another one is refused."""
@@ -65,7 +74,7 @@ class RungEntry(Strict):
     @property
     def is_remote(self) -> bool:
         """Whether it is a policy server."""
-        return self.model.startswith(('ws://', 'wss://'))
+        return self.model.startswith(('ws://', 'wss://', GR00T))
 
 
 class LadderFile(Strict):

@@ -40,6 +40,8 @@ class PolicyEntry(Strict):
     topic: str
     message: Literal['Float64MultiArray', 'JointTrajectory'] = 'Float64MultiArray'
     steps: int | None = Field(default=None, ge=1)
+    overlap: bool = True
+    blend_s: float = Field(default=0.2, ge=0, le=10)
     joint_states: str = 'joint_states'
     state_joints: tuple[Name, ...] = ()
     state_input: Name = 'state'

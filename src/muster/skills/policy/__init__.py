@@ -4,7 +4,8 @@
 """Plays a policy's action chunks to joints.
 
 `observation` builds a ladder's inputs, `chunk` checks its outputs, `player` decides when to ask
-and which step is due, and `skill` is the skill that a team file declares.
+and which step is due, `joining` fades from one chunk to the next,
+ and `skill` is the skill that a team file declares.
 
 May import `execution`, and what it may import.
 """

@@ -25,6 +25,8 @@ class Chunk:
     steps: tuple[tuple[float, ...], ...] = ()
     is_last: bool = False
     """The policy says that its task is done after these steps."""
+    spare: tuple[tuple[float, ...], ...] = ()
+    """The rest of the chunk, which bridges the time until a late reply."""
 
 
 def read_chunk(entry: PolicyEntry, outputs: Tensors) -> Chunk:
@@ -48,7 +50,8 @@ def read_chunk(entry: PolicyEntry, outputs: Tensors) -> Chunk:
         is_last = bool(done[:count].any())
         if is_last and len(done) > 1:
             count = int(done.argmax()) + 1
-    return Chunk(tuple(map(tuple, actions[:count].astype(float).tolist())), is_last)
+    steps = tuple(map(tuple, actions.astype(float).tolist()))
+    return Chunk(steps[:count], is_last, steps[count:] if entry.overlap and not is_last else ())
 
 
 def _output(entry: PolicyEntry, outputs: Tensors, field: str) -> NDArray[Any]:

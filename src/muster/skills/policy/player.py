@@ -18,7 +18,9 @@ from muster.core.types import ConfigurationError, Outcome
 from muster.core.waits import Wait, WaitKind
 from muster.execution.policy_link import JointCommand, PolicyLink, Readings, Request
 from muster.execution.skills import BodyView, SkillStep, Trouble
-from muster.skills.policy.chunk import read_chunk
+from muster.runtime.files.policy_entry import PolicyEntry
+from muster.skills.policy.chunk import Chunk, read_chunk
+from muster.skills.policy.joining import Step, joined
 from muster.skills.policy.observation import observe, why_unusable
 
 MAX_GAP_S = 0.2
@@ -30,6 +32,8 @@ RETRY_S = 0.1
 """[s] before the ladder is asked again after a gap, or after it gave no chunk."""
 PATIENCE_S = 5.0
 """[s] without a step to play, besides `timeout_s`, after which the attempt fails."""
+LATENCIES, LATENCY_MARGIN = 8, 1.3
+"""The next chunk is asked for ahead by this multiple of the longest of so many latencies."""
 
 
 class PolicyPlayer:
@@ -46,7 +50,10 @@ class PolicyPlayer:
         if not 0.0 < duration_s < math.inf:
             raise ConfigurationError(f'{policy} needs a duration above 0 s, not {duration_s}')
         self._policy, self._duration_s, self._prompt = policy, duration_s, prompt
-        self._steps: deque[tuple[float, ...]] = deque()
+        self._steps: deque[Step] = deque()
+        self._last_step: Step | None = None
+        self._latencies: deque[float] = deque(maxlen=LATENCIES)
+        self._ask_at_steps = self._played_when_asked = 0
         self._is_last_chunk = False
         self._request: Request | None = None
         self._has_asked = False
@@ -89,10 +96,10 @@ class PolicyPlayer:
             self._drop(problem)
         elif self._request is not None:
             self._receive(link, self._request, now)
-        elif not self._steps and now >= self._due_at:
+        elif self._needs_chunk(entry, now, total):
             inputs = observe(link, readings, self._prompt or entry.prompt)
             self._request = link.ask(inputs, not self._has_asked)
-            self._has_asked, self._asked_at = True, now
+            self._has_asked, self._asked_at, self._played_when_asked = True, now, self._played
         if self._steps and now >= self._due_at:
             return self._play(entry.ladder, 1.0 / entry.rate_hz, now)
         if not self._steps and now - self._waiting_since > PATIENCE_S + entry.timeout_s:
@@ -101,8 +108,16 @@ class PolicyPlayer:
             return SkillStep(wake_s=MAX_WAKE_S).waiting(
                 Wait(WaitKind.INPUT, 'its inputs', problem)
             )
-        wake_s = POLL_S if self._request is not None else self._due_at - now
+        wake_s = self._due_at - now
+        if self._request is not None:
+            wake_s = min(wake_s, POLL_S)
         return SkillStep(activity=f'playing {entry.ladder}', wake_s=_bounded(wake_s))
+
+    def _needs_chunk(self, entry: PolicyEntry, now: float, total: int) -> bool:
+        if self._last_step is None or not entry.overlap:
+            return not self._steps and now >= self._due_at
+        goes_on = not self._is_last_chunk and self._played < total
+        return goes_on and len(self._steps) <= self._ask_at_steps
 
     def _end(self, link: PolicyLink, readings: Readings, total: int) -> SkillStep | None:
         entry = link.entry
@@ -140,24 +155,36 @@ class PolicyPlayer:
             )
             self._due_at = now + RETRY_S
         else:
-            chunk = read_chunk(entry, reply.outputs)
-            self._steps, self._is_last_chunk = deque(chunk.steps), chunk.is_last
-            self._request, self._due_at = None, now
+            self._latencies.append(now - self._asked_at)
+            self._adopt(entry, read_chunk(entry, reply.outputs), now)
+
+    def _adopt(self, entry: PolicyEntry, chunk: Chunk, now: float) -> None:
+        if not self._steps:
+            self._due_at = max(self._due_at, now)
+        steps = whole = [*chunk.steps, *chunk.spare]
+        if entry.overlap and self._last_step is not None:
+            passed, count = self._played - self._played_when_asked, entry.blend_s * entry.rate_hz
+            steps = joined([self._last_step, *self._steps], whole, passed, max(1, round(count)))
+        self._steps, self._is_last_chunk, self._request = deque(steps), chunk.is_last, None
+        ahead = math.ceil(LATENCY_MARGIN * max(self._latencies) * entry.rate_hz) + 1
+        # The steps that pass during a request are skipped in its reply, so half of it must stay.
+        self._ask_at_steps = len(chunk.spare) + min(ahead, len(chunk.steps) // 2)
 
     def _play(self, ladder: str, period_s: float, now: float) -> SkillStep:
         # Small delays are made up for. After a long one the steps shift, and never bunch.
         self._due_at = max(self._due_at + period_s, now + period_s / 2)
         self._played, self._waiting_since = self._played + 1, math.inf
+        self._last_step = self._steps.popleft()
         return SkillStep(
             activity=f'playing {ladder}',
-            joints=JointCommand(self._policy, self._steps.popleft()),
+            joints=JointCommand(self._policy, self._last_step),
             wake_s=_bounded(self._due_at - now),
         )
 
     def _drop(self, problem: str) -> None:
         self._is_last_chunk = self._is_last_chunk and not self._steps
         self._steps.clear()
-        self._request, self._problem = None, problem
+        self._request, self._problem, self._last_step = None, problem, None
 
 
 def _bounded(wake_s: float) -> float:

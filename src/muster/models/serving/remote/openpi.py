@@ -9,6 +9,7 @@ never taken for the next one. Arrays are decoded from raw numbers only, and neve
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Mapping
 from typing import Any
 
@@ -18,13 +19,7 @@ import numpy as np
 
 from muster.models.selection.signature import NUMBERS
 from muster.models.selection.verdict import Values
-
-MOST_BYTES = 64_000_000
-"""Of a reply."""
-
-
-class ServerError(Exception):
-    """The server has failed, or has sent something else than a reply."""
+from muster.models.serving.remote.protocol import MOST_BYTES, ServerError, value_in
 
 
 def encode(observation: Mapping[str, Any]) -> bytes:
@@ -46,10 +41,7 @@ def _from_array(array: Values) -> dict[bytes, Any]:
 
 def array_in(reply: Any, key: str) -> Values:
     """An array of a decoded reply. Raises ServerError if it has none of numbers there."""
-    if not isinstance(reply, dict) or key not in reply:
-        keys = ', '.join(map(str, reply)) if isinstance(reply, dict) else 'none'
-        raise ServerError(f'its reply has no {key!r}; its keys are {keys}')
-    packed = reply[key]
+    packed = value_in(reply, key)
     try:
         dtype = np.dtype(str(packed[b'dtype']))
         if dtype.kind in NUMBERS:
@@ -60,42 +52,55 @@ def array_in(reply: Any, key: str) -> Values:
 
 
 class PolicyClient:
-    """One connection, which is opened when it is needed. For one event loop and one call at a
-    time."""
+    """A `Client`. It also reads while no request is open, because only then does aiohttp answer
+    the pings without which the server closes the connection."""
 
     def __init__(self, url: str, api_key: str = '') -> None:
         self._url = url
         self._headers = {'Authorization': f'Api-Key {api_key}'} if api_key else {}
         self._session: aiohttp.ClientSession | None = None
         self._socket: Any = None
+        self._next: asyncio.Task[aiohttp.WSMessage] | None = None
+        """Waits for the server's next message."""
+        self._is_idle = False
+        """The last request has been answered."""
+
+    async def act(self, observation: Mapping[str, Any], keys: list[str]) -> list[Values]:
+        reply = await self.infer(encode(observation))
+        return [array_in(reply, key) for key in keys]
 
     async def infer(self, request: bytes) -> Any:
         """The decoded reply. It may be cancelled at any time."""
-        socket, self._socket = self._socket, None
+        is_idle, self._is_idle = self._is_idle, False
         try:
-            if socket is None:
+            if not is_idle or self._next is None or self._next.done():
                 await self.close()
                 self._session = aiohttp.ClientSession()
-                socket = await self._session.ws_connect(
+                self._socket = await self._session.ws_connect(
                     self._url, headers=self._headers, max_msg_size=MOST_BYTES
                 )
-                await _receive(socket)  # the server's metadata
-            await socket.send_bytes(request)
-            reply = await _receive(socket)
+                _decoded(await self._socket.receive())  # the server's metadata
+                self._next = asyncio.create_task(self._socket.receive())
+            await self._socket.send_bytes(request)
+            reply = _decoded(await self._next)
         except (aiohttp.ClientError, OSError, msgspec.DecodeError, RecursionError) as error:
             raise ServerError(f'{type(error).__name__}: {error}') from error
-        self._socket = socket
+        self._is_idle, self._next = True, asyncio.create_task(self._socket.receive())
         return reply
 
     async def close(self) -> None:
         """Drop the connection without waiting for the server."""
-        session, self._session, self._socket = self._session, None, None
-        if session is not None:
-            await session.close()
+        if self._next is not None:
+            self._next.cancel()
+            await asyncio.gather(self._next, return_exceptions=True)
+        if self._session is not None:
+            await self._session.close()
+        if self._socket is not None:
+            await self._socket.close()  # It returns at once, now that its session is closed.
+        self._session = self._socket = self._next = None
 
 
-async def _receive(socket: Any) -> Any:
-    message = await socket.receive()
+def _decoded(message: aiohttp.WSMessage) -> Any:
     if message.type is aiohttp.WSMsgType.BINARY:
         return msgspec.msgpack.decode(message.data)
     if message.type is aiohttp.WSMsgType.TEXT:  # a traceback

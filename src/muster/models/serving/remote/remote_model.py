@@ -9,7 +9,9 @@ import asyncio
 import os
 import threading
 import time
+from collections.abc import Iterator
 from concurrent.futures import Future, wait
+from importlib.util import find_spec
 
 import numpy as np
 
@@ -17,10 +19,10 @@ from muster.core.types import ConfigurationError
 from muster.models.selection.governor import LATE
 from muster.models.selection.signature import Signature, TensorSpec
 from muster.models.selection.verdict import Values
-from muster.models.serving.ladder_file import ServerEntry
+from muster.models.serving.ladder_file import GR00T, ServerEntry
 from muster.models.serving.messages import Reply
 from muster.models.serving.model_process import Call
-from muster.models.serving.remote.openpi import PolicyClient, ServerError, array_in, encode
+from muster.models.serving.remote.protocol import Client, ServerError
 
 LONGEST_TROUBLE = 300
 
@@ -50,6 +52,7 @@ class RemoteModel:
                 f'server.texts names {min(unknown)!r}, but the rungs on the robot have no uint8 '
                 'input of that name'
             )
+        _check_parts(server, signature)
         if server.api_key_variable and not os.environ.get(server.api_key_variable):
             raise ConfigurationError(
                 f'the variable {server.api_key_variable} is not set: give it the key of {url}'
@@ -58,7 +61,7 @@ class RemoteModel:
         self.is_in_charge = False
         self.state = None
         self._server, self._signature, self._limit_s = server, signature, limit_s
-        self._client = PolicyClient(url, os.environ.get(server.api_key_variable, ''))
+        self._client = _client_of(url, server, signature)
         self._pending: Future[Reply] = Future()
         self._loop = asyncio.new_event_loop()
         self._turn = asyncio.Lock()
@@ -86,9 +89,14 @@ class RemoteModel:
             key = self._server.inputs.get(spec.name, spec.name)
             if spec.name in self._server.texts:
                 observation[key] = array.tobytes().rstrip(b'\0').decode(errors='replace')
+                continue
+            single = np.array(array[0] if array.ndim > 1 and len(array) == 1 else array)
+            if parts := self._server.parts.get(spec.name):
+                ends = np.cumsum(list(parts.values()))[:-1]
+                observation |= zip(parts, np.split(single, ends, axis=-1), strict=True)
             else:
-                observation[key] = array[0] if array.ndim > 1 and len(array) == 1 else array
-        call = self._infer(encode(observation))
+                observation[key] = single
+        call = self._infer(observation)
         self._pending = asyncio.run_coroutine_threadsafe(call, self._loop)
 
     def reply(self, until: float) -> Reply | None:
@@ -104,14 +112,14 @@ class RemoteModel:
         self._pending.cancel()
         return Reply(ends_at, trouble=LATE)
 
-    async def _infer(self, request: bytes) -> Reply:
+    async def _infer(self, observation: dict[str, object]) -> Reply:
+        server, specs = self._server, self._signature.outputs
+        keys = [key for one in specs for key in server.keys_of(one.name, server.outputs)]
         try:
             async with self._turn:
-                reply = await self._client.infer(request)
-            keys = self._server.outputs
+                arrays = iter(await self._client.act(observation, keys))
             values = tuple(
-                _fitted(array_in(reply, keys.get(one.name, one.name)), one)
-                for one in self._signature.outputs
+                _fitted(_whole(arrays, server.parts.get(one.name, {})), one) for one in specs
             )
         except ServerError as error:
             return Reply(time.monotonic(), trouble=f'the server: {error}'[:LONGEST_TROUBLE])
@@ -120,6 +128,57 @@ class RemoteModel:
     async def _close(self) -> None:
         async with self._turn:
             await self._client.close()
+
+
+def _client_of(url: str, server: ServerEntry, signature: Signature) -> Client:
+    api_key = os.environ.get(server.api_key_variable, '')
+    if not url.startswith(GR00T):
+        from muster.models.serving.remote.openpi import PolicyClient
+
+        return PolicyClient(url, api_key)
+    if not find_spec('zmq'):
+        raise ConfigurationError(
+            f'{url} needs pyzmq; install the extra [gr00t], or run `pip install pyzmq`'
+        )
+    from muster.models.serving.remote.gr00t import Gr00tClient
+
+    is_text = dict.fromkeys(server.constants, True)
+    for one in signature.inputs:
+        is_text |= dict.fromkeys(server.keys_of(one.name, server.inputs), one.name in server.texts)
+    for key in is_text:
+        kinds = ('language.',) if is_text[key] else ('video.', 'state.')
+        if not key.startswith(kinds):
+            raise ConfigurationError(
+                f"GR00T has no input {key!r}; under server, give it the model's key, which begins "
+                f'with {" or ".join(kinds)}'
+            )
+    return Gr00tClient(url, api_key)
+
+
+def _check_parts(server: ServerEntry, signature: Signature) -> None:
+    shapes = {one.name: one.shape for one in (*signature.inputs, *signature.outputs)}
+    for name, parts in server.parts.items():
+        if not shapes.get(name):
+            raise ConfigurationError(
+                f'server.parts names {name!r}, but the tensors of the rungs on the robot are '
+                f'{", ".join(shapes)}'
+            )
+        if (total := sum(parts.values())) != shapes[name][-1]:
+            raise ConfigurationError(
+                f'server.parts of {name} have {total} values, but its last axis has '
+                f'{shapes[name][-1] or "no fixed size"} on the robot; correct the sizes'
+            )
+
+
+def _whole(arrays: Iterator[Values], parts: dict[str, int]) -> Values:
+    """The next array, or the next ones side by side if the server gives an output in parts."""
+    if not parts:
+        return next(arrays)
+    pieces = [next(arrays) for _ in parts]
+    for (key, size), piece in zip(parts.items(), pieces, strict=True):
+        if piece.shape != (wanted := (*pieces[0].shape[:-1], size)):
+            raise ServerError(f'{key} has the shape {piece.shape}, but parts needs {wanted}')
+    return np.concatenate(pieces, axis=-1)
 
 
 def _fitted(array: Values, spec: TensorSpec) -> Values:
