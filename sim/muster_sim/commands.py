@@ -16,6 +16,7 @@ import click
 
 from muster.cli.arguments.quantities import Duration
 from muster.cli.terminal.output import echo
+from muster_sim.fitting.commands import robot
 
 if TYPE_CHECKING:
     from muster.runtime.files.world_file import World
@@ -38,7 +39,10 @@ docks_option = click.option(
 
 @click.group()
 def sim() -> None:
-    """Prepare and show simulated worlds."""
+    """Prepare and show simulated worlds and robots."""
+
+
+sim.add_command(robot)
 
 
 @sim.group()

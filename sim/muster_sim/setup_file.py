@@ -13,13 +13,15 @@ from muster.core.types import ConfigurationError, separation
 from muster.models.serving.ladder_file import LadderFile
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.gait_file import GaitFile, read_gait
+from muster.runtime.files.robots.model_file import read_model
 from muster.runtime.files.share import find_config
-from muster.runtime.files.team_file import RobotEntry, Team, read_team
+from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team, read_team
 from muster.runtime.files.world_file import World, read_world
-from muster.runtime.files.yaml_file import read_yaml
+from muster.runtime.files.yaml_file import file_error, read_yaml
 from muster.simulation.vehicles.fleet import traits_of
+from muster.sites.model_checks import model_mistakes
 from muster.vda5050.layout import DEFAULT_MAP, Layout
-from muster_sim.models import MODELS
+from muster_sim.bodies.robot_model import model_of
 from muster_sim.simulation_setup import RobotStart, Setup, VehicleStart
 from muster_sim.walking.policy_file import PolicyFile
 from muster_sim.walking.policy_messages import policy_address
@@ -65,6 +67,10 @@ def read_setup(
     ]
     if stuck:
         raise ConfigurationError('\n'.join(stuck))
+    for name in {one.model for one in described.robots} - set(SHIPPED_MODELS):
+        model, path = read_model(name)
+        if mistakes := list(model_mistakes(model, path.parent)):
+            raise file_error(path, mistakes)
     return Setup(
         world=place,
         robots=tuple(
@@ -111,7 +117,7 @@ def _vehicles(team: Team, world: World) -> Iterator[VehicleStart]:
 def _gait_of(robot: RobotEntry, team_file: Path) -> GaitFile:
     gait = read_gait(robot.gait, team_file.parent)
     try:
-        PolicyFile.of(MODELS[robot.model], gait)
+        PolicyFile.of(model_of(robot.model), gait)
     except ConfigurationError as error:
         raise ConfigurationError(f'{robot.gait}, for {robot.name}: {error}') from error
     return gait

@@ -13,6 +13,7 @@ from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.world_file import World
 from muster.simulation.vehicles.vehicle import VehicleTraits
 from muster_sim.bodies.battery import PowerModel
+from muster_sim.bodies.robot_model import model_of
 from muster_sim.scene.levels import LevelLayout
 
 FLEET = 32
@@ -30,7 +31,7 @@ class RobotStart:
     """x [m], y [m], yaw [rad]."""
     charge: float = 1.0
     model: str = 'unitree_g1'
-    """A name in `muster_sim.models.MODELS`."""
+    """The name or the path of its robot model file."""
     tier: Literal['dynamic', 'kinematic'] = 'dynamic'
     """Whether it walks on its own feet, or its base just follows the commands."""
     battery_j: float | None = None
@@ -48,6 +49,13 @@ class RobotStart:
     def __post_init__(self) -> None:
         if self.gait is not None and not self.policy_address:
             raise ConfigurationError(f'{self.name} has a gait; give it a `policy_address` too')
+        model = model_of(self.model)
+        has_policy = self.gait or model.networks or (self.policy_address and model.gait)
+        if self.tier == 'dynamic' and not has_policy:
+            raise ConfigurationError(
+                f'{self.name} has no walking policy; give its model `gait` and `policies`, or '
+                'give the robot `tier: kinematic`'
+            )
 
 
 @dataclass(frozen=True)

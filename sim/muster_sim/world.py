@@ -28,6 +28,7 @@ from numpy.typing import ArrayLike, NDArray
 from muster.core.types import Pose2D
 from muster.models.selection.governor import Change
 from muster.runtime.faults.failures import Failure
+from muster.runtime.files.gait_file import MAX_COMMAND
 from muster.simulation.bodies.lifts import Lifts, Transfer
 from muster_sim import checkpoint, rotations
 from muster_sim.bodies.battery import Batteries
@@ -37,11 +38,10 @@ from muster_sim.bodies.hoist import Hoist
 from muster_sim.bodies.humanoids import Humanoids
 from muster_sim.bodies.joint_dynamics import physics_steps
 from muster_sim.bodies.kinematics import Kinematics
-from muster_sim.bodies.robot_model import STEPS_PER_TICK, TICK_S
+from muster_sim.bodies.robot_model import STEPS_PER_TICK, TICK_S, model_of
 from muster_sim.events import Event
 from muster_sim.failures.injury import Motion
 from muster_sim.failures.registry import Failures
-from muster_sim.models import MODELS
 from muster_sim.requests import Grip, Obstruct, Request, Sit
 from muster_sim.scene.beams import Beams
 from muster_sim.scene.constraints import Constraints
@@ -58,7 +58,6 @@ from muster_sim.snapshot import Contact, Snapshot
 from muster_sim.vehicles.bodies import Vehicles
 from muster_sim.verdict import Verdict, refusal
 from muster_sim.walking.locomotion import Locomotion
-from muster_sim.walking.policy_file import included_gait
 from muster_sim.walking.policy_link import policy_links
 
 Array = NDArray[np.float64]
@@ -96,7 +95,11 @@ class World:
 
     def __init__(self, setup: Setup) -> None:
         self._steps = max(
-            (physics_steps(MODELS[one.model], one.gait) for one in setup.robots),
+            (
+                physics_steps(model_of(x.model), x.gait)
+                for x in setup.robots
+                if x.tier == 'dynamic'
+            ),
             default=STEPS_PER_TICK,
         )
         self._step_s = TICK_S / self._steps
@@ -163,10 +166,14 @@ class World:
         places = [setup.world.places[name] for name in setup.world.docks()]
         self._docks = np.array([(dock.x, dock.y) for dock in places]).reshape(-1, 2)
         pairs = zip(self.robots.gaits, self.robots.models, strict=True)
-        gaits = [gait or included_gait(model) for gait, model in pairs]
-        self._gains = np.array([gait.tracking for gait in gaits])
-        self._most_commands = np.array([gait.max_command for gait in gaits])
-        self._stiff = [at for at in self.robots.dynamic.tolist() if self.robots.gaits[at]]
+        gaits = [gait or model.gait for gait, model in pairs]
+        self._gains = np.array([gait.tracking if gait else (1.0, 1.0, 1.0) for gait in gaits])
+        self._most_commands = np.array([x.max_command if x else MAX_COMMAND for x in gaits])
+        self._stiff = [
+            at
+            for at in self.robots.dynamic.tolist()
+            if self.robots.gaits[at] or not self.robots.models[at].file.physics_steps
+        ]
         self._energy = np.zeros(count)
         self._ticks = 0
         self._commands = np.zeros((count, 3))
@@ -401,7 +408,8 @@ class World:
 
         The joint controllers are springs and dampers. Bullet has the dampers; the springs' torques
         are computed here for all steps at once, of angles that go on as they do now. That is
-        unstable with stiff joints, so a robot with its own gait file is read before every step.
+        unstable with stiff joints, so a robot is read before every step unless its model's own
+        gait and `physics_steps` apply.
         """
         robots, client, injuries = self.robots, self._client, self.failures.injuries
         answers = self.locomotion.targets(asked, sensed)
@@ -520,6 +528,8 @@ class World:
         if not request.sits:
             self._seats.rise(request.robot)
             return Verdict(True, True, 'gets up')
+        if self.robots.models[request.robot].file.seat is None:
+            return refusal('its robot model cannot sit; give the model file a `seat`')
         if self._seats.sit(request.robot):
             return Verdict(True, True, 'sits down')
         return refusal('there is nothing to sit on behind the robot')

@@ -21,7 +21,7 @@ from practice import ROBOTS, floor, walk
 from torch import nn
 from walking_teacher import teacher
 
-from muster_sim.walking.walking_policy import Network
+from muster_sim.walking.networks import Network
 
 BATCH = 1024
 GRAVITY = slice(-5, -3)

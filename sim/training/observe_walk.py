@@ -22,7 +22,7 @@ from practice import floor, walk
 from muster.models.serving.ladder_file import read_ladder
 from muster.models.serving.network import open_network
 from muster.runtime.files.share import find_config
-from muster_sim.walking.walking_policy import Network
+from muster_sim.walking.networks import Network
 
 ROUND_S = 10.0
 STANDS = 0.25

@@ -12,7 +12,7 @@ from numpy.typing import NDArray
 
 from muster.runtime.files.world_file import World as Floor
 from muster_sim.simulation_setup import RobotStart, Setup
-from muster_sim.walking.walking_policy import Network
+from muster_sim.walking.networks import Network
 from muster_sim.world import World
 
 ROBOTS = 8

@@ -19,9 +19,14 @@ import numpy as np
 from numpy.typing import NDArray
 from scipy.spatial.transform import Rotation
 
-from muster_sim.bodies.robot_model import Asset, RobotModel
+from muster.runtime.files.robots.model_file import Feet
+from muster.runtime.files.robots.urdf import Urdf, end_of
+from muster_sim.bodies.robot_model import RobotModel
 
 Array = NDArray[np.float64]
+
+DRAWN = ('.stl', '.obj', '.dae')
+"""The kinds of mesh that Bullet reads."""
 
 
 def prepare_description(model: RobotModel, with_meshes: bool) -> str:
@@ -33,30 +38,24 @@ def prepare_description(model: RobotModel, with_meshes: bool) -> str:
     with_meshes : keep the visual meshes, named by absolute path (for a window); loading takes much
     longer.
     """
-    return _prepared(
-        model.description, model.feet, model.sole_size, model.sole_center, with_meshes
-    )
+    return _prepared(model.description, model.file.feet, with_meshes)
 
 
 @cache
-def _prepared(
-    description: Asset,
-    feet: tuple[str, ...],
-    sole_size: tuple[float, ...],
-    sole_center: tuple[float, ...],
-    with_meshes: bool,
-) -> str:
-    source = description.locate()
-    robot = Xml.parse(source).getroot()
+def _prepared(description: Urdf, feet: Feet, with_meshes: bool) -> str:
+    robot = description.read()
     fold_fixed_joints(robot)
     for link in robot.findall('link'):
-        if link.get('name') in feet:
-            _replace_by_box(link, sole_size, sole_center)
-        if not with_meshes:
-            for visual in link.findall('visual'):
+        if link.get('name') in (feet.left, feet.right) and feet.sole_size:
+            _replace_by_box(link, feet.sole_size, feet.sole_center)
+        if _MassProperties.of(link, _Frame(np.zeros(3), np.eye(3))) is None:
+            LIGHT.write(link)
+        for visual in link.findall('visual'):
+            meshes = (Path(mesh.get('filename', '')) for mesh in visual.iter('mesh'))
+            if not (
+                with_meshes and all(x.suffix.lower() in DRAWN and x.is_file() for x in meshes)
+            ):
                 link.remove(visual)
-    for mesh in robot.iter('mesh'):
-        mesh.set('filename', str(_beside(source, mesh.get('filename', ''))))
     return Xml.tostring(robot, encoding='unicode')
 
 
@@ -64,20 +63,22 @@ def fold_fixed_joints(robot: Xml.Element) -> None:
     """Make every link behind a fixed joint part of its parent: mass, inertia and shapes. In
     place."""
     links = {link.get('name'): link for link in robot.findall('link')}
-    while True:
-        parents = {_end(joint, 'parent') for joint in robot.findall('joint')}
-        leaves = [
-            joint
-            for joint in robot.findall('joint')
-            if joint.get('type') == 'fixed' and _end(joint, 'child') not in parents
-        ]
-        if not leaves:
-            return
-        for joint in leaves:
-            parent, child = links[_end(joint, 'parent')], links[_end(joint, 'child')]
-            _fold(parent, child, _Frame.of(joint))
-            robot.remove(child)
+    while fixed := [joint for joint in robot.findall('joint') if joint.get('type') == 'fixed']:
+        parents = {end_of(joint, 'parent') for joint in robot.findall('joint')}
+        leaves = [joint for joint in fixed if end_of(joint, 'child') not in parents]
+        for joint in leaves or fixed[:1]:
+            parent, child, frame = (
+                end_of(joint, 'parent'),
+                end_of(joint, 'child'),
+                _Frame.of(joint),
+            )
+            _fold(links[parent], links[child], frame)
+            robot.remove(links[child])
             robot.remove(joint)
+            for later in robot.findall('joint'):
+                if (end := later.find('parent')) is not None and end.get('link') == child:
+                    end.set('link', parent)
+                    _Frame.of(later).after(frame).write(later)
 
 
 @dataclass(frozen=True)
@@ -121,7 +122,7 @@ class _MassProperties:
         if inertial is None:
             return None
         mass, tensor = inertial.find('mass'), inertial.find('inertia')
-        if mass is None or tensor is None:
+        if mass is None or tensor is None or float(mass.get('value', '0')) <= 0.0:
             return None
         at = _Frame.of(inertial).after(frame)
         xx, xy, xz, yy, yz, zz = (
@@ -159,6 +160,10 @@ class _MassProperties:
         )
 
 
+LIGHT = _MassProperties(0.01, np.zeros(3), 1e-5 * np.eye(3))
+"""Of a moving link without `<inertial>`, such as one between the joints of a hip."""
+
+
 def _fold(parent: Xml.Element, child: Xml.Element, frame: _Frame) -> None:
     own = _MassProperties.of(parent, _Frame(np.zeros(3), np.eye(3)))
     added = _MassProperties.of(child, frame)
@@ -179,14 +184,5 @@ def _replace_by_box(link: Xml.Element, size: tuple[float, ...], center: tuple[fl
     Xml.SubElement(geometry, 'box', size=' '.join(map(str, size)))
 
 
-def _end(joint: Xml.Element, which: str) -> str:
-    end = joint.find(which)
-    return '' if end is None else end.get('link', '')
-
-
 def _numbers(text: str) -> Array:
     return np.array([float(word) for word in text.split()])
-
-
-def _beside(source: Path, filename: str) -> Path:
-    return (source.parent / filename).resolve()

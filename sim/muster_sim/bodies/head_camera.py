@@ -12,6 +12,7 @@ are drawn as figures of a few solids that stand or lie, without moving limbs.
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 from multiprocessing.connection import Connection
 
 import numpy as np
@@ -35,9 +36,17 @@ DEPTH_NOISE = 0.005
 
 
 class HeadCamera:
-    """Draws one world for all its robots; its own copy of it, in which nothing happens."""
+    """Draws one world for all its robots; its own copy of it, in which nothing happens.
 
-    def __init__(self, world: World, robots: int, seed: int = 0) -> None:
+    Parameters
+    ----------
+    eyes : [m] where each robot's camera is on its base; left out, where a G1's is.
+    """
+
+    def __init__(
+        self, world: World, robots: int, seed: int = 0, eyes: Sequence[Sequence[float]] = ()
+    ) -> None:
+        self._eyes = np.array(eyes or [EYE_M] * robots)
         self._client = pybullet.connect(pybullet.DIRECT)
         self.scenery = build_scenery(self._client, world)
         """What is called how, by body."""
@@ -77,7 +86,7 @@ class HeadCamera:
                 body, place, turn.tolist(), physicsClientId=self._client
             )
         axes = rotations.matrices(state.orientation[robot : robot + 1])[0]
-        eye = state.position[robot] + axes @ np.array(EYE_M)
+        eye = state.position[robot] + axes @ self._eyes[robot]
         ahead = axes @ np.array((math.cos(PITCH), 0.0, -math.sin(PITCH)))
         look_at = pybullet.computeViewMatrix(eye.tolist(), (eye + ahead).tolist(), axes[:, 2])
         drawn = pybullet.getCameraImage(

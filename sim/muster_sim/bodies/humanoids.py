@@ -3,7 +3,7 @@
 
 """The bodies of all robots of a world, as arrays over the team: row i is robot i.
 
-A *dynamic* robot is a humanoid of 29 joints in Bullet, read and driven through these arrays. A
+A *dynamic* robot is a humanoid with joints in Bullet, read and driven through these arrays. A
 *kinematic* one is a capsule that is put where `kinematics.py` wants it. Everybody else (hands,
 failures, sensors, skills) finds both in the same arrays.
 
@@ -21,14 +21,14 @@ from typing import Any
 
 import numpy as np
 import pybullet
-from numpy.typing import NDArray
+from numpy.typing import ArrayLike, NDArray
 
+from muster.core.types import ConfigurationError
 from muster_sim import rotations
 from muster_sim.bodies.description import prepare_description
 from muster_sim.bodies.joint_dynamics import prepare_joints
-from muster_sim.bodies.robot_model import RobotModel
+from muster_sim.bodies.robot_model import RobotModel, model_of
 from muster_sim.bodies.skeleton import BASE, Skeleton
-from muster_sim.models import MODELS
 from muster_sim.scene.ground import Ground
 from muster_sim.scene.scenery import build_capsule
 from muster_sim.simulation_setup import RobotStart
@@ -38,7 +38,8 @@ Array = NDArray[np.float64]
 
 
 class Humanoids:
-    """All robots. Joints are in the order of each robot's `joint_names`.
+    """All robots. Joints are in the order of each robot's `joint_names`. A robot with fewer
+    joints than another has zeros in the further columns.
 
     Attributes
     ----------
@@ -65,17 +66,18 @@ class Humanoids:
         self._client = client
         self._ground = ground
         self.gaits = [robot.gait for robot in robots]
-        policies = [PolicyFile.of(MODELS[robot.model], robot.gait) for robot in robots]
+        policies = [PolicyFile.of(model_of(robot.model), robot.gait) for robot in robots]
         self.models = [
-            _standing_in(policy, MODELS[robot.model]) if robot.gait else MODELS[robot.model]
+            _standing_in(policy, model_of(robot.model)) if robot.gait else model_of(robot.model)
             for robot, policy in zip(robots, policies, strict=True)
         ]
         self.joint_names = [policy.joint_names for policy in policies]
         self.dynamic = np.flatnonzero([robot.tier == 'dynamic' for robot in robots])
         self.kinematic = np.flatnonzero([robot.tier == 'kinematic' for robot in robots])
-        self.posture: Array = np.array([policy.posture for policy in policies])
-        self.stiffness: Array = np.array([policy.stiffness for policy in policies])
-        self.damping: Array = np.array([policy.damping for policy in policies])
+        self._width = max(map(len, self.joint_names), default=0)
+        self.posture: Array = np.array([self.padded(policy.posture) for policy in policies])
+        self.stiffness: Array = np.array([self.padded(policy.stiffness) for policy in policies])
+        self.damping: Array = np.array([self.padded(policy.damping) for policy in policies])
         self.fallen_height: Array = np.array([model.fallen_height for model in self.models])
         self.bodies: list[int] = []
         self.skeletons: list[Skeleton | None] = []
@@ -90,7 +92,7 @@ class Humanoids:
                 self.bodies.append(build_capsule(client, robot.start, model.start_height))
                 self.skeletons.append(None)
                 continue
-            body = _load(client, model, robot.start, height, with_meshes)
+            body = load_body(client, model, robot.start, height, with_meshes)
             if robot.model not in kinds:
                 kinds[robot.model] = Skeleton.of(client, body, model, policy.joint_names)
             prepare_joints(client, body, dynamic, model, policy, kinds[robot.model])
@@ -104,6 +106,15 @@ class Humanoids:
 
     def __len__(self) -> int:
         return len(self.bodies)
+
+    def padded(self, values: ArrayLike) -> Array:
+        """Values (..., joints of one robot), with zeros for the joints that it lacks."""
+        given = np.asarray(values, float)
+        if given.shape[-1] == self._width:
+            return given
+        whole = np.zeros((*given.shape[:-1], self._width))
+        whole[..., : given.shape[-1]] = given
+        return whole
 
     def skeleton(self, robot: int) -> Skeleton:
         """That of a dynamic robot."""
@@ -123,7 +134,8 @@ class Humanoids:
 
     def set_joints(self, robot: int, angles: Array) -> None:
         """Put a robot's joints somewhere at once, at rest. For the start, never while running."""
-        self.angles[robot] = angles
+        count = len(self.joint_names[robot])
+        self.angles[robot, :count] = angles[:count]
         self.speeds[robot] = 0.0
         skeleton = self.skeletons[robot]
         for joint, angle in zip(skeleton.joints if skeleton else (), angles, strict=False):
@@ -143,8 +155,9 @@ class Humanoids:
             place, turn = pybullet.getBasePositionAndOrientation(body, physicsClientId=client)
             linear, angular = pybullet.getBaseVelocity(body, physicsClientId=client)
             # One flat list becomes an array far sooner than nested tuples do.
-            flat += angles
-            flat += speeds
+            lacking = (0.0,) * (self._width - len(joints))
+            flat += angles + lacking
+            flat += speeds + lacking
             flat += place
             flat += turn
             flat += linear
@@ -172,7 +185,7 @@ class Humanoids:
             self.bodies[robot], self.skeleton(robot).joints, physicsClientId=self._client
         )
         angles, speeds, _, _ = zip(*states, strict=True)
-        return np.array(angles), np.array(speeds)
+        return self.padded(angles), self.padded(speeds)
 
     def put(self, rows: NDArray[np.int64], points: Array) -> None:
         """Have kinematic robots stand at points (k, 2)."""
@@ -186,8 +199,9 @@ class Humanoids:
         step."""
         client = self._client
         for (body, joints, _), efforts in zip(self._sources, torque, strict=True):
+            own = efforts[: len(joints)]
             pybullet.setJointMotorControlArray(
-                body, joints, pybullet.TORQUE_CONTROL, forces=efforts, physicsClientId=client
+                body, joints, pybullet.TORQUE_CONTROL, forces=own, physicsClientId=client
             )
 
     def push(self, robot: int, force: Array, offset: Array | None = None) -> None:
@@ -253,7 +267,7 @@ class Humanoids:
         self.mass: Array = np.zeros(count)
         dynamic = [self.skeleton(int(robot)) for robot in self.dynamic]
         for robot, skeleton in zip(self.dynamic, dynamic, strict=True):
-            self.effort_limit[robot] = skeleton.effort_limit
+            self.effort_limit[robot] = self.padded(skeleton.effort_limit)
             self.mass[robot] = sum(skeleton.masses.values())
         self.rows: slice | NDArray[np.int64] = self.dynamic
         if len(self.dynamic) == count:
@@ -283,7 +297,7 @@ def _standing_in(policy: PolicyFile, model: RobotModel) -> RobotModel:
     """The model with the start height at which its feet reach the floor in another posture."""
     client = pybullet.connect(pybullet.DIRECT)
     try:
-        body = _load(client, model, (0.0, 0.0, 0.0), 0.0, with_meshes=False)
+        body = load_body(client, model, (0.0, 0.0, 0.0), 0.0, with_meshes=False)
         skeleton = Skeleton.of(client, body, model, policy.joint_names)
         lowest = []
         for posture in (PolicyFile.of(model).posture, policy.posture):
@@ -296,23 +310,29 @@ def _standing_in(policy: PolicyFile, model: RobotModel) -> RobotModel:
     return replace(model, start_height=model.start_height + lowest[0] - lowest[1])
 
 
-def _load(
+def load_body(
     client: int,
     model: RobotModel,
     start: tuple[float, float, float],
     height: float,
     with_meshes: bool,
 ) -> int:
+    """Returns Bullet's number of the body. Raises ConfigurationError if Bullet refuses it."""
     x, y, yaw = start
     with tempfile.TemporaryDirectory(prefix='muster_sim_') as folder:
         path = Path(folder) / 'robot.urdf'
         path.write_text(prepare_description(model, with_meshes), encoding='utf-8')
-        return int(
-            pybullet.loadURDF(
+        try:
+            body = pybullet.loadURDF(
                 str(path),
                 (x, y, height),
                 (0.0, 0.0, np.sin(yaw / 2), np.cos(yaw / 2)),
                 flags=pybullet.URDF_USE_INERTIA_FROM_FILE,
                 physicsClientId=client,
             )
-        )
+        except pybullet.error as error:
+            raise ConfigurationError(
+                f'PyBullet cannot load {model.description.locate()}; correct what it has printed '
+                'above, and give meshes as STL, OBJ or DAE'
+            ) from error
+    return int(body)

@@ -36,10 +36,10 @@ STABLE_RATIO = 0.7
 
 def physics_steps(model: RobotModel, gait: GaitFile | None) -> int:
     """The steps per tick that keep a robot's joints stable: a multiple of `STEPS_PER_TICK`."""
-    if gait is None:
-        return STEPS_PER_TICK
+    if gait is None and model.file.physics_steps:
+        return model.file.physics_steps
     policy = PolicyFile.of(model, gait)
-    rotors = [model.joints[name].armature * model.armature_scale for name in policy.joint_names]
+    rotors = [model.joints[name].armature for name in policy.joint_names]
     damping = np.array(policy.damping) + np.array(policy.stiffness) * PHYSICS_STEP_S / 2.0
     ratio = float(np.max(damping * PHYSICS_STEP_S / rotors))
     return STEPS_PER_TICK * max(2, math.ceil(ratio / STABLE_RATIO))
@@ -52,10 +52,7 @@ def prepare_joints(
     this number."""
     group, others = _groups(number)
     joints = zip(skeleton.joints, policy.joint_names, policy.damping, strict=True)
-    armature = {
-        joint: (model.joints[name].armature * model.armature_scale, damping)
-        for joint, name, damping in joints
-    }
+    armature = {joint: (model.joints[name].armature, damping) for joint, name, damping in joints}
     for link in skeleton.link_names:
         rotor, damping = armature.get(link, (0.0, 0.0))
         dynamics = pybullet.getDynamicsInfo(body, link, physicsClientId=client)

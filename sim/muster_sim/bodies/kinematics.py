@@ -25,7 +25,6 @@ from muster_sim.bodies.humanoids import Humanoids
 from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.walking.gait import Gait, record_gait
-from muster_sim.walking.policy_file import GAIT_HZ
 
 Array = NDArray[np.float64]
 
@@ -62,7 +61,9 @@ class Kinematics:
             (robots.position[rows, :2], rotations.yaw(robots.orientation[rows]))
         )
         self._speed = np.zeros((len(rows), 3))
-        self._phase = np.zeros(len(rows))
+        self._phase, self._cycles_per_tick = np.zeros((2, len(rows)))
+        for members, gait in self._gaits:
+            self._cycles_per_tick[members] = TICK_S / gait.cycle_s
 
     def tick(self, wanted: Array, holders: list[int]) -> None:
         """Move on by one tick.
@@ -82,7 +83,7 @@ class Kinematics:
         step[:, 1] = self._speed[:, 0] * sin + self._speed[:, 1] * cos
         self._walk(step * TICK_S)
         self._pose[:, 2] += self._speed[:, 2] * TICK_S
-        self._phase = (self._phase + GAIT_HZ * TICK_S) % 1.0
+        self._phase = (self._phase + self._cycles_per_tick) % 1.0
         robots.put(rows, self._pose[:, :2])
         robots.orientation[rows, 2] = np.sin(self._pose[:, 2] / 2)
         robots.orientation[rows, 3] = np.cos(self._pose[:, 2] / 2)
@@ -110,8 +111,8 @@ class Kinematics:
         rows, pace = self._robots.kinematic, self._pace()
         for members, gait in self._gaits:
             angles, rates = gait.look_up(pace[members], self._phase[members])
-            self._robots.angles[rows[members]] = angles
-            self._robots.speeds[rows[members]] = rates
+            self._robots.angles[rows[members]] = self._robots.padded(angles)
+            self._robots.speeds[rows[members]] = self._robots.padded(rates)
 
     def _pace(self) -> Array:
         return np.hypot(self._speed[:, 0], self._speed[:, 1])

@@ -1,123 +1,110 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What describes a kind of humanoid: where its files are, how it stands, what its motors weigh.
-
-The kinds themselves are in `muster_sim.models`, one module each.
-
-Robot descriptions and walking policies belong to the packages `holosoma` and `holosoma-inference`;
-they are found in the installed packages and read, never imported and never copied.
-"""
+"""One kind of humanoid as the simulator uses it. It comes from a robot model file."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from importlib.util import find_spec
+from functools import cache, cached_property
 from pathlib import Path
 
-from muster.core.types import ConfigurationError
-from muster.models.selection.ladder import Ladder
+from muster.models.selection.ladder import Ladder, Rung
+from muster.runtime.files.gait_file import GaitFile, read_gait
+from muster.runtime.files.robots.assets import Asset as Asset
+from muster.runtime.files.robots.model_file import ModelFile, read_model
+from muster.runtime.files.robots.urdf import Urdf, movable_joints
 
 TICK_S = 0.02
 """[s] period of the walking policy (50 Hz), and of everything that is read or commanded."""
 STEPS_PER_TICK = 3
 """Of the physics. With two, the arms of a G1 begin to swing by themselves."""
 PHYSICS_STEP_S = TICK_S / STEPS_PER_TICK
-
-
-@dataclass(frozen=True)
-class Asset:
-    """A file inside an installed Python package."""
-
-    package: str
-    path: str
-
-    def locate(self) -> Path:
-        """Its path on this machine; ConfigurationError when the package is not installed."""
-        spec = find_spec(self.package)
-        if spec is None or not spec.submodule_search_locations:
-            raise ConfigurationError(
-                f'the Python package {self.package!r} holds {self.path}, and is not installed; '
-                'run `muster prepare`, or `make setup` in a checkout'
-            )
-        path = Path(spec.submodule_search_locations[0]) / self.path
-        if not path.is_file():
-            raise ConfigurationError(
-                f'{path} is missing: requirements/robots.txt asks for another version of '
-                f'{self.package!r}'
-            )
-        return path
+FALLEN_SHARE = 0.58
+"""Of its standing height, below which a base lies on the floor unless its file says otherwise."""
 
 
 @dataclass(frozen=True)
 class JointDefaults:
-    """What neither the robot description nor the policy file says about a joint."""
+    """What the robot description does not say about a joint."""
 
     posture: float
     """[rad] angle about which the policy acts."""
     armature: float
-    """[kg m^2] inertia of the rotor, seen through the gear."""
+    """[kg m^2] inertia of the rotor, seen through the gear, with the file's scale."""
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class RobotModel:
-    """One kind of humanoid."""
+    """The files that it names are read when they are first needed."""
 
-    description: Asset
-    """URDF."""
-    networks: tuple[Asset, ...]
-    """That it can walk by, one for each rung of `ladder`. The first is the policy that was trained
-    for it, as ONNX with joint order, stiffness and damping in its metadata."""
-    ladder: Ladder
-    """How long its own computer takes for each, and what it may do by it."""
-    joints: Mapping[str, JointDefaults]
-    torso: str
-    """Link that is pushed and that carries parcels; may be the base itself."""
-    hold: tuple[float, float, float]
-    """[m] centre of a held parcel, in the frame of the torso."""
-    feet: tuple[str, ...]
-    """Left and right; they get one box in place of their collision shapes: cheaper steps, same
-    walk."""
-    sole_size: tuple[float, float, float]
-    sole_center: tuple[float, float, float]
+    file: ModelFile
+    folder: Path
     start_height: float
-    """[m] of the base above the floor, standing in `posture`."""
-    fallen_height: float
-    """[m] a base below this height lies on the floor."""
-    seated: Mapping[str, float]
-    """[rad] where joints that bend for it are while it sits."""
-    seat_height: float
-    """[m] of the base then."""
-    seat_back: float
-    """[m] by which the base is then behind where it stood, with the feet where they were."""
-    armature_scale: float
-    """Armature is multiplied by it: with the true one this robot needs steps shorter than
-    `PHYSICS_STEP_S`."""
-    walking_gain: tuple[float, float, float]
-    """Forward, sideways and turning velocity that the policy really walks with, per velocity asked
-    of it."""
-    angular_velocity_scale: float
-    """Of the policy's observation."""
-    joint_velocity_scale: float
-    """Of the policy's observation."""
+    """[m] of the base above the floor, standing in its posture."""
+
+    @classmethod
+    def of(cls, file: ModelFile, folder: Path) -> RobotModel:
+        return cls(file, folder, file.base_height_m)
+
+    @cached_property
+    def description(self) -> Urdf:
+        return self.file.description(self.folder)
+
+    @cached_property
+    def gait(self) -> GaitFile | None:
+        """The interface of its own policies."""
+        return read_gait(self.file.gait, self.folder) if self.file.gait else None
+
+    @cached_property
+    def networks(self) -> tuple[Asset, ...]:
+        """That it can walk by, one for each rung of `ladder`."""
+        return tuple(Asset.of(one.model, self.folder) for one in self.file.policies)
 
     @property
     def policy(self) -> Asset:
         """What it walks by at its best."""
         return self.networks[0]
 
+    @cached_property
+    def ladder(self) -> Ladder:
+        """How long its own computer takes for each network, and how fast it may walk by it."""
+        rungs = tuple(
+            Rung(one.name, typical_s=one.typical_s, speed_factor=one.speed_factor)
+            for one in self.file.policies
+        )
+        rungs = rungs or (Rung('none', typical_s=TICK_S / 10),)
+        return Ladder(self.file.ladder, rungs, TICK_S, deadline_s=TICK_S / 2)
+
+    @cached_property
+    def joints(self) -> Mapping[str, JointDefaults]:
+        """Those of its gait in their order, and then the others of its description."""
+        file = self.file
+        angles = {one.name: one.default for one in self.gait.joints} if self.gait else {}
+        for name in movable_joints(self.description.read()):
+            angles.setdefault(name, file.posture.get(name, 0.0))
+        return {
+            name: JointDefaults(at, file.armatures.get(name, file.armature) * file.armature_scale)
+            for name, at in angles.items()
+        }
+
+    @property
+    def feet(self) -> tuple[str, str]:
+        """The left and the right link."""
+        return self.file.feet.left, self.file.feet.right
+
+    @property
+    def fallen_height(self) -> float:
+        """[m] a base below this height lies on the floor."""
+        return self.file.fallen_height_m or FALLEN_SHARE * self.file.base_height_m
+
     def __deepcopy__(self, memo: object) -> RobotModel:
         return self
 
 
-def both_sides(
-    stems: Mapping[str, JointDefaults], mirrored: frozenset[str] = frozenset()
-) -> dict[str, JointDefaults]:
-    """The left and right joints of a limb; `mirrored` stems change sign on the right."""
-    joints = {}
-    for side, sign in (('left', 1.0), ('right', -1.0)):
-        for stem, defaults in stems.items():
-            posture = defaults.posture * (sign if stem in mirrored else 1.0)
-            joints[f'{side}_{stem}_joint'] = JointDefaults(posture, defaults.armature)
-    return joints
+@cache
+def model_of(name: str) -> RobotModel:
+    """By the name or the path of its file. Raises ConfigurationError."""
+    file, path = read_model(name)
+    return RobotModel.of(file, path.parent)

@@ -63,7 +63,7 @@ class Skeleton:
             joints=tuple(order),
             effort_limit=tuple(infos[joint][10] for joint in order),
             feet=(left, right),
-            torso=links.get(model.torso, BASE),
+            torso=links.get(model.file.hands.link, BASE),
             link_names={BASE: 'base', **{link: name for name, link in links.items()}},
             masses={link: info[0] for link, info in dynamics.items()},
             base_center=dynamics[BASE][3],

@@ -97,7 +97,9 @@ class LockedJoint(Injury):
     def __init__(self, robot: int, wanted: Failure, bodies: Bodies) -> None:
         super().__init__(robot, wanted, bodies)
         self._names = bodies.robots.joint_names[robot]
-        knee = next(index for index, name in enumerate(self._names) if 'knee' in name.lower())
+        knees = (index for index, name in enumerate(self._names) if 'knee' in name.lower())
+        # Whatever it is called, a knee has the strongest motor.
+        knee = next(knees, int(bodies.robots.effort_limit[robot].argmax()))
         self._joints = _numbers(self._names, wanted.joints) or [knee]
         self._wanted: list[Array] = []
         self._angles: list[Array] = []

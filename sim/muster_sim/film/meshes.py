@@ -10,6 +10,8 @@ clustering: Rossignac and Borrel 1993).
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import numpy as np
 from numpy.typing import NDArray
 
@@ -18,6 +20,13 @@ CELL_M = 0.015
 HEADER_BYTES = 80
 FACET = np.dtype([('normal', '<f4', 3), ('corners', '<f4', (3, 3)), ('attribute', '<u2')])
 """Of a binary STL file."""
+
+
+def is_binary_stl(path: Path) -> bool:
+    """Whether a mesh can be simplified."""
+    with path.open('rb') as file:
+        count = int.from_bytes(file.read(HEADER_BYTES + 4)[HEADER_BYTES:], 'little')
+    return count > 0 and path.stat().st_size == HEADER_BYTES + 4 + count * FACET.itemsize
 
 
 def simplify(stl: bytes, cell_m: float = CELL_M) -> bytes:

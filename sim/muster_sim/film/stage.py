@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import tempfile
 import xml.etree.ElementTree as Xml
+import zlib
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -15,14 +16,15 @@ import pybullet
 from numpy.typing import NDArray
 from PIL import Image, ImageDraw, ImageFont
 
+from muster.core.types import ConfigurationError
 from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.bodies.description import prepare_description
+from muster_sim.bodies.robot_model import model_of
 from muster_sim.bodies.skeleton import Skeleton
 from muster_sim.film.cameras import Shot
-from muster_sim.film.meshes import simplify
+from muster_sim.film.meshes import is_binary_stl, simplify
 from muster_sim.film.reel import Scene
-from muster_sim.models import MODELS
 from muster_sim.scene.props import Props
 from muster_sim.scene.scenery import build_figure, build_scenery
 from muster_sim.vehicles.bodies import build_vehicle, place_vehicle
@@ -111,12 +113,17 @@ class FilmStage:
     def _cast(self, name: str, model_name: str, joints: int) -> _Actor:
         if not joints:
             return _Actor(name, build_figure(self._client), None)
-        model = MODELS[model_name]
-        robot = Xml.fromstring(prepare_description(model, with_meshes=True))
+        try:
+            model = model_of(model_name)
+            robot = Xml.fromstring(prepare_description(model, with_meshes=True))
+        except ConfigurationError:  # The film was recorded on a computer that has its files.
+            return _Actor(name, build_figure(self._client), None)
         with tempfile.TemporaryDirectory(prefix='muster_film_') as folder:
             for mesh in robot.iter('mesh'):
                 source = Path(mesh.get('filename', ''))
-                light = Path(folder) / source.name
+                if not is_binary_stl(source):
+                    continue
+                light = Path(folder) / f'{zlib.crc32(bytes(source))}.stl'
                 if not light.exists():
                     light.write_bytes(simplify(source.read_bytes()))
                 mesh.set('filename', str(light))
@@ -139,7 +146,7 @@ class FilmStage:
         center = position + rotations.rotate(turn, np.array([actor.skeleton.base_center]))[0]
         axes = rotations.multiply(turn, np.array([actor.skeleton.base_turn]))[0]
         self._put(actor.body, center.tolist(), axes.tolist())
-        for joint, angle in zip(actor.skeleton.joints, angles.tolist(), strict=True):
+        for joint, angle in zip(actor.skeleton.joints, angles.tolist(), strict=False):
             pybullet.resetJointState(actor.body, joint, angle, physicsClientId=self._client)
 
     def _put(self, body: int, at: object, turn: object) -> None:

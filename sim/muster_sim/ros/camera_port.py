@@ -20,6 +20,7 @@ from std_msgs.msg import Header
 from muster.runtime.processes.child_process import ChildProcess
 from muster.skills.pictures import FOCAL, HEIGHT, WIDTH, Picture
 from muster.skills.sightings import Sighting
+from muster_sim.bodies.robot_model import model_of
 from muster_sim.ros import conversions
 from muster_sim.ros.detector_port import DetectorPort
 from muster_sim.sensors.fault import CAMERA
@@ -133,7 +134,8 @@ class CameraPort:
             if self._child is None:
                 self._child = ChildProcess('muster_sim.bodies.head_camera')
                 setup = self._setup
-                self._child.connection.send((setup.world, len(setup.robots), setup.seed))
+                eyes = [model_of(one.model).file.camera for one in setup.robots]
+                self._child.connection.send((setup.world, len(eyes), setup.seed, eyes))
         self._child.connection.send((robot, state, is_examined))
         answer: tuple[Picture, tuple[Sighting, ...] | None] = self._child.connection.recv()
         return answer

@@ -76,9 +76,9 @@ def joint_state(state: Snapshot, robot: int, joint_names: tuple[str, ...]) -> Jo
     return JointState(
         header=Header(stamp=stamp(state.time_s)),
         name=joint_names,
-        position=state.angles[robot],
-        velocity=state.speeds[robot],
-        effort=state.torque[robot],
+        position=state.angles[robot, : len(joint_names)],
+        velocity=state.speeds[robot, : len(joint_names)],
+        effort=state.torque[robot, : len(joint_names)],
     )
 
 

@@ -44,7 +44,7 @@ class Simulation:
             signal.signal(number, lambda *_: self._stop.set())
         self._loss: PhysicsEndedError | None = None
         self._link = PhysicsLink(setup, rate, may_fork=not setup.with_window)
-        joints = len(self._link.ready.joint_names[0]) if len(setup.robots) <= FLEET else 0
+        joints = max(map(len, self._link.ready.joint_names)) if len(setup.robots) <= FLEET else 0
         self._reel = ReelWriter(film, setup, joints) if film is not None else None
         rclpy.init(args=sys.argv, signal_handler_options=SignalHandlerOptions.NO)
         self._node = SimulatorNode(self._link, setup, rate)

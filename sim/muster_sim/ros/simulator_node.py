@@ -13,7 +13,7 @@ from rosgraph_msgs.msg import Clock
 from muster.ros.base.nodes import BaseNode
 from muster.ros.base.parameters import Switch, declare, switch
 from muster.ros.inference.model_news import ModelNews
-from muster_sim.models import MODELS
+from muster_sim.bodies.robot_model import model_of
 from muster_sim.process.physics_link import PhysicsLink
 from muster_sim.process.physics_messages import Frame, SetHoist, SetPace
 from muster_sim.ros.building_port import BuildingPort
@@ -90,7 +90,7 @@ class SimulatorNode(BaseNode):
         for event in frame.events:
             if event.change is not None:
                 robot = self._setup.robots[event.robot]
-                ladder = robot.ladder or MODELS[robot.model].ladder.name
+                ladder = robot.ladder or model_of(robot.model).ladder.name
                 self._model_news.tell(robot.name, ladder, event.change, stamp(event.time_s))
         if self.cameras is not None:
             self.cameras.frame(frame.snapshot)

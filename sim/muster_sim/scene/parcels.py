@@ -179,7 +179,7 @@ class Hands:
         # Constraints are given in the principal axes of the torso, not in the frame of its link.
         dynamics = pybullet.getDynamicsInfo(body, torso, physicsClientId=client)
         frame_turn = rotations.conjugate(np.array([dynamics[4]]))
-        hold = np.array([self._robots.models[robot].hold]) - np.array([dynamics[3]])
+        hold = np.array([self._robots.models[robot].file.hands.at]) - np.array([dynamics[3]])
         frame = rotations.rotate(frame_turn, hold)
         if torso == BASE:
             link = pybullet.getBasePositionAndOrientation(body, physicsClientId=client)

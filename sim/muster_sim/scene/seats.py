@@ -16,6 +16,7 @@ import math
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.runtime.files.robots.model_file import Seat
 from muster.runtime.files.world_file import SEAT, World
 from muster_sim import rotations
 from muster_sim.bodies.guides import Guides
@@ -44,7 +45,8 @@ class Seats:
         ]
         self._posture: Array = robots.posture.copy()
         for robot, names in enumerate(robots.joint_names):
-            for joint, angle in robots.models[robot].seated.items():
+            seat = robots.models[robot].file.seat
+            for joint, angle in seat.posture.items() if seat else ():
                 self._posture[robot, names.index(joint)] = angle
         self._since_s: dict[int, float] = {}
         """[s] since each robot began to sit down; below 0, until it stands again."""
@@ -71,8 +73,8 @@ class Seats:
         if robot in self._since_s or not self._has_stool(robot):
             return False
         self._since_s[robot] = 0.0
-        model = self._robots.models[robot]
-        self._lead(robot, -model.seat_back, model.seat_height, self._posture)
+        seat = self._seat(robot)
+        self._lead(robot, -seat.back_m, seat.base_height_m, self._posture)
         return True
 
     def rise(self, robot: int) -> None:
@@ -81,7 +83,7 @@ class Seats:
             return
         self._since_s[robot] = -MOVE_S - STEADY_S
         model = self._robots.models[robot]
-        self._lead(robot, model.seat_back, model.start_height, self._robots.posture)
+        self._lead(robot, self._seat(robot).back_m, model.start_height, self._robots.posture)
 
     def tick(self, period_s: float) -> list[int]:
         """Move everybody on; returns the robots that have come to stand."""
@@ -107,6 +109,11 @@ class Seats:
                 angles = self._robots.angles[robot]
                 angles += self._depth(robot) * (self._posture[robot] - angles)
 
+    def _seat(self, robot: int) -> Seat:
+        seat = self._robots.models[robot].file.seat
+        assert seat is not None
+        return seat
+
     def _lead(self, robot: int, forward_m: float, height_m: float, posture: Array) -> None:
         robots = self._robots
         if robots.skeletons[robot] is not None:
@@ -117,8 +124,10 @@ class Seats:
     def _place(self, robot: int) -> None:
         """Put a kinematic robot where it is on its way."""
         robots, model, depth = self._robots, self._robots.models[robot], self._depth(robot)
-        robots.position[robot] -= depth * model.seat_back * self._ahead(robot)
-        height = model.start_height + depth * (model.seat_height - model.start_height)
+        robots.position[robot] -= depth * self._seat(robot).back_m * self._ahead(robot)
+        height = model.start_height + depth * (
+            self._seat(robot).base_height_m - model.start_height
+        )
         robots.position[robot, 2] = robots.ground[robot] + height
 
     def _depth(self, robot: int) -> float:

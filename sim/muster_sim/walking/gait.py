@@ -20,8 +20,8 @@ from numpy.typing import NDArray
 
 from muster.runtime.files.world_file import World
 from muster_sim.bodies.battery import PowerModel
+from muster_sim.bodies.robot_model import model_of
 from muster_sim.simulation_setup import RobotStart, Setup
-from muster_sim.walking.policy_file import GAIT_HZ
 
 Array = NDArray[np.float64]
 
@@ -30,6 +30,8 @@ SPEEDS = (0.0, 0.25, 0.5, 0.75)
 SETTLE_S = 2.0
 CYCLES = 2
 """Full cycles that are averaged."""
+GLIDING_W = (150.0, 240.0, 330.0, 420.0)
+"""[W] at these speeds, for a model that has no policy to record. Its joints do not move."""
 
 
 @dataclass(frozen=True)
@@ -42,6 +44,7 @@ class Gait:
     """(speeds, phases, joints) [rad/s]"""
     power: Array
     """(speeds,) [W]"""
+    cycle_s: float = 1.0
 
     def __deepcopy__(self, memo: object) -> Gait:
         return self
@@ -66,12 +69,17 @@ class Gait:
 @cache
 def record_gait(model: str, simulate: Callable[[Setup], Any]) -> Gait:
     """Let some robots of a model walk in a world that `simulate` makes, and watch."""
+    kind = model_of(model)
+    if kind.gait is None or not kind.networks:
+        posture = np.tile([one.posture for one in kind.joints.values()], (len(SPEEDS), 1, 1))
+        return Gait(posture, np.zeros_like(posture), np.array(GLIDING_W))
+    cycle_s = kind.gait.phase.cycle_s if kind.gait.phase else 1.0
     floor = World(name='gait', bounds=(-100, -100, 100, 100), places={})
     starts = tuple(
         RobotStart(f'walker_{i}', (0.0, 3.0 * i, 0.0), model=model) for i in range(len(SPEEDS))
     )
     world = simulate(Setup(floor, starts))
-    ticks = round(world.ticks_per_second / GAIT_HZ)
+    ticks = round(world.ticks_per_second * cycle_s)
     settle = round(SETTLE_S * world.ticks_per_second)
     angles, rates, power = [], [], []
     for tick in range(settle + CYCLES * ticks):
@@ -86,4 +94,4 @@ def record_gait(model: str, simulate: Callable[[Setup], Any]) -> Gait:
     world.close()
     cycles = np.array((angles, rates)).reshape(2, CYCLES, ticks, *angles[0].shape).mean(axis=1)
     mean_angles, mean_rates = cycles.transpose(0, 2, 1, 3)
-    return Gait(mean_angles, mean_rates, np.mean(power, axis=0))
+    return Gait(mean_angles, mean_rates, np.mean(power, axis=0), cycle_s)

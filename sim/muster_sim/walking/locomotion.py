@@ -48,7 +48,7 @@ class Locomotion:
             chosen = slice(None) if len(rows) == len(robots) else rows
             self._groups.append((rows, chosen, policy))
         for robot in links:
-            policy = WalkingPolicy(robots.models[robot], 1, robots.gaits[robot])
+            policy = WalkingPolicy(robots.models[robot], 1, robots.gaits[robot], is_remote=True)
             rows = np.array([robot])
             policy.network = OnboardNetwork(robot, policy.shape, computers, policy.gait.ticks)
             self._onboard[robot] = policy, policy.network
@@ -65,7 +65,7 @@ class Locomotion:
         tick's physics steps differ from those at its end."""
         for robot, (policy, network) in self._onboard.items():
             offsets = policy.offsets(network.steps)
-            yield robot, offsets - offsets[-1]
+            yield robot, self._robots.padded(offsets - offsets[-1])
 
     @property
     def policies(self) -> tuple[WalkingPolicy, ...]:
@@ -97,13 +97,16 @@ class Locomotion:
         for rows, _, policy in self._groups:
             for row in np.flatnonzero(rows == robot).tolist():
                 policy.restart(row)
+                if isinstance(policy.network, WalkingLadder):
+                    policy.network.restart(row)
 
     def targets(self, commands: Array, sensed: Mapping[str, Array]) -> Array:
         """(n, joints) [rad] for the next period, of commands (n, 3) to the policies and of what
         the robots sense; kinematic robots' are their posture."""
         targets = self._robots.posture.copy()
-        for _, rows, policy in self._groups:
-            targets[rows] = policy.step(
+        for numbers, rows, policy in self._groups:
+            joints = len(self._robots.joint_names[numbers[0]])
+            targets[rows, :joints] = policy.step(
                 commands[rows],
                 sensed['rotation_rate'][rows],
                 sensed['gravity'][rows],

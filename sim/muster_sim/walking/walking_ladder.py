@@ -12,17 +12,16 @@ in, and when that is too old, the robot holds its posture.
 from __future__ import annotations
 
 from collections.abc import Callable
-from pathlib import Path
 
 import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
 from muster.models.selection.governor import Change, Governor
-from muster.models.serving.network import open_network
 from muster_sim.bodies.computers import Computers
 from muster_sim.bodies.robot_model import RobotModel
-from muster_sim.walking.walking_policy import Network
+from muster_sim.walking.networks import Network, RowNetwork
+from muster_sim.walking.policy_file import included_gait
 
 Array = NDArray[np.float64]
 Tell = Callable[[int, Change], None]
@@ -45,11 +44,17 @@ class WalkingLadder:
         self.changes: list[tuple[int, Change]] = []
         """Robots that walk by something else than before; whoever reads them clears them."""
         self._best = best
-        self._others = tuple(_shared(one.locate()) for one in model.networks[1:])
+        self._others = tuple(map(RowNetwork, model.networks[1:]))
         self._robots = robots
         self._computers = computers
         self._governors = [Governor(model.ladder, computers.now_s) for _ in robots]
-        self._last: Array = np.zeros((len(robots), len(model.joints)))
+        self._last: Array = np.zeros((len(robots), len(included_gait(model).driven)))
+
+    def restart(self, row: int) -> None:
+        """Clear the state of a robot's recurrent networks."""
+        for network in (self._best, *self._others):
+            if isinstance(network, RowNetwork):
+                network.restart(row)
 
     def answer(self, observation: NDArray[np.float32]) -> Array:
         """(n, joints) in units of the networks."""
@@ -60,7 +65,7 @@ class WalkingLadder:
             if rung is None:
                 actions[row] = self._last[row] if governor.may_repeat(now) else 0.0
             elif rung:
-                actions[row] = self._others[rung - 1](observation[row : row + 1])[0]
+                actions[row] = self._others[rung - 1].answer_one(row, observation)
         self._last = actions
         return actions
 
@@ -109,9 +114,3 @@ class WalkingLadder:
         rungs = governor.ladder.rungs
         self.speed_factor[row] = 0.0 if governor.is_safe else rungs[governor.rung].speed_factor
         self.changes.append((int(self._robots[row]), change))
-
-
-def _shared(path: Path) -> Callable[[NDArray[np.float32]], NDArray[np.float32]]:
-    """A network as a function, which checkpoints share: its session cannot be copied."""
-    network, _ = open_network(path)
-    return lambda observation: network((observation,))[0]

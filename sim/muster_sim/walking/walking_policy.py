@@ -4,43 +4,35 @@
 """The trained policy that makes humanoids walk by velocity command, evaluated for the whole team
 at once.
 
-A gait file says what it observes and what its actions mean. The included networks belong to the
-package `holosoma-inference`.
+A gait file says what it observes and what its actions mean.
 """
 
 from __future__ import annotations
 
-from typing import Protocol
-
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.core.types import ConfigurationError
 from muster.runtime.files.gait_file import GaitFile
 from muster_sim.bodies.robot_model import RobotModel
+from muster_sim.walking.networks import BatchNetwork, Network, RowNetwork
 from muster_sim.walking.observer import Observer
-from muster_sim.walking.policy_file import PolicyFile, included_gait, open_network
+from muster_sim.walking.policy_file import PolicyFile, included_gait
 
 Array = NDArray[np.float64]
-
-
-class Network(Protocol):
-    """What answers for all robots of a model at once."""
-
-    def answer(self, observation: NDArray[np.float32]) -> Array:
-        """(robots, joints) of observations (robots, features)."""
-        ...
 
 
 class WalkingPolicy:
     """Turns velocity commands into joint targets for `robots` robots of one model.
 
-    With a `gait` of the user's, the caller must set `network`.
+    With a `gait` other than the model's, or `is_remote`, the caller must set `network`. That is
+    then called in every tick, and not only in those of the policy.
     """
 
     network: Network
 
-    def __init__(self, model: RobotModel, robots: int, gait: GaitFile | None = None) -> None:
+    def __init__(
+        self, model: RobotModel, robots: int, gait: GaitFile | None = None, is_remote: bool = False
+    ) -> None:
         joints = PolicyFile.of(model, gait)
         self.gait = gait or included_gait(model)
         self._posture = np.array(joints.posture)
@@ -52,8 +44,11 @@ class WalkingPolicy:
         self._observer = Observer(self.gait, robots)
         self.shape = self._observer.size, len(driven)
         """Of what the network is asked and what it answers, for one robot."""
-        if gait is None:
-            self.network = _FullNetwork(model, robots, self.shape)
+        self._is_remote = is_remote or gait is not None
+        if not self._is_remote and model.file.policies[0].batch:
+            self.network = BatchNetwork(model.policy, robots, self.shape)
+        elif not self._is_remote:
+            self.network = RowNetwork(model.policy)
         self._observation = np.zeros((robots, self._observer.size), np.float32)
         self._action = np.zeros((robots, len(driven)))
         self._ticks = 0
@@ -87,7 +82,8 @@ class WalkingPolicy:
         -------
         targets : (n, joints) [rad].
         """
-        if self._ticks % self.gait.ticks == 0:
+        is_due = self._ticks % self.gait.ticks == 0
+        if is_due:
             observed = angles.take(self._observed, axis=1)
             self._observation = self._observer.observe(
                 {
@@ -102,7 +98,8 @@ class WalkingPolicy:
                 }
             )
         self._ticks += 1
-        self._action = self._clipped(self.network.answer(self._observation))
+        if is_due or self._is_remote:
+            self._action = self._clipped(self.network.answer(self._observation))
         return self._posture + self.offsets(self._action)
 
     def offsets(self, actions: Array) -> Array:
@@ -114,39 +111,3 @@ class WalkingPolicy:
     def _clipped(self, actions: Array) -> Array:
         most = self.gait.action_clip
         return actions if most is None else actions.clip(-most, most)
-
-
-class _FullNetwork:
-    """The network for a fixed number of robots. It has no memory: a copy of it is itself."""
-
-    def __init__(self, model: RobotModel, robots: int, widths: tuple[int, int]) -> None:
-        network = _with_batch(model.policy.locate().read_bytes(), robots, widths)
-        self._session = open_network(network)
-        self._input = self._session.get_inputs()[0].name
-
-    def __deepcopy__(self, memo: object) -> _FullNetwork:
-        return self
-
-    def answer(self, observation: NDArray[np.float32]) -> Array:
-        """(robots, joints) in units of the network."""
-        (action,) = self._session.run(None, {self._input: observation})
-        return np.asarray(action, float).reshape(len(observation), -1)
-
-
-def _with_batch(network: bytes, batch: int, widths: tuple[int, int]) -> bytes:
-    """The same network declared for a batch of robots.
-
-    The file fixes the batch at 1 in the shapes of its input and output alone; every layer takes
-    any. The two numbers are rewritten in place (protobuf field 1 of the first dimension), which
-    keeps the length of the message. At four robots this is three times faster than four calls,
-    with the same bits as a result.
-    """
-    for width in widths:
-        declared, wanted = (bytes((0x0A, 2, 8, n, 0x0A, 2, 8, width)) for n in (1, batch))
-        if network.count(declared) != 1 or not 0 < batch < 128:
-            raise ConfigurationError(
-                f'the walking policy cannot be run for {batch} robots at once: there are '
-                'more than 127, or it is not the one that requirements/robots.txt installs'
-            )
-        network = network.replace(declared, wanted)
-    return network

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.custom import Cost
@@ -91,7 +92,7 @@ def coordinator_config(
         archive_s=team.retention.archive_days * DAY_S,
         learning=team.learning,
         trains=team.trains,
-        robot_kind=entry.model if entry else '',
+        robot_kind=Path(entry.model).stem if entry else '',
         floor=floor_graph_of(world, team.body_of()),
         own_body=team.body_of(entry),
         max_speed=entry.max_speed if entry else None,

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -19,14 +20,16 @@ from muster.core.types import ConfigurationError
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.health_file import read_health
+from muster.runtime.files.robots.model_file import ModelFile
 from muster.runtime.files.scenario_file import Scenario, read_scenario
 from muster.runtime.files.share import find_config
-from muster.runtime.files.team_file import Team, read_team
+from muster.runtime.files.team_file import SHIPPED_MODELS, Team, read_team, with_models
 from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.world_file import World, read_world
-from muster.runtime.files.yaml_file import read_yaml
+from muster.runtime.files.yaml_file import read_yaml, with_lines
 from muster.sites.document import Element, read_document
 from muster.sites.loading import load_site
+from muster.sites.model_checks import model_mistakes
 from muster.sites.team_checks import check_tasks, check_team
 from muster.sites.vehicle_checks import check_vehicles
 from muster.sites.world_checks import (
@@ -41,6 +44,7 @@ from muster.sites.world_checks import (
 KINDS = {
     'scenario': {'tasks', 'time_limit_s', 'faults'},
     'team': {'robots', 'skills', 'team', 'world'},
+    'robot model': {'urdf', 'feet', 'base_height_m'},
     'gait': {'joints', 'observations'},
 }
 """Fields by which a file is recognised."""
@@ -54,7 +58,7 @@ class FileReport:
 
     file: str
     kind: str
-    """scenario, team, gait, or the name of a site format; empty if the file cannot be read."""
+    """scenario, team, robot model, gait, or a site format; empty if the file cannot be read."""
     findings: tuple[Finding, ...]
 
     def count(self, severity: Severity) -> int:
@@ -84,6 +88,8 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
             _check_scenario(path, findings)
         elif kind == 'team':
             _check_team(path, findings)
+        elif kind == 'robot model':
+            findings += _check_model(path)
         elif kind == 'gait':
             read_yaml(path, GaitFile)
         else:
@@ -148,6 +154,13 @@ def _check_scenario(path: Path, findings: list[Finding]) -> None:
 
 def _check_team(path: Path, findings: list[Finding]) -> None:
     team = read_yaml(path, Team)
+    for name in sorted({one.model for one in team.robots} - set(SHIPPED_MODELS)):
+        with suppress(ConfigurationError):  # `with_models` reports a file that is not there
+            findings += _check_model(find_config(name, 'robots', beside=path.parent))
+    if any(finding.rule == 'invalid' for finding in findings):
+        return
+    team = with_models(team, path)
+    findings += _in(path, _without_policy(team))
     world_file = find_config(team.world, 'worlds', beside=path.parent)
     try:
         world = read_world(world_file)
@@ -174,6 +187,26 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
         said = (REPORTED_BY_READERS.get(finding.rule) for finding in findings)
         if not any(words and words in str(error) for words in said):
             raise
+
+
+def _check_model(path: Path) -> list[Finding]:
+    try:
+        mistakes = with_lines(path, model_mistakes(read_yaml(path, ModelFile), path.parent))
+    except ConfigurationError as error:
+        return list(_invalid(path, error))
+    messages = (one.removeprefix(f'{path.name}: ') for one in mistakes)
+    return [Finding(Severity.ERROR, 'robot_model', one, str(path)) for one in messages]
+
+
+def _without_policy(team: Team) -> Iterator[Finding]:
+    for robot in team.robots:
+        is_walked = robot.model in SHIPPED_MODELS or robot.tier == 'kinematic' or robot.walks_by
+        if not (is_walked or read_yaml(Path(robot.model), ModelFile).policies):
+            message = (
+                f'robot {robot.name}: its model has no walking policy, so PyBullet cannot '
+                'simulate it; give the model `policies`, or the robot `tier: kinematic`'
+            )
+            yield Finding(Severity.WARNING, 'no_walking_policy', message)
 
 
 def _in(path: Path, findings: Iterable[Finding]) -> Iterator[Finding]:

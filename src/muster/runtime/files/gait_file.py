@@ -18,6 +18,7 @@ from muster.runtime.files.yaml_file import Strict, read_yaml
 
 SIMULATOR_HZ = 50.0
 """The rate at which the simulator reads its sensors."""
+MAX_COMMAND = (1.0, 0.6, 1.0)
 
 Term = Literal[
     'base_lin_vel',
@@ -87,7 +88,7 @@ class GaitFile(_Finite):
     history: int = Field(default=1, ge=1, le=100)
     history_order: Literal['by_term', 'by_step', 'by_step_newest_first'] = 'by_term'
     phase: PhaseEntry | None = None
-    max_command: tuple[Positive, Positive, Positive] = (1.0, 0.6, 1.0)
+    max_command: tuple[Positive, Positive, Positive] = MAX_COMMAND
     """vx, vy [m/s] and turning rate [rad/s] that the policy was trained for."""
     tracking: tuple[Positive, Positive, Positive] = (1.0, 1.0, 1.0)
     """The velocity that the policy reaches, per velocity asked of it."""
@@ -106,6 +107,11 @@ class GaitFile(_Finite):
     def ticks(self) -> int:
         """The simulator's ticks in one period of the policy."""
         return round(SIMULATOR_HZ / self.rate_hz)
+
+    @property
+    def observation_size(self) -> int:
+        """The number of values that the policy is given."""
+        return self.history * sum(len(x.select) or self.width(x.term) for x in self.observations)
 
     def width(self, term: Term) -> int:
         """The number of values in a term, before `select`."""

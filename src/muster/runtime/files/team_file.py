@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import asdict
+from functools import cache
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
@@ -30,6 +31,7 @@ from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.member_entry import MemberEntry, RobotName, shared_addresses
 from muster.runtime.files.obstructions import blocked_lanes, blocked_places
 from muster.runtime.files.policy_entry import PolicyEntry
+from muster.runtime.files.robots.model_file import read_model
 from muster.runtime.files.share import find_config
 from muster.runtime.files.text_file import warn
 from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
@@ -96,6 +98,8 @@ class BodyBounds(Strict):
     """[m/s^2] with which the body can always brake."""
 
 
+SHIPPED_MODELS = ('unitree_g1', 'booster_t1')
+"""They state no size and no battery, so a robot's own process does not read their files."""
 TOP_OVER_MEAN = 0.6 / 0.55
 """The top speed of a walk, divided by its mean speed with turns and stops."""
 G1_NOT_WALKING = {
@@ -113,7 +117,8 @@ G1_NOT_WALKING = {
 class RobotEntry(MemberEntry):
     """One robot."""
 
-    model: Literal['unitree_g1', 'booster_t1'] = 'unitree_g1'
+    model: str = Field(default='unitree_g1', min_length=1)
+    """A robot model file: a shipped name, or a path, which `read_team` makes absolute."""
     start: tuple[float, float, Angle]
     """x [m], y [m], yaw [rad] at the start, map frame."""
     level: str = ''
@@ -522,7 +527,7 @@ class Team(Strict):
 
 def read_team(path: Path, world_file: Path | None = None) -> tuple[Team, World]:
     """Read a team file and the world file it names; ConfigurationError lists every mistake."""
-    team = _with_squads(read_yaml(path, Team))
+    team = with_models(_with_squads(read_yaml(path, Team)), path)
     if world_file is not None:
         team = team.model_copy(update={'world': str(world_file)})
     squads = sorted({one.squad for one in team.robots})
@@ -542,6 +547,26 @@ def read_team(path: Path, world_file: Path | None = None) -> tuple[Team, World]:
         warn(message)
     robots = (one.model_copy(update={'level': world.level_of(one.level)}) for one in team.robots)
     return team.model_copy(update={'robots': tuple(robots)}) if world.levels else team, world
+
+
+def with_models(team: Team, path: Path) -> Team:
+    """The team of a file, in which each robot has the size and the battery of its model unless it
+    states its own. Raises ConfigurationError if a model file cannot be read."""
+    robots, read = list(team.robots), cache(read_model)
+    for number, robot in enumerate(team.robots):
+        if robot.model in SHIPPED_MODELS:
+            continue
+        try:
+            found = find_config(robot.model, 'robots', beside=path.parent)
+        except ConfigurationError as error:
+            raise file_error(path, [f'robots[{number}].model: {error}']) from error
+        model, _ = read(str(found))
+        size = model.model_dump(include={'radius_m', 'height_m'}, exclude_none=True)
+        size |= robot.body.model_dump(exclude_unset=True) if robot.body else {}
+        motion = model.model_dump(include={'battery_j'}, exclude_none=True) | robot.own_motion
+        own = {'model': str(found), 'body': BodyBounds(**size), 'motion': Motion(**motion)}
+        robots[number] = robot.model_copy(update=own)
+    return team.model_copy(update={'robots': tuple(robots)})
 
 
 def read_world_of(team: Team, path: Path) -> World:

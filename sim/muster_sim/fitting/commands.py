@@ -1,0 +1,113 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster sim robot`: the commands for a robot model of your own."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import click
+
+from muster.cli.terminal.output import echo
+from muster.core.types import ConfigurationError
+
+FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+
+
+@click.group()
+def robot() -> None:
+    """Draft and measure a robot model of your own.
+
+    A team file names the model of each robot, such as `model: h1.yaml`.
+    """
+
+
+@robot.command()
+@click.argument('urdf', type=FILE)
+@click.option('--gait', type=FILE, help='The gait file, whose posture is measured.')
+@click.option('--policy', type=FILE, help='The walking policy of that gait, as ONNX.')
+@click.option(
+    '--package', multiple=True, metavar='NAME=FOLDER', help='A ROS package that is not installed.'
+)
+@click.option('--xacro-arg', multiple=True, metavar='NAME=VALUE', help='An argument of xacro.')
+@click.option(
+    '-o',
+    '--output',
+    type=click.Path(dir_okay=False, path_type=Path),
+    help='Write the model file here, instead of printing it.',
+)
+def draft(
+    urdf: Path,
+    gait: Path | None,
+    policy: Path | None,
+    package: tuple[str, ...],
+    xacro_arg: tuple[str, ...],
+    output: Path | None,
+) -> None:
+    """Draft a robot model file from a URDF or xacro file.
+
+    The feet, the hands, the camera and the size are measured on the collision shapes.
+
+    \b
+    Example:
+      muster sim robot draft h1.urdf --gait h1_gait.yaml --policy h1.onnx -o h1.yaml
+    """
+    from muster.sites.writing import write_files
+    from muster_sim.fitting.draft import draft_model
+
+    if policy and not gait:
+        raise click.UsageError('--policy needs --gait, which says what the policy observes.')
+    if output and output.exists():
+        raise ConfigurationError(f'{output} exists and may hold your changes; name another file')
+    folder = (output.parent if output else Path()).resolve()
+
+    def relative(path: Path | None) -> str:
+        return os.path.relpath(path.resolve(), folder) if path else ''
+
+    packages = _pairs('--package', package)
+    text = draft_model(
+        folder,
+        relative(policy),
+        urdf=relative(urdf),
+        gait=relative(gait),
+        packages={name: relative(Path(path)) for name, path in packages.items()},
+        xacro_args=_pairs('--xacro-arg', xacro_arg),
+    )
+    if output is None:
+        echo(text, nl=False)
+        return
+    write_files({output: text.encode()})
+    echo(f'{output}: written; read it, and run `muster check {output}`')
+
+
+@robot.command()
+@click.argument('model')
+@click.option(
+    '--speed',
+    default=0.6,
+    show_default=True,
+    type=click.FloatRange(0.1, 3.0),
+    help='The commanded speed, in m/s.',
+)
+def measure(model: str, speed: float) -> None:
+    """Walk a robot model, and measure its speed, braking and drift.
+
+    MODEL is a robot model file. The command prints the lines for the gait file and the team file.
+    """
+    from muster.runtime.files.robots.model_file import read_model
+    from muster.runtime.files.yaml_file import file_error
+    from muster.sites.model_checks import model_mistakes
+    from muster_sim.fitting.measure import measure_walk
+
+    file, path = read_model(model)
+    if mistakes := list(model_mistakes(file, path.parent)):
+        raise file_error(path, mistakes)
+    echo(measure_walk(str(path), speed).text(), nl=False)
+
+
+def _pairs(option: str, given: tuple[str, ...]) -> dict[str, str]:
+    if wrong := next((one for one in given if '=' not in one[1:]), None):
+        raise click.UsageError(f'{option} is {wrong!r}, but must have the form NAME=VALUE.')
+    return dict(one.split('=', 1) for one in given)

@@ -1,0 +1,7 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Robot model files, and the descriptions (URDF) that they name.
+
+May import the other readers of `files`, but not the team file.
+"""

@@ -1,0 +1,138 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds what a robot model file says that its description, gait and policies do not bear out."""
+
+from __future__ import annotations
+
+import math
+import os
+import xml.etree.ElementTree as Xml
+from collections.abc import Iterator
+from pathlib import Path
+
+import numpy as np
+
+from muster.core.types import ConfigurationError
+from muster.runtime.files.gait_file import GaitFile, read_gait
+from muster.runtime.files.robots.assets import Asset
+from muster.runtime.files.robots.model_file import ModelFile
+from muster.runtime.files.robots.urdf import base_link, end_of, movable_joints
+
+SIMULATED_JOINTS = ('revolute', 'continuous', 'prismatic')
+
+
+def model_mistakes(model: ModelFile, folder: Path) -> Iterator[str]:
+    """Each begins with the field that it is about.
+
+    Parameters
+    ----------
+    folder : of the model file.
+    """
+    gait = None
+    try:
+        gait = read_gait(model.gait, folder) if model.gait else None
+    except ConfigurationError as error:
+        yield from (f'gait: {line}' for line in str(error).splitlines())
+    for number, policy in enumerate(model.policies if gait else ()):
+        assert gait is not None
+        if problem := _policy_problem(Asset.of(policy.model, folder), gait):
+            yield f'policies[{number}].model: {problem}'
+    try:
+        robot = model.description(folder).read()
+    except ConfigurationError as error:
+        yield f'urdf: {error}'
+        return
+    yield from (f'urdf: {problem}' for problem in description_problems(robot))
+    yield from _unknown_names(model, robot, gait)
+
+
+def description_problems(robot: Xml.Element) -> Iterator[str]:
+    """What keeps a description from being simulated."""
+    meshes = (one.get('filename', '') for one in robot.findall('link/collision/geometry/mesh'))
+    if missing := sorted({one for one in meshes if not os.path.isfile(one)}):  # noqa: PTH113
+        yield (
+            f'{len(missing)} of its collision meshes are missing, such as {missing[0]}; put them '
+            'there, or name the folder of their package in `packages`'
+        )
+    for name, joint in movable_joints(robot).items():
+        if joint.get('type') not in SIMULATED_JOINTS:
+            yield f'the joint {name} is {joint.get("type")}; make it revolute, prismatic or fixed'
+        elif not _number(joint.find('limit'), 'effort') > 0.0:
+            yield f'the joint {name} has no torque; give it `<limit effort=...>`, or make it fixed'
+    if not any(_number(one, 'value') > 0.0 for one in robot.findall('link/inertial/mass')):
+        yield 'no link has a mass; give the links `<inertial>`'
+    if not movable_joints(robot):
+        yield 'it has no movable joint; name the description of the whole robot'
+    for element in robot.iter('origin'):
+        for name in ('xyz', 'rpy'):
+            words = element.get(name, '0 0 0').split()
+            if len(words) != 3 or not all(math.isfinite(_as_float(one)) for one in words):
+                yield f'an origin has {name}="{" ".join(words)}"; give three numbers'
+
+
+def _unknown_names(model: ModelFile, robot: Xml.Element, gait: GaitFile | None) -> Iterator[str]:
+    joints = movable_joints(robot)
+    moving = [end_of(joint, 'child') for joint in joints.values()]
+    links = {
+        'feet.left': (model.feet.left, moving),
+        'feet.right': (model.feet.right, moving),
+        'hands.link': (model.hands.link or base_link(robot), [base_link(robot), *moving]),
+    }
+    for field, (name, known) in links.items():
+        if name not in known:
+            yield f'{field}: {name!r} is no link that a joint moves; use one of {", ".join(known)}'
+    if model.feet.left == model.feet.right:
+        yield 'feet.right: it is the left foot too; name the other'
+    named = {
+        'gait': [one.name for one in gait.joints] if gait else [],
+        'posture': list(model.posture),
+        'armatures': list(model.armatures),
+        'seat.posture': list(model.seat.posture) if model.seat else [],
+    }
+    for field, names in named.items():
+        if unknown := [name for name in names if name not in joints]:
+            yield (
+                f'{field}: the description has no movable joint {", ".join(unknown)}; use these '
+                f'names: {", ".join(joints)}'
+            )
+
+
+def _policy_problem(policy: Asset, gait: GaitFile) -> str:
+    """The policy is called once, because a file need not declare the sizes of its tensors."""
+    from muster.models.serving.network import open_network  # ONNX Runtime loads slowly
+
+    try:
+        path = policy.locate()
+        if path.suffix in ('.pt', '.pth'):
+            return f'{path.name} is a file of PyTorch; export it to ONNX'
+        network, shapes = open_network(path)
+    except ConfigurationError as error:
+        return str(error)
+    observed, driven = gait.observation_size, len(gait.driven)
+    if not shapes or len(shapes[0]) != 2 or shapes[0][1] not in (0, observed):
+        return (
+            f'its first input has the shape {shapes[0] if shapes else "()"}, but the gait gives '
+            f"(1, {observed}); correct the gait's observations"
+        )
+    state = [np.zeros([size or 1 for size in one], np.float32) for one in shapes[1:]]
+    try:
+        actions, *rest = network((np.zeros((1, observed), np.float32), *state))
+    except Exception as error:  # each runtime has errors of its own
+        return f'it fails on an observation of zeros: {error}; export it for float32 inputs'
+    if actions.size != driven:
+        return f"it gives {actions.size} actions for {driven} joints; correct the gait's joints"
+    if [one.shape for one in rest[: len(state)]] != [one.shape for one in state]:
+        return 'its state must follow the actions in its outputs, in the order of its inputs'
+    return ''
+
+
+def _number(element: Xml.Element | None, name: str) -> float:
+    return math.nan if element is None else _as_float(element.get(name, ''))
+
+
+def _as_float(text: str) -> float:
+    try:
+        return float(text)
+    except ValueError:
+        return math.nan
