@@ -92,7 +92,9 @@ class Humanoids:
                 self.bodies.append(build_capsule(client, robot.start, model.start_height))
                 self.skeletons.append(None)
                 continue
-            body = load_body(client, model, robot.start, height, with_meshes)
+            body = load_body(
+                client, model, robot.start, height, prepare_description(model, with_meshes)
+            )
             if robot.model not in kinds:
                 kinds[robot.model] = Skeleton.of(client, body, model, policy.joint_names)
             prepare_joints(client, body, dynamic, model, policy, kinds[robot.model])
@@ -297,7 +299,7 @@ def _standing_in(policy: PolicyFile, model: RobotModel) -> RobotModel:
     """The model with the start height at which its feet reach the floor in another posture."""
     client = pybullet.connect(pybullet.DIRECT)
     try:
-        body = load_body(client, model, (0.0, 0.0, 0.0), 0.0, with_meshes=False)
+        body = load_body(client, model, (0.0, 0.0, 0.0), 0.0, prepare_description(model, False))
         skeleton = Skeleton.of(client, body, model, policy.joint_names)
         lowest = []
         for posture in (PolicyFile.of(model).posture, policy.posture):
@@ -315,13 +317,13 @@ def load_body(
     model: RobotModel,
     start: tuple[float, float, float],
     height: float,
-    with_meshes: bool,
+    description: str,
 ) -> int:
     """Returns Bullet's number of the body. Raises ConfigurationError if Bullet refuses it."""
     x, y, yaw = start
     with tempfile.TemporaryDirectory(prefix='muster_sim_') as folder:
         path = Path(folder) / 'robot.urdf'
-        path.write_text(prepare_description(model, with_meshes), encoding='utf-8')
+        path.write_text(description, encoding='utf-8')
         try:
             body = pybullet.loadURDF(
                 str(path),

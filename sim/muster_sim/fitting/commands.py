@@ -48,7 +48,7 @@ def draft(
 ) -> None:
     """Draft a robot model file from a URDF or xacro file.
 
-    The feet, the hands, the camera and the size are measured on the collision shapes.
+    The feet, the hands, the camera and the size are measured on its shapes.
 
     \b
     Example:

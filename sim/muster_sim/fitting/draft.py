@@ -1,12 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Drafts a robot model file, by measuring the collision shapes of a description."""
+"""Drafts a robot model file, by measuring the shapes of a description."""
 
 from __future__ import annotations
 
 import json
 import math
+import xml.etree.ElementTree as Xml
 from pathlib import Path
 from typing import Any
 
@@ -19,6 +20,7 @@ from muster.runtime.files.robots.model_file import Feet, ModelFile, WalkingPolic
 from muster.runtime.files.robots.urdf import base_link
 from muster.sites.model_checks import description_problems
 from muster_sim import rotations
+from muster_sim.bodies.description import prepare_description
 from muster_sim.bodies.humanoids import load_body
 from muster_sim.bodies.robot_model import RobotModel
 from muster_sim.bodies.skeleton import BASE
@@ -68,12 +70,20 @@ def draft_model(folder: Path, policy: str = '', **fields: Any) -> str:
     return '\n'.join(lines) + '\n'
 
 
+def _solid(model: RobotModel) -> str:
+    """The description with its visible shapes as solid ones, because many a head has no other."""
+    robot = Xml.fromstring(prepare_description(model, with_meshes=True))
+    for visual in robot.findall('link/visual'):
+        visual.tag = 'collision'
+    return Xml.tostring(robot, encoding='unicode')
+
+
 class _Statue:
     """A robot in its posture, with its base at the origin."""
 
     def __init__(self, client: int, model: RobotModel, base: str) -> None:
         self._client = client
-        self._body = body = load_body(client, model, (0.0, 0.0, 0.0), 0.0, with_meshes=False)
+        self._body = body = load_body(client, model, (0.0, 0.0, 0.0), 0.0, _solid(model))
         count, joints = pybullet.getNumJoints(body, physicsClientId=client), PolicyFile.of(model)
         infos = [pybullet.getJointInfo(body, n, physicsClientId=client) for n in range(count)]
         self._names = {BASE: base} | {info[0]: info[12].decode() for info in infos}

@@ -34,7 +34,7 @@ from muster.runtime.files.text_file import InputWarning
 from muster.runtime.preparation import prepare_at_first_use
 
 GROUPS = {
-    'Try and simulate': ('demo', 'up', 'rehearse', 'simulate', 'campaign', 'inject'),
+    'Try and simulate': ('init', 'demo', 'up', 'rehearse', 'simulate', 'campaign', 'inject'),
     'Prepare a site': ('import', 'check'),
     'Give work': (
         *('submit', 'mission', 'submit-all', 'schedule', 'confirm', 'amend', 'interrupt'),
@@ -79,6 +79,7 @@ ENTRY_POINT_GROUP = 'muster.commands'
 WITHOUT_ROS = {
     *('rehearse', 'simulate', 'import', 'check', 'split', 'statistics', 'doctor', 'prepare'),
     *('operators', 'storage', 'completion', 'version', 'model', 'campaign', 'learning'),
+    'init',
 }
 """Commands that do not wait for a new installation to be prepared."""
 SIMULATING = {'demo', 'up', 'sim'}

@@ -50,6 +50,28 @@ PATTERNS = {
 }
 """Every pattern that a model uses, in words."""
 _DECIMAL_COMMA = 'write decimals with a point, not a comma'
+FILE_KINDS = {
+    'Campaign': ('campaign file', {'workload'}, 'run it with `muster campaign`'),
+    'Scenario': ('scenario', {'team', 'tasks'}, 'play it with `muster rehearse` or `muster demo`'),
+    'Team': ('team file', {'robots', 'world'}, 'start it with `muster up`'),
+    'World': ('world file', {'places', 'bounds'}, 'name it as `world` in a team file'),
+    'ModelFile': ('robot model', {'urdf'}, "name it as a robot's `model` in a team file"),
+    'GaitFile': ('gait file', {'joints', 'observations'}, 'name it as `gait` in a robot model'),
+    'LadderFile': ('ladder file', {'rungs'}, 'list it under `ladders` in a team file'),
+    'HealthFile': ('health file', {'modes'}, 'name it as `health` in a team file'),
+}
+"""By the name of its class: what a file is called, the fields that show it, and its use."""
+
+
+def wrong_kind(given: object, model: type[BaseModel]) -> str:
+    """A sentence about a file that is of another kind than a model wants; empty for any other."""
+    if not isinstance(given, dict) or model.__name__ not in FILE_KINDS:
+        return ''
+    wanted, own, _ = FILE_KINDS[model.__name__]
+    for kind, fields, use in FILE_KINDS.values() if not own <= given.keys() else ():
+        if fields <= given.keys() and not fields <= model.model_fields.keys():
+            return f'this is a {kind}, but a {wanted} is needed here; {use}'
+    return ''
 
 
 def mistakes_of(error: ValidationError, given: Any, model: type[BaseModel]) -> dict[Location, str]:

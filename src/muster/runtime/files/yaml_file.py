@@ -16,7 +16,7 @@ from pydantic import BaseModel, ConfigDict, ValidationError
 from muster.core import formats
 from muster.core.types import ConfigurationError
 from muster.runtime.files.limits import MAX_DEPTH, MAX_ITEMS, MAX_MISTAKES
-from muster.runtime.files.model_messages import mistakes_of
+from muster.runtime.files.model_messages import mistakes_of, wrong_kind
 from muster.runtime.files.text_file import decode, read_bytes, warn
 from muster.runtime.files.yaml_document import (
     Document,
@@ -69,6 +69,8 @@ def read_yaml(path: Path, model: type[Model]) -> Model:
     notes = Notes()
     try:
         document = _parse(path)
+        if problem := wrong_kind(document.value, model):
+            raise ConfigurationError(problem)
         given = typed(_without_version(document.value), model, notes)
     except ConfigurationError as error:
         raise ConfigurationError(f'{path}: {error}') from error

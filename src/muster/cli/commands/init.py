@@ -1,0 +1,64 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster init`."""
+
+from __future__ import annotations
+
+import keyword
+import re
+import shlex
+import sys
+from pathlib import Path
+
+import click
+
+from muster.cli.terminal.output import echo
+from muster.core.types import ConfigurationError
+
+NAME = re.compile('[a-z][a-z0-9_]{0,39}')
+TAKEN = {'muster', 'muster_sim', 'muster_msgs', 'launch', 'resource', 'rclpy', 'setup', 'build'}
+"""A package with one of these names would hide a module or a folder that the project needs."""
+
+
+@click.command()
+@click.argument('folder', type=click.Path(file_okay=False, path_type=Path))
+@click.option('--name', help="Of the package and the team; by default, the folder's.")
+def init(folder: Path, name: str | None) -> None:
+    """Write a new project: a team, a world, a scenario and a skill.
+
+    The project is a Python package and a ROS 2 package, with a test and a launch file. No file
+    that is there already is changed.
+
+    \b
+    Example:
+      muster init my_team
+      muster rehearse my_team/scenario.yaml
+    """
+    from muster.runtime.files.share import share_folder
+    from muster.sites.writing import write_files
+
+    name = _checked(name or re.sub('[^a-z0-9]+', '_', folder.resolve().name.lower()).strip('_'))
+    templates, files = share_folder() / 'config' / 'project', {}
+    for template in sorted(templates.rglob('*.in')):
+        parts = template.relative_to(templates).with_suffix('').parts
+        path = folder.joinpath(*(name if one == 'package' else one for one in parts))
+        files[path] = template.read_bytes().replace(b'@name@', name.encode())
+    if there := [str(path) for path in files if path.exists() or path.is_symlink()]:
+        raise ConfigurationError(
+            f'{", ".join(there)} would be replaced, so nothing was written; name another folder'
+        )
+    write_files(files)
+    quoted = shlex.quote(str(folder.absolute()))
+    echo(f'{folder}: the project {name} is written. Next:')
+    echo(f'  pip install -e {quoted}\n  muster rehearse {quoted}/scenario.yaml')
+
+
+def _checked(name: str) -> str:
+    if not NAME.fullmatch(name):
+        problem = 'must be up to 40 lower-case letters, digits and _, and begin with a letter'
+    elif keyword.iskeyword(name) or name in TAKEN or name in sys.stdlib_module_names:
+        problem = 'is taken by Python, ROS or muster'
+    else:
+        return name
+    raise ConfigurationError(f'the name {name!r} {problem}; give another with --name')
