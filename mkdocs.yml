@@ -50,6 +50,7 @@ nav:
       - Quick start: tutorial.md
       - Concepts: concepts.md
       - Simulation: simulation.md
+      - Your own robot model: robot-models.md
       - Sizing a team with campaigns: campaigns.md
       - Guarantees and limits: guarantees.md
       - What was tried: support.md

@@ -14,7 +14,7 @@ from rclpy.serialization import serialize_message
 from visualization_msgs.msg import Marker
 
 from muster.core.types import TaskState
-from muster.dashboard.markers import markers_of
+from muster.dashboard.markers import MarkerStream, markers_of
 from muster.ros.base import qos
 from muster.ros.base.names import TEAM_MARKERS
 from muster.runtime.files.share import find_config
@@ -101,3 +101,31 @@ def test_a_zone_is_as_wide_as_it_is(story: Story) -> None:
         one for one in markers_of({**document, 'floor': floor}).markers if one.ns == 'zones'
     )
     assert (zone.scale.x, len(zone.points)) == (1.2, 2)
+
+
+def test_held_floor_areas_and_vehicles_are_drawn_and_deleted_with_their_objects(story):
+    before = story.tell()
+    area = {'name': 'spill', 'kind': 'keep_out', 'polygon': [[0, 0], [1, 0], [1, 1]]}
+    held = [{'line': [[0, 0], [2, 0]], 'radius': 0.5}]
+    cart = {'x': 3, 'y': 1, 'mode': 'well', 'radius': 0.6, 'base': [[4, 1]], 'horizon': []}
+    during = before | {'floor': before['floor'] | {'areas': [area]}}
+    during['vehicles'] = {'cart': cart | {'held': held}}
+    stream, viewer = MarkerStream(), {}
+
+    def show(document):
+        serialize_message(array := stream.next(document))
+        for marker in array.markers:
+            viewer[marker.ns, marker.id] = marker
+            if marker.action == Marker.DELETE:
+                del viewer[marker.ns, marker.id]
+        return set(viewer)
+
+    at_first = show(before)
+    show(during)
+    assert viewer['vehicles', 0].scale.x == 1.2
+    assert [point.x for point in viewer['vehicle_routes', 0].points] == [3, 4]
+    assert len(viewer['areas', 0].points) == 6
+    discs = viewer['held_floor', 0]
+    assert (discs.scale.x, sorted(x.x for x in discs.points)) == (1.0, [n / 4 for n in range(9)])
+    stream.next(before)  # The viewer misses this one.
+    assert show(before) == at_first

@@ -21,6 +21,7 @@ from muster.runtime.files import (
     team_file,
     world_file,
 )
+from muster.runtime.files.robots import model_file
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.vehicles import section
@@ -79,6 +80,11 @@ MODELS: dict[str, type[BaseModel]] = {
     'Ladder files': ladder_file.LadderFile,
     'rungs': ladder_file.RungEntry,
     'server': ladder_file.ServerEntry,
+    'Robot model files': model_file.ModelFile,
+    'policies': model_file.WalkingPolicyEntry,
+    'feet': model_file.Feet,
+    'hands': model_file.Hands,
+    'seat': model_file.Seat,
     'Gait files': gait_file.GaitFile,
     'joints': gait_file.JointEntry,
     'observations': gait_file.TermEntry,

@@ -37,7 +37,6 @@ SAMPLES = {
     'docs/rollouts.md': 1,
     'docs/simulation.md': 2,
     'docs/testing.md': 1,
-    'docs/tutorial.md': 2,  # test_tutorial.py
 }
 """How many a page has. Raise it along with a test that runs the new one."""
 

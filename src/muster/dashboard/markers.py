@@ -12,7 +12,7 @@ from __future__ import annotations
 import functools
 import itertools
 import math
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
@@ -33,7 +33,28 @@ BLUE, PALE = '#3377bb', '#99bbdd'
 HEIGHT_M = 1.3
 """[m] Of a robot's marker."""
 ARROW_M = 0.25
+VEHICLE_HEIGHT_M = 0.4
+DELETIONS = 10
+"""Arrays in a row that delete a marker, because a viewer may miss some."""
 Spot = tuple[float, float, float]
+
+
+class MarkerStream:
+    """The arrays of one publisher. A viewer keeps a marker until it is deleted, so each array also
+    deletes those that the last few had and this one lacks."""
+
+    def __init__(self) -> None:
+        self._shown: deque[set[tuple[str, int]]] = deque(maxlen=DELETIONS)
+
+    def next(self, document: Document) -> MarkerArray:
+        array = markers_of(document)
+        shown = {(one.ns, one.id) for one in array.markers}
+        gone = sorted(set().union(*self._shown) - shown)
+        deleted = [Marker(ns=name, id=number, action=Marker.DELETE) for name, number in gone]
+        for one in deleted:
+            one.header.frame_id = 'map'
+        self._shown.append(shown)
+        return MarkerArray(markers=[*deleted, *array.markers])
 
 
 def markers_of(document: Document) -> MarkerArray:
@@ -43,8 +64,8 @@ def markers_of(document: Document) -> MarkerArray:
     ----------
     document : as `TeamDocument.write` returns it.
     """
-    parts = (_floor(document), _robots(document), _links(document), _waiting(document))
-    return MarkerArray(markers=[marker for part in parts for marker in part])
+    parts = (_floor, _areas, _robots, _vehicles, _held_floor, _links, _waiting)
+    return MarkerArray(markers=[marker for part in parts for marker in part(document)])
 
 
 def _floor(document: Document) -> Iterator[Marker]:
@@ -151,6 +172,49 @@ def _robots(document: Document) -> Iterator[Marker]:
             yield marker
 
 
+def _areas(document: Document) -> Iterator[Marker]:
+    floor = document['floor']
+    for number, area in enumerate(floor.get('areas', ())):
+        colour = GREY if area.get('is_dormant') else RED if area['kind'] == 'keep_out' else AMBER
+        corners = [_spot(floor, x, y, area.get('level', '')) for x, y in area['polygon']]
+        edges = itertools.pairwise([*corners, corners[0]])
+        yield _lines('areas', number, itertools.chain(*edges), colour, 0.08)
+        yield _text('area_names', number, area['name'], _above(corners[0], 0.3), colour, 0.25)
+
+
+def _vehicles(document: Document) -> Iterator[Marker]:
+    for number, (name, vehicle) in enumerate(document.get('vehicles', {}).items()):
+        if 'x' not in vehicle:
+            continue
+        at, is_well = _spot_of(vehicle, document), vehicle['mode'] == 'well'
+        pose, width = _pose(*_above(at, VEHICLE_HEIGHT_M / 2)), 2.0 * vehicle['radius']
+        body = _marker('vehicles', number, Marker.CYLINDER, AMBER if is_well else GREY, pose)
+        body.scale = Vector3(x=width, y=width, z=VEHICLE_HEIGHT_M)
+        says, above = name if is_well else f'{name}: {vehicle["reason"]}', _above(at, 0.7)
+        label = _text('vehicle_names', number, says, above, DARK if is_well else RED, 0.25)
+        ahead = vehicle.get('route') or (*vehicle['base'], *vehicle['horizon'])
+        route = itertools.pairwise([at, *(_spot(document['floor'], *one) for one in ahead)])
+        lines = _lines('vehicle_routes', number, itertools.chain(*route), AMBER, 0.06)
+        for marker in (body, label, lines):
+            marker.lifetime = Duration(sec=LIFETIME_S)
+            yield marker
+
+
+def _held_floor(document: Document) -> Iterator[Marker]:
+    """Each strip as flat discs along its line, which overlap."""
+    bodies = (*document['robots'].values(), *document.get('vehicles', {}).values())
+    for number, strip in enumerate(one for body in bodies for one in body.get('held', ())):
+        line, radius = [_spot(document['floor'], *one) for one in strip['line']], strip['radius']
+        marker = _marker('held_floor', number, Marker.SPHERE_LIST, BLUE, _pose(0.0, 0.0))
+        marker.color.a, marker.lifetime = 0.15, Duration(sec=LIFETIME_S)
+        marker.scale = Vector3(x=2.0 * radius, y=2.0 * radius, z=0.02)
+        for a, b in list(itertools.pairwise(line)):
+            count = math.ceil(math.dist(a, b) / max(radius / 2, 0.1))
+            line += [_middle(a, b, step / count) for step in range(1, count)]
+        marker.points = _points(line)
+        yield marker
+
+
 def _links(document: Document) -> Iterator[Marker]:
     """From each robot to whom it follows: red where the two do not hear each other any more."""
     robots = document['robots']
@@ -205,8 +269,8 @@ def _above(at: Spot, height: float) -> Spot:
     return at[0], at[1], at[2] + height
 
 
-def _middle(a: Spot, b: Spot) -> Spot:
-    return (a[0] + b[0]) / 2, (a[1] + b[1]) / 2, a[2]
+def _middle(a: Spot, b: Spot, share: float = 0.5) -> Spot:
+    return a[0] + share * (b[0] - a[0]), a[1] + share * (b[1] - a[1]), a[2]
 
 
 # Kinds of markers

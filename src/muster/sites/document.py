@@ -173,6 +173,7 @@ def _xml(data: bytes | str) -> XmlElement:
 
     builder = TreeBuilder()
     parser = expat.ParserCreate()
+    parser.CharacterDataHandler = builder.data
     parser.EntityDeclHandler = refuse
     parser.StartElementHandler = lambda tag, fields: builder.start(tag.split(':')[-1], fields)
     parser.EndElementHandler = lambda tag: builder.end(tag.split(':')[-1])

@@ -16,7 +16,15 @@ from muster.runtime.files.world_file import read_world
 from muster.sites.assembly import empty_world
 from muster.sites.document import Element, read_document
 from muster.sites.draft import Draft
-from muster.sites.formats import lif, nav2_map, nav2_route, opentcs, rmf_building, rmf_graph
+from muster.sites.formats import (
+    lif,
+    nav2_map,
+    nav2_route,
+    opentcs,
+    rmf_building,
+    rmf_graph,
+    sdf_world,
+)
 from muster.sites.formats.nav2_masks import read_masks
 from muster.sites.site import ImportOptions, Site
 
@@ -91,6 +99,8 @@ def _importer_for(document: Element | XmlElement) -> Importer:
     if not isinstance(document, Element):
         if document.tag == 'model':
             return Importer(opentcs.FORMAT, opentcs.read_plant_model)
+        if document.tag == 'sdf':
+            return Importer(sdf_world.FORMAT, sdf_world.read_sdf)
     elif not document:
         raise ConfigurationError('is empty; check the name')
     elif isinstance(fields := document.value, dict):
@@ -109,5 +119,6 @@ def _importer_for(document: Element | XmlElement) -> Importer:
             return Importer(lif.FORMAT, lif.read_lif, ('vehicle_type', 'restrict_types'))
     raise ConfigurationError(
         'is in no known format; give an Open-RMF building map or navigation graph, a Nav2 map '
-        'YAML or route graph, a LIF layout, an openTCS plant model, or a muster world'
+        'YAML or route graph, a LIF layout, an openTCS plant model, an SDF world, or a muster '
+        'world'
     )

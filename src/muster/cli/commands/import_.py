@@ -32,7 +32,8 @@ def import_(
     """Turn a site map into a world file.
 
     FILE is an Open-RMF building map or navigation graph, a Nav2 map YAML or route graph, a LIF
-    layout or an openTCS plant model; the format is detected. Coordinates stay in the frame that
+    layout, an openTCS plant model or an SDF world; the format is detected.
+    Coordinates stay in the frame that
     the robots localise in. The command prints what it found and what it left out, and writes
     nothing if the file cannot be imported.
 

@@ -20,7 +20,7 @@ from muster.client.ros.injector import Bite, Injector
 from muster.client.ros.team_link import Job, TeamLink, until
 from muster.client.ros.transport import RosTransport
 from muster.client.transport import ANSWER_S
-from muster.dashboard.markers import markers_of
+from muster.dashboard.markers import MarkerStream
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.parcels import ParcelObserver
 from muster.dashboard.resources import ResourceObserver
@@ -67,6 +67,7 @@ class Follower:
         self._knows_lanes = False
         """The leader has told which lanes are closed; events do from then on."""
         self._markers: Any = None
+        self._marker_stream = MarkerStream()
         self._metrics = TeamMetrics()
         self._scraped_at = -SCRAPED_S
         self._drawn_at = 0.0
@@ -182,7 +183,7 @@ class Follower:
         now = time.monotonic()
         if now - self._drawn_at >= DRAWN_S and self._markers.get_subscription_count():
             self._drawn_at = now
-            self._markers.publish(markers_of(shown))
+            self._markers.publish(self._marker_stream.next(shown))
 
     def _inject(self, failure: Failure) -> Job[str]:
         if not self._injector.is_ready:

@@ -1,0 +1,161 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Imports the collision geometry of an SDF world (Gazebo) as an occupancy map with a roadmap."""
+
+from __future__ import annotations
+
+import itertools
+import re
+from collections import defaultdict
+from collections.abc import Iterator
+from functools import cache
+from importlib.util import find_spec
+from pathlib import Path
+from xml.etree.ElementTree import Element
+
+import numpy as np
+from PIL import Image, ImageDraw
+from scipy import ndimage
+from scipy.spatial import ConvexHull, QhullError
+
+from muster.core.types import ConfigurationError
+from muster.runtime.files.occupancy import FREE, MAX_CELLS, OCCUPIED, UNKNOWN, Cells, encode_map
+from muster.sites.assembly import empty_world
+from muster.sites.derivation import derive_roadmap
+from muster.sites.draft import Draft
+from muster.sites.formats.sdf_models import Array, Collision, SdfWorld, numbers
+from muster.sites.site import ImportOptions, Site, listed
+
+FORMAT = 'SDF world'
+CELL_M = 0.05
+LOW_M, HIGH_M = 0.1, 1.8
+"""[m] above z = 0 between which a shape is an obstacle. Floors are lower, and ceilings higher."""
+MARGIN_M = 2.0
+"""[m] of floor around the obstacles of a world that no walls enclose."""
+ENCLOSED_SHARE = 0.25
+"""Of the obstacles' extent, from which an enclosed area is the inside of a building."""
+ROUND = ('sphere', 'ellipsoid', 'cylinder', 'capsule', 'cone')
+SIDES = 24
+
+
+def read_sdf(document: Element, path: Path, options: ImportOptions) -> Site:
+    """The site of the first world in a file, with a roadmap through its largest free area."""
+    element = document.find('world')
+    if element is None:
+        raise ConfigurationError('holds no <world>; give the world that includes this model')
+    sdf, draft = SdfWorld(element, path), Draft(path.stem)
+    polygons, unread, mesh_of = list[Array](), defaultdict(set), cache(_mesh)
+    for one in sdf.collisions():
+        if one.geometry.tag == 'mesh':
+            sdf.sources.append(file := sdf.find(one.geometry.findtext('uri', ''), one.folder))
+            corners = mesh_of(file) * numbers(one.geometry, 'scale', '1 1 1')
+            polygons += _in_band(corners @ one.pose[:3, :3].T + one.pose[:3, 3])
+        elif one.geometry.tag in ('box', *ROUND):
+            polygons += _footprint(one)
+        elif one.geometry.tag not in ('plane', 'empty'):
+            unread[one.geometry.tag].add(one.model)
+    draft.left_out += [f'<{tag}> shapes of {listed(sorted(x))}' for tag, x in unread.items()]
+    draft.skip(len(element.findall('actor')), 'actors')
+    draft.skip(len(element.findall('population')), 'populations of models')
+    if not polygons:
+        raise ConfigurationError(
+            f'has no collision shape between {LOW_M} m and {HIGH_M} m above z = 0, so the extent '
+            'of its floor is unknown; add walls, or move its floor to z = 0'
+        )
+    cells, origin = _cells(polygons)
+    draft.maps.append(encode_map(cells, CELL_M, (*origin, 0.0)))
+    world = derive_roadmap(empty_world(draft), draft.left_out)
+    if not world.lanes:
+        raise ConfigurationError('has no free area in which a robot can walk; check its scale')
+    notes = (
+        f'all shapes from z = {LOW_M} m to {HIGH_M} m are obstacles, also doors and robots',
+        'the roadmap is derived from the free space; rename places as needed',
+    )
+    return Site(world, FORMAT, tuple(draft.left_out), notes, tuple(dict.fromkeys(sdf.sources)))
+
+
+def _mesh(path: Path) -> Array:
+    """(triangles, 3, 3) [m]"""
+    is_collada = path.suffix.lower() == '.dae'
+    if not find_spec('trimesh') or (is_collada and not find_spec('collada')):
+        raise ConfigurationError(
+            f'{path.name} is a mesh; install the extra [sdf], or trimesh and pycollada'
+        )
+    import trimesh
+
+    try:
+        triangles = np.array(trimesh.load_scene(path, process=False).triangles, dtype=float)
+        unit = re.search(rb'<unit\b[^>]*\bmeter=["\']([^"\']+)', path.read_bytes() * is_collada)
+        triangles *= float(unit[1]) if unit else 1.0
+    except Exception as error:  # each of its readers has errors of its own
+        raise ConfigurationError(f'{path} cannot be read ({error}); export it again') from error
+    if not triangles.size or not np.isfinite(triangles).all():
+        raise ConfigurationError(f'{path} holds no usable triangles; export it again')
+    return triangles
+
+
+def _footprint(collision: Collision) -> list[Array]:
+    """The one polygon of a convex shape. Round ones count as the prism around them."""
+    shape, tag = collision.geometry, collision.geometry.tag
+    if tag == 'box':
+        points = np.array(list(itertools.product((-0.5, 0.5), repeat=3)))
+        points *= numbers(shape, 'size', '1 1 1')
+    else:
+        (radius,), (length,) = numbers(shape, 'radius', '1'), numbers(shape, 'length', '1')
+        half = {'sphere': radius, 'capsule': length / 2 + radius}.get(tag, length / 2)
+        sizes = numbers(shape, 'radii', '1 1 1') if tag == 'ellipsoid' else (radius, radius, half)
+        ring = np.exp(2j * np.pi * np.arange(SIDES) / SIDES) / np.cos(np.pi / SIDES)
+        points = np.array([(at.real, at.imag, z) for at in ring for z in (-1, 1)]) * sizes
+    points = points @ collision.pose[:3, :3].T + collision.pose[:3, 3]
+    parts = list(_in_band(points[ConvexHull(points, qhull_options='QJ').simplices]))
+    if not parts:
+        return []
+    flat = np.vstack(parts)
+    try:
+        return [flat[ConvexHull(flat).vertices]]
+    except QhullError:  # It has no thickness.
+        return parts
+
+
+def _in_band(triangles: Array) -> Iterator[Array]:
+    """The parts of triangles that are obstacles, seen from above."""
+    heights = triangles[:, :, 2]
+    for triangle in triangles[(heights.max(axis=1) > LOW_M) & (heights.min(axis=1) < HIGH_M)]:
+        corners = list(triangle)
+        for limit, side in ((LOW_M, 1.0), (HIGH_M, -1.0)):
+            kept = []
+            for a, b in zip(corners, corners[1:] + corners[:1], strict=True):
+                over_a, over_b = side * (a[2] - limit), side * (b[2] - limit)
+                kept += [a] * bool(over_a >= 0)
+                if over_a * over_b < 0:
+                    kept.append(a + (b - a) * over_a / (over_a - over_b))
+            corners = kept
+        yield np.array(corners)[:, :2]
+
+
+def _cells(polygons: list[Array]) -> tuple[Cells, tuple[float, float]]:
+    """The map, and the position of its lower left corner. Only one area of it is free."""
+    corners = np.vstack(polygons)
+    origin = np.floor(corners.min(axis=0) - MARGIN_M)
+    columns, rows = (
+        np.ceil((corners.max(axis=0) + MARGIN_M - origin) / CELL_M).astype(int).tolist()
+    )
+    if columns * rows > MAX_CELLS:
+        raise ConfigurationError(
+            f'its obstacles spread over {columns * CELL_M:.0f} m by {rows * CELL_M:.0f} m, '
+            'which is too much for one map; remove the distant ones'
+        )
+    pen = ImageDraw.Draw(image := Image.new('1', (columns, rows)))
+    for polygon in polygons:
+        points = np.floor((polygon - origin) / CELL_M).ravel().tolist()
+        pen.polygon(points, fill=1)
+        pen.line(points + points[:2], fill=1)  # A wall's face has no area from above.
+    is_solid = np.array(image)
+    areas, _ = ndimage.label(~is_solid)
+    sizes, outside = np.bincount(areas.ravel()), areas[0, 0]
+    sizes[[0, outside]] = 0
+    is_building = sizes.max() * CELL_M**2 >= ENCLOSED_SHARE * np.ptp(corners, axis=0).prod() > 0
+    cells = np.where(areas == (sizes.argmax() if is_building else outside), FREE, UNKNOWN)
+    cells[is_solid] = OCCUPIED
+    return cells.astype(np.uint8), (float(origin[0]), float(origin[1]))

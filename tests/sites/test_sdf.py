@@ -1,0 +1,123 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""SDF worlds: their collision shapes become an occupancy map."""
+
+import pytest
+import trimesh
+
+from muster.core.types import ConfigurationError, Pose2D
+from muster.runtime.files.floor import floor_of
+from muster.sites.loading import load_site
+
+BOX = '<box><size>{}</size></box>'
+POST = BOX.format('0.4 0.4 1')
+
+
+def model(name, geometry, pose='0 0 0.5 0 0 0', options='', inside=''):
+    collision = f'<collision name="c"><geometry>{geometry}</geometry></collision>'
+    link = f'<link name="l">{inside}{collision}</link>'
+    return f'<model name="{name}"><pose {options}>{pose}</pose>{link}</model>'
+
+
+WALLS = ''.join(
+    model(f'wall_{n}', BOX.format('12.2 0.2 2'), pose)
+    for n, pose in enumerate(
+        ('0 6 1 0 0 0', '0 -6 1 0 0 0', '6 0 1 0 0 1.5708', '-6 0 1 0 0 1.5708')
+    )
+)
+
+
+def imported(folder, content, walls=WALLS):
+    ground = '<include><uri>model://ground_plane</uri></include>'
+    text = f'<sdf version="1.9"><world name="w">{ground}{walls}{content}</world></sdf>'
+    (folder / 'hall.sdf').write_text(text)
+    return load_site(folder / 'hall.sdf')
+
+
+def is_solid(site, x, y):
+    return bool(floor_of(site.world, '').obstacle_at(Pose2D(x, y), 0.1))
+
+
+@pytest.mark.parametrize(
+    ('content', 'solid', 'free'),
+    [
+        (
+            model('a', BOX.format('4 0.4 1'), '1 1 0.5 0 0 90', 'degrees="true"'),
+            (1, 2.8),
+            (2.8, 1),
+        ),
+        (
+            model('a', BOX.format('4 0.4 1'), '1 1 0.5 0 0 1 1', 'rotation_format="quat_xyzw"'),
+            (1, 2.8),
+            (2.8, 1),
+        ),
+        (model('a', '<cylinder><radius>1</radius><length>1</length></cylinder>'), (0, 0), (1, 1)),
+        (
+            model('a', POST, '1 0 0.5 0 0 1.5708', inside='<pose>2 0 0 0 0 0</pose>'),
+            (1, 2),
+            (3, 0),
+        ),
+        (
+            '<frame name="f"><pose>2 2 0 0 0 0</pose></frame>'
+            + model('a', POST, '1 0 0.5 0 0 0', 'relative_to="f"'),
+            (3, 2),
+            (1, 0),
+        ),
+        (
+            model('a', POST) + '<state><model name="a"><pose>3 3 0.5 0 0 0</pose></model></state>',
+            (3, 3),
+            (0, 0),
+        ),
+        (model('floor', BOX.format('12 12 0.1'), '0 0 0 0 0 0'), (6, 0), (0, 0)),
+        (model('ceiling', BOX.format('12 12 0.1'), '0 0 2.1 0 0 0'), (6, 0), (0, 0)),
+    ],
+)
+def test_a_shape_is_solid_where_its_poses_put_it(tmp_path, content, solid, free):
+    site = imported(tmp_path, content)
+    assert is_solid(site, *solid)
+    assert not is_solid(site, *free)
+    assert all(abs(at.x) < 6 > abs(at.y) for at in site.world.places.values())
+    assert len(site.world.lanes) > 8
+
+
+@pytest.mark.parametrize('suffix', ['stl', 'obj', 'dae'])
+def test_an_included_model_has_its_scaled_mesh_at_the_pose_of_the_include(tmp_path, suffix):
+    folder = tmp_path / 'models' / 'rack'
+    folder.mkdir(parents=True)
+    trimesh.creation.box((1, 1, 1)).export(folder / f'rack.{suffix}')
+    mesh = f'<mesh><uri>model://rack/rack.{suffix}</uri><scale>3 1 1</scale></mesh>'
+    (folder / 'model.sdf').write_text(f'<sdf>{model("rack", mesh, "-3 -3 0 0 0 0")}</sdf>')
+    site = imported(
+        tmp_path, '<include><uri>model://rack</uri><pose>2 2 0.5 0 0 0</pose></include>'
+    )
+    assert is_solid(site, 3.4, 2) and is_solid(site, 2, 2)
+    assert not is_solid(site, 2, 3) and not is_solid(site, -3, -3)
+
+
+def test_a_world_without_walls_has_floor_around_its_obstacles(tmp_path):
+    site = imported(tmp_path, model('a', POST) + model('b', POST, '5 4 0.5 0 0 0'), walls='')
+    assert not is_solid(site, -1, -1)
+    assert site.world.lanes
+
+
+def test_a_shape_that_is_not_read_is_reported(tmp_path):
+    (line,) = imported(tmp_path, model('hill', '<heightmap/>')).left_out
+    assert 'hill' in line
+
+
+@pytest.mark.parametrize(
+    ('content', 'words'),
+    [
+        ('<include><uri>model://no_such_rack</uri></include>', 'GZ_SIM_RESOURCE_PATH'),
+        ('<include><uri>https://fuel.invalid/1.0/A/models/Rack</uri></include>', 'not found'),
+        (model('a', '<mesh><uri>hall.sdf</uri></mesh>'), 'cannot be read'),
+        (model('a', POST, '1 2 3'), 'give 6 numbers'),
+        (model('a', BOX.format('1 nan 1')), 'give 3 numbers'),
+        (model('a', POST, options='relative_to="a"'), 'relative to a'),
+        (model('a', POST, '90000 90000 0.5 0 0 0'), 'too much for one map'),
+    ],
+)
+def test_an_obstacle_that_cannot_be_placed_stops_the_import(tmp_path, content, words):
+    with pytest.raises(ConfigurationError, match=words):
+        imported(tmp_path, content)
