@@ -150,7 +150,9 @@ class _Statue:
 
     def _surface(self, box: Array, link: int | None = None, from_above: bool = False) -> Array:
         """(n, 3) the points of the robot, or of one link, that vertical rays through a box hit."""
-        grid = np.stack(np.meshgrid(*np.linspace(*box[:, :2], RAYS).T), axis=-1).reshape(-1, 2)
+        grid = np.stack(
+            np.meshgrid(*np.linspace(box[0, :2], box[1, :2], RAYS).T), axis=-1
+        ).reshape(-1, 2)
         heights = (box[0, 2] - 0.1, box[1, 2] + 0.1)[:: -1 if from_above else 1]
         ends = (np.column_stack([grid, np.full(len(grid), z)]).tolist() for z in heights)
         hits = pybullet.rayTestBatch(*ends, physicsClientId=self._client)

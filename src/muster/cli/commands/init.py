@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import keyword
 import re
 import shlex
@@ -13,7 +14,7 @@ from pathlib import Path
 
 import click
 
-from muster.cli.terminal.output import echo
+from muster.cli.terminal.output import echo, json_option
 from muster.core.types import ConfigurationError
 
 NAME = re.compile('[a-z][a-z0-9_]{0,39}')
@@ -24,7 +25,8 @@ TAKEN = {'muster', 'muster_sim', 'muster_msgs', 'launch', 'resource', 'rclpy', '
 @click.command()
 @click.argument('folder', type=click.Path(file_okay=False, path_type=Path))
 @click.option('--name', help="Of the package and the team; by default, the folder's.")
-def init(folder: Path, name: str | None) -> None:
+@json_option
+def init(folder: Path, name: str | None, as_json: bool) -> None:
     """Write a new project: a team, a world, a scenario and a skill.
 
     The project is a Python package and a ROS 2 package, with a test and a launch file. No file
@@ -49,6 +51,9 @@ def init(folder: Path, name: str | None) -> None:
             f'{", ".join(there)} would be replaced, so nothing was written; name another folder'
         )
     write_files(files)
+    if as_json:
+        echo(json.dumps({'name': name, 'files': [*map(str, files)]}))
+        return
     quoted = shlex.quote(str(folder.absolute()))
     echo(f'{folder}: the project {name} is written. Next:')
     echo(f'  pip install -e {quoted}\n  muster rehearse {quoted}/scenario.yaml')

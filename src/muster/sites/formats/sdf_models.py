@@ -105,7 +105,7 @@ class SdfWorld:
                 if unquote(uri).rstrip('/').rpartition('/')[2].lower() in WITHOUT_OBSTACLES:
                     continue
                 model, inside = self._included(uri, folder)
-                own = child.findtext('name') or model.get('name', '')
+                own = str(child.findtext('name') or model.get('name', ''))
                 if child.find('placement_frame') is not None:
                     raise ConfigurationError(f'{own}: placement_frame is not read; give its pose')
             if model.tag != 'model':
