@@ -3,8 +3,8 @@
 
 """Start a team in Gazebo: `ros2 launch muster gazebo.launch.py team:=warehouse`.
 
-The scene is made from the team's world file, and its topics are bridged. Needs `gz sim` and
-`ros_gz_bridge`. Bodies glide upright; they have no hands, so tasks that carry things fail. When
+The scene is `world`, or is made from the team's world file, and its topics are bridged. Needs
+`gz sim` and `ros_gz_bridge`. Bodies glide upright, and tasks that need hands are refused. When
 Gazebo ends, or anything between it and the robots, everything ends: nothing would stop a body.
 """
 
@@ -19,20 +19,20 @@ from launch.actions import (
     ExecuteProcess,
     IncludeLaunchDescription,
     OpaqueFunction,
-    Shutdown,
 )
 from launch.substitutions import LaunchConfiguration, ThisLaunchFileDir
 from launch_ros.actions import Node
 from launch_ros.substitutions import ExecutableInPackage
 
 from muster.core.types import ConfigurationError
+from muster.ros.base.launching import ending_all
 from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.isolation import simulation_environment
 from muster.scenarios.runs.name_check import require_unused_names
 from muster_sim.gazebo.bridge import bridge_config
-from muster_sim.gazebo.sdf import world_sdf
+from muster_sim.gazebo.sdf import LACKING_SKILLS, resource_path, world_sdf
 
 READY_S = 120
 """[s] that Gazebo and the robots may take to start, before a scenario is given up."""
@@ -45,6 +45,11 @@ ARGUMENTS = (
         default_value='',
         description='Scenario file, or name of one in config/scenarios: played to the team that '
         'it names, after which everything ends.',
+    ),
+    DeclareLaunchArgument(
+        'world',
+        default_value='',
+        description="An SDF world, from which `muster import` has made the team's world file.",
     ),
     DeclareLaunchArgument(
         'headless',
@@ -71,7 +76,14 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
         raise ConfigurationError('gz is not on the PATH: install the ROS package ros_gz')
     scenario = given['scenario']
     if scenario:
-        team_file = read_scenario(find_config(scenario, 'scenarios')).team_file
+        stage = read_scenario(find_config(scenario, 'scenarios'))
+        team_file = stage.team_file
+        kinds = {one.kind for task in stage.scenario.tasks for one in (task, *task.steps)}
+        if lacking := sorted(kinds.intersection(LACKING_SKILLS)):
+            raise ConfigurationError(
+                f'{scenario} has tasks of the kind {", ".join(lacking)}, but bodies in Gazebo '
+                'have no hands or joints; play it with `muster demo`, or remove those tasks'
+            )
     else:
         team_file = find_config(given['team'], 'teams')
     team, world = read_team(team_file)
@@ -81,24 +93,30 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
         **simulation_environment(os.environ, allows_network=allows_network),
         **({} if allows_network else {'GZ_IP': '127.0.0.1'}),
     }
+    own_scene = Path(given['world']).expanduser() if given['world'] else None
+    if own_scene is not None:
+        inherited = os.environ.get('GZ_SIM_RESOURCE_PATH', '')
+        environment['GZ_SIM_RESOURCE_PATH'] = resource_path(own_scene, inherited)
     require_unused_names([one.name for one in team.robots], environment)
     folder = Path(tempfile.mkdtemp(prefix='muster_gazebo_'))
     scene, bridge = folder / f'{world.name}.sdf', folder / 'bridge.yaml'
-    scene.write_text(world_sdf(world, team.robots), encoding='utf-8')
+    scene.write_text(world_sdf(world, team.robots, own_scene), encoding='utf-8')
     bridge.write_text(bridge_config(world, team.robots), encoding='utf-8')
     window = ['-s'] if given['headless'] == 'true' else []
     options = {
         'additional_env': {**environment, 'MUSTER_NAMESPACE': ''},
         'output': 'both',
-        'on_exit': Shutdown(),
     }
     actions = [
         # The launch file of ros_gz_sim starts it through a shell, which would end without it.
-        ExecuteProcess(cmd=['gz', 'sim', '-r', *window, str(scene)], **options),
+        ExecuteProcess(
+            cmd=['gz', 'sim', '-r', *window, str(scene)], on_exit=ending_all('Gazebo'), **options
+        ),
         Node(
             package='ros_gz_bridge',
             executable='parameter_bridge',
             parameters=[{'config_file': str(bridge)}],
+            on_exit=ending_all('the bridge'),
             **options,
         ),
         Node(
@@ -106,6 +124,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
             executable='gazebo_bodies',
             arguments=['--team', str(team_file)],
             parameters=[{'use_sim_time': True}],
+            on_exit=ending_all('gazebo_bodies'),
             **options,
         ),
         IncludeLaunchDescription(
@@ -114,6 +133,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
                 'team': str(team_file),
                 'data': str(folder),
                 'use_sim_time': 'true',
+                'without_skills': ' '.join(LACKING_SKILLS),
                 'namespace': '',  # the bridge has none
                 'allow_network': given['allow_network'],
             }.items(),
@@ -122,7 +142,9 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
     if scenario:
         muster = ExecutableInPackage(executable='muster', package='muster')
         play = ['submit-all', scenario, '--faults', f'--wait-for-robots={READY_S}']
-        actions.append(ExecuteProcess(cmd=[muster, *play], **options))
+        actions.append(
+            ExecuteProcess(cmd=[muster, *play], on_exit=ending_all('the scenario'), **options)
+        )
     return actions
 
 

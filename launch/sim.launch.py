@@ -16,11 +16,11 @@ from launch.actions import (
     DeclareLaunchArgument,
     IncludeLaunchDescription,
     OpaqueFunction,
-    Shutdown,
 )
 from launch.substitutions import LaunchConfiguration, ThisLaunchFileDir
 from launch_ros.actions import Node
 
+from muster.ros.base.launching import ending_all
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions, process_specs
@@ -97,7 +97,7 @@ def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescrip
             parameters=[{'robots_detect': bool(given['detector'])}],
             additional_env=dict(simulator.environment),
             output='both',
-            on_exit=Shutdown(reason='the simulator ended'),
+            on_exit=ending_all('the simulator'),
         ),
         # With a detector, the node that is started for it serves the team's ladders too.
         _included('team', data=data, inference=str(not given['detector']).lower(), **simulated),

@@ -69,6 +69,11 @@ ARGUMENTS = (
         choices=['true', 'false'],
     ),
     DeclareLaunchArgument(
+        'without_skills',
+        default_value='',
+        description='Task kinds, with spaces between, that the bodies lack and the team refuses.',
+    ),
+    DeclareLaunchArgument(
         'body',
         default_value='none',
         description='Also start the body node for this make of robot.',
@@ -127,6 +132,7 @@ def processes(context: LaunchContext) -> list[ExecuteProcess]:
         inherited=os.environ,
         allows_network=given['allow_network'] == 'true',
         dashboard_options=shlex.split(given['dashboard_options']),
+        without_skills=given['without_skills'].split(),
         runs_models=given['inference'] == 'true',
     )
     if given['body'] != 'none':

@@ -17,7 +17,7 @@ import yaml
 from stand_ins import FOLDER, LaunchContext, Node, Shutdown, processes
 
 from muster.cli.main import cli
-from muster.core.types import ConfigurationError
+from muster.core.types import ConfigurationError, MusterError
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import process_specs
@@ -57,6 +57,14 @@ def option(process, name):
 def after_exit(process, returncode, is_shutdown=False):
     event = SimpleNamespace(returncode=returncode)
     return process.on_exit(event, LaunchContext(is_shutdown=is_shutdown))
+
+
+def assert_ends_all(process):
+    """Its end is that of the launch, which fails if the process has failed by itself."""
+    for returncode, is_shutdown in ((0, False), (-2, True)):
+        assert [type(one) for one in after_exit(process, returncode, is_shutdown)] == [Shutdown]
+    with pytest.raises(MusterError, match='status 1'):
+        after_exit(process, 1)
 
 
 def test_every_launch_file_is_tested():
@@ -143,7 +151,7 @@ def test_simulated_robots_follow_the_simulator_and_end_with_it():
     assert (option(simulator, '--seed'), option(simulator, '--rate')) == ('7', '2.0')
     assert '--gui' in simulator.cmd
     assert simulator.parameters == {'robots_detect': False}
-    assert isinstance(simulator.on_exit, Shutdown)
+    assert_ends_all(simulator)
     assert all('use_sim_time:=true' in robot.cmd for robot in robots)
 
 
@@ -208,7 +216,31 @@ def test_gazebo_gets_a_scene_a_bridge_and_the_team_of_its_scenario():
     assert option(bodies, '--team').endswith('five.yaml')
     assert programs(robots) == ['muster_robot'] * 5
     assert player.cmd[1:4] == ['submit-all', 'partition', '--faults']
-    assert all(isinstance(one.on_exit, Shutdown) for one in (gazebo, bridge, bodies, player))
+    for one in (gazebo, bridge, bodies, player):
+        assert_ends_all(one)
+
+
+def test_tasks_that_need_hands_are_refused_in_gazebo():
+    _, _, _, robot, *_ = processes('gazebo', team='warehouse')
+    left_out = {one.partition('=')[2] for one in robot.cmd if one.startswith('--without-skill=')}
+    assert left_out == {'carry_parcel', 'pick', 'drop'}
+    with pytest.raises(ConfigurationError, match='carry_parcel'):
+        processes('gazebo', scenario='warehouse')
+
+
+def test_gazebo_gets_the_robots_in_a_world_of_the_user(tmp_path):
+    (tmp_path / 'models').mkdir()
+    world = tmp_path / 'own.sdf'
+    world.write_text('<sdf version="1.9"><world name="own"><model name="rack"/></world></sdf>')
+    gazebo, *_ = processes('gazebo', team='trio', world=str(world))
+    models = ElementTree.parse(gazebo.cmd[-1]).findall('world/model')
+    assert [one.get('name') for one in models] == ['rack', 'g1_1', 'g1_2', 'g1_3']
+    assert len(models[1].findall('link/visual/geometry/mesh')) > 20
+    assert str(tmp_path / 'models') in gazebo.environment['GZ_SIM_RESOURCE_PATH'].split(':')
+    for text in ('name: hall', '<sdf><model name="a"/></sdf>'):
+        world.write_text(text)
+        with pytest.raises(ConfigurationError, match='must name an SDF'):
+            processes('gazebo', team='trio', world=str(world))
 
 
 def test_a_missing_gazebo_is_reported(monkeypatch):

@@ -10,6 +10,7 @@ humanoid's trunk. So it is done here, where a link without `<inertial>` weighs n
 
 from __future__ import annotations
 
+import warnings
 import xml.etree.ElementTree as Xml
 from dataclasses import dataclass
 from functools import cache
@@ -48,7 +49,7 @@ def _prepared(description: Urdf, feet: Feet, with_meshes: bool) -> str:
     for link in robot.findall('link'):
         if link.get('name') in (feet.left, feet.right) and feet.sole_size:
             _replace_by_box(link, feet.sole_size, feet.sole_center)
-        if _MassProperties.of(link, _Frame(np.zeros(3), np.eye(3))) is None:
+        if _MassProperties.of(link, Frame(np.zeros(3), np.eye(3))) is None:
             LIGHT.write(link)
         for visual in link.findall('visual'):
             meshes = (Path(mesh.get('filename', '')) for mesh in visual.iter('mesh'))
@@ -70,7 +71,7 @@ def fold_fixed_joints(robot: Xml.Element) -> None:
             parent, child, frame = (
                 end_of(joint, 'parent'),
                 end_of(joint, 'child'),
-                _Frame.of(joint),
+                Frame.of(joint),
             )
             _fold(links[parent], links[child], frame)
             robot.remove(links[child])
@@ -78,32 +79,60 @@ def fold_fixed_joints(robot: Xml.Element) -> None:
             for later in robot.findall('joint'):
                 if (end := later.find('parent')) is not None and end.get('link') == child:
                     end.set('link', parent)
-                    _Frame.of(later).after(frame).write(later)
+                    Frame.of(later).after(frame).write(later)
+
+
+def with_file_uris(robot: Xml.Element) -> Xml.Element:
+    """The same description, whose meshes are now named as RViz and Gazebo want them."""
+    for mesh in robot.iter('mesh'):
+        if (name := mesh.get('filename', '')).startswith('/'):
+            mesh.set('filename', f'file://{name}')
+    return robot
+
+
+def joint_frame(joint: Xml.Element, position: float) -> Frame:
+    """Where a joint puts its child in the frame of its parent, at an angle [rad] or length [m]."""
+    given = joint.find('axis')
+    axis = _numbers('1 0 0' if given is None else given.get('xyz', '1 0 0'))
+    moved = position * axis / max(float(np.linalg.norm(axis)), 1e-12)
+    if joint.get('type') == 'prismatic':
+        return Frame(moved, np.eye(3)).after(Frame.of(joint))
+    return Frame(np.zeros(3), Rotation.from_rotvec(moved).as_matrix()).after(Frame.of(joint))
 
 
 @dataclass(frozen=True)
-class _Frame:
+class Frame:
     """Where something is in its parent's frame."""
 
     origin: Array
     rotation: Array
 
     @classmethod
-    def of(cls, element: Xml.Element) -> _Frame:
+    def of(cls, element: Xml.Element) -> Frame:
         origin = element.find('origin')
         xyz = '0 0 0' if origin is None else origin.get('xyz', '0 0 0')
         rpy = '0 0 0' if origin is None else origin.get('rpy', '0 0 0')
         turn = Rotation.from_euler('xyz', _numbers(rpy))
         return cls(_numbers(xyz), turn.as_matrix())
 
-    def after(self, outer: _Frame) -> _Frame:
-        return _Frame(outer.origin + outer.rotation @ self.origin, outer.rotation @ self.rotation)
+    @classmethod
+    def at(cls, origin: Array, quaternion: Array) -> Frame:
+        return cls(origin, Rotation.from_quat(quaternion).as_matrix())
+
+    def quaternion(self) -> list[float]:
+        """x, y, z and w."""
+        return [float(one) for one in Rotation.from_matrix(self.rotation).as_quat()]
+
+    def after(self, outer: Frame) -> Frame:
+        return Frame(outer.origin + outer.rotation @ self.origin, outer.rotation @ self.rotation)
 
     def write(self, element: Xml.Element) -> None:
         origin = element.find('origin')
         if origin is None:
             origin = Xml.SubElement(element, 'origin')
-        rpy = Rotation.from_matrix(self.rotation).as_euler('xyz')
+        with warnings.catch_warnings():
+            warnings.simplefilter('ignore', UserWarning)  # At a gimbal lock, any solution does.
+            rpy = Rotation.from_matrix(self.rotation).as_euler('xyz')
         origin.set('xyz', ' '.join(f'{value:.9g}' for value in self.origin))
         origin.set('rpy', ' '.join(f'{value:.9g}' for value in rpy))
 
@@ -116,7 +145,7 @@ class _MassProperties:
     """About the centre of mass, along the link's axes."""
 
     @classmethod
-    def of(cls, link: Xml.Element, frame: _Frame) -> _MassProperties | None:
+    def of(cls, link: Xml.Element, frame: Frame) -> _MassProperties | None:
         """Those of a link, as seen from outside `frame`; None when it has none."""
         inertial = link.find('inertial')
         if inertial is None:
@@ -124,7 +153,7 @@ class _MassProperties:
         mass, tensor = inertial.find('mass'), inertial.find('inertia')
         if mass is None or tensor is None or float(mass.get('value', '0')) <= 0.0:
             return None
-        at = _Frame.of(inertial).after(frame)
+        at = Frame.of(inertial).after(frame)
         xx, xy, xz, yy, yz, zz = (
             float(tensor.get(name, '0')) for name in ('ixx', 'ixy', 'ixz', 'iyy', 'iyz', 'izz')
         )
@@ -145,7 +174,7 @@ class _MassProperties:
         if old is not None:
             link.remove(old)
         inertial = Xml.SubElement(link, 'inertial')
-        _Frame(self.center, np.eye(3)).write(inertial)
+        Frame(self.center, np.eye(3)).write(inertial)
         Xml.SubElement(inertial, 'mass', value=f'{self.mass:.9g}')
         names = {
             'ixx': (0, 0),
@@ -164,14 +193,14 @@ LIGHT = _MassProperties(0.01, np.zeros(3), 1e-5 * np.eye(3))
 """Of a moving link without `<inertial>`, such as one between the joints of a hip."""
 
 
-def _fold(parent: Xml.Element, child: Xml.Element, frame: _Frame) -> None:
-    own = _MassProperties.of(parent, _Frame(np.zeros(3), np.eye(3)))
+def _fold(parent: Xml.Element, child: Xml.Element, frame: Frame) -> None:
+    own = _MassProperties.of(parent, Frame(np.zeros(3), np.eye(3)))
     added = _MassProperties.of(child, frame)
     if added is not None:
         (added if own is None else own.joined_with(added)).write(parent)
     for tag in ('visual', 'collision'):
         for shape in child.findall(tag):
-            _Frame.of(shape).after(frame).write(shape)
+            Frame.of(shape).after(frame).write(shape)
             parent.append(shape)
 
 

@@ -6,13 +6,21 @@
 from __future__ import annotations
 
 import math
+import os
 import xml.etree.ElementTree as Xml
 from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+from defusedxml.ElementTree import fromstring
 
 from muster.core.types import ConfigurationError, Pose2D
-from muster.runtime.files.team_file import RobotEntry
+from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry
+from muster.runtime.files.text_file import read_bytes
 from muster.runtime.files.world_file import World
+from muster.sites.formats.sdf_models import near_folders
+from muster_sim.bodies.robot_model import model_of
 from muster_sim.gazebo.crowd import Crowd
+from muster_sim.gazebo.figures import visuals_of
 from muster_sim.scene.levels import LevelLayout
 
 SDF_VERSION = '1.9'
@@ -41,15 +49,52 @@ SYSTEMS = (
 )
 
 
-def world_sdf(world: World, robots: Sequence[RobotEntry]) -> str:
+LACKING_SKILLS = ('carry_parcel', 'carry_together', 'pick', 'drop', 'open_door', 'sit_down')
+"""The standard skills that need hands or joints, which a gliding body lacks."""
+
+
+def world_sdf(world: World, robots: Sequence[RobotEntry], own_scene: Path | None = None) -> str:
     """The whole scene, as text. Robots and people have the topics `/model/<name>/cmd_vel` and
-    `odometry`."""
+    `odometry`.
+
+    Parameters
+    ----------
+    own_scene : an SDF world that takes the place of the world's walls and things.
+    """
     if len(world.levels) > 1:
         raise ConfigurationError(
             f'{world.name} has {len(world.levels)} levels, and a Gazebo scene holds one: simulate '
             'it with `muster up`'
         )
     world = LevelLayout.of(world).flatten(world)
+    root = _generated(world) if own_scene is None else _read(own_scene)
+    scene, crowd = root.findall('world')[0], Crowd(world)
+    taken = {one.get('name') or one.findtext('name') or '' for one in scene}
+    if own_scene and (twice := sorted(taken & {*crowd.names, *(one.name for one in robots)})):
+        raise ConfigurationError(f'{own_scene} has a model {twice[0]}; rename it, or the robot')
+    scene.extend(map(_robot, robots))
+    scene.extend([_body(name, crowd.pose(name), 'person') for name in crowd.names])
+    Xml.indent(root)
+    return Xml.tostring(root, encoding='unicode', xml_declaration=True) + '\n'
+
+
+def resource_path(own_scene: Path, inherited: str) -> str:
+    """GZ_SIM_RESOURCE_PATH, with the folders in which `muster import` finds a world's models."""
+    folders = (str(one) for one in near_folders(own_scene.absolute().parent) if one.is_dir())
+    return os.pathsep.join(filter(None, (inherited, *folders)))
+
+
+def _read(path: Path) -> Xml.Element:
+    try:
+        root: Xml.Element = fromstring(read_bytes(path))
+    except (ConfigurationError, Xml.ParseError, ValueError) as error:
+        raise ConfigurationError(f'{path}: {error}; world must name an SDF file') from error
+    if root.tag != 'sdf' or root.find('world') is None:
+        raise ConfigurationError(f'{path} holds no <world>; world must name an SDF world')
+    return root
+
+
+def _generated(world: World) -> Xml.Element:
     root = Xml.Element('sdf', version=SDF_VERSION)
     scene = Xml.SubElement(root, 'world', name=world.name)
     physics = Xml.SubElement(scene, 'physics', name='default', type='ignored')
@@ -58,12 +103,27 @@ def world_sdf(world: World, robots: Sequence[RobotEntry]) -> str:
         Xml.SubElement(scene, 'plugin', filename=filename, name=name)
     sun = Xml.SubElement(scene, 'light', type='directional', name='sun')
     _texts(sun, cast_shadows='true', pose='0 0 10 0 0 0', direction='-0.5 0.1 -0.9')
-    crowd = Crowd(world)
     scene.extend((*_still(world), *_loose(world)))
-    scene.extend([_body(robot.name, Pose2D(*robot.start), 'robot') for robot in robots])
-    scene.extend([_body(name, crowd.pose(name), 'person') for name in crowd.names])
-    Xml.indent(root)
-    return Xml.tostring(root, encoding='unicode', xml_declaration=True) + '\n'
+    return root
+
+
+def _robot(robot: RobotEntry) -> Xml.Element:
+    """It has the look of its model, where that is installed, and collides as a cylinder."""
+    size = robot.body.model_dump(exclude_unset=True) if robot.body else {}
+    model = _body(robot.name, Pose2D(*robot.start), 'robot', **size)
+    try:
+        visuals = list(visuals_of(model_of(robot.model)))
+    except ConfigurationError:
+        if robot.model not in SHIPPED_MODELS:
+            raise
+        visuals = []
+    link = model.findall('link')[0]
+    for visual in link.findall('visual') if visuals else ():
+        link.remove(visual)
+    for visual in visuals:
+        _paint(visual, 'robot')
+        link.append(visual)
+    return model
 
 
 def _still(world: World) -> Iterable[Xml.Element]:
@@ -118,9 +178,11 @@ def _block(
     return model
 
 
-def _body(name: str, start: Pose2D, look: str) -> Xml.Element:
+def _body(
+    name: str, start: Pose2D, look: str, radius_m: float = BODY_RADIUS_M, height_m: float = 0.0
+) -> Xml.Element:
     """An upright body that moves as it is told, with a nose that shows where it looks."""
-    height = HEIGHTS_M[look]
+    height = height_m or HEIGHTS_M[look]
     model = Xml.Element('model', name=name)
     _texts(model, pose=_numbers(start.x, start.y, 0, 0, 0, start.yaw))
     link = Xml.SubElement(model, 'link', name='base_link')
@@ -131,11 +193,11 @@ def _body(name: str, start: Pose2D, look: str) -> Xml.Element:
         shape = Xml.SubElement(link, tag, name=tag)
         _texts(shape, pose=middle)
         cylinder = Xml.SubElement(Xml.SubElement(shape, 'geometry'), 'cylinder')
-        _texts(cylinder, radius=BODY_RADIUS_M, length=height)
+        _texts(cylinder, radius=radius_m, length=height)
         if tag == 'visual':
             _paint(shape, look)
     nose = Xml.SubElement(link, 'visual', name='nose')
-    _texts(nose, pose=_numbers(BODY_RADIUS_M, 0, height - 0.1, 0, 0, 0))
+    _texts(nose, pose=_numbers(radius_m, 0, height - 0.1, 0, 0, 0))
     _texts(Xml.SubElement(Xml.SubElement(nose, 'geometry'), 'box'), size='0.1 0.2 0.06')
     _paint(nose, 'nose')
     _plugin(model, 'velocity-control', 'VelocityControl')

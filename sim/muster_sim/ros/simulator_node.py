@@ -21,6 +21,7 @@ from muster_sim.ros.camera_port import CameraPort
 from muster_sim.ros.conversions import stamp
 from muster_sim.ros.fleet_port import FleetPort
 from muster_sim.ros.robot_port import Body, RobotPort
+from muster_sim.ros.viewer_port import ViewerPort
 from muster_sim.sensors.suite import SensorSuite
 from muster_sim.simulation_setup import FLEET, Setup
 
@@ -64,9 +65,11 @@ class SimulatorNode(BaseNode):
         if (setup.site and setup.site.lifts) or any(door.automatic for door in setup.world.doors):
             self._ports.append(BuildingPort(self, setup, link.send))
         self.cameras: CameraPort | None = None
+        self._viewers: ViewerPort | None = None
         if len(setup.robots) > FLEET:
             self._ports.append(FleetPort(self, len(setup.robots), link.send))
             return
+        self._viewers = ViewerPort(self, setup, link.ready.joint_names)
         self.cameras = CameraPort(self, setup, switch(self, ROBOTS_DETECT))
         self._ports += [
             RobotPort(
@@ -92,6 +95,8 @@ class SimulatorNode(BaseNode):
                 robot = self._setup.robots[event.robot]
                 ladder = robot.ladder or model_of(robot.model).ladder.name
                 self._model_news.tell(robot.name, ladder, event.change, stamp(event.time_s))
+        if self._viewers is not None:
+            self._viewers.publish(frame.number, frame.snapshot)
         if self.cameras is not None:
             self.cameras.frame(frame.snapshot)
         if frame.real_time_factor < SLOW * self._rate:

@@ -63,6 +63,7 @@ class Robot:
     Parameters
     ----------
     has_nav2 : Nav2 brings it to places.
+    without_skills : task kinds of the team file that it leaves out.
 
     Raises
     ------
@@ -81,9 +82,12 @@ class Robot:
         contacts: Sequence[str] = (),
         *,
         has_nav2: bool = False,
+        without_skills: Sequence[str] = (),
     ) -> None:
         team_file = find_config(team, 'teams')
         team_model, world = read_team(team_file)
+        kept = {kind: one for kind, one in team_model.skills.items() if kind not in without_skills}
+        team_model = team_model.model_copy(update={'skills': kept})
         world_file = find_config(team_model.world, 'worlds', beside=team_file.parent)
         own_site = world_file.name, decode(read_bytes(world_file), world_file.name).encode()
         config = coordinator_config(team_model, world, robot, contacts)

@@ -61,6 +61,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
             command_line,
             options.join,
             has_nav2=options.nav2,
+            without_skills=options.without_skill,
         )
     except (ConfigurationError, StorageError) as error:
         print(error, file=sys.stderr)
@@ -91,5 +92,12 @@ def _parser() -> argparse.ArgumentParser:
         '--nav2',
         action='store_true',
         help='every skill walks by Nav2',
+    )
+    parser.add_argument(
+        '--without-skill',
+        action='append',
+        default=[],
+        metavar='KIND',
+        help='leave out this skill of the team file; may be repeated',
     )
     return parser

@@ -105,6 +105,7 @@ def process_specs(
     allows_network: bool = False,
     dashboard_options: Sequence[str] = (),
     runs_models: bool = True,
+    without_skills: Sequence[str] = (),
 ) -> tuple[ProcessSpec, ...]:
     """The processes of a team, the simulator first.
 
@@ -128,6 +129,7 @@ def process_specs(
         counts as a simulation.
     dashboard_options : further arguments of `muster dashboard`.
     runs_models : start the inference node of each robot that has ladders.
+    without_skills : task kinds of the team file that the robots are to refuse.
 
     Raises
     ------
@@ -149,6 +151,7 @@ def process_specs(
     for name in robots or names:
         arguments = ('--team', str(team_file), '--robot', name, '--data', str(data_folder))
         options = [f'--join={contact}' for contact in contacts]
+        options += [f'--without-skill={kind}' for kind in without_skills if kind in team.skills]
         has_body = not team.is_witness(name)
         if have_nav2 and has_body:
             options.append('--nav2')

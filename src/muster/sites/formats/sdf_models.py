@@ -67,11 +67,8 @@ class SdfWorld:
             named = (
                 x for one in PATH_VARIABLES for x in os.environ.get(one, '').split(os.pathsep)
             )
-            near = (x for one in (folder, self._folder) for x in (one, *one.parents[:3]))
-            roots = [
-                *map(Path, filter(None, named)),
-                *(x / sub for x in near for sub in ('', 'models')),
-            ]
+            near = (*near_folders(folder), *near_folders(self._folder))
+            roots = [*map(Path, filter(None, named)), *near]
             shared = (
                 Path(x, 'share') for x in os.environ.get('AMENT_PREFIX_PATH', '').split(':') if x
             )
@@ -142,6 +139,11 @@ class SdfWorld:
             self._documents[path] = document
             self.sources.append(path)
         return self._documents[path]
+
+
+def near_folders(folder: Path) -> list[Path]:
+    """Where the models of a file in a folder usually are."""
+    return [one / name for one in (folder, *folder.parents[:3]) for name in ('', 'models')]
 
 
 def numbers(element: Element, tag: str, default: str, *counts: int) -> Array:
