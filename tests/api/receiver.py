@@ -17,6 +17,8 @@ class Receiver:
     def __init__(self):
         self.secret = ''
         self.status = lambda payload: 204
+        self.ignored_codes = set()
+        """Of alerts that are taken, but are no attempts."""
         self.attempts = []
         """The id, the payload and the status of each request."""
         receiver = self
@@ -26,7 +28,10 @@ class Receiver:
                 body = self.rfile.read(int(self.headers['Content-Length']))
                 payload = json.loads(body)
                 status = receiver.status(payload) if receiver.verify(self.headers, body) else 401
-                receiver.attempts.append((self.headers['webhook-id'], payload, status))
+                if payload['data'].get('data', {}).get('code') in receiver.ignored_codes:
+                    status = 204
+                else:
+                    receiver.attempts.append((self.headers['webhook-id'], payload, status))
                 self.send_response(status)
                 self.send_header('Location', f'{receiver.url}/elsewhere')
                 self.end_headers()

@@ -78,6 +78,8 @@ def site(tmp_path, monkeypatch, hall):
     for name, value in quick.items():
         monkeypatch.setattr(webhooks, name, value)
     with contextlib.closing(Receiver()) as receiver, idle_team(tmp_path, **hall) as team:
+        # Its robots are kept idle by a fault, which is an alert after 30 virtual seconds.
+        receiver.ignored_codes = {'robot_down'}
         yield Site(tmp_path, team, receiver)
 
 

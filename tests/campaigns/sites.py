@@ -67,7 +67,7 @@ CASES = {
         **rates({'kind': 'hold', 'per_hour': 500, 'places': ['station_1'], 'duration_s': 15}),
     },
     'lift': {'robots': 3, 'site': two_levels(), **ACROSS},
-    'aisle': {'robots': 4, 'site': two_halls(), **ACROSS},
+    'aisle': {'robots': 6, 'site': two_halls(), **ACROSS},
 }
 
 

@@ -27,6 +27,7 @@ NOT_RUN = {
     r'muster doctor --(robot|network|broker)\b': 'asks a team',
     r'muster (replay|report|sim render)\b': 'reads what was recorded of a team',
     r'muster model ladder\b': "needs the user's model and samples; tests/cli makes its own",
+    r'muster (sim robot|check h1)\b': "needs the user's robot; tests/sim makes its own",
     r'muster keys distribute\b': 'logs in on other computers',
     r'muster (simulate|rehearse|campaign)\b': 'takes minutes; tests/cli makes shorter runs',
     r'dask (scheduler|worker)\b': 'goes on until Ctrl-C; tests/cli starts its own',
