@@ -116,7 +116,7 @@ def needless_elections(source: Path, folder: Path, side: int, seconds: float) ->
         time.sleep(seconds)
         team.ask('lane', 'close', 'p0_0', 'p0_1')
         time.sleep(seconds)
-        team.ask('site', 'apply', changed)
+        team.ask('site', 'apply', changed, '--timeout', PATIENCE_S)
         team.until(lambda: team.events('site_changed'), 'the site changes')
         time.sleep(2 * seconds)
         return {

@@ -99,7 +99,10 @@ async def _ask(
 
     checked = await answer_to(replace(request, request_id=new_request_id(), is_check=True))
     if checked is None:
-        raise NoTeamError(f'no leader has read the file within {timeout:.0f} s; nothing changed')
+        raise NoTeamError(
+            f'no leader has read the file within {timeout:.0f} s, so nothing changed; a very '
+            'large site needs a longer timeout'
+        )
     said = tuple(checked.reason.splitlines())
     if not checked.accepted:
         return replace(change, conflicts=said)
