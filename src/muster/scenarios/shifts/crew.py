@@ -104,6 +104,16 @@ class Crew:
 
         self._run.agenda.after(back_after_s, partial(self.carry_to_a_start, robot, back))
 
+    def move_by_hand(self, robot: RobotId) -> None:
+        """Carry a robot elsewhere. If nobody could learn where it is, start it as I9 assumes."""
+
+        def put_down() -> None:
+            one = self._run.robots[robot]
+            if self._stage.scenario.sensors.only_odometry and (one.is_stalled or not one.is_up):
+                self.repair(robot)
+
+        self.carry_to_a_start(robot, put_down)
+
     def carry_to_a_start(self, robot: RobotId, then: Callable[[], object] = lambda: None) -> None:
         """Put a robot down on a start, as soon as one is in nobody's path."""
         run, team = self._run, self._stage.team

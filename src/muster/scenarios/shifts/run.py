@@ -148,7 +148,7 @@ class ShiftRun:
                     team.agenda.after(arguments['seconds'], robot.boot)
             case Happening.CARRIED:
                 if arguments['robot'] not in self.crew.in_workshop:
-                    self.crew.carry_to_a_start(arguments['robot'])
+                    self.crew.move_by_hand(arguments['robot'])
 
     def _request(self, operation: str, arguments: dict[str, Any]) -> None:
         client, tasks = self.crew.client, sorted(self.team.ledger.tasks)

@@ -197,7 +197,8 @@ class Station:
         barred = barring_areas(task, self.config, at) if task is not None else ''
         known = obstructions or Obstructions()
         of_route = route_waits(task, self.config, self.ledger, known) if task else ()
-        return explain(self.ledger, task_id, at, None, missing, barred, of_route)
+        refused = self.directorate.vehicles.account(task_id) if self.directorate else None
+        return explain(self.ledger, task_id, at, refused, missing, barred, of_route)
 
     def _note_leader(self, now: Instant) -> None:
         if self._role.follow(self.replica, now):

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
+from muster.core.allocation.account import Account
 from muster.core.allocation.messages import Call
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import vehicle_profiles
@@ -41,6 +42,12 @@ class VehicleOffers:
         self.watch = Watch(config.membership, now.steady, now.steady)
         self._config, self._ledger = config, ledger
         self._bids = VehicleBids(config, ledger, planner)
+        self._refusals: dict[TaskId, dict[RobotId, str]] = {}
+
+    def account(self, task_id: TaskId) -> Account | None:
+        """Why vehicles refused a task when it was last priced; None if none did."""
+        refusals = self._refusals.get(task_id)
+        return Account('auction', 0, 0, refusals=refusals) if refusals else None
 
     def are_needed_for(self, task: Task) -> bool:
         """Whether a task asks for a vehicle."""
@@ -50,6 +57,7 @@ class VehicleOffers:
     def costs(self, tasks: Sequence[Task], now: Instant) -> dict[TaskId, dict[RobotId, float]]:
         """What each vehicle bids for the first of these tasks that it can take now."""
         costs: dict[TaskId, dict[RobotId, float]] = {}
+        self._refusals = {}
         for name in self._config.vehicles if self._ledger.all_have(Feature.SQUADS) else ():
             for task, cost in islice(self._priced(name, tasks, now), LOTS):
                 if task.group and self._held(name, now):
@@ -80,5 +88,8 @@ class VehicleOffers:
         )
         while lots := tuple(islice(fitting, LOTS)):
             call = Call(auction=0, term=0, at=now.node, commit_index=0, lots=lots)
-            bids = zip(lots, self._bids.answer(name, seen, call).bids, strict=True)
-            yield from ((ledger.tasks[lot], bid.cost) for lot, bid in bids if not bid.refusal)
+            for lot, bid in zip(lots, self._bids.answer(name, seen, call).bids, strict=True):
+                if bid.refusal:
+                    self._refusals.setdefault(lot, {})[name] = bid.refusal
+                else:
+                    yield ledger.tasks[lot], bid.cost
