@@ -18,9 +18,9 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team, read_team
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import file_error, read_yaml
-from muster.simulation.vehicles.fleet import traits_of
+from muster.simulation.vehicles.fleet import identity_of, traits_of
 from muster.sites.model_checks import model_mistakes
-from muster.vda5050.layout import DEFAULT_MAP, Layout
+from muster.vda5050.layout import Layout
 from muster_sim.bodies.robot_model import model_of
 from muster_sim.simulation_setup import RobotStart, Setup, VehicleStart
 from muster_sim.walking.policy_file import PolicyFile
@@ -103,15 +103,9 @@ def _vehicles(team: Team, world: World) -> Iterator[VehicleStart]:
         assert team.vda5050 is not None
         if one.home not in world.places:
             raise ConfigurationError(f'{one.name} has no home in this world to start at; name one')
-        if one.version == '3.0':
-            raise ConfigurationError(
-                f'{one.name}: simulated vehicles speak 2.0 or 2.1; choose one'
-            )
         at = world.pose_of(one.home)
-        map_id = Layout(world).map_id(one.home, at, one.maps) or DEFAULT_MAP
-        start, topic = (at.x, at.y, at.yaw), team.vda5050.topic_of(one)
-        traits = traits_of(one.config())
-        yield VehicleStart(one.name, start, traits, topic, one.version, map_id, at.level)
+        identity = identity_of(team.vda5050, one, Layout(world), at)
+        yield VehicleStart(one.name, (at.x, at.y, at.yaw), traits_of(one), identity, at.level)
 
 
 def _gait_of(robot: RobotEntry, team_file: Path) -> GaitFile:

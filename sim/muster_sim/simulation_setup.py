@@ -12,6 +12,7 @@ from muster.core.types import ConfigurationError
 from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.world_file import World
 from muster.simulation.vehicles.vehicle import VehicleTraits
+from muster.simulation.vehicles.wire import Identity
 from muster_sim.bodies.battery import PowerModel
 from muster_sim.bodies.robot_model import model_of
 from muster_sim.scene.levels import LevelLayout
@@ -66,10 +67,7 @@ class VehicleStart:
     start: tuple[float, float, float]
     """x [m], y [m], yaw [rad]."""
     traits: VehicleTraits = field(default_factory=VehicleTraits)
-    topic: str = ''
-    """Its MQTT topics, without their last level."""
-    version: str = '2.0'
-    map_id: str = ''
+    identity: Identity = field(default_factory=Identity)
     level: str = ''
 
 

@@ -3,17 +3,18 @@
 
 """Robots keep off all floor where a vehicle may be. Its messages pass the real codec."""
 
+import json
 from dataclasses import replace
 
 from tests.inputs.stepped_run import SteppedRun
 from tests.simulation.vehicles.yard import Yard
-from tests.vda5050.peer import codec_for, header, hear, node, position, state
+from tests.vda5050.peer import header, node, position, state
 
-from muster.core.coordinator.base.effects import Warn
 from muster.core.types import ClearFloor, Pose2D, separation
 from muster.simulation.faults import Crash
 from muster.simulation.vehicles.faults import RESTART, VehicleTrouble
 from muster.simulation.vehicles.fleet import VehicleSetup
+from muster.vda5050.codec import Publication
 
 ROBOT, GOAL, RADIUS_M = 'robot_1', Pose2D(0, 0), 1.2
 
@@ -22,13 +23,13 @@ class Watched(SteppedRun):
     """One robot, and a watched vehicle that sends what `says` makes of the time, once a second.
     Its simulated body is parked out of the way, so only its messages count."""
 
-    def __init__(self, folder, says, home='se', is_listed=True):
+    def __init__(self, says, home='se', is_listed=True):
         entry = {'home': home, 'control': 'watch', 'radius_m': RADIUS_M, 'silent_s': 4}
+        entry['serial_number'] = '007'
         yard = Yard({'cart': entry}, robots=1, setups={'cart': VehicleSetup(Pose2D(12, 6))})
         yard.fleet._controls.clear()
-        self._report, yard.broker.report = yard.broker.report, lambda *_: None
-        self._codec = codec_for(folder, control='watch')
-        self.says, self.has_dropped = says, False
+        yard.fleet._publish = lambda *_: None
+        self.says = says
         self.robot = yard.robots[ROBOT]
         self._config = self.robot.config
         if not is_listed:
@@ -41,11 +42,8 @@ class Watched(SteppedRun):
         now = self.run.agenda.now
         self.run.agenda.after(1.0, self._tick)
         if (fields := self.says(now)) is not None:
-            news = hear(self._codec, 'order' if 'nodes' in fields else 'state', fields, now)
-            if isinstance(news, Warn):
-                self.has_dropped = True
-            elif news is not None:
-                self._report('cart', news)
+            topic = f'uagv/v2/acme/007/{"order" if "nodes" in fields else "state"}'
+            self.run.broker.publish('cart', Publication(topic, json.dumps(fields).encode()))
 
     def restart_robot(self):
         self.robot.config = self._config
@@ -72,8 +70,8 @@ def nothing(now):
 
 
 def never_heard(tmp_path):
-    Watched(tmp_path, nothing, home='sw').keeps_off()
-    added_later = Watched(tmp_path, nothing, home='sw', is_listed=False)
+    Watched(nothing, home='sw').keeps_off()
+    added_later = Watched(nothing, home='sw', is_listed=False)
     assert set(added_later.run.ledger.floor) == {ROBOT}
     added_later.restart_robot()
     added_later.keeps_off()
@@ -81,7 +79,7 @@ def never_heard(tmp_path):
 
 def silent(tmp_path):
     """Its own control goes on releasing floor to it."""
-    team = Watched(tmp_path, at(6))
+    team = Watched(at(6))
     team.says = nothing
     team.until(lambda: team.alert('vehicle_unfit'))
     order = {'orderId': 'o', 'orderUpdateId': 0, 'nodes': [node('x', 0, 6), node('y', 2, 0)]}
@@ -92,24 +90,24 @@ def silent(tmp_path):
 
 def stale(tmp_path):
     """A gateway repeats the last state, and older ones from elsewhere."""
-    team = Watched(tmp_path, at(0))
+    team = Watched(at(0))
     team.says = lambda now: at(0)(5.0) if int(now) % 2 else at(3)(1.0)
     team.keeps_off()
-    assert team.has_dropped
+    assert team.alert('vehicle_message_dropped')
 
 
 def invalid(tmp_path):
-    team = Watched(tmp_path, at(0))
+    team = Watched(at(0))
     team.says = at(float('nan'))
     team.keeps_off()
-    assert team.has_dropped
+    assert team.alert('vehicle_message_dropped')
     team.says = at(12, nodeStates=[node('nowhere', 2)])
     team.until(lambda: team.alert('vehicle_unfit'), 3.0)
 
 
 def restarted(tmp_path):
     """The vehicle comes back without a position, and the team's leader restarts too."""
-    team = Watched(tmp_path, at(0))
+    team = Watched(at(0))
     team.says = at(12, agvPosition=position(12) | {'positionInitialized': False})
     team.restart_robot()
     team.keeps_off()
@@ -136,7 +134,7 @@ def restarted(tmp_path):
 
 def contradictory(tmp_path):
     """Its position jumps by 12 m in a second."""
-    team = Watched(tmp_path, at(0))
+    team = Watched(at(0))
     team.says = at(12)
     team.until(lambda: team.run.ledger.floor['cart'].doubt)
     team.restart_robot()

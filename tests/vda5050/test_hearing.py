@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import math
 import random
 import sys
 from pathlib import Path
@@ -78,6 +79,7 @@ def test_a_state_is_read(tmp_path):
         actions={'pick': ActionStatus.RUNNING},
         is_driving=True,
         battery=0.8,
+        lacks_pause=True,
         errors=(
             VehicleError('orderUpdateError', is_refusal=True, order_id='o'),
             VehicleError('motor', 'hot', is_fatal=True),
@@ -111,7 +113,10 @@ def test_a_vehicle_without_a_position_is_at_its_last_node_unless_it_is_lost(tmp_
 
 def test_retained_factsheets_and_last_wills_are_read(tmp_path):
     codec = codec_for(tmp_path)
-    sheet = Factsheet(speed=1.5, radius_m=0.5, payload_kg=50, actions=('pick',))
+    radius_m = math.hypot(0.8, 0.3)  # it may report the middle of one end
+    sheet = Factsheet(
+        speed=1.5, radius_m=radius_m, lacks_outline=True, payload_kg=50, actions=('pick',)
+    )
     assert hear(codec, 'factsheet', SHEET, retained=True) == sheet
     forks = {'agvGeometry': {'envelopes2d': [{'polygonPoints': [{'x': -1.2, 'y': 0.5}]}]}}
     assert hear(codec, 'factsheet', SHEET | forks).radius_m == pytest.approx(1.3)

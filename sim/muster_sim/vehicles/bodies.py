@@ -19,6 +19,7 @@ from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
 from muster.simulation.bodies.parcels import is_reached_over
+from muster.simulation.vehicles.wire import HEIGHT_M
 from muster_sim import rotations
 from muster_sim.colors import VEHICLE_COLOR
 from muster_sim.scene.scenery import ROBOT, STATIC
@@ -26,7 +27,7 @@ from muster_sim.simulation_setup import VehicleStart
 
 Array = NDArray[np.float64]
 
-DECK_M = 0.45
+DECK_M = HEIGHT_M
 """[m] of the deck above the floor."""
 LOAD_S = 1.0
 """[s] in which a parcel moves from a robot's hands to the deck."""

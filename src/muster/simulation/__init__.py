@@ -8,5 +8,5 @@ A run is a pure function of its seed: everything random comes from generators ma
 nothing else is asked for the time. So thousands of runs can be searched for a violation of
 muster's invariants, and each can be replayed, traced and shrunk.
 
-May import `skills`, `sites` and everything below them.
+May import `skills`, `sites`, `vda5050` and everything below them.
 """

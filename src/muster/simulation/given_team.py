@@ -20,6 +20,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.raft.timing import Timing
 from muster.core.types import WITNESS_REPORT, GroupId, Pose2D, RobotId, RobotProfile
 from muster.execution.skills import SkillFactory, SkillStep
+from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.base import SimulatedBody
 from muster.simulation.bodies.battery import Battery
@@ -74,6 +75,8 @@ class GivenTeam:
     """What moves bodies in a world, in place of `KinematicLegs`."""
     vehicles: Mapping[RobotId, VehicleSetup] = field(default_factory=dict)
     """Vehicles of the configuration that do not start at home, full and as it describes them."""
+    vda5050: Vda5050Entry | None = None
+    """The section of the team file, if the team has vehicles."""
     has_clients: bool = False
     """Robots hand their history to `Surroundings.on_published`. No wait counts as too long (I4 and
     I10), because a client may close the only lane, or stop a robot in a doorway."""
@@ -235,9 +238,12 @@ class GivenTeamRun(TeamRun):
 
     def _add_vehicles(self, config: CoordinatorConfig) -> None:
         site = self.agenda, self.terrain, self.traffic.crowd or Crowd(self.agenda)
-        self.fleet = Fleet(config, self._team.vehicles, *site, self._stream, self.bites)
+        section, world = self._team.vda5050, self._team.world
+        assert section is not None and world is not None, 'vehicles need their section and a world'
+        setups = self._team.vehicles
+        self.fleet = Fleet(config, section, world, setups, *site, self._stream, self.bites)
         self.fleet.held_floor = lambda: self.ledger.floor
-        self.shared.broker = self.fleet.broker
+        self.shared.broker = self.fleet.links
         referee = VehicleReferee(self.agenda, config, self.fleet, self.bites)
         check_traffic = self.referee.on_committed
 

@@ -58,13 +58,15 @@ from muster.core.ledger.history import Archive
 from muster.core.rollout.agent import LadderStatus
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.types import GroupId, Instant, Request, Response, RobotId, StrangerError
+from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import ProcessLink, SimulatedBody
 from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
 from muster.simulation.referees.referee import Referee
-from muster.simulation.vehicles.broker import Broker, Client
+from muster.simulation.vehicles.links import Member, MemberLinks
+from muster.vda5050.codec import Codec
 
 SEARCH_STEPS = 20
 """Of the search for a better plan: enough to find trades in so small a team."""
@@ -88,7 +90,7 @@ class Surroundings:
     sent_bytes: int = 0
     edited_files: int = 0
     """Edits of robots' files that are not undone yet: tasks may wait for that."""
-    broker: Broker | None = None
+    broker: MemberLinks | None = None
     """Of a team with vehicles."""
     on_published: Callable[[RobotId, Effect], None] = lambda robot, effect: None
     """Called with the events, alerts and archived records that clients can read."""
@@ -204,11 +206,12 @@ class SimulatedRobot:
         link = ProcessLink(lambda: self.now().steady, self._lease_remaining_s)
         self.body.process_started(partial(self._from_body, life), link)
         if self.shared.broker is not None:
-            self.shared.broker.attach(
-                Client(
+            self._codec = self.shared.broker.attach(
+                Member(
                     self.name,
                     lambda is_up: self._step(BrokerLinked(is_up)),
                     lambda vehicle, news: self._step(VehicleHeard(vehicle, news)),
+                    lambda alert: self._perform([alert]),
                 )
             )
         self._tick(life)
@@ -221,6 +224,7 @@ class SimulatedRobot:
         self.shared.bites['crashes'] += 1
         self.host = None
         self.is_stalled = False
+        self._codec: Codec | None = None
         self._backlog.clear()
         self._alarm = 0.0
         for disk in self.disks.values():
@@ -405,6 +409,8 @@ class SimulatedRobot:
                     self.body.reroute(effect)
                 case SwitchSite():
                     self.body.switch_site(effect)
+                    if self._codec is not None and isinstance(effect.site.world, World):
+                        self._codec.use_site(effect.site.world, effect.former_names)
                 case Reply(response=response):
                     self.shared.on_response(self.name, response)
                 case Report():

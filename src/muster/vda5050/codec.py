@@ -80,8 +80,8 @@ class Codec:
     def encode(
         self, vehicle: RobotId, command: VehicleCommand, unix_s: float
     ) -> Publication | None:
-        """Write a command. None for a watched vehicle, and for an order whose map id only the
-        vehicle's first state can tell."""
+        """Write a command. None for a watched vehicle, for an instant action that the vehicle
+        lacks, and for an order whose map id only the vehicle's first state can tell."""
         tracker = self._trackers.get(vehicle)
         if tracker is None or not tracker.vehicle.is_commanded:
             return None
@@ -91,15 +91,22 @@ class Codec:
             return self._layout.map_id(node.place, node.pose, entry.maps)
 
         if not isinstance(command, VehicleOrder):
-            name = 'instantActions'
-            fields = instant_fields(command, entry.version, tracker.instant_actions)
+            name, dialect = 'instantActions', tracker.spelling.for_instant(command, unix_s)
+            if not dialect.name_of(command.type):
+                return None
+            fields = instant_fields(command, entry.version, dialect, tracker.instant_actions)
         elif tracker.map_id is None and not all(map(named_map, command.nodes)):
             return None
         else:
             other = tracker.map_id or DEFAULT_MAP
             name = 'order'
             fields = order_fields(
-                command, entry.version, self._layout, lambda node: named_map(node) or other
+                command,
+                entry.version,
+                tracker.spelling.for_order(command),
+                self._layout,
+                lambda node: named_map(node) or other,
+                tracker.off_node_m,
             )
         topic = f'{self._section.topic_of(entry)}/{name}'
         self._headers[topic] += 1

@@ -17,6 +17,7 @@ from msgspec import Meta
 Id = Annotated[str, Meta(max_length=256)]
 Count = Annotated[int, Meta(ge=0, le=2**32 - 1)]
 Amount = Annotated[float, Meta(ge=0, le=1e6)]
+Metres = Annotated[float, Meta(ge=-50, le=50)]
 MOST_NODES = 2000
 
 
@@ -63,6 +64,9 @@ class ActionState(_Part, frozen=True, kw_only=True):
     action_status: Literal[
         'WAITING', 'INITIALIZING', 'RUNNING', 'PAUSED', 'RETRIABLE', 'FINISHED', 'FAILED'
     ]
+    action_type: str | None = None
+    result_description: str | None = None
+    action_result: str | None = None
 
 
 class Reference(_Part, frozen=True, kw_only=True):
@@ -96,6 +100,35 @@ class Safety(_Part, frozen=True, kw_only=True):
     active_emergency_stop: str | None = None
 
 
+class Vertex(_Part, frozen=True, kw_only=True):
+    """[m] from the point whose position the vehicle reports."""
+
+    x: Metres = 0.0
+    y: Metres = 0.0
+
+
+class Dimensions(_Part, frozen=True, kw_only=True):
+    """[m] of a load."""
+
+    length: Amount = 0.0
+    width: Amount = 0.0
+
+
+class Load(_Part, frozen=True, kw_only=True):
+    """One that a vehicle carries, or a kind that it can carry. The reference is its centre."""
+
+    bounding_box_reference: Vertex | None = None
+    load_dimensions: Dimensions | None = None
+
+
+class Velocity(_Part, frozen=True, kw_only=True):
+    """[m/s] and [rad/s]"""
+
+    vx: float | None = None
+    vy: float | None = None
+    omega: float | None = None
+
+
 class Visualization(Message, frozen=True, kw_only=True):
     """A position between two states."""
 
@@ -117,6 +150,9 @@ class State(Visualization, frozen=True, kw_only=True):
     instant_action_states: tuple[ActionState, ...] = ()
     driving: bool
     paused: bool | None = None
+    velocity: Velocity | None = None
+    distance_since_last_node: float | None = None
+    loads: tuple[Load, ...] | None = None
     operating_mode: str
     battery_state: Battery | None = None
     power_supply: Battery | None = None
@@ -147,9 +183,6 @@ class TypeSpecification(_Part, frozen=True, kw_only=True):
     maximum_load_mass: Amount = 0.0
 
 
-Metres = Annotated[float, Meta(ge=-50, le=50)]
-
-
 class PhysicalParameters(_Part, frozen=True, kw_only=True):
     """[m/s] and [m]"""
 
@@ -173,13 +206,6 @@ class ProtocolFeatures(_Part, frozen=True, kw_only=True):
     mobile_robot_actions: tuple[KnownAction, ...] = ()
 
 
-class Vertex(_Part, frozen=True, kw_only=True):
-    """[m] from the point whose position the vehicle reports."""
-
-    x: Metres
-    y: Metres
-
-
 class Envelope(_Part, frozen=True, kw_only=True):
     """An outline of the vehicle, with or without a load."""
 
@@ -193,11 +219,21 @@ class Geometry(_Part, frozen=True, kw_only=True):
     envelopes2d: tuple[Envelope, ...] = ()
 
 
+class LoadSpecification(_Part, frozen=True, kw_only=True):
+    """What a vehicle can carry, and where."""
+
+    load_positions: tuple[str, ...] = ()
+    load_sets: tuple[Load, ...] = ()
+
+
 class Sheet(Message, frozen=True, kw_only=True):
     """A factsheet. Some vehicles send an empty one."""
 
     type_specification: TypeSpecification = TypeSpecification()
     physical_parameters: PhysicalParameters = PhysicalParameters()
     protocol_features: ProtocolFeatures = ProtocolFeatures()
+    agv_protocol_features: ProtocolFeatures = ProtocolFeatures()
+    """As libVDA5050++ names it."""
+    load_specification: LoadSpecification = LoadSpecification()
     agv_geometry: Geometry = Geometry()
     mobile_robot_geometry: Geometry = Geometry()

@@ -11,10 +11,12 @@ from datetime import timezone
 
 from msgspec.structs import replace
 
-from muster.core.types import Pose2D
+from muster.core.types import Pose2D, separation
 from muster.core.vehicles.messages import VehicleState
+from muster.runtime.files.vehicles.dialect import Dialect
 from muster.runtime.files.vehicles.section import VehicleEntry
-from muster.vda5050.layout import Layout
+from muster.vda5050.inference import EdgeHistory, PauseHistory
+from muster.vda5050.layout import OUTSIDE_M, Layout
 from muster.vda5050.messages import (
     MOST_NODES,
     Message,
@@ -25,6 +27,7 @@ from muster.vda5050.messages import (
     Visualization,
 )
 from muster.vda5050.reading import state_of
+from muster.vda5050.spelling import Spelling
 
 CLOCK_SET_BACK_S = 2.0
 """[s] of nothing but older messages in rising order, after which they are taken as the newest."""
@@ -71,6 +74,9 @@ class Tracker:
 
     def __init__(self, vehicle: VehicleEntry) -> None:
         self.vehicle = vehicle
+        self.spelling = Spelling(vehicle.version, vehicle.dialect)
+        self._dialect = vehicle.dialect or Dialect()
+        self._pauses, self._edges = PauseHistory(self._dialect), EdgeHistory()
         self.map_id: str | None = None
         """The map on which it has last reported a position; None until it has reported."""
         self._states, self._positions = Freshness(), Freshness()
@@ -87,6 +93,13 @@ class Tracker:
         """How many its last state lists apart from the order's, as version 3.0 does."""
         return len(self._message.instant_action_states) if self._message is not None else 0
 
+    @property
+    def off_node_m(self) -> float:
+        """[m] that a vehicle without coordinates may have driven from its last node."""
+        state = self._state
+        ends = (separation(state.pose, at) for at in state.edge if state.pose)
+        return max((state.off_node_m or 0.0, *ends))
+
     def reconnected(self) -> None:
         """The vehicle may have restarted with another time on its clock."""
         self._states, self._positions = Freshness(), Freshness()
@@ -96,8 +109,16 @@ class Tracker:
         position = message.agv_position or message.mobile_robot_position
         pose = self._pose(position, message.last_node_id, layout)
         _require_near(message.node_states, layout)
-        state, stamp = state_of(message, pose, ()), _stamp(message)
+        state, stamp = state_of(message, pose, self._dialect.unreliable), _stamp(message)
         self._states.require(message, now)
+        self.spelling.take_answers(state)
+        if state.lacks_pause:
+            state = replace(state, is_paused=self._pauses.is_paused(message, state.is_driving))
+        if position is None:
+            edge = self._edges.stopped_on(message, self._next_edge(message, state, layout))
+            off_m = message.distance_since_last_node
+            off_m = None if off_m is None else min(abs(off_m), OUTSIDE_M)
+            state = replace(state, edge=edge, off_node_m=off_m, lacks_position=True)
         if 0 < self._positions.newest[0] - stamp[0] < CLOCK_SET_BACK_S:
             state = replace(state, pose=self._state.pose)
         if (order := self._order) is not None:
@@ -119,7 +140,7 @@ class Tracker:
             self._positions.require(message, now)
             if 0 < self._states.newest[0] - _stamp(message)[0] < CLOCK_SET_BACK_S:
                 return None  # A state has overtaken it.
-        self._state = replace(self._state, pose=pose)
+        self._state = replace(self._state, pose=pose, edge=(), off_node_m=None)
         return self._with_base(layout)
 
     def take_order(self, order: Order, layout: Layout, now: float) -> VehicleState | None:
@@ -141,16 +162,27 @@ class Tracker:
         lacks_nodes = False
         before = self._message.last_node_id if self._message is not None else ''
         for node in self._released():
-            at = node.node_position
-            level = layout.level_of(at.map_id, self.vehicle.maps, node.node_id) if at else None
-            if at is not None and level is not None:
-                pose: Pose2D | None = Pose2D(at.x, at.y, 0.0, level)
-            else:
-                pose = layout.pose_of(node.node_id)
+            pose = self._pose_of_node(node, layout)
             base += layout.bends(before, node.node_id)
             base += [pose] if pose is not None else []
             before, lacks_nodes = node.node_id, lacks_nodes or pose is None
         return replace(self._state, base=tuple(base), lacks_nodes=lacks_nodes)
+
+    def _pose_of_node(self, node: Node, layout: Layout) -> Pose2D | None:
+        """A typed bridge writes a missing position as the origin of a map without a name."""
+        at = node.node_position
+        if at is not None and (at.x or at.y or at.map_id):
+            level = layout.level_of(at.map_id, self.vehicle.maps, node.node_id)
+            if level is not None:
+                return Pose2D(at.x, at.y, 0.0, level)
+        return layout.pose_of(node.node_id)
+
+    def _next_edge(self, message: State, state: VehicleState, layout: Layout) -> list[Pose2D]:
+        """The line from the last node to the next, if that is released."""
+        ahead = (x for x in message.node_states if x.sequence_id > state.last_sequence)
+        node = next(ahead, None) if state.nodes_left else None
+        end = self._pose_of_node(node, layout) if node is not None and node.released else None
+        return [*layout.bends(message.last_node_id, node.node_id), end] if node and end else []
 
     def _released(self) -> Iterator[Node]:
         """The released nodes ahead: those of the state, then those of an order that it lacks."""
@@ -158,7 +190,7 @@ class Tracker:
         is_same = order is not None and order.order_id == state.order_id
         ordered = {one.sequence_id: one for one in order.nodes} if order and is_same else {}
         last = state.last_sequence
-        for node in self._message.node_states if self._message is not None else ():
+        for node in self._message.node_states if self._message and state.nodes_left else ():
             if node.released:
                 last = node.sequence_id
                 yield node if node.node_position else ordered.get(node.sequence_id, node)

@@ -11,6 +11,7 @@ from itertools import pairwise
 from typing import Any
 
 import msgspec
+from msgspec.structs import replace
 
 from muster.core.vehicles.messages import (
     AT_NODE_M,
@@ -19,6 +20,7 @@ from muster.core.vehicles.messages import (
     OrderNode,
     VehicleOrder,
 )
+from muster.runtime.files.vehicles.dialect import Dialect
 from muster.vda5050.layout import Layout
 
 Json = dict[str, Any]
@@ -26,9 +28,21 @@ MOST_KEPT = 10
 
 
 def order_fields(
-    order: VehicleOrder, version: str, layout: Layout, map_of: Callable[[OrderNode], str]
+    order: VehicleOrder,
+    version: str,
+    dialect: Dialect,
+    layout: Layout,
+    map_of: Callable[[OrderNode], str],
+    off_node_m: float = 0.0,
 ) -> Json:
-    """The body of an order. An update's first node has the id that it had before."""
+    """The body of an order. An update's first node has the id that it had before.
+
+    Parameters
+    ----------
+    off_node_m : [m] that the vehicle may be from the first node of a new order.
+    """
+    if not (dialect.horizon or order.nodes[-1].is_released):
+        order = replace(order, nodes=tuple(x for x in order.nodes if x.is_released), action=None)
 
     def node_id(node: OrderNode) -> str:
         return layout.node_id(node.place) if node.place else f'{order.id}-start'
@@ -42,7 +56,8 @@ def order_fields(
                 'x': node.pose.x,
                 'y': node.pose.y,
                 'mapId': map_of(node),
-                **_deviation(version),
+                **_deviation(version, dialect, AT_NODE_M + off_node_m * (not node.sequence)),
+                **(_any_turn(node) if dialect.theta == 'always' else {}),
             },
             'actions': [],
         }
@@ -50,7 +65,8 @@ def order_fields(
     ]
     if order.action is not None:
         nodes[-1]['nodePosition']['theta'] = math.remainder(order.nodes[-1].pose.yaw, math.tau)
-        nodes[-1]['actions'] = [_action(order.action, version)]
+        nodes[-1]['nodePosition'].pop('allowedDeviationTheta', None)
+        nodes[-1]['actions'] = [_action(order.action, version, dialect)]
     edges = []
     for a, b in pairwise(order.nodes):
         edge: Json = {
@@ -67,34 +83,40 @@ def order_fields(
     return {'orderId': order.id, 'orderUpdateId': order.update, 'nodes': nodes, 'edges': edges}
 
 
-def instant_fields(action: InstantAction, version: str, kept: int = 0) -> Json:
-    """The body of an instant action. It blocks nothing, so that no later one waits for it.
+def instant_fields(action: InstantAction, version: str, dialect: Dialect, kept: int = 0) -> Json:
+    """The body of an instant action.
 
     A vehicle of 3.0 keeps the states of instant actions until it is told to clear them. `kept`
     says how many it has.
     """
-    fields = {'actionId': action.id, 'actionType': action.type, 'blockingType': 'NONE'}
-    if version == '3.0':
-        clear = fields | {'actionId': f'{action.id}-clear', 'actionType': 'clearInstantActions'}
-        return {'actions': [clear, fields] if kept >= MOST_KEPT else [fields]}
-    if version == '2.0':
-        fields['actionName'] = action.type  # The schema of 2.0 differs from its text.
-    # The schemas of 2.x name the list `actions`, but many vehicles read `instantActions`.
-    return {'actions': [fields], 'instantActions': [fields]}
+    name, blocking = dialect.name_of(action.type), dialect.blocking.get(action.type, 'NONE')
+    listed = [{'actionId': action.id, 'actionType': name, 'blockingType': blocking}]
+    if version == '3.0' and kept >= MOST_KEPT:
+        clear = {'actionId': f'{action.id}-clear', 'actionType': 'clearInstantActions'}
+        listed.insert(0, clear | {'blockingType': 'NONE'})
+    if version == '2.0' and dialect.schema_keys:
+        listed[0]['actionName'] = name  # The schema of 2.0 differs from its text.
+    both = dialect.instant_key == 'both'
+    return dict.fromkeys(('actions', 'instantActions') if both else (dialect.instant_key,), listed)
 
 
-def _deviation(version: str) -> Json:
+def _deviation(version: str, dialect: Dialect, metres: float) -> Json:
     if version == '3.0':
-        return {'allowedDeviationXY': {'a': AT_NODE_M, 'b': AT_NODE_M, 'theta': 0.0}}
+        return {'allowedDeviationXY': {'a': metres, 'b': metres, 'theta': 0.0}}
     # The schema of 2.0 spells it with a small y, and its text with a capital.
-    keys = ('allowedDeviationXY', *(['allowedDeviationXy'] if version == '2.0' else []))
-    return dict.fromkeys(keys, AT_NODE_M)
+    has_both = version == '2.0' and dialect.schema_keys
+    return dict.fromkeys(('allowedDeviationXY', *['allowedDeviationXy'] * has_both), metres)
 
 
-def _action(action: Action, version: str) -> Json:
+def _any_turn(node: OrderNode) -> Json:
+    """An orientation that the vehicle need not turn to."""
+    return {'theta': math.remainder(node.pose.yaw, math.tau), 'allowedDeviationTheta': 3.14159}
+
+
+def _action(action: Action, version: str, dialect: Dialect) -> Json:
     given = msgspec.json.decode(action.parameters or '{}', type=dict[str, msgspec.Raw])
     parameters = [
-        {'key': key, 'value': _value(value, version)}
+        {'key': key, 'value': _value(value, version, dialect.text_parameters)}
         for key, value in given.items()
         if bytes(value) != b'null'  # No version has null values.
     ]
@@ -106,7 +128,8 @@ def _action(action: Action, version: str) -> Json:
     }
 
 
-def _value(value: msgspec.Raw, version: str) -> object:
+def _value(value: msgspec.Raw, version: str, only_text: bool) -> object:
     """A value stays as it was written. Version 2.0 has no objects, and gets their JSON text."""
-    is_text = version == '2.0' and bytes(value).startswith(b'{')
+    first = bytes(value)[:1]
+    is_text = first != b'"' if only_text else version == '2.0' and first == b'{'
     return bytes(value).decode() if is_text else value

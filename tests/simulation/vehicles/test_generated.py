@@ -16,7 +16,7 @@ from muster.cli.commands.simulate import simulate
 from muster.core.types import Stop, Submit, TaskSpec, separation
 from muster.simulation.floors.run import shrink_case
 from muster.simulation.vehicles import faults
-from muster.simulation.vehicles.run import draw_case, run_case
+from muster.simulation.vehicles.run import draw_case, draw_plain_case, run_case
 from muster.sites.world_checks import check_world
 
 from .yard import Yard
@@ -108,10 +108,10 @@ def test_robots_and_vehicles_do_their_work_under_faults(breadth):
 
 @pytest.mark.slow
 def test_a_vehicle_does_not_make_room_for_one_robot_where_another_stands():
-    assert run_case(draw_case(48, None, 120.0)).violation == ''
+    assert run_case(draw_plain_case(48, None, 120.0)).violation == ''
 
 
 @pytest.mark.slow
 def test_a_vehicle_stays_aside_until_the_robot_on_its_goal_has_come_out():
     """Two more robots wait for that goal, beside the vehicle's way."""
-    assert run_case(draw_case(22, None, 120.0)).violation == ''
+    assert run_case(draw_plain_case(22, None, 120.0)).violation == ''

@@ -30,26 +30,26 @@ def assert_found(yard: Yard, invariant: str, words: str) -> None:
 
 
 def repeat_first_order(yard: Yard, at: float) -> None:
-    orders, note = [], yard.broker.on_published
+    orders, note = [], yard.fleet.links.on_published
 
     def published(sender, vehicle, command) -> None:
         note(sender, vehicle, command)
         orders.extend([command] if isinstance(command, VehicleOrder) else [])
 
-    yard.broker.on_published = published
-    yard.agenda.at(at, lambda: yard.broker.command('robot_1', 'cart', replace(orders[0])))
+    yard.fleet.links.on_published = published
+    yard.agenda.at(at, lambda: yard.fleet.links.command('robot_1', 'cart', replace(orders[0])))
 
 
 def test_an_order_that_is_not_committed() -> None:
     yard = Yard(robots=1, seconds=5.0)
-    yard.agenda.at(2.0, lambda: yard.broker.command('robot_1', 'cart', TO_N))
+    yard.agenda.at(2.0, lambda: yard.fleet.links.command('robot_1', 'cart', TO_N))
     assert_found(yard, 'I14', 'not committed')
 
 
 def test_a_command_for_a_watched_vehicle() -> None:
     yard = Yard({'tug': {'home': 'nw', 'control': 'watch'}}, robots=1, seconds=5.0)
     pause = InstantAction('a', 'startPause')
-    yard.agenda.at(2.0, lambda: yard.broker.command('robot_1', 'tug', pause))
+    yard.agenda.at(2.0, lambda: yard.fleet.links.command('robot_1', 'tug', pause))
     assert_found(yard, 'I14', 'only watches')
 
 
@@ -107,7 +107,7 @@ def test_a_contact_depends_on_the_radius_of_the_vehicle(radius_m: float, invaria
 
 def test_a_vehicle_that_waits_for_ever() -> None:
     yard = Yard(robots=1, seconds=160.0)
-    yard.broker.report = lambda vehicle, news: None
+    yard.broker.publish = lambda *_: None
     waiting = replace(TO_N, nodes=(TO_N.nodes[0], replace(TO_N.nodes[1], is_released=False)))
     yard.agenda.at(1.0, lambda: yard.vehicles['cart'].take(waiting))
     assert_found(yard, 'I10', 'cart')

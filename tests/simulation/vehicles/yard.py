@@ -93,6 +93,7 @@ class Yard(GivenTeamRun):
             skills=self.SKILLS,
             has_neighbours=has_neighbours,
             vehicles=setups or {},
+            vda5050=team.vda5050,
         )
         super().__init__(given, seed, seconds, faults)
         assert self.fleet is not None

@@ -160,7 +160,8 @@ class TrafficController:
             (at, *ahead), known = graph.line(request.held), walker.shapes
             self._note_floor(walker)
             beyond_m = (geometry.to_line(at, line) - room_m for line, room_m in known)
-            if not ahead and min(beyond_m, default=math.inf) + walker.extra_m > 0.0:
+            may_be_off = not ahead or (walker.is_vehicle and bool(known))
+            if may_be_off and min(beyond_m, default=math.inf) + walker.extra_m > 0.0:
                 self._recall_around(walker)  # It has been pushed, carried or switched on there.
         doubt = request.doubt
         if doubt is not None and doubt.needs_operator:

@@ -47,6 +47,9 @@ def pause_robot(state: LedgerState, command: PauseRobot) -> Applied:
         if not (state.is_of_units or robot in state.members or state.commands_vehicle(robot)):
             return reject(state, command.request_id, no_such_robot(robot))
         paused.add(robot)
+    elif robot not in paused and robot in state.vehicles and state.vehicles[robot].load:
+        record = state.vehicles[robot]  # An operator has unloaded it by hand.
+        state.vehicles[robot] = replace(record, revision=record.revision + 1, load=None)
     elif robot not in paused:
         reason = f'{robot[:64]} is not paused; `muster resume` without a robot resumes the team'
         return reject(state, command.request_id, reason)

@@ -54,6 +54,8 @@ class Feature(enum.IntFlag):
     """With several squads: `DismissRobot`, `NoteDepartures`, and tasks for vehicles."""
     QUEUES = enum.auto()
     """`ReserveResources.deadline_s` and `Cargo.at`."""
+    LOADS = enum.auto()
+    """`VehicleRecord.load`, which `PauseRobot` clears."""
 
 
 _ALL = sum(Feature)

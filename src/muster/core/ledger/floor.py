@@ -49,8 +49,8 @@ def clear_floor(state: LedgerState, command: ClearFloor) -> Applied:
         return reject(state, command.request_id, _holds_no_floor(state, command.robot))
     cleared, released = Change('floor_cleared', robot=command.robot), []
     if (record := state.vehicles.get(command.robot)) is not None:
-        revision = record.revision + 1
-        state.vehicles[command.robot] = replace(record, revision=revision, order=None, work=None)
+        record = replace(record, revision=record.revision + 1, order=None, work=None, load=None)
+        state.vehicles[command.robot] = record
         reason = f'an operator has taken {command.robot} off the floor'
         released = list(release_all(state, command.robot, reason, command.at))
     accepted = accept(state, command.request_id, '', cleared)

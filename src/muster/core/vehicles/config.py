@@ -27,6 +27,14 @@ class VehicleConfig:
     """[m/s] at most."""
     radius_m: float | None = None
     """Of a circle around the vehicle and its load, about the point whose position it reports."""
+    stray_m: float = 0.6
+    """[m] from its base at which a vehicle is stopped."""
+    most_loads: int | None = None
+    """How many loads it can carry at once."""
+    takes_updates: bool = True
+    """If not, each release is an order of its own, which is sent when the last has ended."""
+    stops_charging: bool = True
+    """It has the action `stopCharging`."""
     actions: Mapping[str, str] | None = None
     """The vehicle's action type for each kind of task that it does, apart from `go_to`."""
     home: str = ''

@@ -39,6 +39,13 @@ class VehicleError(msgspec.Struct, frozen=True, omit_defaults=True):
     """It has refused an order or an update."""
     order_id: str = ''
     """The order that the error refers to, if it names one."""
+    action_id: str = ''
+    ends_order: bool = False
+    """The vehicle cannot go on with its order, but can take another."""
+
+    @property
+    def words(self) -> str:
+        return self.description or self.kind
 
 
 class VehicleState(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, tag='state'):
@@ -70,6 +77,20 @@ class VehicleState(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """The position of a released node is not known, so `base` is incomplete."""
     is_inferred: bool = False
     """Its last report with another system's new order. This is no sign of life."""
+    failures: dict[str, str] = {}
+    """By action id, its words for the actions that have failed."""
+    loads: int | None = None
+    """How many it carries; None if it does not tell."""
+    load_radius_m: float = 0.0
+    """Of a circle around the loads whose size it states, about its position."""
+    lacks_position: bool = False
+    """It reports only nodes."""
+    off_node_m: float | None = None
+    """[m] that it has then driven since its last node, if it tells."""
+    edge: tuple[Pose2D, ...] = ()
+    """It reports only nodes, and stands somewhere on the line from its pose along these."""
+    lacks_pause: bool = False
+    """It does not say whether it is paused, so `is_paused` follows from its finished actions."""
 
 
 class Factsheet(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, tag='factsheet'):
@@ -81,6 +102,9 @@ class Factsheet(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, t
     payload_kg: float = 0.0
     actions: tuple[str, ...] = ()
     """The action types that it can do at a node."""
+    lacks_outline: bool = False
+    """`radius_m` allows for a reported point anywhere along its length."""
+    most_loads: int = 0
 
 
 class Connection(msgspec.Struct, frozen=True, tag='connection'):
@@ -108,7 +132,8 @@ class OrderNode(msgspec.Struct, frozen=True, array_like=True):
     """Empty for the first node of an order that begins between places, where the vehicle is."""
     sequence: int
     pose: Pose2D
-    """Its yaw is to be obeyed only at the node that has the order's action."""
+    """Its yaw is to be obeyed at the node that has the order's action. Elsewhere it is that of
+    the edge."""
     is_released: bool
     speed: float = 0.0
     """[m/s] at most on the edge; 0: no limit."""

@@ -6,19 +6,29 @@
 from __future__ import annotations
 
 import enum
+import math
 from collections.abc import Sequence
 
 from msgspec.structs import replace
 
-from muster.core.types import Pose2D
-from muster.core.vehicles.lanes import VehicleLanes
-from muster.core.vehicles.messages import Action, ActionStatus, OrderNode, VehicleState
+from muster.core.types import Pose2D, separation
+from muster.core.vehicles.lanes import ON_LANE_M, VehicleLanes
+from muster.core.vehicles.messages import (
+    AT_NODE_M,
+    Action,
+    ActionStatus,
+    OrderNode,
+    VehicleOrder,
+    VehicleState,
+)
 from muster.core.vehicles.records import Release, VehicleRecord
 
 MOST_HORIZON = 64
 """Nodes of a route beyond the base that a vehicle is told."""
 ANSWER_S = 3.0
 """[s] for which a vehicle may fail to show what it was sent, before that means anything."""
+MOVED_M, TURNED = 0.15, 0.3
+"""[m] and [rad] by which a reported pose must change to count as motion."""
 
 
 class Standing(enum.Enum):
@@ -61,11 +71,15 @@ def standing_of(order: Release, state: VehicleState, was_shown: bool, waited_s: 
         if is_gone or is_cancelled:
             return Standing.DROPPED
     else:
-        status, is_shown = status_of(order, state), state.update == order.update
+        status, is_shown = status_of(order, state), shows(state, order.message)
         has_ended = not (state.nodes_left or state.is_driving or status is ActionStatus.RUNNING)
         is_there = order.is_complete and state.last_sequence == order.nodes[-1].sequence
         has_acted = order.action is None or status in (ActionStatus.FINISHED, ActionStatus.FAILED)
-        if has_ended and is_shown and is_there and has_acted:
+        if (
+            has_ended
+            and is_shown
+            and ((is_there and has_acted) or status is ActionStatus.FINISHED)
+        ):
             return Standing.ARRIVED
         is_cancelled = order.is_cancelled and (
             waited_s >= ANSWER_S or cancel_id(order.id) in state.actions
@@ -78,16 +92,42 @@ def standing_of(order: Release, state: VehicleState, was_shown: bool, waited_s: 
     return Standing.REFUSED if is_refused else Standing.UNSEEN
 
 
+def shows(state: VehicleState, order: VehicleOrder) -> bool:
+    """Whether a vehicle has an update, or has got so far without it that it must not be sent
+    again. A vehicle that takes no updates would begin anew, and repeat the action."""
+    if state.order_id != order.id:
+        return False
+    end = order.nodes[-1]
+    is_there = end.is_released and len(order.nodes) > 1 and state.last_sequence == end.sequence
+    is_there &= state.pose is not None and separation(state.pose, end.pose) <= ON_LANE_M
+    return state.update >= order.update or is_there or has_begun(state, order.action)
+
+
+def has_begun(state: VehicleState, action: Action | None) -> bool:
+    """Whether a vehicle does an action or has done it, even one that was not released."""
+    status = state.actions.get(action.id) if action is not None else None
+    return status in (ActionStatus.RUNNING, ActionStatus.FINISHED)
+
+
+def has_moved(before: Pose2D | None, pose: Pose2D | None) -> bool:
+    """Whether two reported poses differ by more than noise."""
+    if before is None or pose is None:
+        return before != pose
+    turn = math.remainder(pose.yaw - before.yaw, math.tau)
+    return separation(before, pose) > MOVED_M or abs(turn) > TURNED
+
+
 def status_of(order: Release, state: VehicleState) -> ActionStatus | None:
-    """Of the order's action; None if that is not released, or the vehicle does not show it."""
-    action = order.released_action
+    """Of the order's action; None if the vehicle does not show it, or it is not due."""
+    action = order.action if has_begun(state, order.action) else order.released_action
     return state.actions.get(action.id) if action and state.order_id == order.id else None
 
 
 def refusal_of(order: Release, state: VehicleState) -> str:
     """The vehicle's words for refusing an order; empty if it has none."""
-    errors = (one for one in state.errors if one.is_refusal and one.order_id in ('', order.id))
-    return next((one.description or one.kind for one in errors), '')
+    named = [one for one in state.errors if one.order_id == order.id]
+    errors = named or [x for x in state.errors if x.is_refusal and not (x.order_id or x.action_id)]
+    return errors[-1].words if errors else ''
 
 
 def cancel_id(order_id: str) -> str:
@@ -99,6 +139,31 @@ def ahead_of(order: Release, state: VehicleState) -> tuple[OrderNode, ...]:
     """The base from the last node that the vehicle is known to have reached."""
     reached = state.last_sequence if state.order_id == order.id else 0
     return tuple(one for one in order.base if one.sequence >= reached) or order.base[-1:]
+
+
+def with_edge(state: VehicleState, order: Release | None) -> VehicleState:
+    """A state, with the edge on which a vehicle without coordinates has stopped. The order tells
+    it to a member that has not seen the vehicle set out. If nothing does, the vehicle is lost."""
+    if not state.lacks_position or state.edge or state.base or state.pose is None:
+        return state
+    is_off = (state.off_node_m or 0.0) > AT_NODE_M
+    if state.off_node_m is None and order is not None and state.order_id == order.id:
+        is_off = not state.nodes_left and state.last_sequence < order.base[-1].sequence
+    nodes = ahead_of(order, state) if is_off and order is not None else ()
+    for index, node in enumerate(nodes[:-1]):
+        if node.sequence % 2 == 0 and separation(node.pose, state.pose) <= AT_NODE_M:
+            edge = (x.pose for x in nodes[index + 1 :] if x.sequence <= node.sequence + 2)
+            return replace(state, edge=tuple(edge))
+    return replace(state, pose=None) if is_off else state
+
+
+def overrun(order: Release, state: VehicleState) -> tuple[Pose2D, ...]:
+    """The node of the horizon to which a vehicle drives that has gone beyond its base."""
+    end = order.base[-1]
+    if state.order_id != order.id or state.last_sequence < end.sequence or state.pose is None:
+        return ()
+    ahead = [one.pose for one in order.nodes if one.sequence > state.last_sequence]
+    return tuple(ahead[:1]) if separation(state.pose, end.pose) > ON_LANE_M else ()
 
 
 def first_release(record: VehicleRecord, state: VehicleState, place: str, at: Pose2D) -> Release:
@@ -133,6 +198,8 @@ def extended(
         limits = (lanes.speed_limit(before.pose, pose), before.speed * (before.sequence % 2))
         edge, speed = before.sequence | 1, min(filter(None, limits), default=0.0)
         sequence = edge if place in lanes.bends else edge + 1
+        if not (action and index == len(route) - 1):
+            pose = replace(pose, yaw=math.atan2(pose.y - before.pose.y, pose.x - before.pose.x))
         nodes.append(OrderNode(place, sequence, pose, index < released, speed))
     is_whole = len(told) == len(route)
     # A horizon may be replaced, so the id names the node: no action of another has the same.

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection, Mapping
 
 from msgspec.structs import replace
@@ -32,6 +33,7 @@ def described(
     factsheet: Factsheet | None,
     needs: Mapping[str, Collection[str]],
     epoch: int = 0,
+    load_radius_m: float | None = None,
 ) -> VehicleRecord:
     """A vehicle's record as it should be. Without a factsheet, what an earlier one said stays.
 
@@ -39,13 +41,14 @@ def described(
     ----------
     needs : the capabilities that each of the team's skills requires. A vehicle has those of the
         skills that it does.
+    load_radius_m : of what it reports that it carries; None while it is not heard.
     """
     known = record or VehicleRecord(epoch=epoch, radius_m=RADIUS_M, speed=SPEED)
     sheet = factsheet or Factsheet()
-    radius_m = config.radius_m or min(sheet.radius_m, MOST_RADIUS_M) or known.radius_m
+    known = _sized(known, config, sheet, load_radius_m)
     speed = config.speed or sheet.speed or known.speed
     if not config.is_commanded:
-        return replace(known, profile=None, radius_m=radius_m, speed=speed, actions={})
+        return replace(known, profile=None, speed=speed, actions={})
     is_kept = factsheet is None and config.actions is None and known.profile is not None
     actions = known.actions if is_kept else actions_of(config, factsheet, needs)
     required = (name for kind in kinds_of(actions) for name in needs.get(kind, ()))
@@ -55,4 +58,24 @@ def described(
         quantities=({PAYLOAD: payload} if payload else {}) | dict(config.quantities),
         motion={'speed': MEAN_OVER_TOP * speed, 'battery_j': ENDLESS_J, 'battery_reserve': 0.0},
     )
-    return replace(known, profile=profile, radius_m=radius_m, speed=speed, actions=actions)
+    return replace(known, profile=profile, speed=speed, actions=actions)
+
+
+def _sized(
+    known: VehicleRecord, config: VehicleConfig, sheet: Factsheet, load_radius_m: float | None
+) -> VehicleRecord:
+    stated_m = config.radius_m or min(sheet.radius_m, MOST_RADIUS_M)
+    empty_m = stated_m or known.empty_radius_m or known.radius_m
+    if load_radius_m is None:
+        loaded_m = known.radius_m if known.empty_radius_m else 0.0
+    else:  # In steps, so that a size that is measured does not change the record all the time.
+        loaded_m = math.ceil(10 * min(load_radius_m, MOST_RADIUS_M) - 1e-9) / 10
+        loaded_m = loaded_m if load_radius_m > empty_m else 0.0
+    is_guessed = sheet.lacks_outline if stated_m else known.is_size_guessed or empty_m == RADIUS_M
+    return replace(
+        known,
+        radius_m=max(empty_m, loaded_m),
+        empty_radius_m=empty_m if loaded_m > empty_m else 0.0,
+        is_size_guessed=is_guessed and not config.radius_m,
+        most_loads=config.most_loads or sheet.most_loads or known.most_loads,
+    )

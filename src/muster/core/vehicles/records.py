@@ -68,6 +68,15 @@ class Work(msgspec.Struct, frozen=True, omit_defaults=True):
     """False if nobody knows whether the failed action was done."""
 
 
+class Load(msgspec.Struct, frozen=True, omit_defaults=True):
+    """What a vehicle has picked up for a task, and not dropped yet."""
+
+    task_id: TaskId
+    legs: tuple[str, ...] = ()
+    """The legs up to the pick, which another attempt need not repeat. Empty if nobody knows
+    whether the pick was done."""
+
+
 class Halt(enum.IntEnum):
     """Whether the team has paused a vehicle. It ends no pause that others began."""
 
@@ -86,6 +95,12 @@ class VehicleRecord(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=Tru
     profile: RobotProfile | None = None
     """None for a vehicle that is only watched."""
     radius_m: float
+    """With its present load."""
+    empty_radius_m: float = 0.0
+    """Without that; 0 if it is the same."""
+    is_size_guessed: bool = False
+    """Neither the team file nor an outline in its factsheet has stated its size."""
+    most_loads: int = 1
     speed: float
     """[m/s] at most."""
     actions: dict[str, str] = {}
@@ -95,7 +110,12 @@ class VehicleRecord(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=Tru
     order: Release | None = None
     work: Work | None = None
     is_stopped: bool = False
-    """By an operator's emergency stop."""
+    """By an emergency stop, which an operator releases."""
+    stop_reason: str = ''
+    """Why the team has made that stop; empty for an operator's."""
+    load: Load | None = None
+    is_full: bool = False
+    """It had no room for another load when it last had no work."""
     halt: Halt = Halt.NONE
 
     def order_id(self, number: int) -> str:

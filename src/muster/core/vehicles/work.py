@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import NamedTuple
 
 from muster.core.missions import CHARGE, DROP, GO_TO, PICK, needs_hands
@@ -102,6 +102,11 @@ def _legs_of_step(
         yield Leg(index, kind, places[-1] if places else '', actions.get(kind, ''), parameters)
     else:
         raise CannotDoError(f'is a vehicle, and needs two stops for {kind!r}')
+
+
+def names_of(legs: Iterable[Leg]) -> tuple[str, ...]:
+    """Legs as the ledger keeps them with a load."""
+    return tuple(f'{one.kind} {one.place}' for one in legs)
 
 
 def is_loaded(done: Collection[Leg]) -> bool:

@@ -37,6 +37,7 @@ from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import RunResult
+from muster.simulation.vehicles.fleet import VehicleSetup
 
 RUN = 'rehearsal'
 """What request ids begin with."""
@@ -76,6 +77,7 @@ class Rehearsal:
     has_clients : programs will use `link`, and may ask for any work.
     skills : in addition to the installed ones.
     start_s : [s] since 1970, in place of the scenario's `date`.
+    vehicles : those that are not as the team file describes them.
     """
 
     def __init__(
@@ -87,6 +89,7 @@ class Rehearsal:
         has_clients: bool = False,
         skills: Mapping[str, SkillFactory] | None = None,
         start_s: float | None = None,
+        vehicles: Mapping[str, VehicleSetup] | None = None,
     ) -> None:
         if slows_heartbeats:
             stage = replace(stage, team=with_slow_heartbeats(stage.team))
@@ -120,6 +123,8 @@ class Rehearsal:
                 for name, body in stage.scenario.bodies.items()
             },
             spare_parcels=spare,
+            vehicles=vehicles or {},
+            vda5050=stage.team.vda5050,
             has_clients=has_clients,
             start_s=date if start_s is None else start_s,
         )

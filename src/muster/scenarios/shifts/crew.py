@@ -38,6 +38,8 @@ class Crew:
         self.spills: dict[str, dict[str, Any]] = {}
         """The areas that they have drawn and not yet removed."""
         self.in_workshop: set[RobotId] = set()
+        self.vehicle_repairs: list[tuple[RobotId, Callable[[], None]]] = []
+        """What ends each lasting trouble of a vehicle."""
         self.busy = 0
         """Requests that are under way."""
         self._rehearsal, self._link, self._stage = rehearsal, rehearsal.link, stage
@@ -85,6 +87,16 @@ class Crew:
             one.body.battery.lose(-1.0)
         one.is_away = False
         one.boot()
+
+    def see_to(self, vehicle: RobotId, unloads: bool) -> None:
+        """End a vehicle's lasting troubles, and perhaps take its load off."""
+        assert self._run.fleet is not None
+        for repair in [one for one in self.vehicle_repairs if one[0] == vehicle]:
+            self.vehicle_repairs.remove(repair)
+            repair[1]()
+        if unloads:
+            self._run.bites['vehicles unloaded by hand'] += 1
+            self._run.fleet.vehicles[vehicle].loads = 0
 
     def take_away(self, robot: RobotId, back_after_s: float) -> None:
         """Switch a robot off, carry it off the floor, and bring it back repaired."""

@@ -21,7 +21,9 @@ from muster.scenarios.shifts.shift import Event, Happening, Shift
 from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.floors.generator import Site
 from muster.simulation.floors.rule_generator import equipment, with_rules
-from muster.simulation.vehicles.generator import LEVEL, draw_mixed_site, home_of
+from muster.simulation.vehicles import faults
+from muster.simulation.vehicles.fleet import VehicleSetup
+from muster.simulation.vehicles.generator import LEVEL, draw_mixed_site, home_of, with_habits
 
 FEATURES = (
     *('absent member', 'witness', 'neighbours', 'pose error', 'sizes', 'charging', 'learning'),
@@ -70,6 +72,11 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
     team = _team(stream('team'), seed, site, count, features, 1 + has_squads)
     work = _Work(stream('work'), site, team, features)
     events = [*work.orders(seconds), *_troubles(stream('trouble'), work, seconds)]
+    vehicles = {}
+    if 'vehicles' in features:
+        vehicles[CART], dialect = with_habits(stream('habits'), VehicleSetup())
+        team['vda5050']['vehicles'][0]['dialect'] = dialect
+        events += _vehicle_faults(stream('vehicle faults'), seconds)
     names = [one['name'] for one in team['robots']]
     is_one_off = 'absent member' in features and count > 2 + 3 * has_squads
     return Shift(
@@ -84,6 +91,7 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
             **({'pose_error_m': 0.05, 'pose_lag_s': 0.1} if 'pose error' in features else {}),
         },
         switched_off=tuple(stream('off').sample(names, int(is_one_off))),
+        vehicles=vehicles,
         operator_s=stream('operator').choice(OPERATOR_S),
     )
 
@@ -209,6 +217,20 @@ class _Work:
                 deadline_is_soft=bool(deadline_s),
             )
         return spec
+
+
+def _vehicle_faults(rng: random.Random, seconds: float) -> Iterator[Event]:
+    """A trouble without an end lasts until the operator comes."""
+    for _ in range(rng.randint(0, 2)):
+        at, lasts_s = round(rng.uniform(2.0, seconds), 1), rng.choice((4.0, 25.0))
+        kind = rng.choice((*faults.ORDER_TROUBLES, faults.FATAL_ERROR, faults.OWN_ESTOP))
+        drawn: tuple[faults.FleetFault, ...] = (
+            faults.BrokerOutage(at, lasts_s),
+            faults.BrokerCut(at, lasts_s, (CART,)),
+            faults.VehicleTrouble(at, lasts_s, CART, kind),
+            faults.VehicleTrouble(at, 0.0, CART, kind),
+        )
+        yield Event(at, Happening.VEHICLE_FAULT, msgspec.to_builtins(rng.choice(drawn)))
 
 
 def _troubles(rng: random.Random, work: _Work, seconds: float) -> Iterator[Event]:

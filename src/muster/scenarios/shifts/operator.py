@@ -56,6 +56,8 @@ class Operator:
             for name in self._run.robots:
                 if name in words and name not in carried:
                     self._crew.repair(name)
+            for name in sorted(words & self._run.ledger.vehicles.keys()):
+                self._crew.see_to(name, unloads=code == 'vehicle_loaded')
             for area in sorted(words & self._crew.spills.keys()):
                 self._crew.wipe_up(area)
             for remedy in remedies:

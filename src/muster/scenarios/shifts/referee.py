@@ -38,7 +38,14 @@ STALE_S = 20.0
 STRIDE_M, PASSES = 0.7, 4
 AROUND_M = 2.5
 """[m] from a robot that cannot move within which no lane counts as free."""
-NEVER_TRUE = ('files_differ', 'other_constants', 'two_teams', 'floor_unprotected')
+NEVER_TRUE = (
+    'files_differ',
+    'other_constants',
+    'two_teams',
+    'floor_unprotected',
+    'vehicle_message_dropped',
+    'vehicle_size_unknown',
+)
 """Alerts for which no shift gives a cause."""
 ABOUT_ROBOTS = ('floor_blocked', 'robot_down', 'robot_stuck')
 

@@ -36,6 +36,7 @@ from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.crew import results_of
 from muster.simulation.run import RunResult
 from muster.simulation.shrink import promise_of, shrink_schedule
+from muster.simulation.vehicles.faults import FleetFault, VehicleTrouble
 from muster.sites.writing import world_text
 
 DRAIN_S = 1200.0
@@ -63,7 +64,12 @@ class ShiftRun:
             file = Path(folder, 'team.yaml')
             stage = Stage(scenario, file, team, file, world)
             self._rehearsal = Rehearsal(
-                stage, shift.seed, supplies_parcels=True, has_clients=True, start_s=NODE_TIME_S
+                stage,
+                shift.seed,
+                supplies_parcels=True,
+                has_clients=True,
+                start_s=NODE_TIME_S,
+                vehicles=shift.vehicles,
             )
         assert self._rehearsal.link is not None
         link = self._link = self._rehearsal.link
@@ -146,9 +152,20 @@ class ShiftRun:
                 for robot in [one for one in team.robots.values() if one.is_up]:
                     robot.crash()
                     team.agenda.after(arguments['seconds'], robot.boot)
+            case Happening.VEHICLE_FAULT:
+                self._trouble_vehicle(msgspec.convert(arguments, FleetFault))
             case Happening.CARRIED:
                 if arguments['robot'] not in self.crew.in_workshop:
                     self.crew.move_by_hand(arguments['robot'])
+
+    def _trouble_vehicle(self, fault: FleetFault) -> None:
+        assert self.team.fleet is not None
+        self.team.note(f'fault: {fault}')
+        end = self.team.fleet.inflict(fault)
+        if isinstance(fault, VehicleTrouble) and not fault.lasts_s:
+            self.crew.vehicle_repairs.append((fault.vehicle, end))
+        else:
+            self.team.agenda.after(fault.lasts_s, end)
 
     def _request(self, operation: str, arguments: dict[str, Any]) -> None:
         client, tasks = self.crew.client, sorted(self.team.ledger.tasks)

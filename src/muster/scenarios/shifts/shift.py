@@ -10,6 +10,8 @@ from typing import Any
 
 import msgspec
 
+from muster.simulation.vehicles.fleet import VehicleSetup
+
 
 class Happening(str, enum.Enum):
     """The kinds of events, each with the `arguments` that it takes."""
@@ -25,6 +27,7 @@ class Happening(str, enum.Enum):
     POWER_CUT = 'power_cut'
     """`seconds` for which all members are off."""
     CARRIED = 'carried'
+    VEHICLE_FAULT = 'vehicle_fault'
     """`robot`, which somebody carries to a free start."""
 
 
@@ -56,5 +59,7 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True):
     sensors: dict[str, Any] = {}
     """As in a scenario."""
     switched_off: tuple[str, ...] = ()
+    vehicles: dict[str, VehicleSetup] = {}
+    """Those that are not as the team file describes them."""
     operator_s: tuple[float, ...] = (10.0,)
     """[s] that the operator takes to come after an alert; each visit draws one of these."""

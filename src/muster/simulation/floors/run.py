@@ -231,4 +231,5 @@ def given_team(case: Case, team: Team | None = None) -> GivenTeam:
         has_neighbours=case.has_neighbours,
         pose_error_m=POSE_ERROR_M,
         pose_lag_s=POSE_LAG_S,
+        vda5050=team.vda5050,
     )

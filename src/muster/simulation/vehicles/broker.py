@@ -12,14 +12,14 @@ from __future__ import annotations
 
 import random
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from functools import partial
 
 from muster.core.types import RobotId
-from muster.core.vehicles.messages import Connection, VehicleCommand, VehicleNews, VehicleState
 from muster.simulation.agenda import Agenda
 from muster.simulation.network import LATENCY_S
+from muster.vda5050.codec import Publication
 
 KEEP_ALIVE_S = 7.5
 """[s] after which both ends give up a connection that is cut."""
@@ -38,12 +38,13 @@ class _Session:
 
 @dataclass(eq=False)
 class Client:
-    """A vehicle, which gets its commands, or a controller, which gets all vehicles' news."""
+    """A vehicle or a member."""
 
     name: RobotId
     on_link: Callable[[bool], None]
-    on_news: Callable[[RobotId, VehicleNews], None] | None = None
-    on_command: Callable[[VehicleCommand], None] | None = None
+    on_message: Callable[[Publication], None]
+    topics: Collection[str]
+    will: Publication | None = None
     session: _Session | None = None
 
 
@@ -53,15 +54,11 @@ class Broker:
     def __init__(self, agenda: Agenda, rng: random.Random, bites: Counter[str]) -> None:
         self.weather: list[tuple[float, float]] = []
         """The share of messages of QoS 0 that is lost, and the mean of their extra delay [s]."""
-        self.on_published: Callable[[RobotId, RobotId, VehicleCommand], None] = lambda *_: None
-        """Called with the sender and the vehicle of every command, whether it arrives or not."""
-        self.states: dict[RobotId, tuple[float, VehicleState]] = {}
-        """The newest state that it has passed on for each vehicle, with the time. For checkers."""
         self._agenda = agenda
         self._rng = rng
         self._bites = bites
         self._clients: dict[RobotId, Client] = {}
-        self._retained: dict[tuple[RobotId, type], VehicleNews] = {}
+        self._retained: dict[str, Publication] = {}
         self._outages = 0
         self._cuts: Counter[RobotId] = Counter()
 
@@ -94,22 +91,26 @@ class Broker:
                 self._carry(client, True, partial(self._close, client, session))
             client.session = None
 
-    def report(self, vehicle: RobotId, news: VehicleNews) -> None:
-        """Publish a message of a vehicle."""
-        if (client := self._clients.get(vehicle)) is not None:
-            spread = partial(self._spread, vehicle, news)
-            self._carry(client, True, spread, may_be_lost=not isinstance(news, Connection))
+    def publish(
+        self,
+        sender: RobotId,
+        message: Publication,
+        is_reliable: bool = False,
+        on_arrival: Callable[[], None] = lambda: None,
+    ) -> None:
+        """Publish a message, with QoS 1 if it is reliable, and otherwise with QoS 0.
 
-    def command(self, sender: RobotId, vehicle: RobotId, command: VehicleCommand) -> None:
-        """Publish a command."""
+        Parameters
+        ----------
+        on_arrival : called if it reaches the broker.
+        """
 
-        def pass_on() -> None:
-            if (client := self._clients.get(vehicle)) is not None and client.on_command:
-                self._carry(client, False, partial(client.on_command, command), may_be_lost=True)
+        def arrive() -> None:
+            on_arrival()
+            self._spread(message, is_reliable)
 
-        self.on_published(sender, vehicle, command)
         if (client := self._clients.get(sender)) is not None:
-            self._carry(client, True, pass_on, may_be_lost=True)
+            self._carry(client, True, arrive, may_be_lost=not is_reliable)
 
     # Faults
 
@@ -153,9 +154,8 @@ class Broker:
             return
         client.session = _Session()
         client.on_link(True)
-        if client.on_news is not None:
-            for (vehicle, _), news in self._retained.items():
-                self._carry(client, False, partial(client.on_news, vehicle, news))
+        for message in (x for x in self._retained.values() if x.topic in client.topics):
+            self._carry(client, False, partial(client.on_message, message))
 
     def _time_out(self, client: Client, session: _Session) -> None:
         if client.session is session and self._cuts[client.name]:
@@ -165,24 +165,22 @@ class Broker:
 
     def _close(self, client: Client, session: _Session) -> None:
         session.is_open = False
-        if client.on_command is not None and self.is_up:
+        if client.will is not None and self.is_up:
             self._bites['last wills'] += 1
-            self._spread(client.name, Connection(False))
+            self._spread(client.will, is_reliable=True)
 
     def _lose(self, client: Client) -> None:
         client.session = None
         client.on_link(False)
         self._agenda.after(RECONNECT_S, partial(self._connect, client))
 
-    def _spread(self, vehicle: RobotId, news: VehicleNews) -> None:
-        if isinstance(news, VehicleState):
-            self.states[vehicle] = self._agenda.now, news
-        else:
-            self._retained[vehicle, type(news)] = news
+    def _spread(self, message: Publication, is_reliable: bool) -> None:
+        if message.is_retained:
+            self._retained[message.topic] = message
+        fresh = message._replace(is_retained=False)
         for client in self._clients.values():
-            if client.on_news is not None:
-                hear = partial(client.on_news, vehicle, news)
-                self._carry(client, False, hear, may_be_lost=not isinstance(news, Connection))
+            if message.topic in client.topics:
+                self._carry(client, False, partial(client.on_message, fresh), not is_reliable)
 
     def _carry(
         self, client: Client, is_inbound: bool, act: Callable[[], None], may_be_lost: bool = False

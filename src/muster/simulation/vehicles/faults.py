@@ -45,7 +45,7 @@ class VehicleTrouble(msgspec.Struct, frozen=True, tag='vehicle_trouble'):
     lasts_s: float
     vehicle: RobotId
     kind: str
-    """One of `TROUBLES`."""
+    """One of `TROUBLES` or `ORDER_TROUBLES`."""
 
 
 class VehicleHalt(msgspec.Struct, frozen=True, tag='vehicle_halt'):
@@ -60,5 +60,7 @@ class VehicleHalt(msgspec.Struct, frozen=True, tag='vehicle_halt'):
 FATAL_ERROR, OWN_ESTOP, MANUAL_MODE, RESTART = TROUBLES = ('error', 'estop', 'manual', 'restart')
 FORGETTING = (MANUAL_MODE, RESTART)
 """The troubles in which a vehicle loses its order."""
+DEAF, BLOCKED = ORDER_TROUBLES = ('deaf', 'blocked')
+"""It ignores orders, or something in its way stops it. It goes on reporting that it is well."""
 FleetFault: TypeAlias = BrokerOutage | BrokerCut | BrokerWeather | VehicleTrouble
 VehicleFault: TypeAlias = FleetFault | VehicleHalt

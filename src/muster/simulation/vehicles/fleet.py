@@ -14,22 +14,33 @@ from functools import partial
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor.geometry import between, segments
 from muster.core.floor.messages import Hold
+from muster.core.missions import DROP, PICK
 from muster.core.types import ConfigurationError, Pose2D, RobotId, separation
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import (
+    START_PAUSE,
+    STOP_PAUSE,
     Action,
-    VehicleCommand,
     VehicleError,
     VehicleNews,
     VehicleOrder,
+    VehicleState,
 )
+from muster.runtime.files.vehicles.dialect import Dialect
+from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
+from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.vehicles import faults
 from muster.simulation.vehicles.broker import Broker, Client
+from muster.simulation.vehicles.habits import Habits
+from muster.simulation.vehicles.links import EPOCH_S, MemberLinks
 from muster.simulation.vehicles.other_control import OtherControl
 from muster.simulation.vehicles.vehicle import ModelledVehicle, VehicleTraits
+from muster.simulation.vehicles.wire import Identity, Wire
+from muster.vda5050.codec import Publication
+from muster.vda5050.layout import DEFAULT_MAP, Layout
 
 TICK_S = 0.1
 CLEAR_M = 1.1
@@ -71,6 +82,8 @@ class Fleet:
     def __init__(
         self,
         config: CoordinatorConfig,
+        section: Vda5050Entry,
+        world: World,
         setups: Mapping[RobotId, VehicleSetup],
         agenda: Agenda,
         terrain: Terrain,
@@ -79,7 +92,10 @@ class Fleet:
         bites: Counter[str],
     ) -> None:
         self.broker = Broker(agenda, stream('broker'), bites)
+        self.links = MemberLinks(self.broker, agenda, section, world)
         self.vehicles: dict[RobotId, ModelledVehicle] = {}
+        self.states: dict[RobotId, tuple[float, VehicleState]] = {}
+        """The newest true state of each vehicle that has reached the broker, with the time."""
         self.on_order: Callable[[RobotId, VehicleOrder, str], None] = lambda *_: None
         """Called with each order of the team that has arrived, and why it was refused, if so."""
         self.on_action: Callable[[RobotId, Action], None] = lambda *_: None
@@ -89,14 +105,22 @@ class Fleet:
         self._terrain = terrain
         self._crowd = crowd
         self._bites = bites
+        self._wires: dict[RobotId, tuple[str, Wire]] = {}
+        """With the vehicle's topic."""
         self._controls: dict[RobotId, OtherControl] = {}
         self._troubles: Counter[tuple[RobotId, str]] = Counter()
-        lanes = _driving_lanes(config)
-        for name, entry in config.vehicles.items():
+        lanes, layout = _driving_lanes(config), Layout(world)
+        for entry in section.vehicles:
+            name = entry.name
             setup = setups.get(name, VehicleSetup())
-            start = setup.start or self._start_of(entry, config, lanes)
+            start = setup.start or self._start_of(config.vehicles[name], config, lanes)
             traits = setup.traits or traits_of(entry)
-            self.vehicles[name] = ModelledVehicle(start, traits, setup.battery)
+            vehicle = self.vehicles[name] = ModelledVehicle(start, traits, setup.battery)
+            actions = entry.actions or {}
+            vehicle.load_actions = actions.get(PICK, PICK), actions.get(DROP, DROP)
+            vehicle.bends_of = layout.bends
+            identity = identity_of(section, entry, layout, start)
+            self._wires[name] = identity.topic, Wire(vehicle, identity)
             terrain.bodies[name] = _Occupant(start)
             crowd.appears(name, start, traits.radius_m)
             self._switch_on(name)
@@ -131,6 +155,10 @@ class Fleet:
             vehicle.fault = BREAKDOWN if is_on else None
         elif kind == faults.OWN_ESTOP:
             vehicle.is_estopped = is_on
+        elif kind == faults.DEAF:
+            vehicle.is_deaf = is_on
+        elif kind == faults.BLOCKED:
+            vehicle.is_blocked = is_on
         elif kind == faults.MANUAL_MODE:
             vehicle.set_automatic(not is_on)
         elif is_on and not was_on:
@@ -144,19 +172,36 @@ class Fleet:
             if is_up:
                 self._publish(name, self.vehicles[name].connect())
 
-        def take(command: VehicleCommand) -> None:
-            vehicle = self.vehicles[name]
-            before = len(vehicle.refused)
-            self._publish(name, vehicle.take(command))
-            if isinstance(command, VehicleOrder):
-                refusal = ''.join(error.description for _, error in vehicle.refused[before:])
-                self.on_order(name, command, refusal)
+        def take(message: Publication) -> None:
+            vehicle, commands = (
+                self.vehicles[name],
+                wire.read(_last_level(message), message.payload),
+            )
+            self._bites['messages that a vehicle could not read'] += not commands
+            for command in commands:
+                before = len(vehicle.refused)
+                self._publish(name, vehicle.take(command))
+                if isinstance(command, VehicleOrder):
+                    refusal = ''.join(error.description for _, error in vehicle.refused[before:])
+                    self.on_order(name, command, refusal)
 
-        self.broker.attach(Client(name, linked, on_command=take))
+        topic, wire = self._wires[name]
+        level, payload = wire.will(EPOCH_S + self._agenda.now)
+        will = Publication(f'{topic}/{level}', payload, is_retained=True)
+        topics = (f'{topic}/order', f'{topic}/instantActions')
+        self.broker.attach(Client(name, linked, take, topics, will))
 
     def _publish(self, name: RobotId, news: Iterable[VehicleNews]) -> None:
+        topic, wire = self._wires[name]
         for one in news:
-            self.broker.report(name, one)
+            for level, payload in wire.write([one], EPOCH_S + self._agenda.now):
+                message = Publication(f'{topic}/{level}', payload, is_retained=level != 'state')
+                arrived = partial(self._note_arrival, name, one)
+                self.broker.publish(name, message, level == 'connection', arrived)
+
+    def _note_arrival(self, name: RobotId, news: VehicleNews) -> None:
+        if isinstance(news, VehicleState):
+            self.states[name] = self._agenda.now, news
 
     def _tick(self) -> None:
         now = self._agenda.now
@@ -174,7 +219,7 @@ class Fleet:
             if control is not None and (order := control.order_for(vehicle, now)) is not None:
                 self._bites['trips of watched vehicles'] += 1
                 self._publish(name, vehicle.take(order))
-            is_free = self.broker.is_calm and not vehicle.is_held
+            is_free = self.broker.is_calm and not (vehicle.is_held or vehicle.is_deaf)
             path = vehicle.route if is_free else ()
             self._crowd.strives(name, vehicle.pose, path, vehicle.running is not None)
 
@@ -210,6 +255,10 @@ class Fleet:
         raise ConfigurationError(f'no place is free for {entry.name} to start at; give it a home')
 
 
+def _last_level(message: Publication) -> str:
+    return message.topic.rpartition('/')[2]
+
+
 def _for_each(act: Callable[[RobotId], None], names: Iterable[RobotId]) -> None:
     for name in names:
         act(name)
@@ -226,11 +275,25 @@ def _driving_lanes(config: CoordinatorConfig) -> list[tuple[str, str]]:
     ]
 
 
-def traits_of(entry: VehicleConfig) -> VehicleTraits:
+def identity_of(
+    section: Vda5050Entry, entry: VehicleEntry, layout: Layout, start: Pose2D
+) -> Identity:
+    """A vehicle that is set up for its site and its team file."""
+    map_id = layout.map_id(entry.home, start, entry.maps) or DEFAULT_MAP
+    return Identity(section.topic_of(entry), entry.version, map_id, layout.node_id(entry.home))
+
+
+def traits_of(entry: VehicleEntry) -> VehicleTraits:
     """A vehicle that is as the team file describes it."""
-    usual = VehicleTraits()
+    usual, dialect = VehicleTraits(), entry.dialect or Dialect()
+    habits = Habits(
+        instant_key='actions' if dialect.instant_key == 'both' else dialect.instant_key,
+        pause_types=(dialect.name_of(START_PAUSE), dialect.name_of(STOP_PAUSE)),
+        charges_by_contact=not entry.config().stops_charging,
+    )
     return replace(
         usual,
+        habits=habits,
         speed=entry.speed or usual.speed,
         radius_m=entry.radius_m or usual.radius_m,
         payload_kg=entry.quantities.get('payload_kg', usual.payload_kg),

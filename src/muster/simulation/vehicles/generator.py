@@ -16,6 +16,7 @@ from muster.runtime.files.world_file import DOCK, World
 from muster.simulation.floors.generator import CELL_M, HALL, Site, draw_site
 from muster.simulation.vehicles import faults
 from muster.simulation.vehicles.fleet import VehicleSetup
+from muster.simulation.vehicles.habits import draw_habits
 from muster.simulation.vehicles.vehicle import VehicleTraits
 
 STARTS_PER_CORNER, CORNERS_PER_HALL = 3, 2
@@ -64,6 +65,25 @@ def draw_setup(rng: random.Random) -> VehicleSetup:
         state_period_s=rng.choice((1.0, 30.0)),
     )
     return VehicleSetup(traits=traits, battery=rng.choice((0.2, 0.26, 1.0, 1.0)))
+
+
+def with_habits(rng: random.Random, setup: VehicleSetup) -> tuple[VehicleSetup, str | None]:
+    """A vehicle of some real make, and the dialect that its entry names."""
+    habits, dialect = draw_habits(rng)
+    traits = replace(setup.traits or VehicleTraits(), habits=habits)
+    if not (habits.reports_events and habits.answers_state_requests):
+        traits = replace(traits, state_period_s=5.0 if habits.answers_state_requests else 1.0)
+    return replace(setup, traits=traits), dialect
+
+
+def draw_order_troubles(
+    rng: random.Random, vehicles: Sequence[RobotId], until_s: float
+) -> Iterator[faults.VehicleTrouble]:
+    """Times in which a vehicle ignores orders or is blocked, all over by `until_s`."""
+    for kind in (one for one in faults.ORDER_TROUBLES if rng.random() < 0.3):
+        at = round(rng.uniform(2.0, until_s / 2), 3)
+        lasts_s = round(min(rng.choice((5.0, 30.0, 70.0)), until_s - at), 3)
+        yield faults.VehicleTrouble(at, lasts_s, rng.choice(vehicles), kind)
 
 
 def draw_work(rng: random.Random, site: Site, vehicles: Sequence[RobotId]) -> TaskSpec:

@@ -5,6 +5,7 @@
 
 - Every order that is published has been committed, and a watched vehicle is sent nothing.
 - No action of a task's step is done twice, and a task that is done has had all its actions.
+- A vehicle that is full with the load of an unfinished task picks for no other.
 - A vehicle refuses no order, unless it has lost its own or is in manual mode.
 - Nobody is granted floor that a vehicle is on or has been released.
 - An exclusive task leaves a vehicle only after the vehicle has reported the end of its order.
@@ -62,6 +63,8 @@ class _Seen:
     committed: set[VehicleOrder] = field(default_factory=set)
     published: set[VehicleOrder] = field(default_factory=set)
     attempt: _Attempt | None = None
+    picked_for: TaskId = ''
+    """The task of its last pick, unless that has been done."""
 
 
 class VehicleReferee:
@@ -76,7 +79,7 @@ class VehicleReferee:
         """By the id of an action: the task and the step that it is for, and where."""
         self._done: set[tuple[TaskId, int, str]] = set()
         self._holds: dict[RobotId, Hold] = {}
-        fleet.broker.on_published = self._published
+        fleet.links.on_published = self._published
         fleet.on_order, fleet.on_action = self._ordered, self._acted
 
     def committed(self, command: Command | None, ledger: Ledger) -> None:
@@ -136,6 +139,11 @@ class VehicleReferee:
         if (task_id, step, action.type) in self._done and action.type in self._moving(name):
             self._fail(f'{name} does {action.type} for step {step} of {task_id} a second time')
         self._done.add((task_id, step, action.type))
+        if action.type == self._moving(name)[0]:
+            seen, most = self._seen[name], self._config.vehicles[name].most_loads or 1
+            if self._fleet.vehicles[name].loads > most and seen.picked_for not in ('', task_id):
+                self._fail(f'{name} picks for {task_id} with the load of {seen.picked_for}')
+            seen.picked_for = task_id
 
     def _moving(self, name: RobotId) -> tuple[str, str]:
         """A vehicle's action types that move a load."""
@@ -156,12 +164,13 @@ class VehicleReferee:
         seen.attempt, task = None, ledger.tasks[attempt.task_id]
         if task.state is TaskState.DONE and name in task.ended:
             self._bites['tasks done by vehicles'] += 1
+            seen.picked_for = ''
             for step, kind in self._actions_of(task, name):
                 if (task.id, step, kind) not in self._done:
                     self._fail(f'{task.id} is done without the {kind} of its step {step}')
         if task.state.is_final or not task.spec.exclusive:
             return
-        heard_at, heard = self._fleet.broker.states.get(name, (0.0, VehicleState()))
+        heard_at, heard = self._fleet.states.get(name, (0.0, VehicleState()))
         states = heard, self._fleet.vehicles[name].state
         is_at_it = any(one.order_id in attempt.orders and _is_busy(one) for one in states)
         if is_at_it or heard_at < attempt.published_at:

@@ -17,7 +17,7 @@ from functools import partial
 import msgspec
 
 from muster.core.ledger.task import Task
-from muster.core.types import RequestId, RobotId, Submit, TaskState
+from muster.core.types import PauseRobot, RequestId, RobotId, Submit, TaskState
 from muster.runtime.files.team_file import Team
 from muster.simulation.campaign import CampaignResult, sum_up
 from muster.simulation.crew import results_of
@@ -30,6 +30,7 @@ from muster.simulation.vehicles.fleet import VehicleSetup
 ROBOTS, VEHICLES = (2, 6), (1, 3)
 WATCHED = 0.3
 """Share of the runs with several vehicles in which one is only watched."""
+UNLOADS_S = 5.0
 CANCELLED = 0.2
 """Share of the vehicles' tasks that an operator cancels."""
 
@@ -39,6 +40,7 @@ class MixedCase(floors.Case):
     """A case with vehicles."""
 
     vehicles: Mapping[RobotId, VehicleSetup] = field(default_factory=dict)
+    dialects: Mapping[RobotId, str | None] = field(default_factory=dict)
     watched: tuple[RobotId, ...] = ()
     cancellations: Mapping[RequestId, float] = field(default_factory=dict)
     """[s] after its arrival at which each of these tasks is cancelled."""
@@ -46,6 +48,20 @@ class MixedCase(floors.Case):
 
 def draw_case(seed: int, robots: int | None, seconds: float) -> MixedCase:
     """The case that a seed stands for. Tasks and faults come in the first 60 % of `seconds`."""
+    case, rng = draw_plain_case(seed, robots, seconds), random.Random(f'{seed}/habits')
+    commanded = [name for name in case.vehicles if name not in case.watched]
+    drawn = {name: generator.with_habits(rng, case.vehicles[name]) for name in commanded}
+    troubles = generator.draw_order_troubles(rng, commanded, 0.6 * seconds)
+    return replace(
+        case,
+        vehicles={**case.vehicles, **{name: setup for name, (setup, _) in drawn.items()}},
+        dialects={name: dialect for name, (_, dialect) in drawn.items()},
+        faults=tuple(sorted((*case.faults, *troubles), key=lambda one: one.at)),
+    )
+
+
+def draw_plain_case(seed: int, robots: int | None, seconds: float) -> MixedCase:
+    """The same with vehicles that follow the standard and their orders."""
     rng, until_s = random.Random(f'{seed}/vehicles'), 0.6 * seconds
     count = robots or random.Random(f'{seed}/robots').randint(*ROBOTS)
     vehicles = {f'cart_{n + 1}': generator.draw_setup(rng) for n in range(rng.randint(*VEHICLES))}
@@ -78,6 +94,20 @@ def prepare(case: MixedCase) -> GivenTeamRun:
         elif answer.accepted:
             run.operators.give_up(answer.task_id)
 
+    def unload(number: int = 0) -> None:
+        """A person takes off the loads that no task will drop."""
+        assert run.fleet is not None
+        for name, record in run.ledger.vehicles.items():
+            task = run.ledger.tasks.get(record.load.task_id) if record.load else None
+            is_left = task is None or task.state.is_final or task.robot not in ('', name)
+            if record.work is None and is_left and (record.load or record.is_full):
+                run.bites['vehicles unloaded by hand'] += 1
+                run.fleet.vehicles[name].loads = 0
+                if record.load and name not in run.ledger.duty.paused:
+                    run.operators.ask(PauseRobot(f'unloaded_{name}_{number}', name, False))
+        run.agenda.after(UNLOADS_S, partial(unload, number + 1))
+
+    run.agenda.after(UNLOADS_S, unload)
     for at, submit in case.tasks:
         run.agenda.at(at, partial(run.operators.ask, submit))
         if after_s := case.cancellations.get(submit.request_id):
@@ -143,6 +173,7 @@ def _team_file_of(case: MixedCase) -> Team:
             'manufacturer': 'simulated',
             'serial_number': name,
             'control': 'watch' if name in case.watched else 'command',
+            'dialect': case.dialects.get(name),
             'home': generator.home_of(name),
             'charger': generator.home_of(name),
         }

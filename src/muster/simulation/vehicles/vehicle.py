@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """A vehicle that follows VDA 5050 2.1, written from the specification and not from our controller.
+Its habits are the exceptions.
 
 It does no I/O: commands and the time go in, and its messages come out. It knows nothing of its
 link, so when it is cut off it finishes its base. It senses no obstacles.
@@ -11,7 +12,8 @@ from __future__ import annotations
 
 import itertools
 import math
-from dataclasses import dataclass
+from collections.abc import Callable
+from dataclasses import dataclass, field
 
 from msgspec.structs import replace
 
@@ -37,11 +39,13 @@ from muster.core.vehicles.messages import (
     VehicleOrder,
     VehicleState,
 )
+from muster.simulation.vehicles.habits import Habits
 
 ARRIVED_M = 0.08
 """[m] from a node at which a vehicle that is moved from outside has reached it."""
 TOUCHED = VehicleError('bumperTouched', 'It has touched a robot.', is_fatal=True)
 """Reported by a vehicle in PyBullet."""
+OBSTACLE = VehicleError('obstacle', 'Something is in its way.')
 EMPTY_BATTERY = VehicleError('batteryEmpty', 'The battery is empty.', is_fatal=True)
 
 
@@ -64,6 +68,7 @@ class VehicleTraits:
     """[s] in which an empty battery fills."""
     state_period_s: float = 30.0
     """[s] between two states while nothing changes but its position and its battery."""
+    habits: Habits = field(default_factory=Habits)
 
 
 class ModelledVehicle:
@@ -91,7 +96,13 @@ class ModelledVehicle:
         self.running: Action | None = None
         self.fault: VehicleError | None = None
         """An error that it reports until it is taken away. A fatal one stops it."""
-        self.is_estopped = False
+        self.loads = 0
+        self.load_actions = ('pick', 'drop')
+        self.reach_m = AT_NODE_M
+        """[m] that it may be from the first node of the order that it takes next."""
+        self.bends_of: Callable[[str, str], list[Pose2D]] = lambda start, end: []
+        """The curve between two nodes, as its layout has it."""
+        self.is_estopped = self.is_deaf = self.is_blocked = False
         self.fails_next_action = False
         self.is_automatic = True
         self.is_paused = self.is_charging = False
@@ -102,12 +113,12 @@ class ModelledVehicle:
     @property
     def base(self) -> tuple[Pose2D, ...]:
         """The released nodes that it has yet to reach."""
-        return tuple(node.pose for node in self._nodes if node.is_released)
+        return self._line([node for node in self._nodes if node.is_released])
 
     @property
     def route(self) -> tuple[Pose2D, ...]:
         """Its base and its horizon."""
-        return tuple(node.pose for node in self._nodes)
+        return self._line(self._nodes)
 
     @property
     def nodes(self) -> tuple[OrderNode | None, tuple[OrderNode, ...]]:
@@ -116,20 +127,19 @@ class ModelledVehicle:
 
     @property
     def is_held(self) -> bool:
-        """It is paused, broken or stopped."""
+        """It is paused, broken, blocked or stopped."""
         is_broken = self.fault is not None and self.fault.is_fatal
-        return self.is_paused or self.is_estopped or is_broken or self.battery <= 0.0
+        is_stopped = self.is_paused or self.is_estopped or self.is_blocked
+        return is_stopped or is_broken or self.battery <= 0.0
 
     @property
     def target(self) -> Pose2D | None:
         """The node to which it drives now; None while it must stand."""
-        if (
-            self.is_held
-            or self.running is not None
-            or not (self._nodes and self._nodes[0].is_released)
-        ):
+        if self.is_held or self.running is not None or not self._nodes:
             return None
-        return self._nodes[0].pose
+        if not (self._nodes[0].is_released or self.traits.habits.drives_horizon):
+            return None
+        return self._line(self._nodes[:1])[0]
 
     @property
     def speed(self) -> float:
@@ -165,6 +175,7 @@ class ModelledVehicle:
             battery=self.battery,
             is_charging=self.is_charging,
             errors=self._errors,
+            loads=self.loads,
         )
 
     def connect(self) -> list[VehicleNews]:
@@ -179,8 +190,9 @@ class ModelledVehicle:
         if command.id not in self._statuses:
             self._statuses[command.id] = self._do_at_once(command)
             self._end_cancellation()
+        is_asked = command.type == STATE_REQUEST and self.traits.habits.answers_state_requests
         sheet = [self.factsheet] if command.type == FACTSHEET_REQUEST else []
-        return [*sheet, *self._report(is_asked=command.type == STATE_REQUEST)]
+        return [*sheet, *self._report(is_asked)]
 
     def advance(self, now: float, pose: Pose2D | None = None) -> list[VehicleNews]:
         """Let the time pass. With a `pose`, the vehicle is there and does not move itself."""
@@ -194,7 +206,7 @@ class ModelledVehicle:
         if pose is not None:
             self._move_to(pose)
             if (target := self.target) is not None and separation(pose, target) <= ARRIVED_M:
-                self._reach(self._nodes.pop(0))
+                self._pass(target)
         self._end_cancellation()
         return self._report()
 
@@ -215,6 +227,7 @@ class ModelledVehicle:
         self._order_id, self._update = '', 0
         self._last: OrderNode | None = None
         self._nodes: list[OrderNode] = []
+        self._bends_passed = 0
         self._waiting: dict[int, Action] = {}
         """By the sequence number of their nodes."""
         self._statuses: dict[str, ActionStatus] = {}
@@ -226,7 +239,10 @@ class ModelledVehicle:
     @property
     def _errors(self) -> tuple[VehicleError, ...]:
         empty = EMPTY_BATTERY if self.battery <= 0.0 else None
-        return tuple(one for one in (self.fault, empty, self._warning) if one is not None)
+        obstacle = OBSTACLE if self.is_blocked else None
+        return tuple(
+            one for one in (self.fault, empty, obstacle, self._warning) if one is not None
+        )
 
     @property
     def _is_busy(self) -> bool:
@@ -236,7 +252,11 @@ class ModelledVehicle:
 
     def _take_order(self, order: VehicleOrder) -> None:
         is_update = order.id == self._order_id
-        if is_update and order.update == self._update:
+        if not self.traits.habits.takes_updates:
+            if is_update and self._is_busy:
+                return
+            is_update, order = False, replace(order, update=0)
+        if self.is_deaf or (is_update and order.update == self._update):
             return
         objection = self._objection(order) or (
             self._objection_to_update(order) if is_update else self._objection_to_new(order)
@@ -274,13 +294,13 @@ class ModelledVehicle:
         return None
 
     def _objection_to_new(self, order: VehicleOrder) -> tuple[str, str] | None:
-        if order.nodes[0].sequence:
+        if order.nodes[0].sequence and self.traits.habits.takes_updates:
             return 'validationError', 'The first node of a new order has sequence number 0.'
         if self._is_busy:
             return 'orderError', f'The vehicle is still executing {self._order_id}.'
-        if self.is_charging:
+        if self.is_charging and not self.traits.habits.charges_by_contact:
             return 'orderError', 'The vehicle is charging.'
-        if separation(self.pose, order.nodes[0].pose) > AT_NODE_M:
+        if separation(self.pose, order.nodes[0].pose) > self.reach_m:
             return 'noRouteError', 'The first node is out of reach.'
         return None
 
@@ -290,6 +310,8 @@ class ModelledVehicle:
         if self._cancellations:
             return 'orderUpdateError', 'The order is being cancelled.'
         end = next((node for node in reversed(self._nodes) if node.is_released), self._last)
+        if self.traits.habits.stitches_after_horizon and self._nodes:
+            end = self._nodes[-1]
         first = order.nodes[0]
         if end is None or (end.place, end.sequence) != (first.place, first.sequence):
             return 'orderUpdateError', 'The update does not begin at the end of the base.'
@@ -307,16 +329,29 @@ class ModelledVehicle:
             self._move_to(Pose2D(here.x + share * dx, here.y + share * dy, yaw, here.level))
             if share < 1.0:
                 return
-            self._reach(self._nodes.pop(0))
+            self._pass(target)
             if self.running is not None:
                 self.pose = replace(self.pose, yaw=target.yaw)
 
     def _move_to(self, pose: Pose2D) -> None:
         self.battery = max(0.0, self.battery - separation(self.pose, pose) / self.traits.range_m)
+        self.is_charging &= separation(self.pose, pose) < 1e-3
         self.pose = pose
 
+    def _line(self, nodes: list[OrderNode]) -> tuple[Pose2D, ...]:
+        """Through the next nodes, and the bends before them that it has yet to pass."""
+        pairs = itertools.pairwise((self._last, *nodes) if self._last else ())
+        line = [at for a, b in pairs for at in (*self.bends_of(a.place, b.place), b.pose)]
+        return tuple(line[self._bends_passed :])
+
+    def _pass(self, target: Pose2D) -> None:
+        if target is self._nodes[0].pose:
+            self._reach(self._nodes.pop(0))
+        else:
+            self._bends_passed += 1
+
     def _reach(self, node: OrderNode) -> None:
-        self._last = node
+        self._last, self._bends_passed = node, 0
         if (action := self._waiting.pop(node.sequence, None)) is not None:
             self.running, self._worked_s = action, 0.0
             self._statuses[action.id] = ActionStatus.RUNNING
@@ -332,6 +367,8 @@ class ModelledVehicle:
             return
         self._statuses[action.id] = ActionStatus.FINISHED
         self.is_charging = action.type == START_CHARGING
+        pick, drop = self.load_actions
+        self.loads = max(0, self.loads + (action.type == pick) - (action.type == drop))
         self.done.append(action)
 
     # Instant actions (sections 6.6.3 and 6.8)
@@ -341,6 +378,8 @@ class ModelledVehicle:
             return self._cancel(action.id)
         if action.type in (START_PAUSE, STOP_PAUSE):
             self.is_paused = action.type == START_PAUSE
+        elif action.type == STOP_CHARGING and self.traits.habits.charges_by_contact:
+            return ActionStatus.FAILED
         elif action.type == STOP_CHARGING or (action.type == START_CHARGING and not self._is_busy):
             self.is_charging = action.type == START_CHARGING
         elif action.type not in (STATE_REQUEST, FACTSHEET_REQUEST):
@@ -371,10 +410,11 @@ class ModelledVehicle:
         facts = (
             *(self._order_id, self._update, self._last, len(self._nodes), self.target is None),
             *(dict(self._statuses), self._errors, len(self.refused)),
-            *(self.is_paused, self.is_automatic, self.is_estopped, self.is_charging),
+            *(self.is_paused, self.is_automatic, self.is_estopped, self.is_charging, self.loads),
         )
+        is_news = facts != self._reported and self.traits.habits.reports_events
         is_due = self._now - self._reported_at >= self.traits.state_period_s
-        if facts == self._reported and not (is_asked or is_due):
+        if not (is_news or is_asked or is_due):
             return []
         self._reported, self._reported_at = facts, self._now
         return [self.state]

@@ -26,7 +26,7 @@ class VehicleBids:
 
     def answer(self, name: RobotId, seen: Sighting, call: Call) -> Bids:
         """One vehicle's answer to a call. Its outlook is held up while it has to charge."""
-        outlook, ledger = seen.outlook, self._ledger
+        outlook, ledger, plans = seen.outlook, self._ledger, self._plans[name]
         held = (x for x in ledger.held_by(name) if x.id != outlook.task_id)
         schedule = [task for task in held if task.state is TaskState.AWARDED]
         model = RobotModel(robot=name, report=seen.report, outlook=outlook)
@@ -34,7 +34,7 @@ class VehicleBids:
         for task in map(ledger.tasks.__getitem__, call.lots):
             if outlook.is_held_up and task.spec.kind != CHARGE and not task.spec.robot:
                 refusals[task.id] = 'has to charge first'
-            elif refusal := self._plans[name].refusal(task.spec, outlook.pose):
+            elif refusal := plans.refusal(task.spec, outlook.pose) or plans.lack_of_room(task):
                 refusals[task.id] = refusal
         lots = [one for one in call.lots if one not in refusals]
         priced = iter(self._planner.bids(model, schedule, lots, call.at) if lots else ())

@@ -11,12 +11,14 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.task import Task
+from muster.core.missions import DROP, PICK
 from muster.core.site.local_rules import InForce
 from muster.core.site.rules import lane
 from muster.core.types import Pose2D, TaskSpec
 from muster.core.vehicles.config import VEHICLE, VehicleConfig
 from muster.core.vehicles.lanes import VehicleLanes
-from muster.core.vehicles.work import CannotDoError, Leg, legs_of
+from muster.core.vehicles.work import CannotDoError, Leg, legs_of, names_of
 
 
 class VehiclePlans:
@@ -53,6 +55,22 @@ class VehiclePlans:
             raise CannotDoError('is a vehicle, and uses no tools')
         actions = self._ledger.vehicles[self._vehicle.name].actions
         return legs_of(spec, actions, self._vehicle.charger, self.lanes().place_of)
+
+    def legs_done(self, task: Task) -> int:
+        """How many legs of a task an earlier attempt has done, whose load is still on board."""
+        load = self._ledger.vehicles[self._vehicle.name].load
+        if load is None or load.task_id != task.id:
+            return 0
+        done = self.legs(task.spec)[: len(load.legs)]
+        return len(done) if names_of(done) == load.legs else 0
+
+    def lack_of_room(self, task: Task) -> str:
+        """Why an idle vehicle cannot begin a task that it does not refuse; empty if it can."""
+        record = self._ledger.vehicles[self._vehicle.name]
+        if record.work is not None or not record.is_full or self.legs_done(task):
+            return ''
+        first = next((x.kind for x in self.legs(task.spec) if x.kind in (PICK, DROP)), '')
+        return 'carries a load, and has no room for another' if first == PICK else ''
 
     def refusal(self, spec: TaskSpec, start: Pose2D) -> str:
         """Why it cannot do a task from a pose; empty if it can."""

@@ -26,6 +26,7 @@ DETOUR_S, YIELD_S, BACK_OFF_S = 4.0, 6.0, 8.0
 that it holds up, and backs off so that an idle robot can get out of its way."""
 AVOIDS_S, YIELDS_S = 30.0, 60.0
 """[s] for which it then avoids that robot's floor, and waits for it to pass."""
+OBSTACLE_S = 300.0
 
 
 class Courtesy:
@@ -39,6 +40,8 @@ class Courtesy:
         self._avoided: tuple[list[Shape], float] = ([], -math.inf)
         self._yields: tuple[RobotId, list[complex], float] | None = None
         """The robot for which it has made room, the way that it wants itself, and until when."""
+        self._obstacles: dict[complex, float] = {}
+        """The points that the vehicle could not get to, and until when it avoids them."""
         self._holds_up_since = math.inf
         self._left: tuple[RobotId, complex, float] | None = None
         """The robot for which it has left a meeting place, that place, and until when."""
@@ -52,7 +55,13 @@ class Courtesy:
         walkers = self._controller.walkers.values()
         silent = (one for one in walkers if one.is_silent and one.name != self._name)
         shapes = [shape for one in silent for shape in _floor(mover, one)]
+        self._obstacles = {at: until for at, until in self._obstacles.items() if now < until}
+        shapes += [([at], 0.0) for at in self._obstacles]
         return shapes + (self._avoided[0] if now < self._avoided[1] else [])
+
+    def avoid(self, point: complex, now: float) -> None:
+        """Prefer routes that do not pass a point, for a while."""
+        self._obstacles[point] = now + OBSTACLE_S
 
     def ask_for_room(self, mover: Mover, me: Walker, now: float) -> None:
         """Have idle robots leave the floor that the vehicle has been released, or will need."""

@@ -19,8 +19,10 @@ from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.messages import MOST_PLACES, Doubt, FloorReport, FloorRequest, Hold
+from muster.core.floor.messages import MOST_POINTS as STRIP_POINTS
 from muster.core.types import Pose2D, RobotId
 from muster.core.vehicles import orders
+from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.lanes import VehicleLanes
 from muster.core.vehicles.messages import AT_NODE_M, VehicleState
 from muster.core.vehicles.records import Release, VehicleRecord
@@ -28,6 +30,8 @@ from muster.core.vehicles.routes import Mover, RoutePlanner
 
 LEAST_AHEAD_M, AHEAD_S = 2.0, 3.0
 """A vehicle is released more when its base is shorter than this, or lasts for less time."""
+WHOLE_ORDER_M = 10.0
+"""[m] that a vehicle is released at once if it takes no updates, and stops after each order."""
 MOST_POINTS = 22
 """Released by one update. A strip of floor has room for two such and the vehicle's position."""
 STILL_M = 0.05
@@ -51,18 +55,24 @@ class Driver:
     """For one vehicle and one traffic controller. Call `locate`, then `drive`, then `report`."""
 
     def __init__(
-        self, name: RobotId, home: str, controller: TrafficController, planner: RoutePlanner
+        self, vehicle: VehicleConfig, controller: TrafficController, planner: RoutePlanner
     ) -> None:
+        name, home = vehicle.name, vehicle.home
+        self._least_m = LEAST_AHEAD_M if vehicle.takes_updates else WHOLE_ORDER_M
         self.waits_for: RobotId = ''
         self.lacks_route = False
         self.must_unplug = False
         """It is charging, and is to get an order."""
+        self.unplugs_itself = False
+        """`stopCharging` has not ended its charging, so it gets the order all the same."""
         self._name, self._home, self._controller, self._planner = name, home, controller, planner
         self._mover: Mover | None = None
         self._level, self._room_m, self._speed = '', TRACK_M, 1.0
         self._number = 0
         """Of the newest grant that it has used or declined."""
         self._path: list[complex] = []
+        self._detour: list[complex] = []
+        """A line from its position that is not released, but on which it may be."""
         self._needs_floor = False
         self._planned: tuple[Aim, int] | None = None
         """The aim and the rank of the last route that was planned for an aim."""
@@ -96,8 +106,11 @@ class Driver:
         self._level, self._speed = pose.level, min(max(record.speed, 0.01), 100.0)
         self._room_m = _room_m(record, lanes)
         at, mover = graph.point(pose), self._mover
+        self._detour = list(map(graph.point, state.edge))
         if order is not None and not order.is_over:
             base = orders.ahead_of(order, state)
+            if record.stop_reason or order.is_cancelled:
+                self._detour += map(graph.point, orders.overrun(order, state))
             line, end = [graph.point(node.pose) for node in base], base[-1].pose
             if state.order_id != order.id:
                 # After a restart, only its position shows which floor it has given back.
@@ -176,6 +189,11 @@ class Driver:
         self._mover = self._doubt = None
         self._planner.movers.pop(self._name, None)
 
+    def avoid_ahead(self, now: float) -> None:
+        """The vehicle cannot get on along its base, so later routes go round if they can."""
+        if self._mover is not None and len(self._mover.held) > 1:
+            self._courtesy.avoid(geometry.prefix(self._mover.held, 1.0)[-1], now)
+
     def is_at(self, aim: Aim) -> bool:
         """Whether its base ends at one of an aim's places."""
         mover = self._mover
@@ -236,7 +254,7 @@ class Driver:
         self.lacks_route = aim is not None and not (is_there or mover.route)
         has_action = aim is not None and is_there and aim.action is not None
         self.must_unplug = state.is_charging and order is None and bool(mover.route or has_action)
-        if self.must_unplug or not may_extend:
+        if (self.must_unplug and not self.unplugs_itself) or not may_extend:
             return None
         if mover.route:
             return self._extend(record, order, state, aim, hold, ahead_m)
@@ -257,9 +275,14 @@ class Driver:
         assert mover is not None
         if walker is not None and (hold is None or hold.number >= walker.number):
             self._number = walker.number
-        graph = mover.lanes.floor
+        graph, detour = mover.lanes.floor, self._detour
+        line = [mover.held[0], *detour, *detour[-2::-1], *mover.held]
+        room_m = self._room_m
+        if len(line) > STRIP_POINTS:  # The end of a strip would be cut off.
+            line = mover.held
+            room_m += max((geometry.to_line(at, line) for at in detour), default=0.0)
         request = FloorRequest(
-            graph.strip(self._level, mover.held, self._room_m),
+            graph.strip(self._level, line, room_m),
             self._number,
             path=graph.strip(self._level, self._path, 0.0) if self._path else None,
             needs_floor=self._needs_floor,
@@ -301,7 +324,7 @@ class Driver:
         """Ask for the next edges of the route, and release those that have been granted."""
         mover, walker = self._mover, self._controller.walkers.get(self._name)
         assert mover is not None
-        lanes, least_m = mover.lanes, max(LEAST_AHEAD_M, AHEAD_S * self._speed)
+        lanes, least_m = mover.lanes, max(self._least_m, AHEAD_S * self._speed)
         on_node = [x for x in mover.entries[:1] if lanes.is_at(mover.held[-1], x)]
         path = mover.line(on_node)
         first = len(path)

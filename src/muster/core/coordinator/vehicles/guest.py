@@ -21,6 +21,7 @@ from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
 from muster.core.coordinator.vehicles.driver import Aim, Driver
 from muster.core.coordinator.vehicles.link import Link
 from muster.core.coordinator.vehicles.sender import Sender
+from muster.core.coordinator.vehicles.supervisor import Supervisor
 from muster.core.coordinator.vehicles.tasks import VehicleTasks
 from muster.core.ledger.commands import SetVehicle
 from muster.core.ledger.missions import lacks_partner, may_leave_meeting
@@ -75,7 +76,8 @@ class Guest:
         self.wait: Wait | None = None
         self._config, self._top, self._ledger, self._link = config, top, top.ledger, link
         self._name, self._key, self._epoch = vehicle.name, f'vehicle {vehicle.name}', epoch
-        self._sender = Sender(vehicle.name, link, top)
+        self._sender = Sender(vehicle, link, top)
+        self.supervisor = Supervisor(vehicle)
         self._state_at = self._rests_until = -math.inf
         self._counts_from = now if vehicle.is_commanded else -math.inf
         """An earlier state does not count. One from before this term may be outdated in ways that
@@ -92,6 +94,10 @@ class Guest:
         return self._top.is_under_way(self._key)
 
     @property
+    def record(self) -> VehicleRecord | None:
+        return self._ledger.vehicles.get(self._name)
+
+    @property
     def is_low(self) -> bool:
         """It has to charge before it takes other work."""
         state, vehicle = self.state, self.vehicle
@@ -105,7 +111,8 @@ class Guest:
             return
         name, record = self._name, self._ledger.vehicles.get(self._name)
         heard, needs = self._link.news_of(name), vehicle_needs(self._config)
-        wanted = described(record, self.vehicle, heard.factsheet, needs, self._epoch)
+        load_m = self.state.load_radius_m if self.state and self.trouble != SILENT else None
+        wanted = described(record, self.vehicle, heard.factsheet, needs, self._epoch, load_m)
         if record is None or wanted != record:
             self._commit(replace(wanted, revision=record.revision if record else 0), now)
             return
@@ -117,6 +124,7 @@ class Guest:
             base = heard.state.base if heard.state and not self.vehicle.is_commanded else ()
             self.driver.presume(record, base, self.plans.lanes(), now.steady)
         self._is_new &= not self.has_floor
+        self.supervisor.follow(record, state, self._state_at, now.steady)
         self.trouble, self.activity = self._trouble(record, state), ''
         before, self.wait = self.wait, None
         change: dict[str, Any] = {}
@@ -149,7 +157,8 @@ class Guest:
         if heard.state is None or not (self._link.speaker and is_current and is_heard):
             return None
         if not orders.is_outdated(heard.state, record):
-            self.state, self._state_at = heard.state, heard.state_at
+            self.state = orders.with_edge(heard.state, record.order)
+            self._state_at = heard.state_at
         if self.state is not None and orders.is_outdated(self.state, record):
             return None
         self.heard_at = now
@@ -175,7 +184,8 @@ class Guest:
         if broken := self._breakdown(state):
             return broken
         if state.is_estopped or record.is_stopped:
-            return 'is stopped by an emergency stop'
+            is_sure = state.is_estopped or (state.is_paused and not state.is_driving)
+            return 'is stopped by an emergency stop' if is_sure else 'has been told to stop'
         if state.nodes_left and (record.order is None or record.order.is_over):
             return f"carries out the order {state.order_id[:64]!r}, which is not the team's"
         return (
@@ -186,14 +196,18 @@ class Guest:
 
     def _breakdown(self, state: VehicleState) -> str:
         """Why a vehicle needs a person."""
+        if reason := self._ledger.vehicles[self._name].stop_reason:
+            return reason
         for error in state.errors:
             if error.is_fatal:
-                return f'has a fatal error: {(error.description or error.kind)[:200]}'
+                return f'has a fatal error: {error.words[:200]}'
         if not state.is_automatic:
             return 'is not in automatic mode'
         if state.pose is None:
             return 'is not localised'
-        return '' if self.driver.is_on_lanes else 'is on no lane that it may use'
+        if not self.driver.is_on_lanes:
+            return 'is on no lane that it may use'
+        return self.supervisor.breakdown
 
     # Decisions. Each returns the fields of the record that are to change.
 
@@ -214,6 +228,9 @@ class Guest:
         order = record.order if record.order and not record.order.is_over else None
         standing, stops = Standing.UNDER_WAY, self._must_stop(record, state, task)
         if order is not None:
+            if not record.stop_reason and (reason := self.supervisor.straying(order, state)):
+                stop = {'is_stopped': True, 'halt': Halt.WANTED, 'stop_reason': reason}
+                return stop | {'order': replace(order, is_cancelled=True)}
             waited_s = self._sender.waited_s(order, self._state_at)
             standing = orders.standing_of(order, state, self._shown == order.id, waited_s)
             if standing is Standing.UNSEEN:
@@ -221,11 +238,14 @@ class Guest:
             if now.steady < self._sender.late_copies_until:
                 standing = Standing.UNSEEN
             self._shown = order.id if state.order_id == order.id else self._shown
-            if change := self._settle(record, order, state, standing, stops, now.steady):
+            must_cancel = self._supervise(order, state, standing, now.steady) or stops
+            if change := self._settle(record, order, state, standing, must_cancel, now.steady):
                 return change
         elif work is not None and (task is None or stops or work.failure):
             self._end(task, work, state, now.node)
             return {} if task is not None else {'work': None}
+        if work is None and (change := _loads(record, state)):
+            return change
         if self.trouble or record.halt or stops or (order is not None and order.is_cancelled):
             self.driver.stand()
             self.activity = 'paused' if record.halt else 'stopping' if order else ''
@@ -233,9 +253,14 @@ class Guest:
         aim, is_busy, change = self._aim(record, state, task, order is None, now)
         if change:
             return change
-        may_extend = standing is Standing.UNDER_WAY and (
-            order is not None or now.steady >= self._rests_until or bool(aim and aim.is_for_work)
-        )
+        if order is None:
+            may_extend = now.steady >= self._rests_until or bool(aim and aim.is_for_work)
+        else:
+            may_extend = standing is Standing.UNDER_WAY and self.vehicle.takes_updates
+            may_extend &= state.update == order.update and not orders.has_begun(
+                state, order.action
+            )
+        self.driver.unplugs_itself = self._sender.has_tried_to_unplug(state, now.steady)
         hold = self._ledger.floor.get(self._name)
         release = self.driver.drive(record, state, aim, hold, may_extend, is_busy, now.steady)
         if self.driver.waits_for and not state.is_driving:
@@ -254,10 +279,20 @@ class Guest:
             halt = Halt.WANTED
         elif halt is Halt.WANTED or (asked is not None and (state is None or state.is_paused)):
             halt = Halt.ENDING
-        elif state is not None and not state.is_paused and self._sender.is_settled(self._state_at):
+        elif state is not None and self._sender.is_settled(state, self._state_at):
             halt = Halt.NONE
         is_same = (is_stopped, halt) == (record.is_stopped, record.halt)
-        return {} if is_same else {'is_stopped': is_stopped, 'halt': halt}
+        reason = record.stop_reason if is_stopped else ''
+        return {} if is_same else {'is_stopped': is_stopped, 'halt': halt, 'stop_reason': reason}
+
+    def _supervise(
+        self, order: Release, state: VehicleState, standing: Standing, now: float
+    ) -> bool:
+        """Whether an order is to be cancelled, because the vehicle does not follow it."""
+        is_given_up = self.supervisor.gives_up(order, state, standing, self._sender.copies(order))
+        if is_given_up and standing is Standing.UNDER_WAY:
+            self.driver.avoid_ahead(now)
+        return is_given_up or self.supervisor.ignores_pause
 
     def _must_stop(self, record: VehicleRecord, state: VehicleState, task: Task | None) -> bool:
         """Whether its attempt is to end. One that has a load waits for the vehicle's repair."""
@@ -288,20 +323,27 @@ class Guest:
             if order.is_cancelled:
                 return {}
             self._rests_until = now + REST_S
-            failure = f'{self._name} has refused its order: {orders.refusal_of(order, state)}'
-            work = replace(mine, failure=failure) if mine else work
+            refusal = f'has refused its order: {orders.refusal_of(order, state)}'
+            if mine is None:
+                self.supervisor.give_up(refusal)
+            work = replace(mine, failure=f'{self._name} {refusal}') if mine else work
             return {'order': replace(order, is_cancelled=True), 'work': work}
+        self.supervisor.ended(order, state, standing, now)
+        load, is_there = record.load, orders.shows(state, order.message) and not state.nodes_left
+        is_there &= state.last_sequence == order.nodes[-1].sequence
         if mine is None:
             self._rests_until = now + REST_S if action and not state.is_charging else -math.inf
         elif status is ActionStatus.FINISHED or (standing is Standing.ARRIVED and not action):
-            work = replace(mine, leg=mine.leg + 1)
+            work, load = replace(mine, leg=mine.leg + 1), self.tasks.load_after(mine, load)
+        elif action is not None and status is None and (is_there or not order.is_cancelled):
+            what = 'reports nothing of it' if is_there else 'has lost its order'
+            failure = f'{self._name} may have done its {action.type}, but {what}'
+            work = replace(mine, failure=failure, may_repeat=False)
+            load = self.tasks.load_after(mine, load, is_sure=False)
         elif action is not None and not order.is_cancelled:
-            words = next((x.description or x.kind for x in state.errors), 'it did not say why')
-            failure = f'{action.type} failed on {self._name}: {words}'
-            if status is None:
-                failure = f'{self._name} has lost its order, and may have done its {action.type}'
-            work = replace(mine, failure=failure, may_repeat=status is not None)
-        return {'order': replace(order, is_over=True), 'work': work}
+            words = self.supervisor.words(order, state)
+            work = replace(mine, failure=f'{action.type} failed on {self._name}: {words}')
+        return {'order': replace(order, is_over=True), 'work': work, 'load': load}
 
     def _end(self, task: Task | None, work: Work, state: VehicleState, now: float) -> None:
         self.driver.stand()
@@ -313,7 +355,6 @@ class Guest:
         elif work.failure:
             self.tasks.fail(task, work, now)
         elif task.trouble:
-            self.tasks.note_load(task, work)
             self.tasks.end(task, Outcome.STOPPED, task.trouble, now)
         else:
             reason = self._breakdown(state) or 'cannot do it on this site'
@@ -330,6 +371,9 @@ class Guest:
         """Where the vehicle is to go, whether it is at work where it stands, and a change."""
         work, is_filling = record.work, state.is_charging and self.is_low
         assert state.pose is not None
+        if state.edge and (end := self.plans.lanes().place_at(state.edge[-1])):
+            self.activity = f'driving on to {end}'  # It knows where it is only at a node.
+            return Aim((end,)), False, {}
         if self._ledger.duty.is_evacuating:
             self.activity, aim = 'evacuating', Aim(self._refuges(state.pose))
             stays = state.is_charging or not aim.places or self.driver.is_at(aim)
@@ -374,3 +418,11 @@ class Guest:
             if found := tuple(one for one in places if one and lanes.connects(starts, one)):
                 return found
         return ()
+
+
+def _loads(record: VehicleRecord, state: VehicleState) -> dict[str, Any]:
+    """The change to the record of an idle vehicle's loads. What it reports counts, if it does."""
+    load = None if state.loads == 0 else record.load
+    is_full = (int(load is not None) if state.loads is None else state.loads) >= record.most_loads
+    is_same = (load, is_full) == (record.load, record.is_full)
+    return {} if is_same else {'load': load, 'is_full': is_full}

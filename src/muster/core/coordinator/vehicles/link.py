@@ -16,9 +16,11 @@ from muster.core.coordinator.base.effects import TellVehicle
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.types import RobotId
+from muster.core.vehicles import orders
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import (
     START_PAUSE,
+    STOP_PAUSE,
     Connection,
     Factsheet,
     InstantAction,
@@ -34,6 +36,8 @@ REPORT_S = 0.5
 """[s] between a member's reports to the leader, and between a leader's requests to speak."""
 LASTS_S = 2.0
 """[s] for which such a message counts."""
+INSISTS_S = 10.0
+"""[s] for which a member repeats a stop to a vehicle that stands, but does not confirm it."""
 
 
 @dataclass
@@ -48,7 +52,8 @@ class Heard:
     def take(self, news: VehicleNews, now: float) -> None:
         if isinstance(news, VehicleState):
             self.state = replace(news, is_inferred=False)
-            self.state_at = self.state_at if news.is_inferred else now
+            if not news.is_inferred:  # Some vehicles come back without saying so.
+                self.state_at, self.is_offline = now, False
         elif isinstance(news, Factsheet):
             self.factsheet = news
         else:
@@ -87,8 +92,9 @@ class Link:
         self._leader: RobotId = ''
 
     def instant(self, kind: str) -> InstantAction:
-        """An instant action with a new id."""
-        return InstantAction(next(self._ids), kind)
+        """An instant action with a new id. That of a pause tells every member what it was."""
+        suffix = f'-{kind}' if kind in (START_PAUSE, STOP_PAUSE) else ''
+        return InstantAction(next(self._ids) + suffix, kind)
 
     # What the driver tells
 
@@ -191,7 +197,8 @@ class Link:
         is_recorded = record is not None and record.is_stopped
         if top is None or (top.ledger.is_of_units and not top.raft.membership.is_voter(self._me)):
             is_recorded = True  # it might never see the release, so the voters keep the stop
-        if wish is Estop.STOP and not (state and state.is_paused):
+        is_due = state is None or state.is_driving or now - since < INSISTS_S
+        if wish is Estop.STOP and is_due and not (state and state.is_paused):
             self._publish(name, self.instant(START_PAUSE), record)
         if wish is Estop.RELEASE and not is_recorded:
             wish = Estop.UNPAUSE
@@ -235,6 +242,7 @@ class Link:
         state = self._own[vehicle].state
         if isinstance(command, VehicleOrder) and state is not None and record is not None:
             shown = (record.number_of(state.order_id), state.update)
-            if shown >= (record.number_of(command.id), command.update):
+            is_beyond = shown >= (record.number_of(command.id), command.update)
+            if is_beyond or orders.shows(state, command):
                 return
         self._outbox.tell_vehicle(TellVehicle(vehicle, command))

@@ -13,6 +13,7 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.events import BrokerLinked, VehicleHeard, VehicleStopAsked
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.vehicles.alerts import vehicle_alerts
 from muster.core.coordinator.vehicles.driver import Driver
 from muster.core.coordinator.vehicles.guest import SILENT, Guest
 from muster.core.coordinator.vehicles.link import Link
@@ -20,7 +21,6 @@ from muster.core.floor.controller import TrafficController
 from muster.core.ledger.features import Feature
 from muster.core.membership.messages import Heartbeat
 from muster.core.membership.watch import Watch
-from muster.core.remedies import Remedy
 from muster.core.types import Instant, Outlook, Pose2D, RobotId, RobotReport
 from muster.core.vehicles import orders
 from muster.core.vehicles.messages import VehicleView
@@ -29,9 +29,6 @@ from muster.core.vehicles.routes import RoutePlanner
 
 ROUND_S, BUSY_S = 0.2, 0.02
 """[s] between rounds, and while a change of a record is under way."""
-ALERT_S = 10.0
-"""[s] of silence after which operators are alerted."""
-NOWHERE = ' and holds no floor, so robots do not avoid it'
 
 
 class VehicleService:
@@ -105,7 +102,7 @@ class VehicleService:
                 vehicle,
                 top,
                 self.link,
-                Driver(name, vehicle.home, controller, planner),
+                Driver(vehicle, controller, planner),
                 self._rng.getrandbits(32),
                 now,
             )
@@ -114,25 +111,7 @@ class VehicleService:
 
     def alerts(self, now: float) -> Iterator[Warn]:
         """The state of each alert; none is active unless this member leads."""
-        is_cut = bool(self._guests) and now - self._spoke_at >= ALERT_S
-        text = 'no member reaches the broker, so vehicles keep their floor; restore the broker'
-        yield Warn('broker_unreachable', is_cut, text)
-        unfit = {
-            name: guest
-            for name, guest in self._guests.items()
-            if guest.trouble and (guest.trouble != SILENT or now - guest.heard_at >= ALERT_S)
-        }
-        troubles = [f'{k} {x.trouble}{"" if x.has_floor else NOWHERE}' for k, x in unfit.items()]
-        remedies = tuple(
-            Remedy(f'I have taken {name} off the floor', 'clear_floor', {'robot': name})
-            for name, guest in unfit.items()
-            if guest.trouble == SILENT and guest.has_floor
-        )
-        text = (
-            f'{"; ".join(troubles)}. See to each; if one has been taken off the floor, run '
-            '`muster floor clear` with its name'
-        )
-        yield Warn('vehicle_unfit', bool(troubles) and not is_cut, text, remedies=remedies)
+        return vehicle_alerts(self._guests, now - self._spoke_at, now)
 
     def views(self, top: Replica) -> tuple[VehicleView, ...]:
         """The vehicles as operators see them; none unless this member leads."""
@@ -198,5 +177,5 @@ def _view(guest: Guest, record: VehicleRecord, speaker: RobotId, top: Replica) -
         task_id=task.id if task is not None else '',
         base=base,
         horizon=horizon,
-        errors=tuple(x.description or x.kind for x in state.errors) if state is not None else (),
+        errors=tuple(one.words for one in state.errors) if state is not None else (),
     )

@@ -19,13 +19,14 @@ from muster.core.coordinator.leader.leader_term import MAX_DETAIL_LENGTH
 from muster.core.coordinator.planning.hopeless import is_overdue
 from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
 from muster.core.ledger.commands import BeginTask, EndTask, NoteStep, ReadyForTask
+from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.turns import loaded_with
 from muster.core.ledger.missions import may_leave_meeting
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER, Task
 from muster.core.missions import CHARGE, DROP, PICK, is_later, is_same_step, timeout_in_words
-from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskId, TaskSpec, TaskState
-from muster.core.vehicles.records import Work
-from muster.core.vehicles.work import WAITING_KINDS, CannotDoError, Leg, is_loaded
+from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskState
+from muster.core.vehicles.records import Load, Work
+from muster.core.vehicles.work import WAITING_KINDS, CannotDoError, Leg, is_loaded, names_of
 
 
 class VehicleTasks:
@@ -37,8 +38,6 @@ class VehicleTasks:
         self._name, self._top, self._ledger, self._plans = name, top, top.ledger, plans
         self._waits: tuple[Progress, float] | None = None
         """The step that is not cleared, and since when this leader has seen it so."""
-        self._loaded: tuple[TaskId, TaskSpec, int] | None = None
-        """The task whose load is still on the vehicle, and the leg that it had reached."""
 
     def task_of(self, work: Work | None) -> Task | None:
         """The task of an attempt, if the vehicle still holds that."""
@@ -56,10 +55,31 @@ class VehicleTasks:
         """The attempt has picked something up and not dropped it, so nobody else can go on."""
         return is_loaded((self.legs(task) or ())[: work.leg])
 
-    def note_load(self, task: Task, work: Work) -> None:
-        """An attempt is stopped. If the task comes straight back, its pick is not repeated."""
-        is_loaded = self.has_load(task, work) and not task.hand_over
-        self._loaded = (task.id, task.spec, work.leg) if is_loaded else None
+    def load_after(self, work: Work, load: Load | None, is_sure: bool = True) -> Load | None:
+        """What is on board after the present leg. A load that the task is not to drop is left to
+        those who gave the task.
+
+        Parameters
+        ----------
+        is_sure : the leg's action is known to have been done.
+        """
+        task = self._ledger.tasks.get(work.task_id)
+        legs = (task and self.legs(task)) or ()
+        done, left = legs[: work.leg + 1], legs[work.leg + 1 :]
+        kind = legs[work.leg].kind if work.leg < len(legs) else ''
+        if kind == PICK and self._ledger.all_have(Feature.LOADS):
+            is_carried = any(one.kind == DROP for one in left) or not is_sure
+            return Load(work.task_id, names_of(done) if is_sure else ()) if is_carried else load
+        if kind == DROP and load is not None:
+            return None if is_sure else Load(load.task_id)
+        return load
+
+    def is_left_over(self, load: Load | None) -> bool:
+        """Whether the task of a load has ended, or has gone to another."""
+        task = self._ledger.tasks.get(load.task_id) if load is not None else None
+        if task is None:
+            return load is not None
+        return task.state.is_final or (task.is_held and task.robot != self._name)
 
     def give_back(self, work: Work | None, unable: str, is_low: bool, now: float) -> None:
         """End the attempts that the vehicle has not begun and will not do.
@@ -106,10 +126,10 @@ class VehicleTasks:
             return None
         if refusal := self._plans.refusal(task.spec, here):
             self.end(task, Outcome.ROBOT_FAILED, f'{self._name} {refusal}', now)
+        elif refusal := self._plans.lack_of_room(task):
+            self.end(task, Outcome.STOPPED, f'{self._name} {refusal}', now)
         elif not task.awaits_others:
-            earlier, self._loaded = self._loaded, None
-            is_resumed = earlier is not None and earlier[:2] == (task.id, task.spec)
-            return Work(task.id, task.attempt, leg=earlier[2] if earlier and is_resumed else 0)
+            return Work(task.id, task.attempt, leg=self._plans.legs_done(task))
         elif not (is_promised or self._awaits_squad(task)):
             self._claim(ReadyForTask(task.id, task.attempt, self._name, now))
         return None

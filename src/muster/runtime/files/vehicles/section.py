@@ -13,8 +13,10 @@ from pydantic import ConfigDict, Field, field_validator, model_validator
 
 from muster.core.types import HAND_OVER
 from muster.core.vehicles.config import VehicleConfig
+from muster.core.vehicles.messages import STOP_CHARGING
 from muster.runtime.files.member_entry import RobotName
 from muster.runtime.files.vehicles.broker import BrokerEntry
+from muster.runtime.files.vehicles.dialect import Dialect
 from muster.runtime.files.yaml_file import Strict
 
 Positive = Annotated[float, Field(gt=0, allow_inf_nan=False)]
@@ -31,6 +33,8 @@ class VehicleEntry(Strict):
     manufacturer: Text
     serial_number: Text
     version: Literal['2.0', '2.1', '3.0'] = '2.0'
+    dialect: Dialect | None = None
+    """Left out, the team tries several spellings."""
     control: Literal['command', 'watch'] = 'command'
     """`watch`: another system commands it, and the team sends it nothing."""
     prefix: str = ''
@@ -41,6 +45,8 @@ class VehicleEntry(Strict):
     quantities: dict[str, Positive] = Field(default_factory=dict)
     speed: float | None = Field(default=None, ge=0.01, le=20)
     radius_m: float | None = Field(default=None, gt=0, le=10)
+    stray_m: float = Field(default=VehicleConfig.stray_m, gt=0, le=10)
+    most_loads: int | None = Field(default=None, ge=1, le=1000)
     actions: dict[str, Text] | None = None
     home: str = ''
     charger: str = ''
@@ -84,7 +90,13 @@ class VehicleEntry(Strict):
     def config(self) -> VehicleConfig:
         """What the coordinator needs to know of the vehicle."""
         shared = self.model_dump(include=set(VehicleConfig.__dataclass_fields__))
-        return VehicleConfig(is_commanded=self.is_commanded, **shared)
+        dialect = self.dialect or Dialect()
+        return VehicleConfig(
+            is_commanded=self.is_commanded,
+            takes_updates=dialect.updates,
+            stops_charging=bool(dialect.name_of(STOP_CHARGING)),
+            **shared,
+        )
 
 
 class Vda5050Entry(Strict):

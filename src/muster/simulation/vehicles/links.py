@@ -1,0 +1,67 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The members' connections to the simulated broker. Each has a real codec of its own."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from muster.core.coordinator.base.effects import Warn
+from muster.core.types import RobotId
+from muster.core.vehicles.messages import VehicleCommand, VehicleNews
+from muster.runtime.files.vehicles.section import Vda5050Entry
+from muster.runtime.files.world_file import World
+from muster.simulation.agenda import Agenda
+from muster.simulation.vehicles.broker import Broker, Client
+from muster.vda5050.codec import Codec, Publication
+
+EPOCH_S = 1.8e9
+"""[s] since 1970 in the timestamps of messages when a run begins."""
+
+
+@dataclass(frozen=True)
+class Member:
+    """What a member's process is told."""
+
+    name: RobotId
+    on_link: Callable[[bool], None]
+    on_news: Callable[[RobotId, VehicleNews], None]
+    on_alert: Callable[[Warn], None]
+
+
+class MemberLinks:
+    """Does for all members what `muster.ros.coordinator.vehicle_link` does for one."""
+
+    def __init__(
+        self, broker: Broker, agenda: Agenda, section: Vda5050Entry, world: World
+    ) -> None:
+        self.on_published: Callable[[RobotId, RobotId, VehicleCommand], None] = lambda *_: None
+        """Called with the sender and the vehicle of every command, whether it arrives or not."""
+        self._broker, self._agenda, self._section, self._world = broker, agenda, section, world
+        self._codecs: dict[RobotId, Codec] = {}
+
+    def attach(self, member: Member) -> Codec:
+        """A member's process has started. Returns its codec."""
+        codec = self._codecs[member.name] = Codec(self._section, self._world)
+
+        def take(message: Publication) -> None:
+            for result in (codec.decode(message, self._agenda.now), codec.tick(self._agenda.now)):
+                if isinstance(result, Warn):
+                    member.on_alert(result)
+                elif result is not None:
+                    member.on_news(result.vehicle, result.news)
+
+        self._broker.attach(Client(member.name, member.on_link, take, codec.topics))
+        return codec
+
+    def detach(self, name: RobotId) -> None:
+        """A member's process has died."""
+        self._broker.detach(name)
+
+    def command(self, sender: RobotId, vehicle: RobotId, command: VehicleCommand) -> None:
+        """Publish a command."""
+        self.on_published(sender, vehicle, command)
+        if message := self._codecs[sender].encode(vehicle, command, EPOCH_S + self._agenda.now):
+            self._broker.publish(sender, message)
