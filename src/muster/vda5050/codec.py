@@ -23,11 +23,13 @@ from muster.core.vehicles.messages import (
     VehicleNews,
     VehicleOrder,
 )
+from muster.runtime.files.vehicles.dialect import Dialect
 from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
 from muster.vda5050.layout import DEFAULT_MAP, Layout
 from muster.vda5050.messages import ConnectionState, Message, Order, Sheet, State, Visualization
 from muster.vda5050.reading import MOST_CHARACTERS, factsheet_of
+from muster.vda5050.spelling import Spelling
 from muster.vda5050.tracker import Tracker
 from muster.vda5050.writing import instant_fields, order_fields
 
@@ -76,6 +78,11 @@ class Codec:
     def use_site(self, world: World, former_names: Mapping[str, str]) -> None:
         """Take ids from another version of the site."""
         self._layout = Layout(world, former_names)
+
+    def use_dialect(self, vehicle: RobotId, dialect: Dialect) -> None:
+        """Write to a vehicle in another dialect than its entry names."""
+        tracker = self._trackers[vehicle]
+        tracker.spelling = Spelling(tracker.vehicle.version, dialect)
 
     def encode(
         self, vehicle: RobotId, command: VehicleCommand, unix_s: float

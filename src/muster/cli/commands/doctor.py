@@ -43,7 +43,14 @@ if TYPE_CHECKING:
     '--broker',
     is_flag=True,
     help="Instead, connect to the team's MQTT broker and listen to its vehicles. Nothing is sent "
-    'to them.',
+    'to them without --try.',
+)
+@click.option(
+    '--try',
+    'vehicle',
+    metavar='VEHICLE',
+    help='With --broker: give this idle vehicle an order, pause it and cancel the order, to name '
+    'its dialect. It drives up to 20 cm ahead. Stop the team first.',
 )
 @click.option(
     '--print-profile',
@@ -76,6 +83,7 @@ def doctor(
     network: bool = False,
     print_profile: str | None = None,
     broker: bool = False,
+    vehicle: str | None = None,
     **options: Any,
 ) -> None:
     """Check this installation: interfaces, shared memory, discovery, disk, models, simulator.
@@ -103,13 +111,15 @@ def doctor(
     _check_options(
         options, fix=fix, robot=robot, network=network, broker=broker, print_profile=print_profile
     )
+    if vehicle is not None and not broker:
+        raise click.UsageError('--try needs --broker')
     if print_profile:
         click.echo(_profile(print_profile, options['team']), nl=False)
         return
     if network:
         findings = _examine_network(options['team'], options['listen'], options['timeout'])
     elif broker:
-        findings = _examine_broker(options['team'], options['listen'], options['timeout'])
+        findings = _examine_broker(options['team'], options['listen'], options['timeout'], vehicle)
     elif robot is not None:
         findings = _examine_robot(robot, **options)
     else:
@@ -190,12 +200,17 @@ def _examine_network(team: str | None, listen: float | None, timeout: float) -> 
     return judge(results, members, described.coordination if described is not None else None)
 
 
-def _examine_broker(team: str | None, listen: float | None, timeout: float) -> list[Finding]:
-    from muster.doctor.broker import LISTEN_S, examine_broker
+def _examine_broker(
+    team: str | None, listen: float | None, timeout: float, vehicle: str | None
+) -> list[Finding]:
+    from muster.doctor.broker import LISTEN_S, examine_broker, try_vehicle
     from muster.runtime.files.share import find_config
 
     if not (name := team or os.environ.get('MUSTER_TEAM')):
         raise click.UsageError('--broker needs --team FILE')
+    if vehicle is not None:
+        echo(f'trying {vehicle} ...', err=True)
+        return try_vehicle(find_config(name, 'teams'), vehicle, timeout)
     echo('listening to the vehicles ...', err=True)
     return examine_broker(find_config(name, 'teams'), timeout, listen or LISTEN_S)
 

@@ -170,7 +170,7 @@ def _code(finding: Finding) -> str:
         return ''
     if stall.cause in _NEEDS_A_PERSON:
         return 'robot_down'
-    keeps_work = stall.cause is Immobility.PAUSED and stall.task
+    keeps_work = stall.cause in (Immobility.PAUSED, Immobility.STOPPED) and stall.task
     return 'robot_stuck' if keeps_work or stall.cause in (None, Immobility.WAITING) else ''
 
 

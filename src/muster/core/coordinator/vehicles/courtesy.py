@@ -84,7 +84,11 @@ class Courtesy:
         if self._yields is not None and not mover.route:
             return
         blocker = self._controller.walkers.get(me.waits_for) if mover.route else None
-        if blocker is not None and waited_s >= DETOUR_S and now >= self._avoided[1]:
+        other = self._planner.movers.get(me.waits_for)
+        # A detour would take the turn of a vehicle that drives, which would then do the same.
+        is_passing = other is not None and other.can_drive and len(other.held) > 1
+        is_due = waited_s >= DETOUR_S and now >= self._avoided[1] and not is_passing
+        if blocker is not None and is_due:
             self._avoided = (_floor(mover, blocker), now + AVOIDS_S)
             self._planner.drop_route(mover)
         elif waited_s >= (YIELD_S if mover.route else ASKS_S):
@@ -136,7 +140,7 @@ class Courtesy:
                 continue
             if _holds_up(mover, other):
                 off = _path(mover, other)
-            elif other is blocker and not other.request.is_working:
+            elif other is blocker and not other.request.is_working and _can_leave(other):
                 off = [(way, mover.reach_m)]
             else:
                 continue
@@ -159,6 +163,11 @@ class Courtesy:
                 back = mover.line(mover.route)[::-1]
                 self._yields = (awaited.name, back + way, now + YIELDS_S) if way else None
                 return
+
+
+def _can_leave(robot: Walker) -> bool:
+    """Whether an idle robot would use the room that it gets. A stopped or fallen one would not."""
+    return robot.can_make_room or robot.makes_room
 
 
 def _holds_up(mover: Mover, walker: Walker) -> bool:

@@ -186,6 +186,8 @@ class Guest:
         if state.is_estopped or record.is_stopped:
             is_sure = state.is_estopped or (state.is_paused and not state.is_driving)
             return 'is stopped by an emergency stop' if is_sure else 'has been told to stop'
+        if words := self.supervisor.stays_paused:
+            return f'does not end its pause: {words}'
         if state.nodes_left and (record.order is None or record.order.is_over):
             return f"carries out the order {state.order_id[:64]!r}, which is not the team's"
         return (

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 
 from msgspec.structs import replace
@@ -36,6 +36,9 @@ REPORT_S = 0.5
 """[s] between a member's reports to the leader, and between a leader's requests to speak."""
 LASTS_S = 2.0
 """[s] for which such a message counts."""
+TURN_S, TURNS = 0.07, 6
+"""Members pass a stop on in the order of their names, so many seconds apart. libVDA5050++ never
+ends a pause that it was told twice at the same moment."""
 INSISTS_S = 10.0
 """[s] for which a member repeats a stop to a vehicle that stands, but does not confirm it."""
 
@@ -62,7 +65,7 @@ class Heard:
 
 class Link:
     """For the life of a process. Only the team's leader decides what is published, except that
-    any member passes on an emergency stop at once.
+    any member passes on an emergency stop.
 
     Parameters
     ----------
@@ -70,7 +73,12 @@ class Link:
     """
 
     def __init__(
-        self, me: RobotId, vehicles: Mapping[RobotId, VehicleConfig], outbox: Outbox, life: int
+        self,
+        me: RobotId,
+        members: Collection[RobotId],
+        vehicles: Mapping[RobotId, VehicleConfig],
+        outbox: Outbox,
+        life: int,
     ) -> None:
         self.speaker: RobotId = ''
         """On the leader: the member whose connection it uses."""
@@ -83,6 +91,9 @@ class Link:
         self._relayed = {name: Heard() for name in vehicles}
         self._own_stops: dict[RobotId, tuple[Estop, float]] = {}
         """With the time at which each was asked for."""
+        self._turn_s = TURN_S * min(sum(name < me for name in members), TURNS)
+        self._pauses_at: dict[RobotId, float] = {}
+        """When this member next passes each stop on."""
         self._linked: dict[RobotId, float] = {}
         self._newest: dict[tuple[RobotId, type], tuple[int, int]] = {}
         """The order of the newest envelope of each kind from each peer."""
@@ -115,6 +126,10 @@ class Link:
         if vehicle in self._vehicles and self._vehicles[vehicle].is_commanded:
             wish = Estop.STOP if is_stopped else Estop.RELEASE
             self._own_stops[vehicle], self._report_at = (wish, now), -math.inf
+            if is_stopped:
+                self._pauses_at.setdefault(vehicle, now + self._turn_s)
+            else:
+                self._pauses_at.pop(vehicle, None)
 
     # What peers tell
 
@@ -174,8 +189,23 @@ class Link:
     def tick(self, top: Replica | None, now: float) -> float:
         """Report to the leader and repeat emergency stops. Returns when that is next due."""
         leader = top.leader if top is not None else ''
-        if leader == self._leader and now < self._report_at:
-            return self._report_at
+        if leader != self._leader or now >= self._report_at:
+            self._report(top, leader, now)
+        for name in [x for x, due in self._pauses_at.items() if now >= due]:
+            self._pass_on_stop(name, top, now)
+        return min([self._report_at, *self._pauses_at.values()])
+
+    def _pass_on_stop(self, name: RobotId, top: Replica | None, now: float) -> None:
+        state, since = self._own[name].state, self._own_stops.get(name, (None, now))[1]
+        is_due = state is None or state.is_driving or now - since < INSISTS_S
+        if is_due and not (state and state.is_paused):
+            record = top.ledger.vehicles.get(name) if top is not None else None
+            self._publish(name, self.instant(START_PAUSE), record)
+        self._pauses_at[name] = now + REPORT_S
+        if name not in self._own_stops:  # The ledger has it, so the leader repeats it.
+            del self._pauses_at[name]
+
+    def _report(self, top: Replica | None, leader: RobotId, now: float) -> None:
         self._leader, self._report_at = leader, now + REPORT_S
         for name in list(self._own_stops):
             self._follow_stop(name, top, now)
@@ -187,7 +217,6 @@ class Link:
             self._outbox.send(leader, LinkReport(self._is_up, stops, news))
         if leader != self._me:
             self.speaker, self.stops = '', {}
-        return self._report_at
 
     def _follow_stop(self, name: RobotId, top: Replica | None, now: float) -> None:
         """Keep a stop until the ledger shows it. A release that waited for long could end a later
@@ -197,9 +226,6 @@ class Link:
         is_recorded = record is not None and record.is_stopped
         if top is None or (top.ledger.is_of_units and not top.raft.membership.is_voter(self._me)):
             is_recorded = True  # it might never see the release, so the voters keep the stop
-        is_due = state is None or state.is_driving or now - since < INSISTS_S
-        if wish is Estop.STOP and is_due and not (state and state.is_paused):
-            self._publish(name, self.instant(START_PAUSE), record)
         if wish is Estop.RELEASE and not is_recorded:
             wish = Estop.UNPAUSE
         if wish is Estop.UNPAUSE and not (self._leader and (state or not self._is_up)):
@@ -221,6 +247,11 @@ class Link:
         if speaker not in ('', self._me) and now >= self._ask_at:
             self._ask_at = now + REPORT_S
             self._outbox.send(speaker, SpeakFor(term))
+
+    def passes_on_stop(self, vehicle: RobotId, now: float) -> bool:
+        """Whether the members are still taking their turns to pass an emergency stop on."""
+        wish, since = self._own_stops.get(vehicle, (None, -math.inf))
+        return wish is Estop.STOP and now - since < TURN_S * (TURNS + 1)
 
     def news_of(self, vehicle: RobotId) -> Heard:
         """What the present speaker has heard."""

@@ -106,7 +106,8 @@ class Sender:
         """
         order = record.order if record.order and not record.order.is_over else None
         self._note_situation(record, heard, state, must_unplug)
-        if record.halt is Halt.WANTED and not (state and state.is_paused):
+        is_due = record.halt is Halt.WANTED and not self._link.passes_on_stop(self._name, now)
+        if is_due and not (state and state.is_paused):
             self._repeat(messages.START_PAUSE, now)
         if not (state and must_unplug):
             self._unplugging = (math.inf, set())

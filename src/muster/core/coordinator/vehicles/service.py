@@ -43,7 +43,8 @@ class VehicleService:
     ) -> None:
         self._watch_above = watch_above
         self.names = frozenset(config.vehicles)
-        self.link = Link(config.me, config.vehicles, outbox, rng.getrandbits(31))
+        members = {*config.founders, *(x for one in config.elsewhere.values() for x in one)}
+        self.link = Link(config.me, members, config.vehicles, outbox, rng.getrandbits(31))
         self._rng = rng
         self._controller: TrafficController | None = None
         self._guests: dict[RobotId, Guest] = {}

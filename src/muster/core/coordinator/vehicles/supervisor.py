@@ -10,6 +10,7 @@ in the ledger: a new leader begins to count anew.
 from __future__ import annotations
 
 import math
+from collections import Counter
 
 from muster.core.floor import geometry
 from muster.core.types import Pose2D
@@ -17,11 +18,13 @@ from muster.core.vehicles import orders
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import ActionStatus, VehicleError, VehicleState
 from muster.core.vehicles.orders import Standing
-from muster.core.vehicles.records import Halt, Release, VehicleRecord
+from muster.core.vehicles.records import Halt, Release, VehicleRecord, Work
 
 CANCELS_S, STOPS_S = 1.5, 3.0
 """[s] after a pause at which a vehicle that drives on has its order cancelled, and at which
 operators are told that it has not confirmed the pause."""
+RESUMES_S = 10.0
+"""[s] that it gets to end a pause."""
 IGNORED_S, IGNORED_COPIES = 20.0, 8
 """An order is ignored once the vehicle has reported for so long, and after so many copies, without
 showing it."""
@@ -30,6 +33,8 @@ STUCK_S, GIVES_UP_S = 30.0, 60.0
 ACTION_S = 300.0
 """[s] after which operators are told of an action that does not end. It is not cancelled, since
 nobody would know how far it has got."""
+MOST_RETURNS = 5
+"""Orders of one leg that end at the same place, after which the vehicle is taken to pace."""
 FIRST_REST_S, LONGEST_REST_S = 15.0, 600.0
 """[s] for which a vehicle takes no work after an order was given up. It doubles each time."""
 DOCTOR = 'check its `dialect` with `muster doctor --broker --try {name}`'
@@ -42,6 +47,8 @@ class Supervisor:
         self.complaint = ''
         """What has gone wrong with its present order or its last, until one goes well."""
         self.unconfirmed_stop = ''
+        self.stays_paused = ''
+        """Its words for not ending a pause, if it has not."""
         self.ignores_pause = False
         """It drives on, though it was told to pause a while ago."""
         self.first_heard_at = math.inf
@@ -49,6 +56,7 @@ class Supervisor:
         self._now = self._state_at = self._still_since = -math.inf
         self._halted_at = self._stopped_at = math.inf
         """Since when it is to be paused without confirming that, and when it last confirmed it."""
+        self._resumed_at = math.inf
         self._mark: tuple[object, Pose2D | None] = (None, None)
         """How far it was when it last made progress."""
         self._sent: tuple[object, float] = (None, 0.0)
@@ -58,6 +66,8 @@ class Supervisor:
         self._rests_until, self._rest_s = -math.inf, FIRST_REST_S
         self._has_progressed = False
         self._futile_orders = 0
+        self._ends: tuple[Work | None, Counter[str]] = (None, Counter())
+        """Its present leg, and the places where orders for that have ended."""
 
     @property
     def breakdown(self) -> str:
@@ -71,6 +81,8 @@ class Supervisor:
         order = record.order if record.order and not record.order.is_over else None
         self._now, self._state_at = now, state_at
         self._follow_pause(record, order, state)
+        if record.work != self._ends[0]:
+            self._ends = (record.work, Counter())
         if order is None and self._rests_until == math.inf:  # An operator has cleared its floor.
             self._rests_until = now
         if order is None and now > self._rests_until + LONGEST_REST_S:
@@ -153,8 +165,13 @@ class Supervisor:
         """An order is over. One that is lost is not held against the vehicle, but two are."""
         status, has_progressed = orders.status_of(order, state), self._has_progressed
         self._has_progressed = False
+        (work, ends), end = self._ends, order.base[-1].place
+        ends[end] += work is not None and has_progressed and not order.is_cancelled
         if self._rests_until == math.inf or order.is_cancelled:
             pass
+        elif ends[end] >= MOST_RETURNS:
+            ends.clear()
+            self.give_up(f'drives to and fro near {end}, because others are in its way')
         elif status is ActionStatus.FAILED and order.action and not order.is_for_work:
             self._complain(f'has failed its {order.action.type}', order, state)
             self.give_up(self.complaint)
@@ -203,6 +220,10 @@ class Supervisor:
         limit_s = STOPS_S if state is not None and state.is_paused else CANCELS_S
         is_late = self._state_at - self._halted_at >= limit_s
         self.ignores_pause = is_late and state is not None and state.is_driving
+        is_overdue = record.halt is Halt.ENDING and state is not None and state.is_paused
+        self._resumed_at = min(self._resumed_at, self._now) if is_overdue else math.inf
+        is_overdue &= self._state_at - self._resumed_at >= RESUMES_S
+        self.stays_paused = self.words(None, state) if state and is_overdue else ''
         self.unconfirmed_stop = ''
         if self._now - self._halted_at >= STOPS_S:
             words = 'it is not heard' if state is None else self.words(None, state)
