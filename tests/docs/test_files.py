@@ -48,6 +48,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'vda5050': section.Vda5050Entry,
     'broker': section.BrokerEntry,
     'vehicles': section.VehicleEntry,
+    'dialect': section.Dialect,
     'World files': world_file.World,
     'levels': site_entries.Level,
     'lifts': site_entries.Lift,

@@ -92,8 +92,8 @@ class Link:
         self._own_stops: dict[RobotId, tuple[Estop, float]] = {}
         """With the time at which each was asked for."""
         self._turn_s = TURN_S * min(sum(name < me for name in members), TURNS)
-        self._pauses_at: dict[RobotId, float] = {}
-        """When this member next passes each stop on."""
+        self._pauses: dict[RobotId, tuple[float, bool]] = {}
+        """When this member next passes each stop on, and whether it has done so yet."""
         self._linked: dict[RobotId, float] = {}
         self._newest: dict[tuple[RobotId, type], tuple[int, int]] = {}
         """The order of the newest envelope of each kind from each peer."""
@@ -127,9 +127,9 @@ class Link:
             wish = Estop.STOP if is_stopped else Estop.RELEASE
             self._own_stops[vehicle], self._report_at = (wish, now), -math.inf
             if is_stopped:
-                self._pauses_at.setdefault(vehicle, now + self._turn_s)
+                self._pauses.setdefault(vehicle, (now + self._turn_s, False))
             else:
-                self._pauses_at.pop(vehicle, None)
+                self._pauses.pop(vehicle, None)
 
     # What peers tell
 
@@ -191,19 +191,20 @@ class Link:
         leader = top.leader if top is not None else ''
         if leader != self._leader or now >= self._report_at:
             self._report(top, leader, now)
-        for name in [x for x, due in self._pauses_at.items() if now >= due]:
+        for name in [x for x, (due, _) in self._pauses.items() if now >= due]:
             self._pass_on_stop(name, top, now)
-        return min([self._report_at, *self._pauses_at.values()])
+        return min([self._report_at, *(due for due, _ in self._pauses.values())])
 
     def _pass_on_stop(self, name: RobotId, top: Replica | None, now: float) -> None:
+        if name not in self._own_stops and self._pauses[name][1]:
+            del self._pauses[name]  # The ledger has it, so the leader repeats it.
+            return
         state, since = self._own[name].state, self._own_stops.get(name, (None, now))[1]
         is_due = state is None or state.is_driving or now - since < INSISTS_S
         if is_due and not (state and state.is_paused):
             record = top.ledger.vehicles.get(name) if top is not None else None
             self._publish(name, self.instant(START_PAUSE), record)
-        self._pauses_at[name] = now + REPORT_S
-        if name not in self._own_stops:  # The ledger has it, so the leader repeats it.
-            del self._pauses_at[name]
+        self._pauses[name] = (now + REPORT_S, True)
 
     def _report(self, top: Replica | None, leader: RobotId, now: float) -> None:
         self._leader, self._report_at = leader, now + REPORT_S
@@ -248,10 +249,9 @@ class Link:
             self._ask_at = now + REPORT_S
             self._outbox.send(speaker, SpeakFor(term))
 
-    def passes_on_stop(self, vehicle: RobotId, now: float) -> bool:
+    def passes_on_stop(self, vehicle: RobotId) -> bool:
         """Whether the members are still taking their turns to pass an emergency stop on."""
-        wish, since = self._own_stops.get(vehicle, (None, -math.inf))
-        return wish is Estop.STOP and now - since < TURN_S * (TURNS + 1)
+        return vehicle in self._pauses
 
     def news_of(self, vehicle: RobotId) -> Heard:
         """What the present speaker has heard."""

@@ -32,6 +32,9 @@ IN_FLIGHT_S = 8.0
 """[s] after which the broker has closed a connection that had stalled, by its keep-alive."""
 FACTSHEET_REQUESTS = 3
 """By one leader. Some vehicles have no factsheet."""
+PROBES = 3
+"""Requests for a state with which a speaker finds out how the vehicle reads instant actions, so
+that its first stop is understood."""
 BLIND_RESUMES = 3
 """Copies of `stopPause` for a vehicle that does not say whether it is paused."""
 UNPLUGS_S, UNANSWERED_S = 3.0, 20.0
@@ -52,6 +55,8 @@ class Sender:
         self._order: tuple[object, float, int] = (None, math.inf, 0)
         """The newest order or cancellation, when it was first published, and how often."""
         self._factsheet_requests = self._resumes = 0
+        self._probes: tuple[RobotId, list[str] | None] = ('', [])
+        """The speaker, and the ids of its requests; None once the vehicle has listed one."""
         self._unpaused_at = math.inf
         """Since when a vehicle whose pause is to end has not been paused."""
         self._unplugging: tuple[float, set[str]] = (math.inf, set())
@@ -106,7 +111,7 @@ class Sender:
         """
         order = record.order if record.order and not record.order.is_over else None
         self._note_situation(record, heard, state, must_unplug)
-        is_due = record.halt is Halt.WANTED and not self._link.passes_on_stop(self._name, now)
+        is_due = record.halt is Halt.WANTED and not self._link.passes_on_stop(self._name)
         if is_due and not (state and state.is_paused):
             self._repeat(messages.START_PAUSE, now)
         if not (state and must_unplug):
@@ -131,9 +136,19 @@ class Sender:
             patience_s, self._copies[messages.STATE_REQUEST] = ASK_S, 0
         if now - max(heard.state_at, self._sent_at.get(_ORDER, -math.inf)) >= patience_s:
             self._repeat(messages.STATE_REQUEST, now, patience_s)
+        self._probe(state, now)
         is_wanted = heard.factsheet is None and self._factsheet_requests < FACTSHEET_REQUESTS
         if is_wanted and self._repeat(messages.FACTSHEET_REQUEST, now, ASK_SILENT_S):
             self._factsheet_requests += 1
+
+    def _probe(self, state: VehicleState, now: float) -> None:
+        speaker, ids = self._probes
+        ids = ids if speaker == self._link.speaker else []
+        if ids is None or len(ids) >= PROBES or any(one in state.actions for one in ids):
+            ids = None
+        elif sent := self._repeat(messages.STATE_REQUEST, now):
+            ids.append(sent)
+        self._probes = (self._link.speaker, ids)
 
     def _note_situation(
         self, record: VehicleRecord, heard: Heard, state: VehicleState | None, must_unplug: bool

@@ -16,13 +16,14 @@ from muster.core.floor import geometry
 from muster.core.types import Pose2D
 from muster.core.vehicles import orders
 from muster.core.vehicles.config import VehicleConfig
-from muster.core.vehicles.messages import ActionStatus, VehicleError, VehicleState
+from muster.core.vehicles.messages import ActionStatus, OrderNode, VehicleError, VehicleState
 from muster.core.vehicles.orders import Standing
 from muster.core.vehicles.records import Halt, Release, VehicleRecord, Work
 
 CANCELS_S, STOPS_S = 1.5, 3.0
 """[s] after a pause at which a vehicle that drives on has its order cancelled, and at which
 operators are told that it has not confirmed the pause."""
+POSE_LAG_S = 2.0
 RESUMES_S = 10.0
 """[s] that it gets to end a pause."""
 IGNORED_S, IGNORED_COPIES = 20.0, 8
@@ -37,6 +38,7 @@ MOST_RETURNS = 5
 """Orders of one leg that end at the same place, after which the vehicle is taken to pace."""
 FIRST_REST_S, LONGEST_REST_S = 15.0, 600.0
 """[s] for which a vehicle takes no work after an order was given up. It doubles each time."""
+UNSAID = 'it did not say why'
 DOCTOR = 'check its `dialect` with `muster doctor --broker --try {name}`'
 
 
@@ -57,6 +59,8 @@ class Supervisor:
         self._halted_at = self._stopped_at = math.inf
         """Since when it is to be paused without confirming that, and when it last confirmed it."""
         self._resumed_at = math.inf
+        self._bases: tuple[tuple[OrderNode, ...], tuple[OrderNode, ...]] = ((), ())
+        """Of the update before the newest, and of the newest."""
         self._mark: tuple[object, Pose2D | None] = (None, None)
         """How far it was when it last made progress."""
         self._sent: tuple[object, float] = (None, 0.0)
@@ -87,6 +91,8 @@ class Supervisor:
             self._rests_until = now
         if order is None and now > self._rests_until + LONGEST_REST_S:
             self.complaint = ''
+        if order is not None and order.base != self._bases[1]:
+            self._bases = (self._bases[1], order.base)
         is_held = state is None or record.halt or state.is_paused or state.is_estopped
         key = order and (order.id, order.update, order.is_cancelled)
         if is_held or key != self._sent[0]:
@@ -110,6 +116,12 @@ class Supervisor:
         at, nodes = state.pose, order.base
         is_current = state.order_id == order.id and state.last_sequence >= nodes[0].sequence
         if at is None or not (is_current and state.is_automatic):
+            return ''
+        # A position may be older than the node that the same state names as reached.
+        behind = [complex(x.pose.x, x.pose.y) for x in self._bases[0]] if order.update else []
+        if order.update and not behind and self._now - self.first_heard_at < POSE_LAG_S:
+            return ''
+        if behind and geometry.to_line(complex(at.x, at.y), behind) <= self._vehicle.stray_m:
             return ''
         if order.is_cancelled:  # It may have been stopped for this, and now end the edge.
             nodes = (*nodes, *order.nodes[len(nodes) :][:1]) if state.is_driving else ()
@@ -195,14 +207,17 @@ class Supervisor:
         ids = {action, order.id if order is not None else None}
         named = [x for x in state.errors if x.ends_order or ids & {x.order_id, x.action_id}]
         new = [one for one in state.errors if one not in (self._old_errors or ())]
-        return (named or new)[-1].words[:200] if named or new else 'it did not say why'
+        return (named or new)[-1].words[:200] if named or new else UNSAID
 
     @property
     def _advice(self) -> str:
         return DOCTOR.format(name=self._vehicle.name)
 
     def _complain(self, what: str, order: Release, state: VehicleState) -> None:
-        self.complaint = f'{what}: {self.words(order, state)}'
+        words = self.words(order, state)
+        if words == UNSAID and state.errors:
+            words += f', but has reported this for longer: {state.errors[-1].words[:200]}'
+        self.complaint = f'{what}: {words}'
 
     def _follow_pause(
         self, record: VehicleRecord, order: Release | None, state: VehicleState | None
