@@ -224,7 +224,6 @@ class SimulatedRobot:
         self.shared.bites['crashes'] += 1
         self.host = None
         self.is_stalled = False
-        self._codec: Codec | None = None
         self._backlog.clear()
         self._alarm = 0.0
         for disk in self.disks.values():

@@ -14,7 +14,7 @@ from collections import Counter
 
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.vehicles.link import Heard, Link
-from muster.core.types import Pose2D
+from muster.core.types import Pose2D, RobotId
 from muster.core.vehicles import messages, orders
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import InstantAction, VehicleCommand, VehicleState
