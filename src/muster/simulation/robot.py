@@ -142,6 +142,7 @@ class SimulatedRobot:
     _lives: int = 0
     _wall_set_by_s: float = 0.0
     _backlog: list[Event] = field(default_factory=list)
+    _codec: Codec | None = None
     _keyring: Keyring | None = None
     _doorkeeper: Doorkeeper | None = None
 
@@ -211,7 +212,7 @@ class SimulatedRobot:
                     self.name,
                     lambda is_up: self._step(BrokerLinked(is_up)),
                     lambda vehicle, news: self._step(VehicleHeard(vehicle, news)),
-                    lambda alert: self._perform([alert]),
+                    lambda alert: self._perform((alert,)),
                 )
             )
         self._tick(life)
