@@ -35,6 +35,7 @@ from muster.core.floor.messages import (
     FloorRedirect,
     FloorReport,
     FloorRequest,
+    Hold,
     Intent,
     Strip,
 )
@@ -128,6 +129,8 @@ class FloorService:
         self._contact: RobotId = ''
         self._seeks_at = -math.inf
         self._term = -1
+        self._proposed: dict[RobotId, Hold] = {}
+        """The records of the last round that the ledger may lack."""
         self._clients: dict[RobotId, _Client] = {}
         self._unanswered: set[RobotId] = set()
         """The robots whose answers may have changed: by their own report, or by a round."""
@@ -325,6 +328,7 @@ class FloorService:
             return None
         if self.controller is None or is_new or graph is not self._graph:
             self._term, self._clients, self._graph = top.raft.term, {}, graph
+            self._proposed = {}
             self.controller = TrafficController(
                 self._graph,
                 top.ledger.floor,
@@ -373,6 +377,8 @@ class FloorService:
         top, controller = self._follow_term(now), self.controller
         if top is None or controller is None:
             return
+        if not top.is_under_way(PROPOSAL):
+            self._repeat_refused(top)
         if top.is_under_way(PROPOSAL):
             self.due = min(self.due, now + 0.02)
             return
@@ -395,11 +401,26 @@ class FloorService:
             for alert in self._progress.tick(config, ledger, Instant(now, team_now)):
                 self._warn(alert)
             if holds:
+                self._proposed = holds
                 top.propose(PROPOSAL, SetFloor(holds), concerns_followers=False)
                 self.due = min(self.due, now + 0.02)
             else:
                 self._answer(controller, now)
         self.due = min(self.due, self._round_at)
+
+    def _repeat_refused(self, top: Replica) -> None:
+        """A leader that is handing over appends nothing. Its grants must wait all the same."""
+        floor = top.ledger.floor
+        self._proposed = {
+            robot: hold
+            for robot, hold in self._proposed.items()
+            if hold.number > 0
+            and hold.strips
+            and top.ledger.may_hold_floor(robot)
+            and (robot not in floor or floor[robot].number < hold.number)
+        }
+        if self._proposed:
+            top.propose(PROPOSAL, SetFloor(self._proposed), concerns_followers=False)
 
     def _is_gone(self, robot: RobotId, top: Replica, controller: TrafficController) -> bool:
         is_cleared = controller.walkers[robot].is_silent and robot not in top.ledger.floor

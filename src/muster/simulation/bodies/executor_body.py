@@ -173,6 +173,7 @@ class ExecutorBody(SimulatedBody):
     def grant_floor(self, effect: GrantFloor) -> None:
         self._authority.grant_floor(effect)
         if effect.grant is not None and effect.grant.strip is not None:
+            self._traffic.granted(self.robot, effect.grant.number)
             if self._due == math.inf:
                 self._wake(REACTION_S)
             elif self._is_slowed and not self._is_commanded_to_walk():

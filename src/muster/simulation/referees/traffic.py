@@ -14,7 +14,7 @@ from collections.abc import Mapping, Sequence
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.execution.tools import tools_for
-from muster.core.ledger.commands import Command, FreeResources
+from muster.core.ledger.commands import Command, FreeResources, SetFloor
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import Reservation
 from muster.core.site.roadmap import Roadmap
@@ -56,6 +56,8 @@ class TrafficReferee:
         self._skills = skills
         self._walking: dict[str, RobotId] = {}
         self._inside: dict[RobotId, str] = {}
+        self._recorded: dict[RobotId, int] = {}
+        """The highest number of a grant that is committed for each robot."""
         self._tools: dict[str, RobotId] = {}
         """Those in use."""
         self._reservations: dict[GroupId, dict[int, Reservation]] = {}
@@ -74,6 +76,17 @@ class TrafficReferee:
         other = self._walking.setdefault(zone, robot)
         if other != robot:
             self._fail(f'{robot} walks in {zone} while {other} does')
+
+    def granted(self, robot: RobotId, number: int) -> None:
+        """A body has got a grant of floor. Its commit is seen only after the leader's effects."""
+
+        def check() -> None:
+            if number > self._recorded.get(robot, 0):
+                text = f'{robot} gets grant {number}, which the ledger has not recorded'
+                raise InvariantViolationError('I9', self._agenda.now, text)
+
+        if number > self._recorded.get(robot, 0):
+            self._agenda.after(0.0, check)
 
     def told(self, robot: RobotId, conditions: RouteConditions) -> None:
         """A body has been told of closed and blocked lanes."""
@@ -118,6 +131,8 @@ class TrafficReferee:
 
     def committed(self, group: GroupId, command: Command | None, ledger: Ledger) -> None:
         """An entry has been agreed on."""
+        for robot, hold in command.holds.items() if isinstance(command, SetFloor) else ():
+            self._recorded[robot] = max(hold.number, self._recorded.get(robot, 0))
         if isinstance(command, FreeResources) and not ledger.is_of_units:
             former = self._reservations.get(group, {}).get(command.number)
             if former is not None and self._inside[former.robot] in former.names:
