@@ -46,6 +46,11 @@ def test_a_vehicle_lets_its_loader_fetch_a_parcel_that_was_dropped_beside_it():
     assert any(' parcel_left ' in line for line in result.trace)
 
 
+@pytest.mark.slow
+def test_a_vehicle_that_was_about_to_make_room_stays_at_its_meeting():
+    assert_delivers(97)
+
+
 @pytest.mark.soak
 @pytest.mark.parametrize('seed', range(150))
 def test_the_parcel_arrives_under_random_faults(seed):

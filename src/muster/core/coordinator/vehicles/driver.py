@@ -236,6 +236,8 @@ class Driver:
         mover.home = self._home if aim is None else ''
         if self._is_for_aim and self._planned is not None and self._planned[0] != aim:
             self._planner.drop_route(mover)
+        if is_busy and order is None:  # It was about to make room when its work began here.
+            self._planner.drop_route(mover)
         ahead_m = geometry.length(mover.held)
         is_waiting = ahead_m < 2 * TRACK_M and not (state.is_driving or mover.is_busy)
         walker = self._controller.walkers.get(self._name)
