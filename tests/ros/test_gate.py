@@ -104,3 +104,11 @@ def test_the_word_that_a_body_may_enter_ends_with_the_lease() -> None:
     authority.renew(now=10.0, lease_remaining_s=0.5)
     assert authority.cleared(now=10.4) == OPEN
     assert authority.cleared(now=10.5) == ClearZone('', 5)
+
+
+def test_a_zone_is_kept_until_an_error_of_the_pose_cannot_hide_that_the_body_is_in_it() -> None:
+    gate, kept = Gate(ZONES), []
+    for x in (19.2, 19.3, 19.45):
+        assert gate.let(AHEAD, Pose2D(x, 0), OPEN) == AHEAD
+        kept.append(gate.whereabouts.zone)
+    assert kept == ['aisle', 'aisle', '']

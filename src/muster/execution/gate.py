@@ -14,6 +14,8 @@ from __future__ import annotations
 import dataclasses
 import math
 
+import numpy as np
+
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.zones import Zones
@@ -34,7 +36,8 @@ walk."""
 LOOKS_S = 1.5
 """[s] for which a command is taken to go on: a body needs some of it to come to a stop."""
 EDGE_M = 0.15
-"""[m] before a zone at which a body that walks past it stops at the latest."""
+"""[m] before a zone at which a body that walks past it stops at the latest, and behind one
+at which it has left it whatever the error of its pose."""
 
 
 class Gate:
@@ -64,9 +67,11 @@ class Gate:
         if not self._zones:
             return step
         ahead = _projected(here, step.command, LOOKS_S)
-        zone, metres = self._zones.at(here), 0.0
-        is_inside = bool(zone)
         walks = bool(step.command.vx or step.command.vy)
+        zone, metres = self._zones.at(here), 0.0
+        if walks and not zone and self._is_leaving(here, ahead, word.zone):
+            zone = word.zone
+        is_inside = bool(zone)
         if not is_inside and not (walks or step.path):
             metres = math.inf
         elif not is_inside:
@@ -107,6 +112,13 @@ class Gate:
             behind = self._zones.at(follower) or self._zones.ahead((follower, here), math.inf)[0]
             if behind == word.zone:
                 self.whereabouts = Whereabouts(word.zone, True, word.order)
+
+    def _is_leaving(self, here: Pose2D, ahead: Pose2D, zone: str) -> bool:
+        """Whether a body is so near to the zone which it has left that it may truly be in it."""
+        if not (zone and self.whereabouts.is_inside and self.whereabouts.zone == zone):
+            return False
+        (near,) = self._zones.at_points(np.array([(here.x, here.y)]), here.level, EDGE_M)
+        return near == zone and not self._zones.ahead((here, ahead), ASKS_M, zone)[0]
 
     def _yields(self, holds_zone: bool, here: Pose2D, view: BodyView) -> bool:
         """A body that is led and stands before its zone returns it for a moment, because the
