@@ -4,13 +4,14 @@
 """Start a team in Gazebo: `ros2 launch muster gazebo.launch.py team:=warehouse`.
 
 The scene is `world`, or is made from the team's world file, and its topics are bridged. Needs
-`gz sim` and `ros_gz_bridge`. Bodies glide upright, and tasks that need hands are refused. When
+`gz sim` and `ros_gz_bridge`. Robots walk, and tasks that need hands are refused. When
 Gazebo ends, or anything between it and the robots, everything ends: nothing would stop a body.
 """
 
 import os
 import shutil
 import tempfile
+from contextlib import suppress
 from pathlib import Path
 
 from launch import Action, LaunchContext, LaunchDescription
@@ -31,8 +32,9 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.isolation import simulation_environment
 from muster.scenarios.runs.name_check import require_unused_names
+from muster_sim.gazebo.articulated import walking_models
 from muster_sim.gazebo.bridge import bridge_config
-from muster_sim.gazebo.sdf import LACKING_SKILLS, resource_path, world_sdf
+from muster_sim.gazebo.sdf import LACKING_SKILLS, SPEED, resource_path, world_sdf
 
 READY_S = 120
 """[s] that Gazebo and the robots may take to start, before a scenario is given up."""
@@ -50,6 +52,17 @@ ARGUMENTS = (
         'world',
         default_value='',
         description="An SDF world, from which `muster import` has made the team's world file.",
+    ),
+    DeclareLaunchArgument(
+        'walk',
+        default_value='true',
+        description='Robots walk by their gaits. If false, they glide, which is cheaper.',
+        choices=['true', 'false'],
+    ),
+    DeclareLaunchArgument(
+        'speed',
+        default_value=str(SPEED),
+        description='The real-time factor while robots walk. Lower it if they fall by themselves.',
     ),
     DeclareLaunchArgument(
         'headless',
@@ -82,7 +95,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
         if lacking := sorted(kinds.intersection(LACKING_SKILLS)):
             raise ConfigurationError(
                 f'{scenario} has tasks of the kind {", ".join(lacking)}, but bodies in Gazebo '
-                'have no hands or joints; play it with `muster demo`, or remove those tasks'
+                'neither grip nor sit; play it with `muster demo`, or remove those tasks'
             )
     else:
         team_file = find_config(given['team'], 'teams')
@@ -100,8 +113,13 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
     require_unused_names([one.name for one in team.robots], environment)
     folder = Path(tempfile.mkdtemp(prefix='muster_gazebo_'))
     scene, bridge = folder / f'{world.name}.sdf', folder / 'bridge.yaml'
-    scene.write_text(world_sdf(world, team.robots, own_scene), encoding='utf-8')
-    bridge.write_text(bridge_config(world, team.robots), encoding='utf-8')
+    walking = walking_models(team.robots) if given['walk'] == 'true' else {}
+    scene.write_text(
+        world_sdf(world, team.robots, own_scene, walking, _speed(given['speed'])), encoding='utf-8'
+    )
+    bridge.write_text(bridge_config(world, team.robots, walking), encoding='utf-8')
+    # The joints' controller would warn of each new target.
+    quiet = ['-v', '1'] if walking else []
     window = ['-s'] if given['headless'] == 'true' else []
     options = {
         'additional_env': {**environment, 'MUSTER_NAMESPACE': ''},
@@ -110,7 +128,9 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
     actions = [
         # The launch file of ros_gz_sim starts it through a shell, which would end without it.
         ExecuteProcess(
-            cmd=['gz', 'sim', '-r', *window, str(scene)], on_exit=ending_all('Gazebo'), **options
+            cmd=['gz', 'sim', '-r', *window, *quiet, str(scene)],
+            on_exit=ending_all('Gazebo'),
+            **options,
         ),
         Node(
             package='ros_gz_bridge',
@@ -122,7 +142,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
         Node(
             package='muster_sim',
             executable='gazebo_bodies',
-            arguments=['--team', str(team_file)],
+            arguments=['--team', str(team_file), *(['--walk'] if walking else [])],
             parameters=[{'use_sim_time': True}],
             on_exit=ending_all('gazebo_bodies'),
             **options,
@@ -146,6 +166,13 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
             ExecuteProcess(cmd=[muster, *play], on_exit=ending_all('the scenario'), **options)
         )
     return actions
+
+
+def _speed(given: str) -> float:
+    with suppress(ValueError):
+        if 0.0 < float(given) <= 10.0:
+            return float(given)
+    raise ConfigurationError(f'speed is {given!r}; give a number above 0 and up to 10')
 
 
 def generate_launch_description() -> LaunchDescription:

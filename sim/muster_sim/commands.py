@@ -176,7 +176,12 @@ def roadmap(file: Path, output: Path | None) -> None:
     type=click.Path(file_okay=False, path_type=Path),
     help='Folder for the two files.',
 )
-def gazebo(team: str, output: Path) -> None:
+@click.option(
+    '--walk',
+    is_flag=True,
+    help='Give robots their joints. They then walk only beside `gazebo_bodies --walk`.',
+)
+def gazebo(team: str, output: Path, walk: bool = False) -> None:
     """Write the world and robots of TEAM for Gazebo: an SDF file, and the configuration of
     ros_gz_bridge.
 
@@ -184,12 +189,14 @@ def gazebo(team: str, output: Path) -> None:
     """
     from muster.runtime.files.share import find_config
     from muster.runtime.files.team_file import read_team
+    from muster_sim.gazebo.articulated import walking_models
     from muster_sim.gazebo.bridge import bridge_config
     from muster_sim.gazebo.sdf import world_sdf
 
     described, scene = read_team(find_config(team, 'teams'))
-    _write(output / f'{scene.name}.sdf', world_sdf(scene, described.robots))
-    _write(output / 'bridge.yaml', bridge_config(scene, described.robots))
+    walking = walking_models(described.robots) if walk else {}
+    _write(output / f'{scene.name}.sdf', world_sdf(scene, described.robots, None, walking))
+    _write(output / 'bridge.yaml', bridge_config(scene, described.robots, walking))
 
 
 @sim.command()

@@ -38,7 +38,7 @@ from muster_sim.bodies.hoist import Hoist
 from muster_sim.bodies.humanoids import Humanoids
 from muster_sim.bodies.joint_dynamics import physics_steps
 from muster_sim.bodies.kinematics import Kinematics
-from muster_sim.bodies.robot_model import STEPS_PER_TICK, TICK_S, model_of
+from muster_sim.bodies.robot_model import FALLEN_TILT, STEPS_PER_TICK, TICK_S, model_of
 from muster_sim.events import Event
 from muster_sim.failures.injury import Motion
 from muster_sim.failures.registry import Failures
@@ -70,8 +70,6 @@ UNATTENDED_S = 3.0
 or has no use for it, and others must be able to take it."""
 DOCK_M = 0.5
 """From a dock's middle, within which a robot has contact."""
-FALLEN_TILT = 0.5
-"""A body whose upward axis has a z below this (60 degrees from upright) has fallen."""
 COMPANY_M = 3.0
 """[m] to a fallen robot within which another one stands by it."""
 STILL_M_S = 0.2

@@ -211,7 +211,7 @@ def test_gazebo_gets_a_scene_a_bridge_and_the_team_of_its_scenario():
         'gazebo', scenario='partition', headless='true'
     )
     assert gazebo.cmd[:4] == ['gz', 'sim', '-r', '-s']
-    assert ElementTree.parse(gazebo.cmd[4]).getroot().tag == 'sdf'
+    assert ElementTree.parse(gazebo.cmd[-1]).getroot().tag == 'sdf'
     assert yaml.safe_load(Path(bridge.parameters['config_file']).read_text())
     assert option(bodies, '--team').endswith('five.yaml')
     assert programs(robots) == ['muster_robot'] * 5
@@ -232,7 +232,7 @@ def test_gazebo_gets_the_robots_in_a_world_of_the_user(tmp_path):
     (tmp_path / 'models').mkdir()
     world = tmp_path / 'own.sdf'
     world.write_text('<sdf version="1.9"><world name="own"><model name="rack"/></world></sdf>')
-    gazebo, *_ = processes('gazebo', team='trio', world=str(world))
+    gazebo, *_ = processes('gazebo', team='trio', world=str(world), walk='false')
     models = ElementTree.parse(gazebo.cmd[-1]).findall('world/model')
     assert [one.get('name') for one in models] == ['rack', 'g1_1', 'g1_2', 'g1_3']
     assert len(models[1].findall('link/visual/geometry/mesh')) > 20
@@ -241,6 +241,20 @@ def test_gazebo_gets_the_robots_in_a_world_of_the_user(tmp_path):
         world.write_text(text)
         with pytest.raises(ConfigurationError, match='must name an SDF'):
             processes('gazebo', team='trio', world=str(world))
+
+
+def test_robots_in_gazebo_have_joints_that_the_bridge_connects_to_their_gaits(tmp_path):
+    world = tmp_path / 'own.sdf'
+    world.write_text('<sdf version="1.9"><world name="own"><model name="rack"/></world></sdf>')
+    gazebo, bridge, bodies, *_ = processes('gazebo', team='trio', world=str(world))
+    scene = ElementTree.parse(gazebo.cmd[-1]).find('world')
+    assert len(scene.findall('model[@name="g1_1"]/joint')) == 29
+    assert float(scene.findtext('physics/max_step_size')) <= 0.005
+    topics = {one.text for tag in ('topic', 'detach_topic') for one in scene.iter(tag)}
+    links = yaml.safe_load(Path(bridge.parameters['config_file']).read_text())
+    assert len(topics) == 9
+    assert topics < {one['gz_topic_name'] for one in links}
+    assert '--walk' in bodies.cmd
 
 
 def test_a_missing_gazebo_is_reported(monkeypatch):

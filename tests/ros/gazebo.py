@@ -22,8 +22,12 @@ from nav_msgs.msg import Odometry
 from rclpy.node import Node
 from rclpy.qos import qos_profile_sensor_data
 from rosgraph_msgs.msg import Clock
+from sensor_msgs.msg import JointState
+from std_msgs.msg import Empty
+from trajectory_msgs.msg import JointTrajectory
 
 from muster.runtime.files.team_file import read_team
+from muster_sim.gazebo.articulated import walking_models
 from muster_sim.gazebo.bridge import bridge_config
 from muster_sim.gazebo.sdf import world_sdf
 
@@ -33,6 +37,9 @@ KINDS = {
     'rosgraph_msgs/msg/Clock': Clock,
     'nav_msgs/msg/Odometry': Odometry,
     'geometry_msgs/msg/Twist': Twist,
+    'sensor_msgs/msg/JointState': JointState,
+    'trajectory_msgs/msg/JointTrajectory': JointTrajectory,
+    'std_msgs/msg/Empty': Empty,
 }
 AXES = ('x', 'y', 'z')
 
@@ -45,14 +52,17 @@ class Gazebo:
     positions : [m] of the robots and people by name, as Gazebo has them: (x, y).
     """
 
-    def __init__(self, node: Node, team_file: Path, folder: Path) -> None:
+    def __init__(self, node: Node, team_file: Path, folder: Path, walk: bool = False) -> None:
         team, world = read_team(team_file)
+        self._walking = walking_models(team.robots) if walk else {}
         self._team_file = team_file
         self.positions: dict[str, tuple[float, float]] = {}
         self._node = node
         self._scene = folder / 'scene.sdf'
-        self._scene.write_text(world_sdf(world, team.robots), encoding='utf-8')
-        self._links = yaml.safe_load(bridge_config(world, team.robots))
+        self._scene.write_text(
+            world_sdf(world, team.robots, None, self._walking), encoding='utf-8'
+        )
+        self._links = yaml.safe_load(bridge_config(world, team.robots, self._walking))
         self._told: dict[str, Any] = {}
         self._log = folder / 'gazebo.log'
         self._processes: list[subprocess.Popen[str]] = []
@@ -82,7 +92,7 @@ class Gazebo:
             'GZ_IP': '127.0.0.1',
             'GZ_PARTITION': f'muster_{os.getpid()}',
         }
-        self._start(['gz', 'sim', '-s', '-r', '-v', '2', str(self._scene)], environment)
+        self._start(['gz', 'sim', '-s', '-r', '-v', '1', str(self._scene)], environment)
         bridge = self._start(
             [
                 str(HOME / 'bin' / 'python'),
@@ -109,9 +119,10 @@ class Gazebo:
             [
                 sys.executable,
                 *('-m', 'muster_sim.gazebo.main', '--team', str(self._team_file)),
+                *(['--walk'] if self._walking else []),
                 *('--ros-args', '-p', 'use_sim_time:=true'),
             ],
-            dict(os.environ),
+            environment,
         )
 
     def _end(self) -> None:
@@ -135,17 +146,24 @@ class Gazebo:
         for line in lines:
             said = json.loads(line)
             topic, content = said['topic'], said['message']
-            message = clock(content) if topic == '/clock' else odometry(content)
-            if topic != '/clock':
+            message = {'clock': clock, 'joints': joints, 'odom': odometry}[topic.split('/')[-1]](
+                content
+            )
+            if topic.endswith('/odom'):
                 at = message.pose.pose.position
                 self.positions[topic.split('/')[1]] = (at.x, at.y)
             self._told[topic].publish(message)
 
-    def _command(self, bridge: subprocess.Popen[str], topic: str, message: Twist) -> None:
-        content = {
-            part: {axis: getattr(getattr(message, part), axis) for axis in AXES}
-            for part in ('linear', 'angular')
-        }
+    def _command(self, bridge: subprocess.Popen[str], topic: str, message: Any) -> None:
+        content: dict[str, Any] = {}
+        if isinstance(message, Twist):
+            content = {
+                part: {axis: getattr(getattr(message, part), axis) for axis in AXES}
+                for part in ('linear', 'angular')
+            }
+        elif isinstance(message, JointTrajectory):
+            points = [{'positions': list(one.positions)} for one in message.points]
+            content = {'joint_names': message.joint_names, 'points': points}
         bridge.stdin.write(json.dumps({'topic': topic, 'message': content}) + '\n')
         bridge.stdin.flush()
 
@@ -154,6 +172,11 @@ def clock(content: dict[str, Any]) -> Clock:
     message = Clock()
     _stamp(message.clock, content.get('sim', {}))
     return message
+
+
+def joints(content: list[tuple[str, float, float]]) -> JointState:
+    names, angles, speeds = zip(*content, strict=True)
+    return JointState(name=names, position=angles, velocity=speeds)
 
 
 def odometry(content: dict[str, Any]) -> Odometry:

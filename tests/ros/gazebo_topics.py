@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import importlib
 import json
+import re
 import sys
 from functools import partial
 from threading import Lock
@@ -23,15 +24,25 @@ from gz.transport14 import AdvertiseMessageOptions, Node
 def message_type(name: str) -> Any:
     """Of `gz.msgs.Twist`, for one."""
     kind = name.rpartition('.')[2]
-    module = importlib.import_module(f'gz.msgs11.{kind.lower()}_pb2')
+    snake = re.sub('(?<=.)([A-Z])', r'_\1', kind).lower()
+    module = importlib.import_module(f'gz.msgs11.{snake}_pb2')
     return getattr(module, kind)
 
 
 def main() -> None:
-    node, lock, publishers = Node(), Lock(), {}
+    node, lock, publishers, newest = Node(), Lock(), {}, {}
 
     def tell(topic: str, message: Any) -> None:
-        content = MessageToDict(message, preserving_proto_field_name=True)
+        if topic == '/clock' and message.sim.nsec % 20_000_000 >= 4_000_000:
+            return  # Python could not pass on every physics step.
+        if topic.endswith('/joints'):
+            newest[topic] = message
+            return
+        if joints := newest.get(of_joints := topic.replace('/odom', '/gazebo/joints')):
+            say(of_joints, [(x.name, x.axis1.position, x.axis1.velocity) for x in joints.joint])
+        say(topic, MessageToDict(message, preserving_proto_field_name=True))
+
+    def say(topic: str, content: Any) -> None:
         with lock:
             print(json.dumps({'topic': topic, 'message': content}), flush=True)
 

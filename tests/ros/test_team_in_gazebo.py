@@ -10,11 +10,14 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import yaml
 from conftest import Start
 from gazebo import HOME, Gazebo
 from geometry_msgs.msg import PoseArray, Twist, Vector3
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
+from muster_msgs.srv import InjectFailure
 from playing import play
+from std_msgs.msg import Bool
 from wire import RobotProcesses, Wire
 
 from muster.ros.base import qos
@@ -121,6 +124,40 @@ def test_a_body_that_walks_into_something_low_does_not_tip_over(
 
         wire.until(is_at_the_bench, 'it bumps')
         assert wire.stays(is_at_the_bench, 3.0)
+
+
+@pytest.mark.parametrize('model', ['unitree_g1', 'booster_t1'])
+def test_a_robot_walks_by_its_gait_withstands_a_push_and_falls_after_a_hard_one(
+    wire: Wire, team_file: Path, tmp_path: Path, robots: RobotProcesses, model: str
+) -> None:
+    team = yaml.safe_load(team_file.read_text())
+    team['robots'] = [team['robots'][0] | {'model': model}]
+    team_file.write_text(yaml.safe_dump(team))
+    falls: list[bool] = []
+    wire.node.create_subscription(
+        Bool, '/r1/is_fallen', lambda x: falls.append(x.data), qos.SENSORS
+    )
+    service = wire.node.create_client(InjectFailure, '/sim/inject_failure')
+
+    def push(impulse: float) -> None:
+        request = InjectFailure.Request(robot='r1', failure='push', severity=impulse)
+        answer = service.call_async(request)
+        wire.until(answer.done, 'the push')
+        assert answer.result().has_bitten, answer.result().detail
+
+    # The bridge of these tests runs only while this thread waits, so nothing may block it later.
+    robots.start('r1', '-p', 'use_sim_time:=true')
+    with Gazebo(wire.node, team_file, tmp_path, walk=True) as gazebo:
+        wire.until(lambda: len(falls) > 30 and service.service_is_ready(), 'a body that stands')
+        assert not any(falls)
+        wire.until(lambda: wire.team and wire.team.robots and wire.team.robots[0].is_fit, 'r1', 20)
+        spec = TaskSpec(kind='go_to', stops=[Stop(place='east')], robots_needed=1, exclusive=True)
+        wire.requests.publish(TaskRequest(request_id='a', operation=TaskRequest.SUBMIT, spec=spec))
+        wire.until(lambda: math.dist(gazebo.positions['r1'], EAST) < 0.4 or any(falls), 'the walk')
+        push(12.0)
+        assert wire.stays(lambda: not any(falls), 2.0)
+        push(200.0)
+        wire.until(lambda: falls[-1] and not wire.team.robots[0].is_fit, 'the fall')
 
 
 def furnish(team_file: Path, line: str) -> None:

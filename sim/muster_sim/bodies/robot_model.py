@@ -21,6 +21,8 @@ TICK_S = 0.02
 STEPS_PER_TICK = 3
 """Of the physics. With two, the arms of a G1 begin to swing by themselves."""
 PHYSICS_STEP_S = TICK_S / STEPS_PER_TICK
+FALLEN_TILT = 0.5
+"""A body whose upward axis has a z below this (60 degrees from upright) has fallen."""
 FALLEN_SHARE = 0.58
 """Of its standing height, below which a base lies on the floor unless its file says otherwise."""
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """What Gazebo does not do for a body: stop it when nobody commands it any more, tell it who is
-near, and steer it if it is a person.
+near, run its gait, and steer it if it is a person.
 
 A body that went on after its robot's process has died would break the promise that an exclusive
 task is executed once (`lease_grace_s` counts on bodies that stop), so commands pass through here
@@ -12,7 +12,7 @@ and run out.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Any
 
@@ -27,6 +27,8 @@ from muster.ros.base.names import BUILDING_STATE
 from muster.ros.base.nodes import BaseNode
 from muster_sim.gazebo.bridge import GAZEBO_COMMAND
 from muster_sim.gazebo.crowd import Crowd
+from muster_sim.gazebo.walker import Walker
+from muster_sim.gazebo.walker_port import WalkerPort
 from muster_sim.simulation_setup import COMMAND_TIMEOUT_S
 from muster_sim.snapshot import Whereabouts
 
@@ -42,6 +44,7 @@ class GazeboBodies(BaseNode):
     on_look : told `RATE_HZ` times a simulated second where the robots are, once that is known.
     command_timeout_s : [s] without a command after which a body is stopped.
     doors : the automatic ones. The scene has no leaves, so they are reported as open.
+    walkers : the robots that walk. The others glide.
     """
 
     def __init__(
@@ -51,6 +54,7 @@ class GazeboBodies(BaseNode):
         on_look: Callable[[Whereabouts], None],
         command_timeout_s: float = COMMAND_TIMEOUT_S,
         doors: tuple[str, ...] = (),
+        walkers: Mapping[RobotId, Walker] = {},
     ) -> None:
         super().__init__('gazebo_bodies')
         self._robots = robots
@@ -61,10 +65,17 @@ class GazeboBodies(BaseNode):
         self._poses: dict[str, Pose] = {}
         self._commands: dict[str, Any] = {}
         self._neighbours: dict[str, Any] = {}
+        self._wanted = {name: Twist() for name in walkers}
+        self._ports = {
+            name: WalkerPort(self, name, walker, partial(self._wanted.__getitem__, name))
+            for name, walker in walkers.items()
+        }
         for name in (*robots, *crowd.names):
             hear = partial(self._on_odometry, name)
             self.create_subscription(Odometry, f'/{name}/odom', hear, qos_profile_sensor_data)
-            self._commands[name] = self.create_publisher(Twist, f'/{name}/{GAZEBO_COMMAND}', 1)
+            if name not in walkers:
+                topic = f'/{name}/{GAZEBO_COMMAND}'
+                self._commands[name] = self.create_publisher(Twist, topic, 1)
         for name in robots:
             obey = partial(self._on_command, name)
             self.create_subscription(Twist, f'/{name}/cmd_vel', obey, qos_profile_sensor_data)
@@ -78,17 +89,25 @@ class GazeboBodies(BaseNode):
 
     def _on_command(self, name: str, message: Twist) -> None:
         self._commanded_at[name] = self._now()
-        self._commands[name].publish(message)
+        self._drive(name, message)
+
+    def _drive(self, name: str, message: Twist) -> None:
+        if name in self._wanted:
+            self._wanted[name] = message
+        else:
+            self._commands[name].publish(message)
 
     def _on_odometry(self, name: str, message: Odometry) -> None:
         self._poses[name] = message.pose.pose
+        if name in self._ports:
+            self._ports[name].on_odometry(message)
 
     def _look_after(self) -> None:
         now = self._now()
         for name, commanded_at in self._commanded_at.items():
             # Again and again: Gazebo keeps the last velocity that has reached it.
             if not 0.0 <= now - commanded_at <= self._command_timeout_s:
-                self._commands[name].publish(Twist())
+                self._drive(name, Twist())
         for name, publisher in self._neighbours.items():
             if name in self._poses:
                 publisher.publish(self._who_is_near(name))

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
 import yaml
 
@@ -15,20 +15,26 @@ from muster_sim.gazebo.crowd import people_of
 
 GAZEBO_COMMAND = 'gazebo/cmd_vel'
 """In the namespace of a robot or person: the commands that reach its body (see bodies.py)."""
+GAZEBO_JOINTS, GAZEBO_TARGETS, GAZEBO_RELEASE = 'gazebo/joints', 'gazebo/targets', 'gazebo/release'
+"""A robot that walks has these instead (see walker_port.py)."""
+_GLIDING = ((GAZEBO_COMMAND, 'geometry_msgs/msg/Twist', 'gz.msgs.Twist', False),)
+_WALKING = (
+    (GAZEBO_JOINTS, 'sensor_msgs/msg/JointState', 'gz.msgs.Model', True),
+    (GAZEBO_TARGETS, 'trajectory_msgs/msg/JointTrajectory', 'gz.msgs.JointTrajectory', False),
+    (GAZEBO_RELEASE, 'std_msgs/msg/Empty', 'gz.msgs.Empty', False),
+)
 
 
-def bridge_config(world: World, robots: Iterable[RobotEntry]) -> str:
+def bridge_config(
+    world: World, robots: Iterable[RobotEntry], walking: Collection[str] = ()
+) -> str:
     """YAML for the parameter `config_file` of `parameter_bridge`."""
     links = [_link('/clock', '/clock', 'rosgraph_msgs/msg/Clock', 'gz.msgs.Clock', to_ros=True)]
     for name in (*(robot.name for robot in robots), *people_of(world)):
+        for topic, ros_type, gazebo_type, to_ros in _WALKING if name in walking else _GLIDING:
+            own = f'/model/{name}/{topic.rpartition("/")[2]}'
+            links.append(_link(f'/{name}/{topic}', own, ros_type, gazebo_type, to_ros=to_ros))
         links += [
-            _link(
-                f'/{name}/{GAZEBO_COMMAND}',
-                f'/model/{name}/cmd_vel',
-                'geometry_msgs/msg/Twist',
-                'gz.msgs.Twist',
-                to_ros=False,
-            ),
             _link(
                 f'/{name}/odom',
                 f'/model/{name}/odometry',

@@ -31,12 +31,22 @@ def visuals_of(model: RobotModel) -> Iterator[Xml.Element]:
     base = Frame(np.array([0.0, 0.0, model.start_height]), np.eye(3))
     for number, shape in enumerate(robot.findall('link/visual')):
         Frame.of(shape).after(base).write(shape)
-        visual = Xml.Element('visual', name=f'part_{number}')
-        for origin in shape.findall('origin'):
-            Xml.SubElement(visual, 'pose').text = f'{origin.get("xyz")} {origin.get("rpy")}'
-        for given in shape.findall('geometry/*'):
-            # What URDF has as attributes, SDF has as elements of the same names.
-            geometry = Xml.SubElement(Xml.SubElement(visual, 'geometry'), given.tag)
-            for name, value in given.items():
-                Xml.SubElement(geometry, 'uri' if name == 'filename' else name).text = value
-        yield visual
+        yield shape_of(shape, f'part_{number}')
+
+
+def shape_of(given: Xml.Element, name: str) -> Xml.Element:
+    """A visual or a collision of URDF as one of SDF."""
+    shape = Xml.Element(given.tag, name=name)
+    Xml.SubElement(shape, 'pose').text = pose_text(given)
+    for kind in given.findall('geometry/*'):
+        # What URDF has as attributes, SDF has as elements of the same names.
+        geometry = Xml.SubElement(Xml.SubElement(shape, 'geometry'), kind.tag)
+        for key, value in kind.items():
+            Xml.SubElement(geometry, 'uri' if key == 'filename' else key).text = value
+    return shape
+
+
+def pose_text(given: Xml.Element) -> str:
+    """The origin of an element of URDF, as a pose of SDF."""
+    origin = given.find('origin')
+    return ' '.join('0 0 0' if origin is None else origin.get(x, '0 0 0') for x in ('xyz', 'rpy'))

@@ -14,7 +14,9 @@ import os
 import signal
 import sys
 import threading
+from collections.abc import Mapping
 from contextlib import closing
+from functools import partial
 
 import rclpy
 from rclpy.callback_groups import ReentrantCallbackGroup
@@ -28,8 +30,11 @@ from muster.runtime.faults.failures import MEND, Failure
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
+from muster_sim.gazebo.articulated import walking_models
 from muster_sim.gazebo.bodies import GazeboBodies
 from muster_sim.gazebo.crowd import Crowd
+from muster_sim.gazebo.pushes import push
+from muster_sim.gazebo.walker import Walker
 from muster_sim.ros.failure_port import WITHOUT_PHYSICS, FailurePort
 from muster_sim.ros.waiters import POLL_S, serve
 from muster_sim.verdict import Verdict, refusal
@@ -41,22 +46,29 @@ def main() -> int:
         prog='gazebo_bodies', description='Look after the robots and people of a team in Gazebo.'
     )
     parser.add_argument('--team', required=True, help='file, or name of one in config/teams')
+    parser.add_argument('--walk', action='store_true', help='the scene was written with --walk')
     options = parser.parse_args(remove_ros_args(sys.argv)[1:])
     try:
         team, world = read_team(find_config(options.team, 'teams'))
         crowd = Crowd(world)
+        models = walking_models(team.robots) if options.walk else {}
+        walkers = {name: Walker(model) for name, model in models.items()}
     except ConfigurationError as error:
         print(error, file=sys.stderr)
         return os.EX_CONFIG
     rclpy.init(signal_handler_options=SignalHandlerOptions.NO)
     robots = tuple(robot.name for robot in team.robots)
-    _run(robots, world, crowd, team.coordination.command_timeout_s)
+    _run(robots, world, crowd, team.coordination.command_timeout_s, walkers)
     rclpy.shutdown()
     return os.EX_OK
 
 
 def _run(
-    robots: tuple[RobotId, ...], world: World, crowd: Crowd, command_timeout_s: float
+    robots: tuple[RobotId, ...],
+    world: World,
+    crowd: Crowd,
+    command_timeout_s: float,
+    walkers: Mapping[RobotId, Walker],
 ) -> None:
     stop = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):
@@ -64,10 +76,12 @@ def _run(
     # The bodies tell it the time: /clock would wake its threads at each step of Gazebo.
     no_clock = [Parameter('use_sim_time', value=False)]
     services = rclpy.create_node('services', namespace='sim', parameter_overrides=no_clock)
-    failures = FailurePort(services, robots, world, ReentrantCallbackGroup(), _unbreakable)
+    failures = FailurePort(
+        services, robots, world, ReentrantCallbackGroup(), partial(_break, walkers)
+    )
     waiters = threading.Thread(target=serve, args=(services, stop))
     doors = tuple(door.name for door in world.doors if door.automatic)
-    bodies = GazeboBodies(robots, crowd, failures.tick, command_timeout_s, doors)
+    bodies = GazeboBodies(robots, crowd, failures.tick, command_timeout_s, doors, walkers)
     with closing(failures), executor_for(bodies) as executor:
         waiters.start()
         try:
@@ -78,12 +92,17 @@ def _run(
             waiters.join()
 
 
-def _unbreakable(wanted: Failure) -> Verdict:
+def _break(walkers: Mapping[RobotId, Walker], wanted: Failure) -> Verdict:
+    walker = walkers.get(wanted.robot)
+    if wanted.failure == 'push' and walker is not None:
+        return push(wanted, walker)
+    if wanted.failure == MEND and walker is not None and walker.is_fallen:
+        return refusal('nothing lifts a fallen robot in Gazebo; start the simulation again')
     if wanted.failure == MEND:
         return Verdict(True, False, 'nothing was wrong with its body')
     return refusal(
         f'{wanted.failure} needs PyBullet (sim.launch.py); in Gazebo there are '
-        f'{", ".join(sorted(WITHOUT_PHYSICS))}'
+        f'{", ".join(sorted(WITHOUT_PHYSICS))}, and a push for a robot that walks'
     )
 
 

@@ -8,40 +8,34 @@ from __future__ import annotations
 import math
 import os
 import xml.etree.ElementTree as Xml
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
 from defusedxml.ElementTree import fromstring
 
-from muster.core.types import ConfigurationError, Pose2D
+from muster.core.types import ConfigurationError, Pose2D, RobotId
 from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry
 from muster.runtime.files.text_file import read_bytes
 from muster.runtime.files.world_file import World
 from muster.sites.formats.sdf_models import near_folders
-from muster_sim.bodies.robot_model import model_of
+from muster_sim.bodies.robot_model import RobotModel, model_of
+from muster_sim.gazebo.articulated import articulated
 from muster_sim.gazebo.crowd import Crowd
 from muster_sim.gazebo.figures import visuals_of
+from muster_sim.gazebo.markup import add_odometry, add_plugin, add_texts, numbers, paint
 from muster_sim.scene.levels import LevelLayout
 
 SDF_VERSION = '1.9'
-STEP_S = 0.01
-ODOMETRY_HZ = 50
+GLIDING_STEP_S, STEP_S = 0.01, 0.004
+"""[s] of a physics step, without and with robots that walk."""
+SPEED = 0.5
+"""Gazebo does not wait for a gait, and a robot falls if that is late. Slower time leaves room."""
 BODY_RADIUS_M = 0.25
 HEIGHTS_M = {'robot': 1.3, 'person': 1.7}
 CLEARANCE_M = 0.02
 """[m] between a body and the floor: it glides."""
 UPRIGHT_KG_M2 = 1e6
 """Moment of inertia of a body against tipping: nothing would right it after it has bumped."""
-COLORS = {
-    'floor': '0.82 0.82 0.80 1',
-    'wall': '0.60 0.62 0.66 1',
-    'box': '0.35 0.45 0.60 1',
-    'stairs': '0.72 0.70 0.64 1',
-    'parcel': '0.80 0.58 0.32 1',
-    'robot': '0.20 0.20 0.24 1',
-    'person': '0.95 0.45 0.10 1',
-    'nose': '0.95 0.60 0.10 1',
-}
 SYSTEMS = (
     ('gz-sim-physics-system', 'gz::sim::systems::Physics'),
     ('gz-sim-user-commands-system', 'gz::sim::systems::UserCommands'),
@@ -49,17 +43,25 @@ SYSTEMS = (
 )
 
 
+WRENCH_SYSTEM = ('gz-sim-apply-link-wrench-system', 'gz::sim::systems::ApplyLinkWrench')
 LACKING_SKILLS = ('carry_parcel', 'carry_together', 'pick', 'drop', 'open_door', 'sit_down')
-"""The standard skills that need hands or joints, which a gliding body lacks."""
+"""The standard skills that grip or sit, which no body in Gazebo does."""
 
 
-def world_sdf(world: World, robots: Sequence[RobotEntry], own_scene: Path | None = None) -> str:
-    """The whole scene, as text. Robots and people have the topics `/model/<name>/cmd_vel` and
-    `odometry`.
+def world_sdf(
+    world: World,
+    robots: Sequence[RobotEntry],
+    own_scene: Path | None = None,
+    walking: Mapping[RobotId, RobotModel] = {},
+    speed: float = SPEED,
+) -> str:
+    """The whole scene, as text. `muster_sim.gazebo.bridge` names the topics of its bodies.
 
     Parameters
     ----------
     own_scene : an SDF world that takes the place of the world's walls and things.
+    walking : the robots that have joints. The others glide.
+    speed : the real-time factor, if any robot walks.
     """
     if len(world.levels) > 1:
         raise ConfigurationError(
@@ -72,7 +74,11 @@ def world_sdf(world: World, robots: Sequence[RobotEntry], own_scene: Path | None
     taken = {one.get('name') or one.findtext('name') or '' for one in scene}
     if own_scene and (twice := sorted(taken & {*crowd.names, *(one.name for one in robots)})):
         raise ConfigurationError(f'{own_scene} has a model {twice[0]}; rename it, or the robot')
-    scene.extend(map(_robot, robots))
+    for one in robots:
+        model = walking.get(one.name)
+        scene.extend(articulated(one.name, Pose2D(*one.start), model) if model else [_robot(one)])
+    if walking:
+        _prepare_for_gaits(scene, speed)
     scene.extend([_body(name, crowd.pose(name), 'person') for name in crowd.names])
     Xml.indent(root)
     return Xml.tostring(root, encoding='unicode', xml_declaration=True) + '\n'
@@ -82,6 +88,21 @@ def resource_path(own_scene: Path, inherited: str) -> str:
     """GZ_SIM_RESOURCE_PATH, with the folders in which `muster import` finds a world's models."""
     folders = (str(one) for one in near_folders(own_scene.absolute().parent) if one.is_dir())
     return os.pathsep.join(filter(None, (inherited, *folders)))
+
+
+def _prepare_for_gaits(scene: Xml.Element, speed: float) -> None:
+    """Give a world short steps, and the system that pushes."""
+    if scene.find('physics') is None:
+        Xml.SubElement(scene, 'physics', name='default', type='ignored')
+    for physics in scene.findall('physics'):
+        for one in (*physics.findall('max_step_size'), *physics.findall('real_time_factor')):
+            physics.remove(one)
+        add_texts(physics, max_step_size=STEP_S, real_time_factor=speed)
+    present = {one.get('name') for one in scene.findall('plugin')}
+    # A world that names any system gets no others by default.
+    for filename, name in (*(() if present else SYSTEMS), WRENCH_SYSTEM):
+        if name not in present:
+            Xml.SubElement(scene, 'plugin', filename=filename, name=name)
 
 
 def _read(path: Path) -> Xml.Element:
@@ -98,11 +119,11 @@ def _generated(world: World) -> Xml.Element:
     root = Xml.Element('sdf', version=SDF_VERSION)
     scene = Xml.SubElement(root, 'world', name=world.name)
     physics = Xml.SubElement(scene, 'physics', name='default', type='ignored')
-    _texts(physics, max_step_size=STEP_S, real_time_factor=1.0)
+    add_texts(physics, max_step_size=GLIDING_STEP_S, real_time_factor=1.0)
     for filename, name in SYSTEMS:
         Xml.SubElement(scene, 'plugin', filename=filename, name=name)
     sun = Xml.SubElement(scene, 'light', type='directional', name='sun')
-    _texts(sun, cast_shadows='true', pose='0 0 10 0 0 0', direction='-0.5 0.1 -0.9')
+    add_texts(sun, cast_shadows='true', pose='0 0 10 0 0 0', direction='-0.5 0.1 -0.9')
     scene.extend((*_still(world), *_loose(world)))
     return root
 
@@ -121,7 +142,7 @@ def _robot(robot: RobotEntry) -> Xml.Element:
     for visual in link.findall('visual') if visuals else ():
         link.remove(visual)
     for visual in visuals:
-        _paint(visual, 'robot')
+        paint(visual, 'robot')
         link.append(visual)
     return model
 
@@ -164,7 +185,7 @@ def _block(
 ) -> Xml.Element:
     """A box; one without mass never moves."""
     model = Xml.Element('model', name=name)
-    _texts(model, static='false' if mass_kg else 'true', pose=_numbers(*at, 0, 0, yaw))
+    add_texts(model, static='false' if mass_kg else 'true', pose=numbers(*at, 0, 0, yaw))
     link = Xml.SubElement(model, 'link', name='link')
     if mass_kg:
         x, y, z = (side * side for side in size)
@@ -172,9 +193,9 @@ def _block(
     for tag in ('collision', 'visual')[not is_solid :]:
         shape = Xml.SubElement(link, tag, name=tag)
         box = Xml.SubElement(Xml.SubElement(shape, 'geometry'), 'box')
-        _texts(box, size=_numbers(*size))
+        add_texts(box, size=numbers(*size))
         if tag == 'visual':
-            _paint(shape, look)
+            paint(shape, look)
     return model
 
 
@@ -184,58 +205,31 @@ def _body(
     """An upright body that moves as it is told, with a nose that shows where it looks."""
     height = height_m or HEIGHTS_M[look]
     model = Xml.Element('model', name=name)
-    _texts(model, pose=_numbers(start.x, start.y, 0, 0, 0, start.yaw))
+    add_texts(model, pose=numbers(start.x, start.y, 0, 0, 0, start.yaw))
     link = Xml.SubElement(model, 'link', name='base_link')
-    middle = _numbers(0, 0, height / 2 + CLEARANCE_M, 0, 0, 0)
-    _texts(link, gravity='false')
+    middle = numbers(0, 0, height / 2 + CLEARANCE_M, 0, 0, 0)
+    add_texts(link, gravity='false')
     _inertia(link, 35.0, (UPRIGHT_KG_M2, UPRIGHT_KG_M2, 1.1), middle)
     for tag in ('collision', 'visual'):
         shape = Xml.SubElement(link, tag, name=tag)
-        _texts(shape, pose=middle)
+        add_texts(shape, pose=middle)
         cylinder = Xml.SubElement(Xml.SubElement(shape, 'geometry'), 'cylinder')
-        _texts(cylinder, radius=radius_m, length=height)
+        add_texts(cylinder, radius=radius_m, length=height)
         if tag == 'visual':
-            _paint(shape, look)
+            paint(shape, look)
     nose = Xml.SubElement(link, 'visual', name='nose')
-    _texts(nose, pose=_numbers(radius_m, 0, height - 0.1, 0, 0, 0))
-    _texts(Xml.SubElement(Xml.SubElement(nose, 'geometry'), 'box'), size='0.1 0.2 0.06')
-    _paint(nose, 'nose')
-    _plugin(model, 'velocity-control', 'VelocityControl')
-    _plugin(
-        model,
-        'odometry-publisher',
-        'OdometryPublisher',
-        odom_frame='map',
-        robot_base_frame=f'{name}/base_link',
-        odom_publish_frequency=ODOMETRY_HZ,
-    )
+    add_texts(nose, pose=numbers(radius_m, 0, height - 0.1, 0, 0, 0))
+    add_texts(Xml.SubElement(Xml.SubElement(nose, 'geometry'), 'box'), size='0.1 0.2 0.06')
+    paint(nose, 'nose')
+    add_plugin(model, 'velocity-control', 'VelocityControl')
+    add_odometry(model, dimensions=2)
     return model
-
-
-def _plugin(model: Xml.Element, library: str, name: str, **settings: object) -> None:
-    plugin = Xml.SubElement(
-        model, 'plugin', filename=f'gz-sim-{library}-system', name=f'gz::sim::systems::{name}'
-    )
-    _texts(plugin, **settings)
 
 
 def _inertia(
     link: Xml.Element, mass_kg: float, moments: tuple[float, ...], pose: str = '0 0 0 0 0 0'
 ) -> None:
     inertial = Xml.SubElement(link, 'inertial')
-    _texts(inertial, pose=pose, mass=mass_kg)
+    add_texts(inertial, pose=pose, mass=mass_kg)
     ixx, iyy, izz = (f'{one:.6g}' for one in moments)
-    _texts(Xml.SubElement(inertial, 'inertia'), ixx=ixx, iyy=iyy, izz=izz)
-
-
-def _paint(visual: Xml.Element, look: str) -> None:
-    _texts(Xml.SubElement(visual, 'material'), ambient=COLORS[look], diffuse=COLORS[look])
-
-
-def _texts(parent: Xml.Element, **values: object) -> None:
-    for name, value in values.items():
-        Xml.SubElement(parent, name).text = str(value)
-
-
-def _numbers(*values: float) -> str:
-    return ' '.join(f'{value:.12g}' for value in values)
+    add_texts(Xml.SubElement(inertial, 'inertia'), ixx=ixx, iyy=iyy, izz=izz)
