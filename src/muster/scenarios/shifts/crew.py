@@ -48,6 +48,7 @@ class Crew:
         self.client = AsyncClient(transport=transport, timeout=PATIENCE_S)
         self._numbers = itertools.count(1)
         self._site_changes = 0
+        self._removed: set[str] = set()
 
     def ask(
         self,
@@ -149,9 +150,15 @@ class Crew:
         }
         self._apply_site()
 
+    @property
+    def areas(self) -> set[str]:
+        """The names of all areas of the site as it is now."""
+        return {*self._stage.world.areas, *self.spills} - self._removed
+
     def wipe_up(self, area: str) -> None:
-        """Remove the area of a spill."""
-        del self.spills[area]
+        """Remove the area of a spill, or one that the site has had from the start."""
+        if self.spills.pop(area, None) is None:
+            self._removed.add(area)
         self._apply_site()
 
     def _apply_site(self, change: int = 0) -> None:
@@ -160,7 +167,8 @@ class Crew:
             return
         self._site_changes += 1
         fields = self._stage.world.model_dump(exclude_defaults=True)
-        world = World.model_validate(fields | {'areas': fields.get('areas', {}) | self.spills})
+        kept = {k: x for k, x in fields.get('areas', {}).items() if k not in self._removed}
+        world = World.model_validate(fields | {'areas': kept | self.spills})
         again = partial(self._apply_site, self._site_changes)
         self.ask(
             'apply_site',

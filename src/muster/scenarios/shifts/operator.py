@@ -58,7 +58,9 @@ class Operator:
                     self._crew.repair(name)
             for name in sorted(words & self._run.ledger.vehicles.keys()):
                 self._crew.see_to(name, unloads=code == 'vehicle_loaded')
-            for area in sorted(words & self._crew.spills.keys()):
+            for area in sorted(
+                words & (self._crew.areas if code == 'tasks_blocked' else {*self._crew.spills})
+            ):
                 self._crew.wipe_up(area)
             for remedy in remedies:
                 self._follow(remedy)
