@@ -169,17 +169,21 @@ def _of_robots(
     able = [
         name for name, has in _workers(config, ledger).items() if _can(task, name, has, config)
     ]
-    parked = (x for x in ledger.vehicles if x not in robots.hindered and not ledger.held_by(x))
-    unsuited = {name for name in parked if name in explanation.refusals}
+    parked = {x for x in ledger.vehicles if x not in robots.hindered and not ledger.held_by(x)}
+    unsuited = parked & explanation.refusals.keys()
+    unsuited.update(ledger.vehicles if task.spec.robots_needed > 1 else ())
     able, duty = [name for name in able if name not in unsuited], ledger.duty
     out = [x for x in able if x in robots.hindered or x not in robots.present or x in duty.at_home]
     free = [name for name in able if name not in out]
-    if len(free) < max(task.spec.robots_needed, 1) and out:
+    is_untaken = all(name in robots.idle or name in parked for name in free)
+    # A coalition needs its robots in one squad, so idle ones in others may not help.
+    is_split = is_untaken and ledger.is_of_units and task.spec.robots_needed > 1
+    if out and (is_split or len(free) < max(task.spec.robots_needed, 1)):
         for name in (x for x in out if x not in robots.named):
             cause = robots.hindered.get(name)  # the monitor has taken some time to find it
             after_s = STUCK_S - IMMOBILE_S * (cause is not None)
             yield _about_robot(name, cause, name in duty.at_home), after_s
-    elif all(name in robots.idle for name in free):
+    elif is_untaken:
         whys = '; '.join(f'{x} {why}' for x, why in list(explanation.refusals.items())[:4])
         text = f'no robot takes {task.id}: {whys or "none of them bids"}; amend or cancel it'
         yield Line(CODE, text, (Remedy(f'Cancel {task.id}', 'cancel', _about(task)),)), UNTAKEN_S
