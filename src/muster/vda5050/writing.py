@@ -64,9 +64,11 @@ def order_fields(
         for node in order.nodes
     ]
     if order.action is not None:
+        nodes[-1]['actions'] = [_action(order.action, version, dialect)]
+    # A vehicle does not turn to the first node of an order. It refuses one that it does not face.
+    if order.action is not None and order.nodes[-1].sequence:
         nodes[-1]['nodePosition']['theta'] = math.remainder(order.nodes[-1].pose.yaw, math.tau)
         nodes[-1]['nodePosition'].pop('allowedDeviationTheta', None)
-        nodes[-1]['actions'] = [_action(order.action, version, dialect)]
     edges = []
     for a, b in pairwise(order.nodes):
         edge: Json = {

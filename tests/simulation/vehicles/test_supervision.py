@@ -423,3 +423,14 @@ def test_a_size_that_is_guessed_allows_for_any_pivot_and_raises_an_alert(radius_
     team.until(lambda: team.now > 25)
     assert team.yard.ledger.vehicles['cart'].radius_m == pytest.approx(radius_m or 3.04, abs=0.01)
     assert bool(team.alert('vehicle_size_unknown')) == (radius_m is None)
+
+
+@pytest.mark.parametrize('make', MAKES)
+def test_a_vehicle_picks_where_it_stands_whichever_way_it_faces(make):
+    team = Team(MAKES[make], {'dialect': make} if make in NEED_THEIR_DIALECT else None)
+    team.drive('sw', 'arrive')
+    team.ends('arrive')
+    assert abs(team.cart.pose.yaw) > 1.0
+    carry(team.yard, team.now, 'job', 'sw', 'se')
+    team.ends()
+    assert not team.cart.refused

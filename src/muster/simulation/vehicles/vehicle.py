@@ -39,6 +39,7 @@ from muster.core.vehicles.messages import (
     VehicleOrder,
     VehicleState,
 )
+from muster.core.vehicles.orders import has_moved
 from muster.simulation.vehicles.habits import Habits
 
 ARRIVED_M = 0.08
@@ -100,6 +101,8 @@ class ModelledVehicle:
         self.load_actions = ('pick', 'drop')
         self.reach_m = AT_NODE_M
         """[m] that it may be from the first node of the order that it takes next."""
+        self.may_face_away = True
+        """Whether that node lets it have any orientation."""
         self.bends_of: Callable[[str, str], list[Pose2D]] = lambda start, end: []
         """The curve between two nodes, as its layout has it."""
         self.is_estopped = self.is_deaf = self.is_blocked = False
@@ -300,8 +303,11 @@ class ModelledVehicle:
             return 'orderError', f'The vehicle is still executing {self._order_id}.'
         if self.is_charging and not self.traits.habits.charges_by_contact:
             return 'orderError', 'The vehicle is charging.'
-        if separation(self.pose, order.nodes[0].pose) > self.reach_m:
+        first = order.nodes[0].pose
+        if separation(self.pose, first) > self.reach_m:
             return 'noRouteError', 'The first node is out of reach.'
+        if not self.may_face_away and has_moved(self.pose, replace(self.pose, yaw=first.yaw)):
+            return 'noRouteError', 'The first node has another orientation.'
         return None
 
     def _objection_to_update(self, order: VehicleOrder) -> tuple[str, str] | None:

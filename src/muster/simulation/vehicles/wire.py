@@ -132,7 +132,9 @@ class Wire:
             for at in (node['nodePosition'],)
             for theta in (at['theta'] if needs_theta else at.get('theta', 0.0),)
         )
-        deviation = message['nodes'][0]['nodePosition'].get('allowedDeviationXY', 0.0)
+        first = message['nodes'][0]['nodePosition']
+        self._vehicle.may_face_away = 'theta' not in first or 'allowedDeviationTheta' in first
+        deviation = first.get('allowedDeviationXY', 0.0)
         self._vehicle.reach_m = deviation['a'] if isinstance(deviation, dict) else deviation
         actions = [_action(one) for one in message['nodes'][-1]['actions']]
         return VehicleOrder(message['orderId'], message['orderUpdateId'], nodes, *actions[:1])
