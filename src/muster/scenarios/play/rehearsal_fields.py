@@ -23,7 +23,9 @@ HONOURED: Mapping[str, str] = {
     'retention learning body witnesses help vda5050',
     'Vda5050Entry': 'vehicles',
     'VehicleEntry': 'name control capabilities quantities speed radius_m actions home charger '
-    'charge_below charge_to silent_s',
+    'charge_below charge_to silent_s dialect stray_m most_loads',
+    'Dialect': 'preset instant_key schema_keys theta blocking horizon updates text_parameters '
+    'instant_actions unreliable',
     'Help': 'when timeout_s',
     'MemberEntry': 'name squad',
     'BodyBounds': 'radius_m height_m pose_error_m pose_limit_m reaction_s deceleration',
