@@ -226,6 +226,7 @@ def test_work_beyond_the_battery_is_given_back() -> None:
     team.run(0.5)
     assert team.task(task_id).state is TaskState.PENDING
     assert 'its battery does not last for it' in team.task(task_id).detail
+    assert 'no route leads' in team.task(task_id).detail
     assert (task_id, 1) not in team['r1'].started
 
 

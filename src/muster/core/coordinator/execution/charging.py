@@ -259,6 +259,8 @@ class Charging:
         """Why a task of the schedule is beyond this robot's battery; empty when it is not."""
         if task.id not in self._look.never or task.state is TaskState.EXECUTING:
             return ''
+        if task.id in self._look.without_dock:
+            return 'its battery does not last for it, since no route leads from its end to a dock'
         return 'its battery does not last for it, and charging on the way would not be enough'
 
     def reason_to_break_off(self, report: RobotReport, running: Running) -> str:

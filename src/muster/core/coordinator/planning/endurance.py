@@ -23,7 +23,7 @@ from muster.core.allocation.evaluation import Timeline, evaluate_path
 from muster.core.allocation.formulation import Circumstances, TeamProfile, Work, formulate
 from muster.core.allocation.messages import RobotModel
 from muster.core.allocation.problem import Problem
-from muster.core.allocation.tables import tables
+from muster.core.allocation.tables import FAR, HOME, tables
 from muster.core.types import RobotId, TaskId
 
 MARGIN = 0.02
@@ -54,6 +54,8 @@ class Endurance:
     """Where it would charge to do another of its tasks next."""
     never: frozenset[TaskId] = frozenset()
     """Tasks for which no charging on the way would be enough."""
+    without_dock: frozenset[TaskId] = frozenset()
+    """Those of them from whose end no route leads to a dock."""
 
 
 def endurance(
@@ -90,6 +92,7 @@ def endurance(
         frozenset(stated.names(at_once)),
         before,
         frozenset(stated.names(never)),
+        frozenset(stated.names([slot for slot in never if tab.task[slot, HOME] >= FAR])),
     )
 
 
