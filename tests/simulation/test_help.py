@@ -241,6 +241,19 @@ def test_a_robot_that_fell_asks_again_until_it_stands():
     assert team.task.attempt == 1
 
 
+def test_an_answer_counts_that_arrives_just_before_the_robot_is_fit_again():
+    team = asking(script := Script(LOCKED))
+    (asked,) = team.inbox
+    body = team.run.robots[asked.robot].body
+    team.run.inflict(BodyFault(team.run.agenda.now, 4.0, asked.robot))
+    team.wait(3.0)
+    assert team.answer('ann', 'retry').accepted
+    team.wait(0.3)
+    assert body.has_fallen
+    team.until(lambda: team.task.state is TaskState.DONE)
+    assert (team.task.attempt, script.runs) == (1, 2)
+
+
 @pytest.mark.parametrize(('squads', 'action'), [(1, 'retry'), (1, 'skip'), (2, 'skip')])
 def test_a_mission_keeps_its_parcel_while_it_waits(squads, action):
     world = World.model_validate(dict(hall()) | {'parcels': [{'name': 'box', 'place': 'p5'}]})

@@ -12,6 +12,7 @@ from muster.runtime.files.world_file import World
 from muster.simulation.vehicles.faults import BrokerCut
 from muster.simulation.vehicles.fleet import VehicleSetup
 from muster.simulation.vehicles.vehicle import VehicleTraits
+from muster.vda5050.tracker import Tracker
 
 from .test_commanding import MEMBERS, actions, carry, is_at, note, play
 from .yard import YARD, Yard
@@ -153,7 +154,7 @@ def test_robots_keep_off_the_base_of_a_watched_vehicle_even_when_it_is_silent(sq
     route = enumerate(('nw', 'n', 'ne'))
     nodes = tuple(OrderNode(name, 2 * n, YARD.pose_of(name), True) for n, name in route)
     yard.agenda.at(6, lambda: yard.vehicles['cart'].take(VehicleOrder('theirs', 0, nodes)))
-    yard.agenda.at(7, lambda: yard.broker.report('cart', yard.vehicles['cart'].state))
+    yard.agenda.at(7, lambda: yard.fleet._publish('cart', [yard.vehicles['cart'].state]))
     yard.submit(9, 'onto it', 'go_to', 'n', robot='robot_2')
     body = yard.terrain.bodies['robot_2']
     seen = [note(yard, at, lambda: separation(body.pose, Pose2D(6, 6))) for at in range(20, 68, 4)]
@@ -162,11 +163,18 @@ def test_robots_keep_off_the_base_of_a_watched_vehicle_even_when_it_is_silent(sq
     assert yard.task('onto it').state is TaskState.DONE
 
 
-def test_a_watched_base_that_goes_on_to_another_level_blocks_no_other_floor():
+def test_a_watched_base_that_goes_on_to_another_level_blocks_no_other_floor(monkeypatch):
     yard = Yard({'cart': {'home': 'nw', 'control': 'watch'}}, seconds=28)
     yard.fleet._controls.clear()
-    riding = replace(yard.vehicles['cart'].state, base=(Pose2D(0, 6, 0, 'cellar'),), nodes_left=1)
-    yard.agenda.at(4, lambda: yard.broker.report('cart', riding))
+    take_state, heard = Tracker.take_state, []
+
+    def riding(*given):
+        """The yard has one level, so no message can name another."""
+        heard.append(yard.agenda.now)
+        return replace(take_state(*given), base=(Pose2D(0, 6, 0, 'cellar'),), nodes_left=1)
+
+    monkeypatch.setattr(Tracker, 'take_state', riding)
     yard.submit(5, 'walk', 'go_to', 'sw', robot='robot_1')
     play(yard)
+    assert heard[0] < 5
     assert yard.task('walk').state is TaskState.DONE

@@ -41,6 +41,8 @@ NOTED_M = 0.5
 """[m] that a robot is driven between two records in the ledger."""
 REDRIVE_S = 0.5
 """[s] before driving begins again after the body has ended it."""
+FIT_WITHIN_S = 2.0
+"""[s] for which an answer waits for an unfit robot. It can overtake the release of a stop."""
 
 
 class Help:
@@ -58,6 +60,7 @@ class Help:
         self._asked = 0
         self._failure: SkillEnded | None = None
         self._unhelped_since = 0.0
+        self._answered_at = math.inf
         self._driver: str | None = None
         """The person whom the body obeys; empty while it stops, and None when it has."""
         self._drive_at = -math.inf
@@ -130,8 +133,11 @@ class Help:
             return self._close(replace(failure, detail=detail))
         if answer not in ('retry', 'skip'):
             return None
+        self._answered_at = min(self._answered_at, now)
         if not report.is_fit:
-            self._open(request, f'it cannot go on yet: {report.unfit_reason}', report.pose, now)
+            if now - self._answered_at >= FIT_WITHIN_S:
+                reason = f'it cannot go on yet: {report.unfit_reason}'
+                self._open(request, reason, report.pose, now)
         elif answer == 'skip':
             detail = f'{helper} skipped step {request.step}'
             return self._close(
@@ -163,7 +169,7 @@ class Help:
 
     def _open(self, request: HelpRequest, reason: str, pose: Pose2D, now: float) -> None:
         self._asked += 1
-        self._unhelped_since = now
+        self._unhelped_since, self._answered_at = now, math.inf
         self.request = replace(
             request,
             id=f'{request.task_id}.{request.attempt}.{self._asked}',
