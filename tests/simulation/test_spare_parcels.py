@@ -23,3 +23,17 @@ def test_a_dropped_parcel_stays_when_its_carrier_finishes_another_task():
     parcels.supply('a', StartTask('task_2', 1, TaskSpec(kind='go_to', stops=carry.stops[1:])))
     parcels.take_away('a')
     assert name in parcels.poses
+
+
+def test_delivered_parcels_are_used_again_so_that_a_long_shift_never_runs_out():
+    world = warehouse()
+    name, place = world.parcels[0].name, world.parcels[0].place
+    parcels = Parcels(world, lambda: 0.0, spare=[name])
+    carry = TaskSpec(kind='carry_parcel', stops=(Stop(place=place), Stop(place='middle_west')))
+    for number in range(3):
+        parcels.supply('a', StartTask(f'task_{number}', 1, carry))
+        parcels.take('a', world.pose_of(place))
+        assert parcels.held_by('a') == name
+        parcels.release('a')
+        parcels.take_away('a')
+        assert name not in parcels.poses

@@ -42,7 +42,7 @@ from muster.simulation.vehicles.fleet import VehicleSetup
 RUN = 'rehearsal'
 """What request ids begin with."""
 CLIENT_PARCELS = 1000
-"""Deliveries that clients can ask for in a world without parcels."""
+"""Undelivered parcels that clients can have at once in a world without parcels."""
 LOOK_S = 0.1
 """Between two looks at the team."""
 

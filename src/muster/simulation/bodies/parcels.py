@@ -42,7 +42,7 @@ class Parcels:
     Parameters
     ----------
     spare : parcels of the world that are absent until a task needs one. Each then appears at the
-        task's first stop, and vanishes when it has been delivered.
+        task's first stop, and vanishes when it has been delivered. It is used again last.
     """
 
     def __init__(self, world: World, now: Callable[[], float], spare: Sequence[str] = ()) -> None:
@@ -99,6 +99,10 @@ class Parcels:
         if self._spare and work not in self._served and not given.get('parcel'):
             stop, world = spec.stops[0], self._world
             at = Pose2D(stop.pose.x, stop.pose.y, 0.0, world.level_of(stop.pose.level))
+            if self._spare[-1] in self._served.values():
+                self._served = {
+                    x: one for x, one in self._served.items() if one != self._spare[-1]
+                }
             self._served[work] = self._spare.pop()
             self.poses[self._served[work]] = world.pose_of(stop.place) if stop.place else at
         name = str(given.get('parcel') or self._served.get(work, ''))
@@ -112,6 +116,7 @@ class Parcels:
         name = self._put_down.pop(robot, '')
         if name in self._supplied and name not in self._held.values():
             self.poses.pop(name, None)
+            self._spare.insert(0, name)
 
     def take(self, robot: RobotId, here: Pose2D) -> None:
         """Close a robot's hands on the nearest parcel, or end of one, that is in reach."""
