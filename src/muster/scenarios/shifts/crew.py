@@ -25,6 +25,7 @@ PATIENCE_S = 60.0
 """[s] for which a request is repeated while nobody answers."""
 WORKSHOP_M = 1e3
 """[m] from the origin to where robots are repaired, and between two of them there."""
+START_PATIENCE_S = 120.0
 CLEAR_M = 3.5
 """[m] from every walking body at which a robot may be put down. A standing one needs half."""
 SPILL_M = 1.0
@@ -127,17 +128,23 @@ class Crew:
 
         self.carry_to_a_start(robot, put_down)
 
-    def carry_to_a_start(self, robot: RobotId, then: Callable[[], object] = lambda: None) -> None:
-        """Put a robot down on a start, as soon as one is in nobody's path."""
-        run, team = self._run, self._stage.team
+    def carry_to_a_start(
+        self, robot: RobotId, then: Callable[[], object] = lambda: None, waited_s: float = 0.0
+    ) -> None:
+        """Put a robot down on a start, as soon as one is in nobody's path. If others stay on all
+        starts, any place of the site will do."""
+        run, team, world = self._run, self._stage.team, self._stage.world
         others = [x for name, x in run.terrain.bodies.items() if name != robot]
-        for start in map(team.start_pose, (one.name for one in team.robots)):
+        starts = [team.start_pose(one.name) for one in team.robots]
+        if waited_s >= START_PATIENCE_S:
+            starts += map(world.pose_of, world.places)
+        for start in starts:
             at = run.robots[robot].config.roadmap.on_level(start)
             if all(separation(at, x.pose) > CLEAR_M / (1 + _is_idle(x)) for x in others):
                 self._rehearsal.injector.move(robot, Stop(pose=at))
                 then()
                 return
-        run.agenda.after(1.0, partial(self.carry_to_a_start, robot, then))
+        run.agenda.after(1.0, partial(self.carry_to_a_start, robot, then, waited_s + 1.0))
 
     def mark_spill(self, place: str) -> None:
         """Keep robots out of the floor around a place."""

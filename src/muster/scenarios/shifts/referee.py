@@ -255,6 +255,13 @@ class ShiftReferee:
             return False
         roadmap = coordinator.own_roadmap
         stuck = [x.pose for k, x in run.terrain.bodies.items() if self._stands_fast(k, name)]
+        stuck += (  # A robot whose position is in doubt also blocks the place where it was.
+            Pose2D(at.real, at.imag, 0.0, strip.level)
+            for hold in run.ledger.floor.values()
+            if hold.doubt is not None
+            for strip in hold.strips
+            for at in strip.line
+        )
         lanes = {ends for at in stuck for ends, _ in roadmap.lanes_near(at, AROUND_M)}
         known = roadmap.conditions
         free = roadmap.under(RouteConditions(known.closed | lanes, rules=known.rules))
