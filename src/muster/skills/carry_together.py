@@ -144,7 +144,7 @@ class CarryTogether:
         """An area can be lifted, so the robot waits for that."""
         rules = self._router.rules_against(body.pose, end)
         if rules and not any(rule.is_restriction for rule in rules):
-            wait = Wait(WaitKind.AREA, in_words(rules), f'an end of {self._name} lies there')
+            wait = Wait(WaitKind.AREA, in_words(rules), f'a carrier of {self._name} may not')
             return replace(self._doing(''), path=(end,)).waiting(wait)
         detail = f'its end is barred by {in_words(rules)}' if rules else leg.detail
         return failed(f'{self._name}: {detail}', leg.trouble, self._progress)

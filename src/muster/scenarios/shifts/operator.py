@@ -58,9 +58,9 @@ class Operator:
                     self._crew.repair(name)
             for name in sorted(words & self._run.ledger.vehicles.keys()):
                 self._crew.see_to(name, unloads=code == 'vehicle_loaded')
-            for area in sorted(
-                words & (self._crew.areas if code == 'tasks_blocked' else {*self._crew.spills})
-            ):
+            is_in_the_way = code in ('tasks_blocked', 'robot_stuck')
+            areas = self._crew.areas if is_in_the_way else {*self._crew.spills}
+            for area in sorted(words & areas):
                 self._crew.wipe_up(area)
             for remedy in remedies:
                 self._follow(remedy)
