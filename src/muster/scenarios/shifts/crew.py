@@ -26,6 +26,7 @@ PATIENCE_S = 60.0
 WORKSHOP_M = 1e3
 """[m] from the origin to where robots are repaired, and between two of them there."""
 START_PATIENCE_S = 120.0
+"""[s] that the crew waits for a free start before it puts a robot down elsewhere."""
 CLEAR_M = 3.5
 """[m] from every walking body at which a robot may be put down. A standing one needs half."""
 SPILL_M = 1.0

@@ -99,12 +99,10 @@ class Parcels:
         if self._spare and work not in self._served and not given.get('parcel'):
             stop, world = spec.stops[0], self._world
             at = Pose2D(stop.pose.x, stop.pose.y, 0.0, world.level_of(stop.pose.level))
-            if self._spare[-1] in self._served.values():
-                self._served = {
-                    x: one for x, one in self._served.items() if one != self._spare[-1]
-                }
-            self._served[work] = self._spare.pop()
-            self.poses[self._served[work]] = world.pose_of(stop.place) if stop.place else at
+            spare = self._spare.pop()
+            self._served = {x: one for x, one in self._served.items() if one != spare}
+            self._served[work] = spare
+            self.poses[spare] = world.pose_of(stop.place) if stop.place else at
         name = str(given.get('parcel') or self._served.get(work, ''))
         if name not in self._supplied or name not in self.poses:
             return spec

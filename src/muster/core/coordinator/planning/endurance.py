@@ -55,7 +55,7 @@ class Endurance:
     never: frozenset[TaskId] = frozenset()
     """Tasks for which no charging on the way would be enough."""
     without_dock: frozenset[TaskId] = frozenset()
-    """Those of them from whose end no route leads to a dock."""
+    """The tasks in `never` from whose end no route leads to a dock."""
 
 
 def endurance(
