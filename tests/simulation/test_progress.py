@@ -30,11 +30,19 @@ ROOMS = {
     'lanes': [['west', 'a'], ['a', 'c'], ['a', 'door'], ['door', 'east'], ['east', 'desk']],
 }
 """Two rooms with one door. The robots start in the western one."""
+CORRIDOR = ROOMS | {
+    'walls': [
+        {'start': [x, side * 0.9], 'end': end}
+        for side in (-1, 1)
+        for x, end in ((1, [1, side * 5]), (1, [7, side * 0.9]), (7, [7, side * 5]))
+    ]
+}
+"""The same with a corridor between the rooms."""
 PROGRESS_ALERTS = {'floor_blocked', 'robot_down', 'robot_stuck', 'tasks_blocked'}
 
 
-def rooms(folder, squads='aaa', senses=True, skills=None):
-    write_hall(folder, squads, ROOMS)
+def rooms(folder, squads='aaa', senses=True, skills=None, world=ROOMS):
+    write_hall(folder, squads, world)
     scenario = {
         'title': 'rooms',
         'team': 'team.yaml',
@@ -122,6 +130,33 @@ def test_blocked_work_goes_back_and_resumes_while_other_work_is_done(
             mend()
         for task in blocked:
             done = task.wait(90)
+            assert (done.state, done.failures) == (TaskState.DONE, 0)
+        assert not alerts(team)
+
+
+@pytest.mark.parametrize(
+    ('squads', 'senses', 'lane'),
+    [('aaa', True, 'door east'), ('aab', False, 'door east'), ('aaa', False, 'a door')],
+)
+def test_work_behind_an_obstacle_waits_without_a_retry_under_one_alert(
+    tmp_path, squads, senses, lane
+):
+    with rooms(tmp_path, squads, senses, world=CORRIDOR) as team:
+        client = team.client
+        team.inject('blocked_aisle', 'r3', lane=tuple(lane.split()))
+        blocked = [client.submit('go_to', [x], retries=0) for x in ('east', 'desk', 'east')]
+        team.run(80)
+        alert = alerts(team)['floor_blocked']
+        assert any(place in alert.text for place in lane.split())
+        assert (WaitKind.ROUTE, '') in waits(team, blocked[0])
+        for place in ('west', 'c', 'west'):
+            assert client.submit('go_to', [place]).wait(60).state is TaskState.DONE
+        for _ in range(30):
+            team.run(8)
+            assert alerts(team) == {'floor_blocked': alert}
+        team.inject('mend', 'r3')
+        for task in blocked:
+            done = task.wait(200)
             assert (done.state, done.failures) == (TaskState.DONE, 0)
         assert not alerts(team)
 

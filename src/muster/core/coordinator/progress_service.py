@@ -17,9 +17,10 @@ from muster.core.floor.messages import Immobility
 from muster.core.floor.walker import Walker
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
-from muster.core.progress.alerts import CODES, RobotAlerts, merged
+from muster.core.progress.alerts import CODES, RobotAlerts, about_barrier, merged
 from muster.core.progress.monitor import ProgressMonitor
-from muster.core.types import Instant, RobotId, TaskId
+from muster.core.site.rules import RouteConditions
+from muster.core.types import OUT_OF_RETRIES, STUCK, Instant, RobotId, TaskId
 
 EVACUATION = 'evacuation_incomplete'
 ALERTS = (*CODES, EVACUATION)
@@ -44,9 +45,12 @@ class ProgressService:
         """The state of all its alerts, or nothing if no look is due. The ledger is the team's."""
         monitor, walkers = self.monitor, self.monitor.walkers
         halts = {name: _halt_of(name, ledger) for name in ledger.vehicles}
-        if not monitor.tick(ledger.closed_lanes, halts, now.steady):
+        monitor.barriers.is_off = STUCK in config.help.when or OUT_OF_RETRIES in config.help.when
+        lanes = RouteConditions(ledger.closed_lanes, ledger.blockers)
+        if not monitor.tick(config.roadmap, lanes, halts, now.steady):
             return []
         lines = self._robot_alerts.lines(monitor.findings, walkers, config.roadmap, now.steady)
+        lines += map(about_barrier, monitor.barriers.known)
         robots = Robots(
             idle={name for name, one in walkers.items() if one.can_make_room},
             hindered={x.walker.name: x.stall.cause for x in monitor.findings if x.stall.cause},

@@ -27,9 +27,8 @@ from muster.core.types import RobotId
 
 EARLY_S = 45.0
 """[s] of waiting that a robot sets out for. It keeps the dead end busy if an estimate is wrong."""
-STUCK_S, STANDS_M = 120.0, 1.5
-"""[s] for which a robot may stay within so many metres before it loses its turn. A robot that is
-stuck elsewhere must not keep the others from the dead end."""
+MOUTH_M = 1.5
+"""[m] from the open end of a dead end within which a robot has as good as left it."""
 STARTING_S = 3.0
 """[s] for which a robot that has begun keeps its turn, although its body reports no goal yet."""
 AT_PLACE_M = 1.0
@@ -57,7 +56,6 @@ class Admission:
         """The intents that may begin, and until when each counts if it is not repeated."""
         self._passed: dict[int, tuple[float, set[tuple[RobotId, float]]]] = {}
         """By task that waits: since when, and the later requests that have gone before it."""
-        self._stands: dict[RobotId, tuple[complex, float]] = {}
 
     def update(self, walkers: Collection[Walker], now: float) -> None:
         """Answer the intents in the order of `muster.core.queues`, by the age of their tasks.
@@ -83,7 +81,6 @@ class Admission:
                 waiting.append((walker, intent))
         self._passed = {x.task: self._passed.get(x.task, (now, set())) for _, x in waiting}
         if not waiting:
-            self._stands.clear()
             return
         places = {at for _, intent in waiting for at in self._graph.line(intent.stops)}
         busy: defaultdict[complex, list[tuple[float, float]]] = defaultdict(list)
@@ -130,22 +127,18 @@ class Admission:
         if walker.name in self._admitted:
             intent, _ = self._admitted[walker.name]
             goals, stay_s = self._graph.line(intent.stops), intent.stay_s
-        at, since = self._stands.get(walker.name, (here, now))
-        if abs(here - at) >= STANDS_M or not (goals or walker.makes_room):
-            at, since = here, now
-        self._stands[walker.name], is_stuck = (at, since), now - since > STUCK_S
-        if not is_stuck:
+        if not walker.is_stuck:  # Otherwise it would keep the others from the dead end.
             yield from self._visits(walker, goals, stay_s)
         for place in places.difference(goals):
             if (end := self._dead_ends.at(place)) is None:
                 continue
             metres = float(end.metres[self._graph.nearest_spot(here)])
             out_s = (end.depth_m - metres) / request.speed
-            is_leaving = not is_stuck and (walker.goals or walker.makes_room)
+            is_leaving = not walker.is_stuck and (walker.goals or walker.makes_room)
             if request.is_working and metres < AT_PLACE_M:
                 work_s = max(0.0, request.stay_s - (now - walker.wants_since))
                 yield _Visit(place, 0.0, work_s + out_s, True)
-            elif is_leaving and metres < end.depth_m - STANDS_M:
+            elif is_leaving and metres < end.depth_m - MOUTH_M:
                 yield _Visit(place, 0.0, out_s, True)
 
     def _visits(self, walker: Walker, goals: Sequence[complex], stay_s: float) -> Iterator[_Visit]:

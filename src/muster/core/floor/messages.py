@@ -13,7 +13,7 @@ from typing import Annotated
 import msgspec
 
 from muster.core.queues import Urgency
-from muster.core.types import Pose2D, RobotId, TaskId
+from muster.core.types import Blocker, Pose2D, RobotId, TaskId
 from muster.core.waits import Wait
 
 MOST_POINTS = 48
@@ -247,14 +247,17 @@ class Stall(msgspec.Struct, frozen=True, array_like=True):
 
 
 class Obstruction(msgspec.Struct, frozen=True, array_like=True):
-    """A robot that will not move by itself."""
+    """A robot that will not move by itself, or a barrier."""
 
     robot: RobotId
+    """For a barrier, what and where it is, in words."""
     cause: Immobility
     floor: tuple[Strip, ...]
     """All that it may cover, in the graph's plane."""
     zone: str = ''
     """The zone that it keeps."""
+    barrier: Blocker | None = None
+    """Where it lies, if it is no robot. It then has no floor."""
 
     @property
     def shapes(self) -> list[tuple[list[complex], float]]:

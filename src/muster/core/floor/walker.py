@@ -66,6 +66,8 @@ class Walker:
     is_disputed: bool = False
     """Its first pose is not accepted, so its request still says where the ledger has it."""
     is_recalled: bool = False
+    is_stuck: bool = False
+    """The monitor of progress does not expect it to get on soon."""
 
     is_led: bool = False
     """It follows a planned route. Otherwise its skill steers."""

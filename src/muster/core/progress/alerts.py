@@ -11,6 +11,7 @@ from dataclasses import dataclass
 
 from muster.core.floor.messages import Immobility
 from muster.core.floor.walker import Walker
+from muster.core.progress.barriers import Barrier
 from muster.core.progress.monitor import STUCK_S, Finding
 from muster.core.remedies import Remedy
 from muster.core.site.roadmap import Roadmap
@@ -93,15 +94,6 @@ def merged(lines: Sequence[Line], code: str) -> tuple[str, tuple[Remedy, ...]]:
     return text, tuple(one for line in own[:MOST_NAMED] for one in line.remedies)
 
 
-def place_of(roadmap: Roadmap, pose: Pose2D) -> str:
-    """The name of the nearest place along a lane, or else the position."""
-    near = [name for ends, _ in roadmap.lanes_near(pose, roadmap.access_m)[:4] for name in ends]
-    pose = roadmap.on_level(pose)
-    if name := min(near, key=lambda one: separation(roadmap.places[one], pose), default=''):
-        return name
-    return f'({pose.x:.0f}, {pose.y:.0f})' + (f' on {pose.level}' if pose.level else '')
-
-
 class RobotAlerts:
     """Words the findings of one monitor."""
 
@@ -131,8 +123,14 @@ class RobotAlerts:
         pose = Pose2D(held.line[0].real, held.line[0].imag, 0.0, held.level)
         known = self._places.get(walker.name)
         if known is None or separation(known[0], pose) > roadmap.access_m:
-            known = self._places[walker.name] = pose, place_of(roadmap, pose)
+            known = self._places[walker.name] = pose, roadmap.name_near(pose)
         return known[1]
+
+
+def about_barrier(barrier: Barrier) -> Line:
+    """The line about something that is no teammate, and leaves no route."""
+    advice = _AFTER_WAITS[barrier.wait.kind]
+    return Line('floor_blocked', f'{barrier.obstruction.robot} blocks the way; {advice}')
 
 
 def _about_positions(walkers: Mapping[RobotId, Walker], now: float) -> Iterator[Line]:

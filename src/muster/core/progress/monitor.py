@@ -31,8 +31,10 @@ from muster.core.floor.messages import (
     Strip,
 )
 from muster.core.floor.walker import Walker
+from muster.core.progress.barriers import Barriers
 from muster.core.progress.reach import Reach
-from muster.core.site.rules import Lane
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.rules import Lane, RouteConditions
 from muster.core.types import RobotId
 from muster.core.waits import Wait, WaitKind
 
@@ -80,6 +82,7 @@ class ProgressMonitor:
     def __init__(self, graph: FloorGraph, walkers: Mapping[RobotId, Walker], now: float) -> None:
         self.findings: list[Finding] = []
         self._graph, self.walkers = graph, walkers
+        self.barriers = Barriers(graph, walkers)
         self._began_at = self._due = now
         self._reports: dict[RobotId, FloorReport] = {}
         self._immobile: dict[RobotId, Stall] = {}
@@ -98,17 +101,19 @@ class ProgressMonitor:
         """Go on beside the controller of a new site, which knows of no silence yet."""
         self._unheard = {x.name: (self._heard_at(x), now) for x in self.walkers.values()}
         self._graph, self.walkers, self._began_at = graph, walkers, now
+        self.barriers = Barriers(graph, walkers)
         self._reach = lru_cache(4)(partial(Reach, graph))
 
     def heard(self, robot: RobotId, report: FloorReport) -> None:
         """Take a robot's newest report."""
         self._reports[robot] = report
 
-    def tick(self, closed: frozenset[Lane], halts: Halts, now: float) -> bool:
+    def tick(self, roadmap: Roadmap, lanes: RouteConditions, halts: Halts, now: float) -> bool:
         """Look at all robots, if that is due; returns whether it was.
 
         Parameters
         ----------
+        lanes : the closed lanes, and the blockers that may turn out to be barriers.
         halts : by vehicle, why it does not drive even if it has work or is in the way.
         """
         if now < max(self._due, self._began_at + SETTLES_S):
@@ -124,12 +129,20 @@ class ProgressMonitor:
         stalls = ((x, self._immobility(x, x.name in known, halts, now)) for x in walkers.values())
         self._immobile = {one.name: stall for one, stall in stalls if stall is not None}
         obstructions = tuple(map(self._obstruction, self._immobile))
-        self._barred = dict(self._find_barred(obstructions, known, closed))
+        self._barred = dict(self._find_barred(obstructions, known, lanes.closed))
+        walking = (x for x in walkers.values() if x.path and not (x.is_silent or x.is_vehicle))
+        unbarred = {x.name: self._stall(x.name) for x in walking if x.name not in self._barred}
+        self.barriers.tick(roadmap, lanes.blockers, unbarred, now)
+        self._barred |= self.barriers.barred
+        for name, one in walkers.items():
+            is_held = name in self._immobile or name in self._barred
+            one.is_stuck = is_held or self._stall(name).seconds >= JAM_S
         behind = (x.wait.blocked_by for x in self._immobile.values() if x.wait and _is_behind(x))
         for name in (*self._barred.values(), *behind):
             if name in self._immobile and self._immobile[name].seconds >= BLOCKS_S:
                 known.add(name)
-        self._blocking = tuple(x for x in obstructions if x.robot in known)[:MOST_OBSTRUCTIONS]
+        blocking = (*self.barriers.paused, *(x for x in obstructions if x.robot in known))
+        self._blocking = blocking[:MOST_OBSTRUCTIONS]
         self.findings = [
             *(
                 Finding(walkers[name], stall, name in known)

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What one robot knows of the teammates that block the floor, for its bids and its own work."""
+"""What one robot knows of what blocks the floor, for its bids and its own work."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from collections.abc import Sequence
 
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Immobility, Obstruction
+from muster.core.progress.barriers import barrier_on
 from muster.core.progress.reach import Reach
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, Stop
@@ -29,12 +30,15 @@ _STATES = {
 
 def wait_for(obstruction: Obstruction) -> Wait:
     """The wait of a robot or a task that an obstruction blocks."""
+    if obstruction.barrier is not None:
+        return Wait(WaitKind.ROUTE, detail=f'{obstruction.robot} blocks it')
     return Wait(WaitKind.FLOOR, obstruction.robot, _STATES[obstruction.cause])
 
 
 def refusal_for(obstruction: Obstruction) -> str:
     """Why a robot does not bid for a task that an obstruction blocks."""
-    return f'{obstruction.robot} blocks the way to it: {_STATES[obstruction.cause]}'
+    state = '' if obstruction.barrier else f': {_STATES[obstruction.cause]}'
+    return f'{obstruction.robot} blocks the way to it{state}'
 
 
 class Obstructions:
@@ -68,4 +72,4 @@ class Obstructions:
                 break
             poses.append(pose)
         legs = (reach.blocker_between(roadmap, *leg) for leg in itertools.pairwise(poses))
-        return next(filter(None, legs), None)
+        return next(filter(None, legs), None) or barrier_on(roadmap, self.all, poses)

@@ -25,7 +25,7 @@ from muster.core.site.graph import SAME_M, Floats, LaneGraph
 from muster.core.site.local_rules import InForce, Rule
 from muster.core.site.rules import IsClear, Lane, Penalty, RouteConditions, SiteRules, lane
 from muster.core.site.shortest_paths import ShortestPaths
-from muster.core.types import Pose2D, Stop
+from muster.core.types import Pose2D, Stop, separation
 
 __all__ = ['SAME_M', 'Lane', 'Roadmap', 'lane']
 
@@ -163,6 +163,10 @@ class Roadmap:
             return cost % BLOCKED_M + cost // BLOCKED_M * SQUEEZE_M
         return cost
 
+    def is_blocked(self, start: Pose2D, goal: Pose2D) -> bool:
+        """Whether there are routes from one pose to another, and each passes a blocker."""
+        return BLOCKED_M <= self._best(start, goal)[0] < math.inf
+
     def matrix(self, poses: Sequence[Pose2D]) -> Floats:
         """(n, n) [m] from each pose (row) to each pose (column), as `distance` has them."""
         found = np.full((len(poses), len(poses)), math.inf)
@@ -270,6 +274,14 @@ class Roadmap:
         lanes = self._graph.lanes
         near = self._graph.near(pose, reach_m)
         return [(lanes[one.segment], one.offset) for one in near if one.segment < len(lanes)]
+
+    def name_near(self, pose: Pose2D) -> str:
+        """The name of the nearest place along a lane, or else the position."""
+        near = [name for ends, _ in self.lanes_near(pose, self.access_m)[:4] for name in ends]
+        pose = self.on_level(pose)
+        if name := min(near, key=lambda one: separation(self.places[one], pose), default=''):
+            return name
+        return f'({pose.x:.0f}, {pose.y:.0f})' + (f' on {pose.level}' if pose.level else '')
 
     def speed_limit(self, here: Pose2D, towards: Pose2D) -> float:
         """[m/s] on the lane that a robot follows from a pose towards another; inf for none."""

@@ -183,7 +183,7 @@ class FaultInjector:
             self._run.note(f'{failure.failure} has no effect: no lane is near {failure.robot}')
             return None
         a, b = map(self._stage.world.pose_of, ends)
-        obstacle = _middle(a, b)
+        obstacle = middle(a, b)
         self._run.bites['lanes blocked'] += 1
         self._run.terrain.put(obstacle)
         return partial(self._run.terrain.remove, obstacle)
@@ -193,12 +193,12 @@ class FaultInjector:
         robot = self._run.robots[name]
         roadmap, here = robot.config.roadmap, robot.body.pose
         steps = itertools.pairwise((here, *robot.body.path))
-        middles = (_middle(a, b) for a, b in steps if 0 < separation(a, b) < math.inf)
+        middles = (middle(a, b) for a, b in steps if 0 < separation(a, b) < math.inf)
         spot = next((at for at in middles if separation(at, here) > AHEAD_M), here)
         return next((ends for ends, _ in roadmap.lanes_near(spot, roadmap.access_m)), None)
 
 
-def _middle(a: Pose2D, b: Pose2D) -> Pose2D:
+def middle(a: Pose2D, b: Pose2D) -> Pose2D:
     """Halfway between two poses, facing the second."""
     return Pose2D((a.x + b.x) / 2, (a.y + b.y) / 2, math.atan2(b.y - a.y, b.x - a.x), a.level)
 

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Collection
 from functools import partial
 from typing import Any
 
@@ -17,6 +17,7 @@ from muster.runtime.faults.failures import MEND, Failure
 from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
+from muster.scenarios.play.rehearsal_faults import middle
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.sites.writing import world_text
@@ -30,6 +31,8 @@ START_PATIENCE_S = 120.0
 CLEAR_M = 3.5
 """[m] from every walking body at which a robot may be put down. A standing one needs half."""
 SPILL_M = 1.0
+SIGHT_M = 8.0
+"""[m] from the place or the robot that an alert names within which crates are found."""
 
 
 class Crew:
@@ -146,6 +149,27 @@ class Crew:
                 then()
                 return
         run.agenda.after(1.0, partial(self.carry_to_a_start, robot, then, waited_s + 1.0))
+
+    def leave_crates(self, a: str, b: str) -> None:
+        """Block the middle of a lane, as soon as no body is there."""
+        at = middle(*map(self._stage.world.pose_of, (a, b)))
+        if any(separation(at, x.pose) < CLEAR_M / 2 for x in self._run.terrain.bodies.values()):
+            self._run.agenda.after(1.0, partial(self.leave_crates, a, b))
+            return
+        self._run.note(f'fault: crates are left between {a} and {b}')
+        self._run.bites['lanes blocked'] += 1
+        self._run.terrain.put(at)
+
+    def clear_crates(self, names: Collection[str]) -> None:
+        """Take away the crates that can be seen from some places or bodies."""
+        world, terrain = self._stage.world, self._run.terrain
+        spots = [world.pose_of(x) for x in names if x in world.places]
+        spots += (terrain.bodies[x].pose for x in names if x in terrain.bodies)
+        for at in list(terrain.obstacles):
+            if any(separation(at, spot) < SIGHT_M for spot in spots):
+                self._run.note('the crates are taken away')
+                self._run.bites['crates taken away'] += 1
+                terrain.remove(at)
 
     def mark_spill(self, place: str) -> None:
         """Keep robots out of the floor around a place."""

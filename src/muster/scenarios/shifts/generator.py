@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import math
 import random
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -13,7 +14,7 @@ from typing import Any
 import msgspec
 
 from muster.core.operations.table import OPERATIONS
-from muster.core.types import CONFIRM, MISSION, Step, Stop, TaskSpec
+from muster.core.types import CONFIRM, MISSION, Step, Stop, TaskSpec, separation
 from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.world_file import DOCK, EVACUATION
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
@@ -30,6 +31,7 @@ FEATURES = (
     *('rules', 'evacuation places', 'vehicles', 'help', 'tools'),
     *('parcels', 'missions', 'coalitions', 'pairs', 'priorities', 'named robots'),
     *('falls', 'kills', 'defects', 'network', 'spill', 'power cut', 'carried', 'drill', 'stops'),
+    'crates',
 )
 SHARE = 0.3
 """Of the runs that have each feature."""
@@ -39,6 +41,8 @@ SITE_DRAWS = (1, 4, 4)
 LEAST_FOR_SQUADS = 4
 OPERATOR_S = ((5.0, 15.0), (5.0, 15.0), (5.0, 15.0, 150.0))
 MOST_REQUESTS = 4
+CRATES_LANE_M = 3.0
+"""[m] of the shortest lane that has room for crates between its places."""
 CART, TOOL, BEAM = 'cart_1', 'lamp', 'beam'
 FAILURES = {
     'falls': ('torque_loss',),
@@ -259,3 +263,7 @@ def _troubles(rng: random.Random, work: _Work, seconds: float) -> Iterator[Event
     subjects = Subjects(robots, work.squads, lanes, work.task, NODE_TIME_S + seconds)
     for name in rng.choices(sorted(OPERATIONS), k=rng.randint(0, MOST_REQUESTS)):
         yield event(Happening.REQUEST, name, **draw_arguments(rng, OPERATIONS[name], subjects))
+    poses = {name: work.site.world.pose_of(name) for name in work.site.world.places}
+    long = [x for x in lanes if CRATES_LANE_M <= separation(*map(poses.__getitem__, x)) < math.inf]
+    if 'crates' in features and long:
+        yield event(Happening.CRATES, lane=rng.choice(long))

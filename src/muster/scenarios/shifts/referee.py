@@ -35,6 +35,8 @@ LOCAL_S = 90.0
 """[s] for which a robot may be unproductive while it could do a task that waits."""
 STALE_S = 20.0
 """[s] for which an alert may outlast its cause, and a task wait after its way has opened."""
+UNSEEN_S = 240.0
+"""[s] for which an alert may outlast an obstacle, since nobody sees that go away."""
 STRIDE_M, PASSES = 0.7, 4
 AROUND_M = 2.5
 """[m] from a robot that cannot move within which no lane counts as free."""
@@ -102,12 +104,15 @@ class ShiftReferee:
         self._doable: dict[TaskId, float] = {}
         """Since when a free robot could have done each waiting task."""
         self._active: set[object] = set()
+        self._crates: dict[Pose2D, float] = {}
+        """When crates last lay at each spot."""
 
     def check(self) -> None:
         """Raise `InvariantViolationError` for the first violation."""
         run, now = self._run, self._run.agenda.now
         if run.leader != self._leader[0]:
             self._leader = run.leader, now
+        self._crates |= dict.fromkeys(run.terrain.obstacles, now)
         before_tasks, self._tasks = self._tasks, {}
         for task in run.ledger.open_tasks():
             state, known = (task.state, task.attempt, task.progress), before_tasks.get(task.id)
@@ -219,7 +224,9 @@ class ShiftReferee:
                             ('false alerts', name),
                             f'{name} is well, but {code} says: {alert.detail}',
                         )
-            if code in NEVER_TRUE:
+            is_about_crates = code == 'floor_blocked' and 'an obstacle near' in alert.detail
+            is_stale = is_about_crates and all(now - x > UNSEEN_S for x in self._crates.values())
+            if code in NEVER_TRUE or is_stale:
                 yield ('false alerts', code), f'{code} says: {alert.detail}'
             if code == 'robot_stuck' and 'jammed' in alert.detail:
                 yield ('jams', ''), alert.detail
@@ -255,6 +262,7 @@ class ShiftReferee:
             return False
         roadmap = coordinator.own_roadmap
         stuck = [x.pose for k, x in run.terrain.bodies.items() if self._stands_fast(k, name)]
+        stuck += (at for at, when in self._crates.items() if run.agenda.now - when < UNSEEN_S / 2)
         stuck += (  # A robot whose position is in doubt also blocks the place where it was.
             Pose2D(at.real, at.imag, 0.0, strip.level)
             for hold in run.ledger.floor.values()

@@ -146,6 +146,8 @@ class ShiftRun:
                 self._rehearsal.injector.inject(Failure(**arguments))
             case Happening.SPILL:
                 self.crew.mark_spill(arguments['place'])
+            case Happening.CRATES:
+                self.crew.leave_crates(*arguments['lane'])
             case Happening.POWER_CUT:
                 team.note('fault: the power is cut')
                 team.bites['power cuts'] += 1

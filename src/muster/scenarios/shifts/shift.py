@@ -27,8 +27,11 @@ class Happening(str, enum.Enum):
     POWER_CUT = 'power_cut'
     """`seconds` for which all members are off."""
     CARRIED = 'carried'
-    VEHICLE_FAULT = 'vehicle_fault'
     """`robot`, which somebody carries to a free start."""
+    VEHICLE_FAULT = 'vehicle_fault'
+    """The fields of a `FleetFault`."""
+    CRATES = 'crates'
+    """`lane`, across whose middle somebody leaves crates and tells nobody."""
 
 
 class Event(msgspec.Struct, frozen=True, omit_defaults=True):

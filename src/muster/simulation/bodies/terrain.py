@@ -70,7 +70,7 @@ class Terrain:
         """False for robots that have only odometry."""
         self._agenda = agenda
         self._is_there = is_there
-        self._obstacles: list[Pose2D] = []
+        self.obstacles: list[Pose2D] = []
         self._places: dict[str, list[Pose2D]] = {}
         for name, place in world.places.items():
             self._places.setdefault(place.kind, []).append(world.pose_of(name))
@@ -84,18 +84,18 @@ class Terrain:
 
     def put(self, obstacle: Pose2D) -> None:
         """Put crates across a lane. The pose's yaw is the direction of the lane."""
-        self._obstacles.append(obstacle)
+        self.obstacles.append(obstacle)
         self._changed()
 
     def remove(self, obstacle: Pose2D) -> None:
-        self._obstacles.remove(obstacle)
+        self.obstacles.remove(obstacle)
         self._changed()
 
     def room_at(self, pose: Pose2D) -> float:
         """[m] from a pose to the nearest solid thing."""
         crates = (
             Box(name='crates', center=(at.x, at.y), size=CRATES, yaw=at.yaw, level=at.level)
-            for at in self._obstacles
+            for at in self.obstacles
         )
         movable = (distance_to(box, pose) for box in (*self.building.shut.values(), *crates))
         return min((floor_of(self.world, pose.level).room_at(pose), *movable))
@@ -120,7 +120,7 @@ class Terrain:
             and name != robot
             and self._is_there(name)
         ]
-        if self._obstacles or self._people_levels:
+        if self.obstacles or self._people_levels:
             others = (*self._outlines(), *self._person_poses())
             near += (at for at in others if separation(here, at) <= SENSING_M)
         return tuple(near)
@@ -170,7 +170,7 @@ class Terrain:
         return Sight(taken_s, tuple(one for one in things if is_visible(one[1])))
 
     def _outlines(self) -> Iterator[Pose2D]:
-        for at in self._obstacles:
+        for at in self.obstacles:
             for metres in (-0.9, -0.45, 0.0, 0.45, 0.9):
                 x, y = at.x - metres * math.sin(at.yaw), at.y + metres * math.cos(at.yaw)
                 yield Pose2D(x, y, 0.0, at.level)

@@ -1,0 +1,197 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Keeps track of barriers: obstacles, doors and lifts that have left a robot no route.
+
+Nobody sees a barrier go away. The team therefore leaves the work behind it alone for a pause, and
+then tries again. The barrier is forgotten when a robot has passed it, or none has met it for long.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from msgspec.structs import replace
+
+from muster.core.floor import geometry
+from muster.core.floor.graph import FloorGraph
+from muster.core.floor.messages import Immobility, Obstruction, Stall
+from muster.core.floor.walker import Walker
+from muster.core.site.roadmap import Roadmap
+from muster.core.types import OBSTACLE, Blocker, Pose2D, RobotId, separation
+from muster.core.waits import Wait, WaitKind
+
+FOUND_AFTER_S = {
+    WaitKind.OBSTACLE: (45.0, 10.0),
+    WaitKind.DOOR: (60.0, 30.0),
+    WaitKind.LIFT: (100.0, 100.0),
+}
+"""[s] without progress after which a wait of each kind shows a new barrier, and after which it
+shows that a known one is still there. Skills fail an attempt only later."""
+FIRST_PAUSE_S, LONGEST_PAUSE_S = 30.0, 120.0
+FORGOTTEN_S = 90.0
+"""[s] for which robots may walk to a barrier after its pause, besides the time to find it."""
+NEAR_M = 3.0
+"""[m] from a barrier within which a robot may be held up by it."""
+ON_GOAL_M = 0.7
+"""[m] from a goal within which a barrier covers it."""
+BEYOND_M, BESIDE_M = 1.0, 1.5
+"""[m] behind a barrier from which a robot has passed it, if it is at most so far to the side."""
+TEAMMATE_M = 1.0
+"""[m] from a teammate's floor within which a sensed obstacle is taken for that teammate."""
+MOST_BARRIERS = 8
+
+
+def barrier_on(
+    roadmap: Roadmap, obstructions: Sequence[Obstruction], poses: Sequence[Pose2D]
+) -> Obstruction | None:
+    """The barrier among some obstructions that every walk through some poses meets first."""
+    found = {one.barrier: one for one in obstructions if one.barrier is not None}
+    if not found:
+        return None
+    view = roadmap.under(replace(roadmap.conditions, blockers=tuple(found)))
+    for start, goal in itertools.pairwise(map(roadmap.on_level, poses)):
+        if view.is_blocked(start, goal):
+            route = (start, *view.route(start, goal))
+            return found[min(found, key=lambda one: _gap_m(one.at, route))]
+        if covering := next((x for x in found if separation(x.at, goal) < ON_GOAL_M), None):
+            return found[covering]
+    return None
+
+
+def _gap_m(at: Pose2D, route: Sequence[Pose2D]) -> float:
+    line = [complex(one.x, one.y) for one in route if one.level == at.level]
+    return geometry.to_line(complex(at.x, at.y), line) if line else math.inf
+
+
+@dataclass
+class Barrier:
+    """One of them. Points are in the graph's plane, and times are steady."""
+
+    obstruction: Obstruction
+    wait: Wait
+    """Of the robot that found it."""
+    point: complex
+    direction: complex
+    """In which that robot wanted to pass it; of length 1."""
+    pause_s: float
+    opens_at: float
+    sides: dict[RobotId, bool] = field(default_factory=dict)
+    """Of the robots that are near it, whether they were last behind it."""
+
+    def is_passed(self, positions: Mapping[RobotId, complex]) -> bool:
+        """Take the positions of all robots; returns whether one has come from the other side."""
+        before, self.sides = self.sides, {}
+        for robot, at in positions.items():
+            offset = (at - self.point) / self.direction
+            if abs(offset.real) > NEAR_M or abs(offset.imag) > BESIDE_M:
+                continue
+            if not -0.3 < offset.real < BEYOND_M:
+                self.sides[robot] = offset.real > 0.0
+            elif robot in before:
+                self.sides[robot] = before[robot]
+        return any(before.get(robot, side) != side for robot, side in self.sides.items())
+
+
+class Barriers:
+    """Kept by the monitor of progress."""
+
+    def __init__(self, graph: FloorGraph, walkers: Mapping[RobotId, Walker]) -> None:
+        self.known: list[Barrier] = []
+        self.paused: tuple[Obstruction, ...] = ()
+        """Those behind which the team leaves the work alone at present."""
+        self.barred: dict[RobotId, str] = {}
+        """For each robot that one of those keeps from its goals, the name of that one."""
+        self.is_off = False
+        """Set for a team whose robots ask for help when they are stuck."""
+        self._graph, self._walkers = graph, walkers
+
+    def tick(
+        self,
+        roadmap: Roadmap,
+        reported: Sequence[Blocker],
+        stalls: Mapping[RobotId, Stall],
+        now: float,
+    ) -> None:
+        """Look at the robots that have a path.
+
+        Parameters
+        ----------
+        reported : the blockers that the ledger records.
+        stalls : of those robots.
+        """
+        heard = (one for one in self._walkers.values() if self.known and not one.is_silent)
+        positions = {one.name: self._graph.line(one.request.held)[0] for one in heard}
+        self.known = [
+            one
+            for one in self.known
+            if not one.is_passed(positions)
+            and now < one.opens_at + FORGOTTEN_S + FOUND_AFTER_S[one.wait.kind][1]
+        ]
+        self.barred = {}
+        for robot, stall in stalls.items():
+            if stall.wait is not None and stall.wait.kind in FOUND_AFTER_S:
+                walker, wait = self._walkers[robot], stall.wait
+                if met := self._meet(walker, wait, stall.seconds, roadmap, reported, now):
+                    self.barred[robot] = met.obstruction.robot
+        self.paused = tuple(one.obstruction for one in self.known if now < one.opens_at)
+        for robot in stalls if self.paused else ():
+            if found := barrier_on(roadmap, self.paused, self._stops(self._walkers[robot])):
+                self.barred[robot] = found.robot
+
+    def _meet(
+        self,
+        walker: Walker,
+        wait: Wait,
+        seconds: float,
+        roadmap: Roadmap,
+        reported: Sequence[Blocker],
+        now: float,
+    ) -> Barrier | None:
+        """The barrier before which a robot waits, if it does. That begins a pause."""
+        first_s, again_s = FOUND_AFTER_S[wait.kind]
+        near = (one for one in self.known if abs(one.point - walker.path[0]) < NEAR_M)
+        if seconds >= again_s and (known := next(near, None)):
+            if now >= known.opens_at:
+                known.pause_s = min(2 * known.pause_s, LONGEST_PAUSE_S)
+                known.opens_at = now + known.pause_s
+            return known
+        if seconds < first_s or self.is_off or len(self.known) >= MOST_BARRIERS:
+            return None
+        stops = self._stops(walker)
+        met = [x for x in reported if x.cause == OBSTACLE and x.robot == walker.name]
+        met.append(Blocker(walker.name, OBSTACLE, stops[1], ()))  # A skill reports none there.
+        blocker = min(met, key=lambda one: separation(roadmap.on_level(one.at), stops[0]))
+        blocker = replace(blocker, at=roadmap.on_level(blocker.at))
+        point = self._graph.point(blocker.at)
+        if not 0.0 < abs(point - walker.path[0]) < NEAR_M or self._is_teammate(walker, point):
+            return None
+        name = f'{_THINGS[wait.kind].format(wait.blocked_by)} near {roadmap.name_near(blocker.at)}'
+        obstruction = Obstruction(name, Immobility.WAITING, (), barrier=blocker)
+        direction = _direction(roadmap, blocker, point - walker.path[0])
+        self.known.append(
+            Barrier(obstruction, wait, point, direction, FIRST_PAUSE_S, now + FIRST_PAUSE_S)
+        )
+        return self.known[-1]
+
+    def _stops(self, walker: Walker) -> list[Pose2D]:
+        points = (walker.path[0], *(walker.goals or walker.path[-1:]))
+        return [self._graph.pose(walker.request.held.level, one) for one in points]
+
+    def _is_teammate(self, walker: Walker, point: complex) -> bool:
+        shapes = (x for one in self._walkers.values() if one is not walker for x in one.shapes)
+        return any(geometry.to_line(point, line) < TEAMMATE_M for line, _ in shapes)
+
+
+_THINGS = {WaitKind.OBSTACLE: 'an obstacle', WaitKind.DOOR: 'door {}', WaitKind.LIFT: 'lift {}'}
+
+
+def _direction(roadmap: Roadmap, blocker: Blocker, towards: complex) -> complex:
+    """Along the blocked lane, in the sense in which a robot faces the blocker."""
+    for a, b in (map(roadmap.places.__getitem__, ends) for ends in blocker.lanes):
+        if along := complex(b.x - a.x, b.y - a.y):
+            towards = along if (towards / along).real >= 0.0 else -along
+    return towards / abs(towards)
