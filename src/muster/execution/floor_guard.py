@@ -225,6 +225,7 @@ class FloorGuard:
         itinerary, check = self._itinerary, self._pose_check
         must_steer = not itinerary.goals or self._obstacles.skill_steers
         must_steer |= is_coupled and not self.load.leads
+        goal = itinerary.goals[-1] if itinerary.goals else None
         self.request = FloorRequest(
             held.strip,
             self._number,
@@ -239,7 +240,7 @@ class FloorGuard:
             crew=task if spec is not None and spec.robots_needed > 1 else '',
             is_coupled=is_coupled,
             senses_others=view.senses_others,
-            obstacles=self._obstacles.points(view, self.is_led, now),
+            obstacles=self._obstacles.points(view, self.is_led, goal, now),
             shut_in=zone[1] if is_shut_in else '',
             rules=self._rules.packed if self._rules is not None else b'',
             doubt=check.doubt if check is not None else None,

@@ -17,6 +17,8 @@ AHEAD_M, BESIDE_M = 1.0, 0.6
 """[m] along and beside a route within which a sensed thing stops the body."""
 BLOCKED_S, STUCK_S, FORGET_S = 2.0, 5.0, 30.0
 """[s] until a sensed thing counts as an obstacle, until an unseen one does, and for how long."""
+SAME_GOAL_S = 120.0
+"""[s] for which it counts on the way to one goal. Otherwise a body turns back on a long detour."""
 SKILL_STEERS_S, PASSED_M = 15.0, 2.0
 """[s] and [m] for which the skill may then look for its own way round."""
 REPORTS_S = 5.0
@@ -30,6 +32,8 @@ class RouteObstacles:
 
     def __init__(self) -> None:
         self._seen: dict[complex, float] = {}
+        self._goal: tuple[complex | None, float] = (None, math.inf)
+        """The body's last goal, and since when it has had that."""
         self._blocked_since = math.inf
         self._headway = (0j, math.inf)
         self._met: tuple[complex, complex, float] | None = None
@@ -86,9 +90,14 @@ class RouteObstacles:
             return Pose2D(thing.real, thing.imag, 0.0, view.pose.level)
         return None
 
-    def points(self, view: BodyView, is_led: bool, now: float) -> Strip | None:
-        """What planned routes are to avoid, shut doors among it."""
-        self._seen = {at: when for at, when in self._seen.items() if now - when < FORGET_S}
+    def points(
+        self, view: BodyView, is_led: bool, goal: complex | None, now: float
+    ) -> Strip | None:
+        """What planned routes to a goal are to avoid, shut doors among it."""
+        if goal != self._goal[0]:
+            self._goal = goal, now
+        oldest = max(now - SAME_GOAL_S, min(now - FORGET_S, self._goal[1]))
+        self._seen = {at: when for at, when in self._seen.items() if when > oldest}
         if not (is_led or self._seen):
             return None
         doors = (at for name, at in view.objects.items() if name.startswith(SHUT))
