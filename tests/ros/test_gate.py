@@ -59,6 +59,13 @@ def test_a_led_body_returns_its_zone_only_if_it_gets_nowhere(x_at, returns_after
     assert min(returned, default=None) == returns_after_s
 
 
+@pytest.mark.parametrize('speed', [0.001, 0.02, 0.05])
+def test_a_creeping_body_stops_before_the_error_of_its_pose_could_put_it_inside(speed) -> None:
+    creeping = SkillStep(command=Twist2D(speed))
+    assert Gate(ZONES).let(creeping, Pose2D(10.5, 0), CLOSED) == creeping
+    assert Gate(ZONES).let(creeping, Pose2D(10.69, 0), CLOSED).command == Twist2D()
+
+
 def test_a_skill_that_does_not_listen_is_stopped_at_the_edge() -> None:
     gate = Gate(ZONES)
     blind = SkillStep(command=Twist2D(0.6), activity='walking')

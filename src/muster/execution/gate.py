@@ -35,6 +35,9 @@ YIELDS_AFTER_S, YIELDS_S, STANDS_M = 20.0, 1.5, 0.3
 walk."""
 LOOKS_S = 1.5
 """[s] for which a command is taken to go on: a body needs some of it to come to a stop."""
+LOOKS_M = 0.15
+"""[m] for which it goes on at least. A creeping body would otherwise enter a zone by the error of
+its pose."""
 EDGE_M = 0.15
 """[m] before a zone at which a body that walks past it stops at the latest, and behind one
 at which it has left it whatever the error of its pose."""
@@ -66,8 +69,9 @@ class Gate:
         """What the body may do of what its skill wants."""
         if not self._zones:
             return step
-        ahead = _projected(here, step.command, LOOKS_S)
-        walks = bool(step.command.vx or step.command.vy)
+        speed = math.hypot(step.command.vx, step.command.vy)
+        walks = speed > 0.0
+        ahead = _projected(here, step.command, max(LOOKS_S, LOOKS_M / max(speed, 1e-9)))
         zone, metres = self._zones.at(here), 0.0
         if walks and not zone and self._is_leaving(here, ahead, word.zone):
             zone = word.zone
