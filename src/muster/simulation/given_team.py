@@ -243,6 +243,12 @@ class GivenTeamRun(TeamRun):
         setups = self._team.vehicles
         self.fleet = Fleet(config, section, world, setups, *site, self._stream, self.bites)
         self.fleet.held_floor = lambda: self.ledger.floor
+        self.fleet.cannot_move = lambda: (
+            one.body.pose
+            for one in self.robots.values()
+            if one.coordinator is None or one.is_stalled or not one.coordinator.report.is_fit
+            if not one.config.profile.is_witness
+        )
         self.shared.broker = self.fleet.links
         referee = VehicleReferee(self.agenda, config, self.fleet, self.bites)
         check_traffic = self.referee.on_committed

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.floor.geometry import between, segments
+from muster.core.floor.geometry import between, segments, to_line
 from muster.core.floor.messages import Hold
 from muster.core.missions import DROP, PICK
 from muster.core.types import ConfigurationError, Pose2D, RobotId, separation
@@ -31,7 +31,7 @@ from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
 from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.terrain import Terrain
-from muster.simulation.referees.crowd import Crowd
+from muster.simulation.referees.crowd import WORK_M, Crowd
 from muster.simulation.vehicles import faults
 from muster.simulation.vehicles.broker import Broker, Client
 from muster.simulation.vehicles.habits import Habits
@@ -101,6 +101,8 @@ class Fleet:
         self.on_action: Callable[[RobotId, Action], None] = lambda *_: None
         """Called with each action that a vehicle has finished."""
         self.held_floor: Callable[[], Mapping[RobotId, Hold]] = dict
+        self.cannot_move: Callable[[], Iterable[Pose2D]] = tuple
+        """Where the robots are that are dead, fallen or stopped."""
         self._agenda = agenda
         self._terrain = terrain
         self._crowd = crowd
@@ -220,8 +222,16 @@ class Fleet:
                 self._bites['trips of watched vehicles'] += 1
                 self._publish(name, vehicle.take(order))
             is_free = self.broker.is_calm and not (vehicle.is_held or vehicle.is_deaf)
-            path = vehicle.route if is_free else ()
+            path = vehicle.route if is_free and not self._is_barred(vehicle) else ()
             self._crowd.strives(name, vehicle.pose, path, vehicle.running is not None)
+
+    def _is_barred(self, vehicle: ModelledVehicle) -> bool:
+        """Whether a robot that cannot move is on its route. That is no jam, and I16 covers it."""
+        if not vehicle.route:
+            return False
+        line = [complex(at.x, at.y) for at in (vehicle.pose, *vehicle.route)]
+        stuck = (at for at in self.cannot_move() if at.level == vehicle.pose.level)
+        return any(to_line(complex(at.x, at.y), line) < WORK_M for at in stuck)
 
     def _is_clear(self, name: RobotId, route: Sequence[Pose2D]) -> bool:
         """The team can keep off a route only if it hears of it, and is not on it already."""
