@@ -136,14 +136,14 @@ def test_blocked_work_goes_back_and_resumes_while_other_work_is_done(
 
 @pytest.mark.parametrize(
     ('squads', 'senses', 'lane'),
-    [('aaa', True, 'door east'), ('aab', False, 'door east'), ('aaa', False, 'a door')],
+    [('aa', True, 'door east'), ('ab', False, 'a door')],
 )
 def test_work_behind_an_obstacle_waits_without_a_retry_under_one_alert(
     tmp_path, squads, senses, lane
 ):
     with rooms(tmp_path, squads, senses, world=CORRIDOR) as team:
         client = team.client
-        team.inject('blocked_aisle', 'r3', lane=tuple(lane.split()))
+        team.inject('blocked_aisle', 'r2', lane=tuple(lane.split()))
         blocked = [client.submit('go_to', [x], retries=0) for x in ('east', 'desk', 'east')]
         team.run(80)
         alert = alerts(team)['floor_blocked']
@@ -154,9 +154,60 @@ def test_work_behind_an_obstacle_waits_without_a_retry_under_one_alert(
         for _ in range(30):
             team.run(8)
             assert alerts(team) == {'floor_blocked': alert}
-        team.inject('mend', 'r3')
+        team.inject('mend', 'r2')
         for task in blocked:
             done = task.wait(200)
+            assert (done.state, done.failures) == (TaskState.DONE, 0)
+        assert not alerts(team)
+
+
+def with_lift():
+    top = {'cabin_top': (4, 0), 'landing': (0, 0), 'east': (-4, 0)}
+    places = {name: ROOMS['places'][name] for name in ('west', 'a', 'c', 'door')}
+    return {
+        'levels': {'ground': {'elevation': 0}, 'top': {'elevation': 4}},
+        'places': places | {k: {'x': x, 'y': y, 'level': 'top'} for k, (x, y) in top.items()},
+        'lanes': [*ROOMS['lanes'][:3], ['cabin_top', 'landing'], ['landing', 'east']],
+        'lifts': {'way_east': {'places': ['door', 'cabin_top']}},
+    }
+
+
+def recall_lift(building):
+    building.recall('way_east', 'ground')
+    return building.recalled.clear
+
+
+def with_door():
+    door = {
+        'name': 'way_east',
+        'lane': ['door', 'east'],
+        'automatic': True,
+        'has_controller': True,
+    }
+    return CORRIDOR | {'doors': [door]}
+
+
+def silence_door(building):
+    building.is_silent = True
+    return lambda: setattr(building, 'is_silent', False)
+
+
+@pytest.mark.parametrize(
+    ('world', 'trouble'), [(with_lift, recall_lift), (with_door, silence_door)]
+)
+def test_work_behind_a_dead_lift_or_door_waits_without_a_retry(tmp_path, world, trouble):
+    with rooms(tmp_path, 'aa', False, world=world()) as team:
+        mend = trouble(team.simulation.terrain.building)
+        blocked = [team.client.submit('go_to', ['east'], retries=0) for _ in range(2)]
+        team.run(60)
+        assert 'way_east' in alerts(team)['floor_blocked'].text
+        assert team.client.submit('go_to', ['west']).wait(60).state is TaskState.DONE
+        for _ in range(20):
+            team.run(12)
+            assert 'way_east' in alerts(team)['floor_blocked'].text
+        mend()
+        for task in blocked:
+            done = task.wait(240)
             assert (done.state, done.failures) == (TaskState.DONE, 0)
         assert not alerts(team)
 

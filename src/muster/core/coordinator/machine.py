@@ -94,6 +94,7 @@ from muster.core.learning.status import Learning
 from muster.core.ledger.features import shortfall
 from muster.core.ledger.history import HistoryRecorder
 from muster.core.ledger.ledger import Applied, Ledger
+from muster.core.ledger.state import DOCK
 from muster.core.ledger.task import Task
 from muster.core.membership.accrual import LinkView
 from muster.core.membership.admission import Farewell, JoinAnswered, JoinAsked, RollCall
@@ -127,9 +128,10 @@ from muster.core.types import (
     SetEvacuation,
     StrangerError,
     TaskId,
+    TaskState,
 )
 from muster.core.vehicles.relay import LinkReport, SpeakFor
-from muster.core.waits import Wait
+from muster.core.waits import Wait, WaitKind
 
 WORK_S = 0.15
 """[s] after which a tick or a report of the body has the robot's work looked through, though
@@ -528,10 +530,20 @@ class Coordinator:
         )
         if task is not None and (turn := self.departure.wait) and self.departure.is_for(task):
             of_route = (*of_route, turn)
+        is_awarded = task is not None and task.state is TaskState.AWARDED
+        if task is not None and is_awarded and (errand := self._errand_of(task.robot)):
+            of_route = (*of_route, Wait(WaitKind.QUEUE, task.robot, errand))
         found = explain(self.ledger, task_id, now, unplaced, missing, barred, of_route)
         if found is None or task is None or not self.config.learning:
             return found
         return with_learned(found, task.spec, self.config.skills, self.ledger.learned)
+
+    def _errand_of(self, robot: RobotId) -> str:
+        """What a robot is doing that is neither a task nor a charge, if this robot leads it."""
+        seen = self.watch.sighting(robot) if self.watch is not None else None
+        if seen is None or self.ledger.reservation_of(robot, DOCK) is not None:
+            return ''
+        return '' if seen.outlook.task_id in self.ledger.tasks else seen.outlook.task_id
 
     # Events
 

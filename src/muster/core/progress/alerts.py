@@ -130,7 +130,8 @@ class RobotAlerts:
 def about_barrier(barrier: Barrier) -> Line:
     """The line about something that is no teammate, and leaves no route."""
     advice = _AFTER_WAITS[barrier.wait.kind]
-    return Line('floor_blocked', f'{barrier.obstruction.robot} blocks the way; {advice}')
+    why = f' ({barrier.wait.detail})' if barrier.wait.detail else ''
+    return Line('floor_blocked', f'{barrier.obstruction.robot} blocks the way{why}; {advice}')
 
 
 def _about_positions(walkers: Mapping[RobotId, Walker], now: float) -> Iterator[Line]:

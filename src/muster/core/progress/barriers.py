@@ -31,6 +31,10 @@ FOUND_AFTER_S = {
 }
 """[s] without progress after which a wait of each kind shows a new barrier, and after which it
 shows that a known one is still there. Skills fail an attempt only later."""
+FAULT_FOUND_AFTER_S = (30.0, 10.0)
+"""The same for a door or a lift that is out of service, or whose state is not known."""
+TURNS_S = 40.0
+"""[s] within which the next robot must wait for a door or a lift for their waits to add up."""
 FIRST_PAUSE_S, LONGEST_PAUSE_S = 30.0, 120.0
 FORGOTTEN_S = 90.0
 """[s] for which robots may walk to a barrier after its pause, besides the time to find it."""
@@ -38,8 +42,8 @@ NEAR_M = 3.0
 """[m] from a barrier within which a robot may be held up by it."""
 ON_GOAL_M = 0.7
 """[m] from a goal within which a barrier covers it."""
-BEYOND_M, BESIDE_M = 1.0, 1.5
-"""[m] behind a barrier from which a robot has passed it, if it is at most so far to the side."""
+BESIDE_M = 1.5
+"""[m] to the side of a barrier up to which a robot may pass it."""
 TEAMMATE_M = 1.0
 """[m] from a teammate's floor within which a sensed obstacle is taken for that teammate."""
 MOST_BARRIERS = 8
@@ -85,12 +89,15 @@ class Barrier:
     def is_passed(self, positions: Mapping[RobotId, complex]) -> bool:
         """Take the positions of all robots; returns whether one has come from the other side."""
         before, self.sides = self.sides, {}
+        # The position of an obstacle is only estimated. One on a goal is passed by arriving.
+        is_on_lane = self.obstruction.barrier is not None and self.obstruction.barrier.lanes
+        beyond_m = -0.25 if not is_on_lane else 0.15 if self.wait.blocked_by else 1.0
         for robot, at in positions.items():
             offset = (at - self.point) / self.direction
             if abs(offset.real) > NEAR_M or abs(offset.imag) > BESIDE_M:
                 continue
-            if not -0.3 < offset.real < BEYOND_M:
-                self.sides[robot] = offset.real > 0.0
+            if not -0.5 < offset.real < beyond_m:
+                self.sides[robot] = offset.real >= beyond_m
             elif robot in before:
                 self.sides[robot] = before[robot]
         return any(before.get(robot, side) != side for robot, side in self.sides.items())
@@ -108,6 +115,9 @@ class Barriers:
         self.is_off = False
         """Set for a team whose robots ask for help when they are stuck."""
         self._graph, self._walkers = graph, walkers
+        self._awaited: dict[str, tuple[float, float]] = {}
+        """By door or lift that is late, for how long robots have waited in all, and when last."""
+        self._ticked_at = math.inf
 
     def tick(
         self,
@@ -131,16 +141,28 @@ class Barriers:
             if not one.is_passed(positions)
             and now < one.opens_at + FORGOTTEN_S + FOUND_AFTER_S[one.wait.kind][1]
         ]
+        self._awaited = {k: x for k, x in self._awaited.items() if now - x[1] < TURNS_S}
         self.barred = {}
         for robot, stall in stalls.items():
             if stall.wait is not None and stall.wait.kind in FOUND_AFTER_S:
                 walker, wait = self._walkers[robot], stall.wait
-                if met := self._meet(walker, wait, stall.seconds, roadmap, reported, now):
+                own = [x for x in reported if x.cause == OBSTACLE and x.robot == robot]
+                seconds = max(stall.seconds, self._add_up(wait.blocked_by, now) if own else 0.0)
+                if met := self._meet(walker, wait, seconds, roadmap, own, now):
                     self.barred[robot] = met.obstruction.robot
+        self._ticked_at = now
         self.paused = tuple(one.obstruction for one in self.known if now < one.opens_at)
         for robot in stalls if self.paused else ():
             if found := barrier_on(roadmap, self.paused, self._stops(self._walkers[robot])):
                 self.barred[robot] = found.robot
+
+    def _add_up(self, name: str, now: float) -> float:
+        """[s] that robots have waited for a door or a lift. Each alone may not wait for long,
+        because it lets the next have a turn."""
+        seconds, last_at = self._awaited.get(name, (0.0, -math.inf))
+        if name and last_at < now:
+            self._awaited[name] = seconds + max(0.0, now - self._ticked_at), now
+        return seconds
 
     def _meet(
         self,
@@ -151,8 +173,10 @@ class Barriers:
         reported: Sequence[Blocker],
         now: float,
     ) -> Barrier | None:
-        """The barrier before which a robot waits, if it does. That begins a pause."""
-        first_s, again_s = FOUND_AFTER_S[wait.kind]
+        """The barrier before which a robot waits, given the obstacles that it has reported.
+        Meeting one begins a pause."""
+        has_fault = wait.blocked_by and wait.detail
+        first_s, again_s = FAULT_FOUND_AFTER_S if has_fault else FOUND_AFTER_S[wait.kind]
         near = (one for one in self.known if abs(one.point - walker.path[0]) < NEAR_M)
         if seconds >= again_s and (known := next(near, None)):
             if now >= known.opens_at:
@@ -162,8 +186,7 @@ class Barriers:
         if seconds < first_s or self.is_off or len(self.known) >= MOST_BARRIERS:
             return None
         stops = self._stops(walker)
-        met = [x for x in reported if x.cause == OBSTACLE and x.robot == walker.name]
-        met.append(Blocker(walker.name, OBSTACLE, stops[1], ()))  # A skill reports none there.
+        met = [*reported, Blocker(walker.name, OBSTACLE, stops[1], ())]  # None is reported there.
         blocker = min(met, key=lambda one: separation(roadmap.on_level(one.at), stops[0]))
         blocker = replace(blocker, at=roadmap.on_level(blocker.at))
         point = self._graph.point(blocker.at)

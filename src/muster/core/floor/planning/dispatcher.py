@@ -56,6 +56,9 @@ IN_THE_WAY_S = 500.0
 """The cost of waiting on a route that is to be cleared."""
 NOT_PARKING_S = 50.0
 """[s] that an idle robot walks to a parking place."""
+BY_VEHICLE_M, BY_VEHICLE_S = 2.0, 30.0
+"""The distance from a vehicle within which waiting costs more, and how much. A robot there may be
+in the vehicle's only lane, while the vehicle is in the robot's only way out."""
 BESIDE_M = 2.5
 """[m] from a goal within which a robot counts as being there with its crew."""
 
@@ -362,7 +365,7 @@ class Dispatcher:
             return
         walker.moves_up_at = self._now + MOVE_UP_S
         self._planner.retime(walker.name)
-        query, harm_s = self._planner.rest_query(walker), self._graph.rest_s.copy()
+        query, harm_s = self._planner.rest_query(walker), self._rest_s()
         harm_s[list(in_the_way)] += IN_THE_WAY_S
         steps = self._planner.search(waiting_query(query, to_goal, None if is_close else harm_s))
         if steps is None:
@@ -435,7 +438,7 @@ class Dispatcher:
     def _step_aside(self, walker: Walker, way: Sequence[Step]) -> bool:
         graph, planner, index = self._graph, self._planner, self._planner.goal_index(walker)
         kept = max(self._table.held(walker.name), 0 if index is None else index + 1)
-        rest_s = np.where(graph.rest_s < NEVER_S, graph.rest_s, math.inf)
+        rest_s = np.where(graph.rest_s < NEVER_S, self._rest_s(), math.inf)
         if graph.parking and walker.can_make_room:
             rest_s += NOT_PARKING_S
             rest_s[list(graph.parking)] -= NOT_PARKING_S
@@ -449,6 +452,15 @@ class Dispatcher:
             self._table.replace(walker.name, kept, steps)
             walker.makes_room = walker.can_make_room
         return steps is not None
+
+    def _rest_s(self) -> Floats:
+        """By spot, the cost of waiting there now."""
+        rest_s = self._graph.rest_s.copy()
+        ends = [self._table.plans[x.name][-1].b for x in self._walkers.values() if x.is_vehicle]
+        if ends:
+            at, reach_m = np.array(ends), np.full(len(ends), BY_VEHICLE_M)
+            rest_s[self._graph.spots_near(at, at, reach_m)] += BY_VEHICLE_S
+        return rest_s
 
     def _spots_near(self, way: Sequence[Step], walker: Walker) -> Ints:
         """The spots on which a robot would be in the way of some steps."""
