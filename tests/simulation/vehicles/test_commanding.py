@@ -188,8 +188,9 @@ def test_an_evacuation_sends_a_loaded_vehicle_away_and_its_task_goes_on_afterwar
     assert (actions(cart), yard.task('job').attempt) == (['pick', 'drop'], 1)
 
 
-def test_a_vehicle_goes_round_a_lane_that_is_closed_in_its_horizon():
-    yard = Yard(seconds=60)
+@pytest.mark.parametrize('squads', [1, 2])
+def test_a_vehicle_goes_round_a_lane_that_is_closed_in_its_horizon(squads):
+    yard = Yard(seconds=60, squads=squads)
     yard.submit(3, 'far', 'go_to', 'ne', robot='cart')
     yard.ask(4, SetLane('spill', 'n', 'ne', True))
     seen = note(yard, 18.5, lambda: yard.vehicles['cart'].pose)

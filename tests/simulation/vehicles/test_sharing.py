@@ -46,17 +46,19 @@ def orders_to(yard):
     ],
     ids=['area', 'door', 'zone'],
 )
-def test_a_vehicle_goes_round_what_it_may_not_pass(fields):
-    yard = Yard({'cart': {'home': 'sw'}}, seconds=50, world=changed(**fields))
+@pytest.mark.parametrize('squads', [1, 2])
+def test_a_vehicle_goes_round_what_it_may_not_pass(fields, squads):
+    yard = Yard({'cart': {'home': 'sw'}}, seconds=50, world=changed(**fields), squads=squads)
     yard.submit(3, 'job', 'go_to', 'ne', robot='cart')
     orders = orders_to(yard)
     assert is_at(play(yard), 'ne')
     assert 'nw' not in {node.place for order in orders for node in order.nodes}
 
 
-def test_a_slow_area_limits_the_speed_on_its_edge():
+@pytest.mark.parametrize('squads', [1, 2])
+def test_a_slow_area_limits_the_speed_on_its_edge(squads):
     area = {'kind': 'slow', 'polygon': NORTH_WEST_LANE, 'speed': 0.5}
-    yard = Yard(seconds=30, world=changed(areas={'busy': area}))
+    yard = Yard(seconds=30, world=changed(areas={'busy': area}), squads=squads)
     yard.submit(3, 'job', 'go_to', 'ne', robot='cart')
     orders = orders_to(yard)
     play(yard)

@@ -187,6 +187,15 @@ class Crew:
         """The names of all areas of the site as it is now."""
         return {*self._stage.world.areas, *self.spills} - self._removed
 
+    @property
+    def keep_outs(self) -> dict[str, tuple[str, list[tuple[float, float]]]]:
+        """The level and the corners of each of those that robots must keep out of."""
+        world = self._stage.world
+        drawn = {k: (x.level, x.polygon) for k, x in world.areas.items() if x.speed is None}
+        drawn |= {k: (x['level'], x['polygon']) for k, x in self.spills.items()}
+        kept = sorted(self.areas & drawn.keys())
+        return {name: (world.level_of(drawn[name][0]), list(drawn[name][1])) for name in kept}
+
     def wipe_up(self, area: str) -> None:
         """Remove the area of a spill, or one that the site has had from the start."""
         if self.spills.pop(area, None) is None:

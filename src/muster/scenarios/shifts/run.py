@@ -28,6 +28,7 @@ from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.scenarios.shifts.crew import Crew
 from muster.scenarios.shifts.generator import draw_shift
+from muster.scenarios.shifts.keep_out import KeepOutReferee
 from muster.scenarios.shifts.operator import WORKSHOP_S, Operator
 from muster.scenarios.shifts.referee import PERIOD_S, ShiftReferee
 from muster.scenarios.shifts.shift import Event, Happening, Shift
@@ -78,6 +79,7 @@ class ShiftRun:
         self.team.draw_computers()
         self.crew = Crew(self._rehearsal, stage)
         self.referee = ShiftReferee(link)
+        self._keep_out = KeepOutReferee(self.team, self.crew)
         rng = random.Random(f'{shift.seed}/operator')
         self.operator = Operator(link, self.crew, rng, shift.operator_s)
         self._events = list(reversed(shift.events))
@@ -133,6 +135,7 @@ class ShiftRun:
             team.note(f'{robot} alert {code}: {text}')
         self._alerts = alerts
         self.referee.check()
+        self._keep_out.check()
         self.operator.look()
 
     def _happen(self, event: Event) -> None:

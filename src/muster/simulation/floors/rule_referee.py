@@ -67,7 +67,8 @@ class RuleReferee:
             is_binding = _is_on(area, now - GRACE_S) and _is_on(area, now + GRACE_S)
             for robot, at in poses.items():
                 is_on_level = at.level == self._world.level_of(area.level)
-                metres = _distance(complex(at.x, at.y), area.polygon) if is_on_level else math.inf
+                point = complex(at.x, at.y)
+                metres = polygon_distance(point, area.polygon) if is_on_level else math.inf
                 if area.speed is None:
                     self._judge_keep_out(robot, at, name, metres, is_binding)
                 elif is_binding and metres == 0.0:
@@ -150,7 +151,7 @@ class RuleReferee:
             map(self._world.pose_of, x) for x in self._world.lanes if frozenset(x) not in named
         )
         lines = (((a.x, a.y), (b.x, b.y)) for a, b in others if a.level == level)
-        return all(_distance(here, line) > metres + FROM_ENDS_M for line in lines)
+        return all(polygon_distance(here, line) > metres + FROM_ENDS_M for line in lines)
 
     def _fail(self, robot: RobotId, at: Pose2D, text: str) -> None:
         where = f'({at.x:.2f}, {at.y:.2f})'
@@ -166,7 +167,7 @@ def _is_on(area: Area, now: float) -> bool:
     return (now - 3600 * hour - 60 * minute) % DAY_S < area.duration_s
 
 
-def _distance(point: complex, polygon: Sequence[tuple[float, float]]) -> float:
+def polygon_distance(point: complex, polygon: Sequence[tuple[float, float]]) -> float:
     """[m] from a polygon; 0 if it winds around the point."""
     corners = [complex(*corner) - point for corner in polygon]
     sides = list(itertools.pairwise((*corners, corners[0])))

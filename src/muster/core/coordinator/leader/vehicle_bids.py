@@ -27,6 +27,7 @@ class VehicleBids:
     def answer(self, name: RobotId, seen: Sighting, call: Call) -> Bids:
         """One vehicle's answer to a call. Its outlook is held up while it has to charge."""
         outlook, ledger, plans = seen.outlook, self._ledger, self._plans[name]
+        plans.follow_areas(call.at)
         held = (x for x in ledger.held_by(name) if x.id != outlook.task_id)
         schedule = [task for task in held if task.state is TaskState.AWARDED]
         model = RobotModel(robot=name, report=seen.report, outlook=outlook)

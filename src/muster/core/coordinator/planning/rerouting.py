@@ -7,7 +7,6 @@ and restrictions that are in force."""
 from __future__ import annotations
 
 import dataclasses
-import math
 
 from msgspec import structs
 
@@ -15,7 +14,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Reroute
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.roster import Roster
-from muster.core.coordinator.planning.site_rules import body_of, own_body_of
+from muster.core.coordinator.planning.site_rules import AreasInForce, body_of, own_body_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.site.local_rules import InForce
 from muster.core.site.rules import RouteConditions
@@ -31,6 +30,7 @@ class Rerouting:
         whereas that of `config` serves to plan for all."""
         self._config = config
         self._outbox = outbox
+        self._in_force = AreasInForce(config)
         self._conditions: RouteConditions | None = RouteConditions()
         self._take_rules()
 
@@ -50,17 +50,13 @@ class Rerouting:
         self.own_config.share_site(config, own)
         self._basis: tuple[object, ...] = ()
         self._areas = self._refusing = frozenset[str]()
-        self._areas_hold = (math.inf, -math.inf)
-        """[s] the span of dates in which exactly those areas are in force."""
 
     def follow_rules(self, ledger: Ledger, report: RobotReport, now: float) -> None:
         """Call before anything is planned, and then regularly, with the team time [s]."""
         if not self.has_rules:
             return
-        config, now = self._config, self._config.date_at(now)
-        if not self._areas_hold[0] <= now < self._areas_hold[1]:
-            self._areas, until = self._book.areas_at(now, config.next_cron)
-            self._areas_hold = (now, until)
+        self._in_force.follow(now)
+        config, self._areas = self._config, self._in_force.names
         has = Roster(config, ledger).get(config.me, config.profile)
         capabilities = set(has.capabilities).difference(report.lost_capabilities)
         self._refusing = self._too_narrow | self._book.refusing(

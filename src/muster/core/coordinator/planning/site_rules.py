@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection, Iterator
 
 from muster.core.allocation.capabilities import shortfall, slots, unfilled
@@ -28,6 +29,30 @@ def body_of(config: CoordinatorConfig) -> FloorConfig:
 def own_body_of(config: CoordinatorConfig) -> FloorConfig:
     """The same for this robot's body."""
     return config.body or FloorConfig()
+
+
+class AreasInForce:
+    """Follows which areas of a configuration's site apply, also across changes of the site."""
+
+    def __init__(self, config: CoordinatorConfig) -> None:
+        self._config = config
+        self._known: tuple[object, frozenset[str]] = None, frozenset()
+        self._span = (math.inf, -math.inf)
+        """[s] the dates between which exactly those are in force."""
+
+    @property
+    def names(self) -> frozenset[str]:
+        """As of the newest `follow`; on a site that is newer than that, all of them."""
+        book = self._config.roadmap.rules.local
+        return self._known[1] if book is self._known[0] else frozenset(x.name for x in book.areas)
+
+    def follow(self, now: float) -> None:
+        """Take the team time [s]."""
+        config, book = self._config, self._config.roadmap.rules.local
+        date = config.date_at(now)
+        if book is not self._known[0] or not self._span[0] <= date < self._span[1]:
+            names, until = book.areas_at(date, config.next_cron)
+            self._known, self._span = (book, names), (date, until)
 
 
 def objections_of_rules(

@@ -5,16 +5,14 @@
 
 from __future__ import annotations
 
-from msgspec.structs import replace
-
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.planning.needed_tools import tools_for
-from muster.core.coordinator.planning.site_rules import body_of
+from muster.core.coordinator.planning.site_rules import AreasInForce, body_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.missions import DROP, PICK
 from muster.core.site.local_rules import InForce
-from muster.core.site.rules import lane
+from muster.core.site.rules import RouteConditions, lane
 from muster.core.types import Pose2D, TaskSpec
 from muster.core.vehicles.config import VEHICLE, VehicleConfig
 from muster.core.vehicles.lanes import VehicleLanes
@@ -27,25 +25,34 @@ class VehiclePlans:
     def __init__(self, config: CoordinatorConfig, ledger: Ledger, vehicle: VehicleConfig) -> None:
         self._config, self._ledger, self._vehicle = config, ledger, vehicle
         self._lanes: tuple[object, VehicleLanes] | None = None
+        self._areas = AreasInForce(config)
+
+    def follow_areas(self, now: float) -> None:
+        """Obey the areas that are in force at a team time [s] from now on."""
+        self._areas.follow(now)
 
     def lanes(self) -> VehicleLanes:
-        """The lanes that it may use now; the same object until those change."""
-        config, vehicle = self._config, self._vehicle
-        roadmap, radius_m = config.roadmap, self._ledger.vehicles[vehicle.name].radius_m
-        basis = (roadmap.version, config.site_version, radius_m)
+        """The lanes that it may use now; the same object until those change.
+
+        The conditions come from the ledger, because the roadmap of a group above squads has none.
+        """
+        config, vehicle, ledger = self._config, self._vehicle, self._ledger
+        roadmap, radius_m = config.roadmap, ledger.vehicles[vehicle.name].radius_m
+        areas = self._areas.names
+        basis = (ledger.closed_lanes, ledger.blockers, areas, config.site_version, radius_m)
         if self._lanes is None or self._lanes[0] != basis:
             assert config.floor is not None
             has = (VEHICLE, *vehicle.capabilities)
             names = roadmap.rules.local.refusing(has, vehicle.quantities, radius_m)
-            rules = InForce(
-                roadmap.conditions.rules.names | names, radius_m + body_of(config).pose_error_m
-            )
+            rules = InForce(areas | names, radius_m + body_of(config).pose_error_m)
             zones = config.zones
             barred = {lane(*ends) for ends in config.walking_only}
             barred.update(lane(*ends) for zone in zones.names for ends in zones.lanes_of(zone))
             inside = {name for name, at in roadmap.places.items() if zones and zones.at(at)}
             barred.update(ends for ends in roadmap.lanes if not inside.isdisjoint(ends))
-            own = roadmap.copy().under(replace(roadmap.conditions, rules=rules))
+            own = roadmap.copy().under(
+                RouteConditions(ledger.closed_lanes, ledger.blockers, rules=rules)
+            )
             self._lanes = basis, VehicleLanes(own, config.floor, barred, config.bends)
         return self._lanes[1]
 

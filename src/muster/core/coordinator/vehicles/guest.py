@@ -109,6 +109,7 @@ class Guest:
         """Follow the vehicle's state, and decide what it does next."""
         if self.is_waiting:
             return
+        self.plans.follow_areas(now.node)
         name, record = self._name, self._ledger.vehicles.get(self._name)
         heard, needs = self._link.news_of(name), vehicle_needs(self._config)
         load_m = self.state.load_radius_m if self.state and self.trouble != SILENT else None
