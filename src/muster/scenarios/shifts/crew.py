@@ -171,6 +171,24 @@ class Crew:
                 self._run.bites['crates taken away'] += 1
                 terrain.remove(at)
 
+    def break_building(self, lift: str) -> None:
+        """Put a lift out of service, or else silence the controllers of all doors and lifts."""
+        building, world = self._run.terrain.building, self._stage.world
+        self._run.note(f'fault: {lift or "the building"} is out of order')
+        self._run.bites['building faults'] += 1
+        if lift:
+            building.recall(lift, world.pose_of(world.lifts[lift].places[0]).level)
+        else:
+            building.is_silent = True
+
+    def repair_building(self, names: Collection[str]) -> None:
+        """End the faults of the doors and lifts among some names."""
+        building = self._run.terrain.building
+        if not building.automatic.union(self._stage.world.lifts).isdisjoint(names):
+            self._run.bites['building repairs'] += building.is_silent or bool(building.recalled)
+            building.recalled.difference_update(names)
+            building.is_silent = False
+
     def mark_spill(self, place: str) -> None:
         """Keep robots out of the floor around a place."""
         at = self._stage.world.pose_of(place)

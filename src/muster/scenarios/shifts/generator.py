@@ -14,9 +14,10 @@ from typing import Any
 import msgspec
 
 from muster.core.operations.table import OPERATIONS
-from muster.core.types import CONFIRM, MISSION, Step, Stop, TaskSpec, separation
+from muster.core.types import CONFIRM, MISSION, Pose2D, Step, Stop, TaskSpec, separation
 from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.world_file import DOCK, EVACUATION
+from muster.scenarios.play.rehearsal_faults import middle
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.scenarios.shifts.shift import Event, Happening, Shift
 from muster.simulation.clock import NODE_TIME_S
@@ -31,7 +32,7 @@ FEATURES = (
     *('rules', 'evacuation places', 'vehicles', 'help', 'tools'),
     *('parcels', 'missions', 'coalitions', 'pairs', 'priorities', 'named robots'),
     *('falls', 'kills', 'defects', 'network', 'spill', 'power cut', 'carried', 'drill', 'stops'),
-    'crates',
+    *('crates', 'door', 'building faults'),
 )
 SHARE = 0.3
 """Of the runs that have each feature."""
@@ -41,8 +42,9 @@ SITE_DRAWS = (1, 4, 4)
 LEAST_FOR_SQUADS = 4
 OPERATOR_S = ((5.0, 15.0), (5.0, 15.0), (5.0, 15.0, 150.0))
 MOST_REQUESTS = 4
-CRATES_LANE_M = 3.0
-"""[m] of the shortest lane that has room for crates between its places."""
+LONG_LANE_M = 3.0
+"""[m] of the shortest lane that has room for crates or a door between its places."""
+DOOR_M = 4.0
 CART, TOOL, BEAM = 'cart_1', 'lamp', 'beam'
 FAILURES = {
     'falls': ('torque_loss',),
@@ -72,6 +74,9 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
     if 'pairs' in features:
         beam = {'name': BEAM, 'size': [1.6, 0.12, 0.12], 'carriers': 2}
         world['parcels'] = [{**beam, 'place': _halls(site)[0]}]
+    if 'door' in features and (corridors := _corridors(site)):
+        door = {'name': 'gate', 'lane': stream('gate').choice(corridors), 'width': DOOR_M}
+        world['doors'] = [{**door, 'automatic': True, 'has_controller': True}]
     has_squads = count >= LEAST_FOR_SQUADS and stream('squads').random() < SHARE
     team = _team(stream('team'), seed, site, count, features, 1 + has_squads)
     work = _Work(stream('work'), site, team, features)
@@ -105,6 +110,25 @@ def _halls(site: Site) -> list[str]:
     world = site.world
     middles = (a for a, b in world.lanes if world.places[b].kind == DOCK)
     return [name for name in middles if world.pose_of(name).level == LEVEL]
+
+
+def _long_lanes(site: Site) -> list[tuple[str, str]]:
+    world = site.world
+    return [
+        (a, b) for a, b in world.lanes if separation(*map(world.pose_of, (a, b))) >= LONG_LANE_M
+    ]
+
+
+def _corridors(site: Site) -> list[tuple[str, str]]:
+    """The long lanes with a wall on each side of their middle, where a door closes the way."""
+    world, found = site.world, []
+    for a, b in _long_lanes(site):
+        at = middle(world.pose_of(a), world.pose_of(b))
+        x, y = -DOOR_M / 2 * math.sin(at.yaw), DOOR_M / 2 * math.cos(at.yaw)
+        sides = (Pose2D(at.x + sign * x, at.y + sign * y, 0.0, at.level) for sign in (1, -1))
+        if not any(world.is_clear(at, side, 0.0) for side in sides):
+            found.append((a, b))
+    return found
 
 
 def _mark_places(world: dict[str, Any], site: Site, robots: int) -> None:
@@ -263,7 +287,7 @@ def _troubles(rng: random.Random, work: _Work, seconds: float) -> Iterator[Event
     subjects = Subjects(robots, work.squads, lanes, work.task, NODE_TIME_S + seconds)
     for name in rng.choices(sorted(OPERATIONS), k=rng.randint(0, MOST_REQUESTS)):
         yield event(Happening.REQUEST, name, **draw_arguments(rng, OPERATIONS[name], subjects))
-    poses = {name: work.site.world.pose_of(name) for name in work.site.world.places}
-    long = [x for x in lanes if CRATES_LANE_M <= separation(*map(poses.__getitem__, x)) < math.inf]
-    if 'crates' in features and long:
+    if 'crates' in features and (long := _long_lanes(work.site)):
         yield event(Happening.CRATES, lane=rng.choice(long))
+    if 'building faults' in features:
+        yield event(Happening.BUILDING_FAULT, lift=rng.choice(('', *work.site.world.lifts)))

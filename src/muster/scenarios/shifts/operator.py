@@ -59,6 +59,7 @@ class Operator:
             for name in sorted(words & self._run.ledger.vehicles.keys()):
                 self._crew.see_to(name, unloads=code == 'vehicle_loaded')
             self._crew.clear_crates(words)
+            self._crew.repair_building(words)
             is_in_the_way = code in ('tasks_blocked', 'robot_stuck')
             areas = self._crew.areas if is_in_the_way else {*self._crew.spills}
             for area in sorted(words & areas):

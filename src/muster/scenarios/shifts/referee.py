@@ -106,12 +106,15 @@ class ShiftReferee:
         self._active: set[object] = set()
         self._crates: dict[Pose2D, float] = {}
         """When crates last lay at each spot."""
+        self._building_failed_at = -math.inf
 
     def check(self) -> None:
         """Raise `InvariantViolationError` for the first violation."""
         run, now = self._run, self._run.agenda.now
         if run.leader != self._leader[0]:
             self._leader = run.leader, now
+        if run.terrain.building.is_silent or run.terrain.building.recalled:
+            self._building_failed_at = now
         self._crates |= dict.fromkeys(run.terrain.obstacles, now)
         before_tasks, self._tasks = self._tasks, {}
         for task in run.ledger.open_tasks():
@@ -271,6 +274,11 @@ class ShiftReferee:
             for at in strip.line
         )
         lanes = {ends for at in stuck for ends, _ in roadmap.lanes_near(at, AROUND_M)}
+        if run.agenda.now - self._building_failed_at < UNSEEN_S / 2:
+            world = run.terrain.world
+            cabins = {place for lift in world.lifts.values() for place in lift.places}
+            lanes.update(ends for ends in roadmap.lanes if not cabins.isdisjoint(ends))
+            lanes.update(door.lane for door in world.doors if door.lane)
         known = roadmap.conditions
         free = roadmap.under(RouteConditions(known.closed | lanes, rules=known.rules))
         docks = [roadmap.places[one] for one in coordinator.config.docks]

@@ -149,6 +149,8 @@ class ShiftRun:
                 self._rehearsal.injector.inject(Failure(**arguments))
             case Happening.SPILL:
                 self.crew.mark_spill(arguments['place'])
+            case Happening.BUILDING_FAULT:
+                self.crew.break_building(arguments['lift'])
             case Happening.CRATES:
                 self.crew.leave_crates(*arguments['lane'])
             case Happening.POWER_CUT:

@@ -30,6 +30,8 @@ class Happening(str, enum.Enum):
     """`robot`, which somebody carries to a free start."""
     VEHICLE_FAULT = 'vehicle_fault'
     """The fields of a `FleetFault`."""
+    BUILDING_FAULT = 'building_fault'
+    """`lift`, which is put out of service; without one, all controllers fall silent."""
     CRATES = 'crates'
     """`lane`, across whose middle somebody leaves crates and tells nobody."""
 
