@@ -6,7 +6,17 @@
 import pytest
 from msgspec.structs import replace
 
-from muster.core.types import Pose2D, TaskState, separation
+from muster.core.types import (
+    CONFIRM,
+    MISSION,
+    Pose2D,
+    Step,
+    Stop,
+    Submit,
+    TaskSpec,
+    TaskState,
+    separation,
+)
 from muster.core.vehicles.messages import OrderNode, VehicleOrder
 from muster.runtime.files.world_file import World
 from muster.simulation.vehicles.faults import BrokerCut
@@ -63,6 +73,19 @@ def test_a_slow_area_limits_the_speed_on_its_edge(squads):
     orders = orders_to(yard)
     play(yard)
     assert [(node.place, node.speed) for node in orders[0].nodes[1:]] == [('n', 0.5), ('ne', 0.0)]
+
+
+def test_a_vehicle_that_is_pushed_into_a_one_way_dead_end_gives_its_task_back():
+    places = YARD.model_dump()['places'] | {'pit': {'x': 8.5, 'y': 2.5}}
+    world = changed(places=places, one_way=[('s', 'pit')])
+    yard = Yard({'cart': {'home': 's'}}, [BrokerCut(6.0, 6.0, ('cart',))], seconds=30, world=world)
+    steps = (Step(kind=CONFIRM), Step(kind='go_to', stops=(Stop(place='ne'),)))
+    yard.ask(3, Submit('job', TaskSpec(kind=MISSION, steps=steps, robot='cart')))
+    yard.agenda.at(10, lambda: setattr(yard.vehicles['cart'], 'pose', Pose2D(8.5, 2.5)))
+    before = note(yard, 9, lambda: yard.task('job').state)
+    play(yard)
+    assert (before, yard.task('job').state) == ([TaskState.EXECUTING], TaskState.PENDING)
+    assert 'ne' in yard.task('job').detail.split()
 
 
 def test_the_bends_of_a_curve_are_no_nodes(monkeypatch):

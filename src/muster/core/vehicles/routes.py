@@ -154,13 +154,18 @@ class RoutePlanner:
     def _aside(
         self, mover: Mover, off: Sequence[Shape], shapes: Sequence[Shape]
     ) -> list[str] | None:
-        """The route home, or else to the nearest place that is clear of some shapes."""
+        """The route home, or else to the nearest place that is clear of some shapes. One-way
+        lanes must lead back from there."""
         points, found = mover.lanes.points, None
         for route in self._search(mover, self._starts(mover), shapes):
-            if not touches([points[route[-1]]], mover.reach_m, [*off, *shapes]):
-                if route[-1] == mover.home or not mover.home:
-                    return route
-                found = found or route
+            if touches([points[route[-1]]], mover.reach_m, [*off, *shapes]):
+                continue
+            if route[-1] == mover.home:
+                return route
+            if found is None and mover.lanes.connects(route[-1:], route[0]):
+                found = route
+                if not mover.home:
+                    break
         return found
 
     def _route(

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
+
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.coordinator.planning.site_rules import AreasInForce, body_of
@@ -12,8 +14,8 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.missions import DROP, PICK
 from muster.core.site.local_rules import InForce
-from muster.core.site.rules import RouteConditions, lane
-from muster.core.types import Pose2D, TaskSpec
+from muster.core.site.rules import Lane, RouteConditions, lane
+from muster.core.types import Blocker, Pose2D, TaskSpec
 from muster.core.vehicles.config import VEHICLE, VehicleConfig
 from muster.core.vehicles.lanes import VehicleLanes
 from muster.core.vehicles.work import CannotDoError, Leg, legs_of, names_of
@@ -24,7 +26,7 @@ class VehiclePlans:
 
     def __init__(self, config: CoordinatorConfig, ledger: Ledger, vehicle: VehicleConfig) -> None:
         self._config, self._ledger, self._vehicle = config, ledger, vehicle
-        self._lanes: tuple[object, VehicleLanes] | None = None
+        self._lanes = lru_cache(4)(self._lanes_under)
         self._areas = AreasInForce(config)
 
     def follow_areas(self, now: float) -> None:
@@ -36,25 +38,39 @@ class VehiclePlans:
 
         The conditions come from the ledger, because the roadmap of a group above squads has none.
         """
-        config, vehicle, ledger = self._config, self._vehicle, self._ledger
-        roadmap, radius_m = config.roadmap, ledger.vehicles[vehicle.name].radius_m
-        areas = self._areas.names
-        basis = (ledger.closed_lanes, ledger.blockers, areas, config.site_version, radius_m)
-        if self._lanes is None or self._lanes[0] != basis:
-            assert config.floor is not None
-            has = (VEHICLE, *vehicle.capabilities)
-            names = roadmap.rules.local.refusing(has, vehicle.quantities, radius_m)
-            rules = InForce(areas | names, radius_m + body_of(config).pose_error_m)
-            zones = config.zones
-            barred = {lane(*ends) for ends in config.walking_only}
-            barred.update(lane(*ends) for zone in zones.names for ends in zones.lanes_of(zone))
-            inside = {name for name, at in roadmap.places.items() if zones and zones.at(at)}
-            barred.update(ends for ends in roadmap.lanes if not inside.isdisjoint(ends))
-            own = roadmap.copy().under(
-                RouteConditions(ledger.closed_lanes, ledger.blockers, rules=rules)
-            )
-            self._lanes = basis, VehicleLanes(own, config.floor, barred, config.bends)
-        return self._lanes[1]
+        ledger = self._ledger
+        return self._lanes(ledger.closed_lanes, ledger.blockers, self._areas.names, *self._basis)
+
+    def is_stranded(self, here: Pose2D, place: str) -> bool:
+        """Whether no lane would lead it to a place, even without closures and areas."""
+        lanes = self._lanes(frozenset(), (), frozenset(), *self._basis)
+        starts = lanes.entries(here)
+        return bool(starts) and not lanes.connects(starts, place)
+
+    @property
+    def _basis(self) -> tuple[object, float]:
+        return self._config.site_version, self._ledger.vehicles[self._vehicle.name].radius_m
+
+    def _lanes_under(
+        self,
+        closed: frozenset[Lane],
+        blockers: tuple[Blocker, ...],
+        areas: frozenset[str],
+        site_version: object,
+        radius_m: float,
+    ) -> VehicleLanes:
+        config, vehicle, roadmap = self._config, self._vehicle, self._config.roadmap
+        assert config.floor is not None
+        has = (VEHICLE, *vehicle.capabilities)
+        names = roadmap.rules.local.refusing(has, vehicle.quantities, radius_m)
+        rules = InForce(areas | names, radius_m + body_of(config).pose_error_m)
+        zones = config.zones
+        barred = {lane(*ends) for ends in config.walking_only}
+        barred.update(lane(*ends) for zone in zones.names for ends in zones.lanes_of(zone))
+        inside = {name for name, at in roadmap.places.items() if zones and zones.at(at)}
+        barred.update(ends for ends in roadmap.lanes if not inside.isdisjoint(ends))
+        own = roadmap.copy().under(RouteConditions(closed, blockers, rules=rules))
+        return VehicleLanes(own, config.floor, barred, config.bends)
 
     def legs(self, spec: TaskSpec) -> tuple[Leg, ...]:
         """The legs of a task; CannotDoError if it has none for this vehicle."""

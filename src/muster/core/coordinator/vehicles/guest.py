@@ -210,6 +210,9 @@ class Guest:
             return 'is not localised'
         if not self.driver.is_on_lanes:
             return 'is on no lane that it may use'
+        work = None if state.is_driving else self._ledger.vehicles[self._name].work
+        if place := self.tasks.unreachable(work, state.pose):
+            return f'stands where no lane that it may use leads to {place}'
         return self.supervisor.breakdown
 
     # Decisions. Each returns the fields of the record that are to change.

@@ -51,6 +51,13 @@ class VehicleTasks:
         except CannotDoError:
             return None
 
+    def unreachable(self, work: Work | None, here: Pose2D) -> str:
+        """The next place of an attempt, if the vehicle is stranded away from it; else empty."""
+        task = self.task_of(work)
+        legs = (self.legs(task) or ())[work.leg :] if task and work else ()
+        place = next((leg.place for leg in legs if leg.place), '')
+        return place if place and self._plans.is_stranded(here, place) else ''
+
     def has_load(self, task: Task, work: Work) -> bool:
         """The attempt has picked something up and not dropped it, so nobody else can go on."""
         return is_loaded((self.legs(task) or ())[: work.leg])

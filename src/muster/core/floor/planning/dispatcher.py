@@ -56,9 +56,9 @@ IN_THE_WAY_S = 500.0
 """The cost of waiting on a route that is to be cleared."""
 NOT_PARKING_S = 50.0
 """[s] that an idle robot walks to a parking place."""
-BY_VEHICLE_M, BY_VEHICLE_S = 2.0, 30.0
-"""The distance from a vehicle within which waiting costs more, and how much. A robot there may be
-in the vehicle's only lane, while the vehicle is in the robot's only way out."""
+SHUT_IN_M, SHUT_IN_S = 2.0, 30.0
+"""The distance from a vehicle, or from a robot of a crew, within which waiting costs more, and how
+much. These do not step aside, so they may need a robot's floor while they block its way out."""
 BESIDE_M = 2.5
 """[m] from a goal within which a robot counts as being there with its crew."""
 
@@ -456,10 +456,10 @@ class Dispatcher:
     def _rest_s(self) -> Floats:
         """By spot, the cost of waiting there now."""
         rest_s = self._graph.rest_s.copy()
-        ends = [self._table.plans[x.name][-1].b for x in self._walkers.values() if x.is_vehicle]
-        if ends:
-            at, reach_m = np.array(ends), np.full(len(ends), BY_VEHICLE_M)
-            rest_s[self._graph.spots_near(at, at, reach_m)] += BY_VEHICLE_S
+        fixed = (x for x in self._walkers.values() if x.is_vehicle or x.request.crew)
+        if ends := [(x.goals or [self._table.plans[x.name][-1].b])[-1] for x in fixed]:
+            at, reach_m = np.array(ends), np.full(len(ends), SHUT_IN_M)
+            rest_s[self._graph.spots_near(at, at, reach_m)] += SHUT_IN_S
         return rest_s
 
     def _spots_near(self, way: Sequence[Step], walker: Walker) -> Ints:

@@ -161,7 +161,7 @@ class Search:
                 positions.add(body, int(asked['spot']))
             else:
                 positions.measure(body)
-            if self._work.slices > 2.0 and positions.has_grown():
+            if self._work.is_spent and positions.has_grown():
                 table.store.settle()
                 self._work.stop_if_spent()
 
