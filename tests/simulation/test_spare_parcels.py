@@ -3,6 +3,7 @@
 
 """A spare parcel of the simulation vanishes when it is delivered, and only then."""
 
+import pytest
 from tests.sim.stage import warehouse
 
 from muster.core.coordinator.base.effects import StartTask
@@ -10,7 +11,8 @@ from muster.core.types import Stop, TaskSpec
 from muster.simulation.bodies.parcels import Parcels
 
 
-def test_a_dropped_parcel_stays_when_its_carrier_finishes_another_task():
+@pytest.mark.parametrize('is_dropped_later', [False, True])
+def test_a_dropped_parcel_stays_when_its_carrier_finishes_another_task(is_dropped_later):
     world = warehouse()
     name, place = world.parcels[0].name, world.parcels[0].place
     parcels = Parcels(world, lambda: 0.0, spare=[name])
@@ -18,9 +20,11 @@ def test_a_dropped_parcel_stays_when_its_carrier_finishes_another_task():
     parcels.supply('a', StartTask('task_1', 1, carry))
     parcels.take('a', world.pose_of(place))
     assert parcels.held_by('a') == name
-    parcels.release('a')
+    if not is_dropped_later:
+        parcels.release('a')
 
     parcels.supply('a', StartTask('task_2', 1, TaskSpec(kind='go_to', stops=carry.stops[1:])))
+    parcels.release('a')
     parcels.take_away('a')
     assert name in parcels.poses
 

@@ -6,9 +6,11 @@
 import pytest
 from msgspec.structs import replace
 
+from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
 from muster.core.types import (
     CONFIRM,
     MISSION,
+    Cargo,
     Pose2D,
     Step,
     Stop,
@@ -78,7 +80,7 @@ def test_a_slow_area_limits_the_speed_on_its_edge(squads):
 def test_a_vehicle_that_is_pushed_into_a_one_way_dead_end_gives_its_task_back():
     places = YARD.model_dump()['places'] | {'pit': {'x': 8.5, 'y': 2.5}}
     world = changed(places=places, one_way=[('s', 'pit')])
-    yard = Yard({'cart': {'home': 's'}}, [BrokerCut(6.0, 6.0, ('cart',))], seconds=30, world=world)
+    yard = Yard({'cart': {'home': 's'}}, [BrokerCut(6.0, 6.0, ('cart',))], seconds=45, world=world)
     steps = (Step(kind=CONFIRM), Step(kind='go_to', stops=(Stop(place='ne'),)))
     yard.ask(3, Submit('job', TaskSpec(kind=MISSION, steps=steps, robot='cart')))
     yard.agenda.at(10, lambda: setattr(yard.vehicles['cart'], 'pose', Pose2D(8.5, 2.5)))
@@ -86,6 +88,17 @@ def test_a_vehicle_that_is_pushed_into_a_one_way_dead_end_gives_its_task_back():
     play(yard)
     assert (before, yard.task('job').state) == ([TaskState.EXECUTING], TaskState.PENDING)
     assert 'ne' in yard.task('job').detail.split()
+
+
+def test_a_vehicle_does_not_pick_at_the_source_of_a_load_that_a_robot_has_moved():
+    yard = Yard(seconds=5)
+    carry(yard)
+    play(yard)
+    task, config = yard.task('job'), yard.robots[yard.leader].coordinator.config
+    plans = VehiclePlans(config, yard.ledger, config.vehicles['cart'])
+    cargo = Cargo('parcel', 'robot_1', 1, task.spec.stops[0], '3.0,0.0', at=Pose2D(3.0, 0.0))
+    assert not plans.trouble_with_load(task)
+    assert plans.trouble_with_load(replace(task, cargo=cargo))
 
 
 def test_the_bends_of_a_curve_are_no_nodes(monkeypatch):

@@ -20,7 +20,7 @@ from muster.core.ledger.missions import awaits_confirmation
 from muster.core.progress.alerts import CODES, RobotAlerts, about_barrier, merged
 from muster.core.progress.monitor import ProgressMonitor
 from muster.core.site.rules import RouteConditions
-from muster.core.types import OUT_OF_RETRIES, STUCK, Instant, RobotId, TaskId
+from muster.core.types import Instant, RobotId, TaskId
 
 EVACUATION = 'evacuation_incomplete'
 ALERTS = (*CODES, EVACUATION)
@@ -45,7 +45,7 @@ class ProgressService:
         """The state of all its alerts, or nothing if no look is due. The ledger is the team's."""
         monitor, walkers = self.monitor, self.monitor.walkers
         halts = {name: _halt_of(name, ledger) for name in ledger.vehicles}
-        monitor.barriers.is_off = STUCK in config.help.when or OUT_OF_RETRIES in config.help.when
+        monitor.idle = [name for name in ledger.vehicles if not ledger.held_by(name)]
         lanes = RouteConditions(ledger.closed_lanes, ledger.blockers)
         if not monitor.tick(config.roadmap, lanes, halts, now.steady):
             return []

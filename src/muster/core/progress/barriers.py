@@ -112,8 +112,6 @@ class Barriers:
         """Those behind which the team leaves the work alone at present."""
         self.barred: dict[RobotId, str] = {}
         """For each robot that one of those keeps from its goals, the name of that one."""
-        self.is_off = False
-        """Set for a team whose robots ask for help when they are stuck."""
         self._graph, self._walkers = graph, walkers
         self._awaited: dict[str, tuple[float, float]] = {}
         """By door or lift that is late, for how long robots have waited in all, and when last."""
@@ -183,7 +181,7 @@ class Barriers:
                 known.pause_s = min(2 * known.pause_s, LONGEST_PAUSE_S)
                 known.opens_at = now + known.pause_s
             return known
-        if seconds < first_s or self.is_off or len(self.known) >= MOST_BARRIERS:
+        if seconds < first_s or len(self.known) >= MOST_BARRIERS:
             return None
         stops = self._stops(walker)
         met = [*reported, Blocker(walker.name, OBSTACLE, stops[1], ())]  # None is reported there.

@@ -64,6 +64,8 @@ STUCK_WHEN_OVERDUE = (WaitKind.CONFIRMATION, WaitKind.SKILL)
 """These are part of the work for as long as its estimate allows."""
 JAM_S = 90.0
 """[s] after which a wait for teammates who make no progress either is a jam."""
+MAKES_ROOM_S = 45.0
+"""[s] after which an idle vehicle that still stands in a robot's way has nowhere to go."""
 Halts: TypeAlias = Mapping[RobotId, Immobility | None]
 
 
@@ -81,6 +83,8 @@ class ProgressMonitor:
 
     def __init__(self, graph: FloorGraph, walkers: Mapping[RobotId, Walker], now: float) -> None:
         self.findings: list[Finding] = []
+        self.idle: Collection[RobotId] = ()
+        """The vehicles that have no task."""
         self._graph, self.walkers = graph, walkers
         self.barriers = Barriers(graph, walkers)
         self._began_at = self._due = now
@@ -208,6 +212,12 @@ class ProgressMonitor:
                 return replace(stall, cause=Immobility.WAITING) if is_stuck else None
             cause = halts.get(walker.name, Immobility.PARKED)
             after_s = JAM_S if cause is Immobility.PARKED else IMMOBILE_S
+            if (
+                cause is None
+                and walker.name in self.idle
+                and (is_known or self._is_awaited(walker))
+            ):
+                cause, after_s = Immobility.PARKED, MAKES_ROOM_S
             return Stall(stall.seconds, cause) if cause and stall.seconds >= after_s else None
         if stall.cause is not None:
             return stall if is_known or stall.seconds >= IMMOBILE_S else None
@@ -221,6 +231,13 @@ class ProgressMonitor:
         # A body states some waits only after it has stood for a few seconds.
         is_stuck = stall.seconds >= after_s and stall.waited_s >= after_s - IMMOBILE_S
         return replace(stall, cause=Immobility.WAITING) if is_stuck else None
+
+    def _is_awaited(self, vehicle: Walker) -> bool:
+        """Whether a robot has waited for a vehicle for longer than that needs to make room."""
+        stalls = (
+            self._stall(x.name) for x in self.walkers.values() if x.waits_for == vehicle.name
+        )
+        return any(one.seconds >= MAKES_ROOM_S for one in stalls)
 
     def _holds_up_partner(self, walker: Walker) -> bool:
         """Whether a robot waits for a partner that is stuck in a queue behind it."""
@@ -318,6 +335,7 @@ class ProgressMonitor:
             if stall is None or stall.seconds < JAM_S - IMMOBILE_S or self._gets_on(stall):
                 continue
             is_explained = name in self._barred or not self.is_unhindered(name)
+            is_explained |= any(one.name in self._immobile for one in self._chain(walker))
             if not (is_explained or self._queues(walker)):
                 self._jams[name] = before.get(name, now)
                 if now - self._jams[name] >= IMMOBILE_S:

@@ -58,6 +58,8 @@ class Operator:
                     self._crew.repair(name)
             for name in sorted(words & self._run.ledger.vehicles.keys()):
                 self._crew.see_to(name, unloads=code == 'vehicle_loaded')
+                if code == 'floor_blocked' and 'make room' in alert.detail:
+                    self._crew.tow_home(name)
             self._crew.clear_crates(words)
             self._crew.repair_building(words)
             is_in_the_way = code in ('tasks_blocked', 'robot_stuck')

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.hand_over.parts import MOST_REACH_M
-from muster.core.missions import PICK
+from muster.core.missions import DROP, PICK
 from muster.core.types import Pose2D, RobotId, TaskId, TaskSpec, separation
 from muster.runtime.files.world_file import World, end_of
 
@@ -25,6 +25,7 @@ PARTNER_S = 2.0
 """[s] for which hands at one end of a parcel for two wait for hands at the other."""
 FETCHING = ('carry_parcel', PICK)
 """The kinds of tasks that begin by taking a parcel at their first stop."""
+DELIVERING = ('carry_parcel', DROP)
 FACING = 0.4
 """[rad] by which a robot may look past the vehicle that it loads or unloads."""
 
@@ -59,6 +60,7 @@ class Parcels:
         self._held: dict[RobotId, str] = {}
         self._put_down: dict[RobotId, str] = {}
         self._served: dict[tuple[TaskId, int], str] = {}
+        self._delivering: set[RobotId] = set()
         self._meant: dict[RobotId, str] = {}
         self._offers: dict[tuple[str, int], tuple[RobotId, float]] = {}
         """Hands that have closed at an end of a parcel for two, and when."""
@@ -93,6 +95,7 @@ class Parcels:
         spec, work = start.spec, (start.task_id, start.spec.first_step)
         self._meant.pop(robot, None)
         self._put_down.pop(robot, None)  # what an earlier attempt dropped was not delivered
+        (self._delivering.add if spec.kind in DELIVERING else self._delivering.discard)(robot)
         if not (self._supplied and spec.kind in FETCHING and spec.stops):
             return spec
         given = json.loads(spec.parameters or '{}')
@@ -112,7 +115,8 @@ class Parcels:
     def take_away(self, robot: RobotId) -> None:
         """Remove the spare parcel that a robot has just delivered, if it has."""
         name = self._put_down.pop(robot, '')
-        if name in self._supplied and name not in self._held.values():
+        is_delivered = robot in self._delivering and name not in self._held.values()
+        if is_delivered and name in self._supplied:
             self.poses.pop(name, None)
             self._spare.insert(0, name)
 

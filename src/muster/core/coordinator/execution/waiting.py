@@ -18,7 +18,7 @@ from muster.core.ledger.state import DOCK, TOOL, ZONE
 from muster.core.progress.headway import Headway
 from muster.core.progress.monitor import IMMOBILE_S, PERIOD_S, STUCK_S
 from muster.core.progress.obstructions import wait_for
-from muster.core.types import STOPPED, Instant
+from muster.core.types import OUT_OF_RETRIES, STOPPED, STUCK, Instant
 from muster.core.waits import Wait, WaitKind
 
 MOST_CHARACTERS = 120
@@ -68,6 +68,8 @@ class Waiting:
             # A verdict on an earlier report may be about the task before.
             is_current = grant.heard_at > self._headway.aimed_at + PERIOD_S
             blocker = known.named(grant.waits_for) if grant.is_barred and is_current else None
+            if blocker is not None and blocker.barrier and self._will_ask_for_help(running):
+                blocker = None
             if blocker != running.blocker:
                 running.blocker = blocker
                 return True
@@ -88,6 +90,12 @@ class Waiting:
         detail = state.report.unfit_reason[:MOST_CHARACTERS] if cause is Immobility.UNFIT else ''
         is_overdue, waited_s = bool(state.hold_up.reason), int(min(self._waited_s, seconds))
         return Stall(int(seconds), cause, self.wait, task, detail, is_overdue, waited_s)
+
+    def _will_ask_for_help(self, running: Running) -> bool:
+        """Whether the team's rules call a person when the skill gives up."""
+        when = self._config.help.when
+        is_own_task = running.errand is None and running.spec.robots_needed <= 1
+        return is_own_task and (STUCK in when or OUT_OF_RETRIES in when)
 
     def _immobility(self, can_make_room: bool) -> Immobility | None:
         state, duty = self._state, self._replica.ledger.duty

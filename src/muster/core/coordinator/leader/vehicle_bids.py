@@ -35,7 +35,9 @@ class VehicleBids:
         for task in map(ledger.tasks.__getitem__, call.lots):
             if outlook.is_held_up and task.spec.kind != CHARGE and not task.spec.robot:
                 refusals[task.id] = 'has to charge first'
-            elif refusal := plans.refusal(task.spec, outlook.pose) or plans.lack_of_room(task):
+            elif refusal := plans.refusal(task.spec, outlook.pose) or plans.trouble_with_load(
+                task
+            ):
                 refusals[task.id] = refusal
         lots = [one for one in call.lots if one not in refusals]
         priced = iter(self._planner.bids(model, schedule, lots, call.at) if lots else ())

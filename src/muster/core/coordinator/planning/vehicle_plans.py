@@ -10,6 +10,7 @@ from functools import lru_cache
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.coordinator.planning.site_rules import AreasInForce, body_of
+from muster.core.ledger.cargo import is_handed_over
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.missions import DROP, PICK
@@ -87,8 +88,10 @@ class VehiclePlans:
         done = self.legs(task.spec)[: len(load.legs)]
         return len(done) if names_of(done) == load.legs else 0
 
-    def lack_of_room(self, task: Task) -> str:
+    def trouble_with_load(self, task: Task) -> str:
         """Why an idle vehicle cannot begin a task that it does not refuse; empty if it can."""
+        if task.cargo is not None and not is_handed_over(task, task.cargo):
+            return 'is a vehicle, and cannot fetch a load that a robot has moved'
         record = self._ledger.vehicles[self._vehicle.name]
         if record.work is not None or not record.is_full or self.legs_done(task):
             return ''

@@ -133,7 +133,7 @@ class VehicleTasks:
             return None
         if refusal := self._plans.refusal(task.spec, here):
             self.end(task, Outcome.ROBOT_FAILED, f'{self._name} {refusal}', now)
-        elif refusal := self._plans.lack_of_room(task):
+        elif refusal := self._plans.trouble_with_load(task):
             self.end(task, Outcome.STOPPED, f'{self._name} {refusal}', now)
         elif not task.awaits_others:
             return Work(task.id, task.attempt, leg=self._plans.legs_done(task))

@@ -455,7 +455,7 @@ class Dispatcher:
 
     def _rest_s(self) -> Floats:
         """By spot, the cost of waiting there now."""
-        rest_s = self._graph.rest_s.copy()
+        rest_s: Floats = self._graph.rest_s.copy()
         fixed = (x for x in self._walkers.values() if x.is_vehicle or x.request.crew)
         if ends := [(x.goals or [self._table.plans[x.name][-1].b])[-1] for x in fixed]:
             at, reach_m = np.array(ends), np.full(len(ends), SHUT_IN_M)
