@@ -33,6 +33,9 @@ FOUND_AFTER_S = {
 shows that a known one is still there. Skills fail an attempt only later."""
 FAULT_FOUND_AFTER_S = (30.0, 10.0)
 """The same for a door or a lift that is out of service, or whose state is not known."""
+CREW_FOUND_AFTER_S = 26.0
+"""The most for a robot of a crew. Soon after, it would block its partners. They would give the
+task back, and begin it again at once."""
 TURNS_S = 40.0
 """[s] within which the next robot must wait for a door or a lift for their waits to add up."""
 FIRST_PAUSE_S, LONGEST_PAUSE_S = 30.0, 120.0
@@ -175,6 +178,7 @@ class Barriers:
         Meeting one begins a pause."""
         has_fault = wait.blocked_by and wait.detail
         first_s, again_s = FAULT_FOUND_AFTER_S if has_fault else FOUND_AFTER_S[wait.kind]
+        first_s = min(first_s, CREW_FOUND_AFTER_S) if walker.request.crew else first_s
         near = (one for one in self.known if abs(one.point - walker.path[0]) < NEAR_M)
         if seconds >= again_s and (known := next(near, None)):
             if now >= known.opens_at:
