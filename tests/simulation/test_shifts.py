@@ -11,6 +11,7 @@ import pytest
 from tests.simulation.test_progress import ROOMS
 
 from muster.core.coordinator.execution.waiting import Waiting
+from muster.core.coordinator.planning.site_rules import AreasInForce
 from muster.core.coordinator.progress_service import ProgressService
 from muster.core.operations.table import OPERATIONS
 from muster.core.progress.monitor import ProgressMonitor
@@ -102,6 +103,13 @@ def test_a_robot_that_states_no_cause_breaks_i16(monkeypatch):
     monkeypatch.setattr(Waiting, 'heed', lambda self, grant: False)
     monkeypatch.setattr(Waiting, '_while_busy', lambda *_: None)
     assert run_shift(fall_in_the_door(300.0)).violation.startswith('I16')
+
+
+def test_a_robot_that_ignores_an_area_breaks_the_rules(monkeypatch):
+    monkeypatch.setattr(AreasInForce, 'names', frozenset())
+    events = (Event(1.0, Happening.SPILL, {'place': 'a'}), order(20.0, 'c', 'r2'))
+    shift = msgspec.structs.replace(fall_in_the_door(300.0), events=events)
+    assert run_shift(shift).violation.startswith('rules')
 
 
 def test_an_alert_that_outlasts_its_cause_breaks_i16(monkeypatch):

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 
-from muster.core.types import Pose2D, RobotId, separation
+from muster.core.types import RobotId
 from muster.scenarios.shifts.crew import Crew
 from muster.simulation.floors.rule_referee import polygon_distance
 from muster.simulation.given_team import GivenTeamRun
@@ -15,8 +15,6 @@ from muster.simulation.referees.referee import InvariantViolationError
 
 CLEAR_M = 0.6
 """[m] from an area beyond which a body has left it."""
-JUMP_M = 3.0
-"""[m] between two checks from which a body was carried, or has ridden a lift."""
 NEWS_S = 10.0
 """[s] that a new area may take to reach the traffic controller's plans."""
 
@@ -28,7 +26,9 @@ class KeepOutReferee:
         self._run, self._crew = run, crew
         self._since: dict[str, float] = {}
         """Since when all members that run have known each area."""
-        self._clear: dict[tuple[RobotId, str], Pose2D] = {}
+        self._clear: set[tuple[RobotId, str]] = set()
+        self._moves = 0
+        """How often people have moved a body."""
 
     def check(self) -> None:
         """Call it about once a second. Raises `InvariantViolationError`."""
@@ -37,21 +37,22 @@ class KeepOutReferee:
         books = [x.config.roadmap.rules.local.permanent for x in members if x is not None]
         known = [name for name in areas if books and all(name in book for book in books)]
         self._since = {name: self._since.get(name, now) for name in known}
-        before, self._clear = self._clear, {}
+        moves = run.bites['robots moved by hand'] + run.bites['vehicles towed']
+        before = self._clear if moves == self._moves else set()
+        self._clear, self._moves = set(), moves
         for name in (x for x in known if now - self._since[x] > NEWS_S):
             level, polygon = areas[name]
             for robot, body in run.terrain.bodies.items():
                 if (at := body.pose).level != level:
                     continue
                 metres = polygon_distance(complex(at.x, at.y), polygon)
-                was = before.get((robot, name))
-                if was is not None and separation(was, at) < JUMP_M:
+                if (robot, name) in before:
                     if metres == 0.0:
                         text = f'{robot} enters the area {name} at ({at.x:.1f}, {at.y:.1f})'
                         raise InvariantViolationError('rules', now, text)
-                    self._clear[robot, name] = at
+                    self._clear.add((robot, name))
                 elif metres > CLEAR_M and self._floor_m(robot, polygon) > CLEAR_M:
-                    self._clear[robot, name] = at
+                    self._clear.add((robot, name))
 
     def _floor_m(self, robot: RobotId, polygon: list[tuple[float, float]]) -> float:
         hold = self._run.ledger.floor.get(robot)
