@@ -121,7 +121,8 @@ class CarryTogether:
         if body.carrying is Carrying.TAKES_NEAR_END:
             far = max((1, -1), key=lambda side: gap(body.pose, self._end(body, side)))
             self._mates_side, self._changed_at = far, body.now_s
-        if body.is_goal_taken and body.now_s > self._changed_at + CHANGE_S:
+        is_taken = body.is_goal_taken or body.carrying is Carrying.TAKES_FAR_END
+        if is_taken and body.now_s > self._changed_at + CHANGE_S:
             self._mates_side, self._changed_at = self._side, body.now_s
         side = -self._mates_side or self._free_side(body)
         end = self._end(body, side)

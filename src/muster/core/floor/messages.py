@@ -97,9 +97,9 @@ class Carrying(enum.IntEnum):
     NO_ROUTE = 4
     """Whoever leads, the load does not fit any route to its goal."""
     TAKES_FAR_END = 5
-    """It stands at one end, and its partner cannot get past it to the other."""
+    """It is to take the other end: its partner has this one, or cannot get past it."""
     TAKES_NEAR_END = 6
-    """It is that partner."""
+    """It cannot get past its partner, which goes on to the other end."""
     AWAITS_PARTNER = 7
     """Its partner is still on the way, however long that takes."""
 

@@ -35,10 +35,12 @@ def carrying_of(walker: Walker, walkers: Mapping[RobotId, Walker]) -> Carrying:
         return walker.pair.state_of(walker)
     crew = walker.request.crew
     mates = [x for x in walkers.values() if crew and x.request.crew == crew and x is not walker]
-    if any(_bars(walker, mate) for mate in mates):
+    if any(_barred_m(walker, mate) > END_M for mate in mates):
         return Carrying.TAKES_FAR_END
-    if any(_bars(mate, walker) for mate in mates):
+    if any(_barred_m(mate, walker) > END_M for mate in mates):
         return Carrying.TAKES_NEAR_END
+    if any(_barred_m(mate, walker) >= 0.0 for mate in mates):  # Both have chosen the same end.
+        return Carrying.TAKES_FAR_END
     if any(x.path and x.request.radius_cm and not (x.request.load or x.is_silent) for x in mates):
         return Carrying.AWAITS_PARTNER
     # A robot of release 0.3 reports no radius, and will never report its load.
@@ -54,12 +56,12 @@ def is_left_to_skill(walker: Walker, other: Walker) -> bool:
     return mine.crew == theirs.crew and is_coupled and not is_reported
 
 
-def _bars(ready: Walker, mate: Walker) -> bool:
-    """Whether a robot that stands at one end of a load keeps its mate from the other."""
+def _barred_m(ready: Walker, mate: Walker) -> float:
+    """[m] from a robot at one end of a load to the goal from which it keeps its mate; else -1."""
     is_ready = ready.request.load is not None and not ready.request.is_coupled
     if not (is_ready and mate.goals and mate.waits_for == ready.name) or mate.is_silent:
-        return False
-    return abs(mate.goals[-1] - ready.shapes[0][0][0]) > END_M
+        return -1.0
+    return abs(mate.goals[-1] - ready.shapes[0][0][0])
 
 
 def claims(graph: FloorGraph, walkers: Mapping[RobotId, Walker]) -> Iterator[Pair]:
