@@ -249,6 +249,18 @@ def test_an_idle_robot_of_a_paused_team_does_not_hold_a_running_task_in_silence(
         assert task.wait(90).state is TaskState.DONE
 
 
+@pytest.mark.parametrize('halt', ['pause', 'evacuate'])
+def test_a_task_that_went_back_inside_its_squad_does_not_wait_in_silence(tmp_path, halt):
+    with rooms(tmp_path, 'aab') as team:
+        task = team.client.submit('go_to', ['desk'], robot='r1')
+        team.run(5)
+        getattr(team.client, halt)()
+        team.inject('sensor_dropout', 'r1', duration_s=3)
+        team.run(50)
+        team.client.apply_remedy(*alerts(team)['tasks_blocked'].remedies)
+        assert task.wait(60).state is TaskState.DONE
+
+
 def test_a_robot_that_is_down_and_blocks_nobody_is_reported_once_it_stays_down(tmp_path):
     with rooms(tmp_path) as team:
         team.inject('torque_loss', 'r1', duration_s=15)

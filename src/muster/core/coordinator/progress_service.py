@@ -57,6 +57,7 @@ class ProgressService:
             present=walkers.keys(),
             has_stood=monitor.has_stood,
             named={name for one in lines for name in one.robots},
+            is_any_at_work=any(map(_is_at_work, walkers.values())),
         )
         lines += self._tasks.lines(config, ledger, robots, now.steady, now.node)
         duty = ledger.duty
@@ -66,6 +67,11 @@ class ProgressService:
             Warn(code, bool(text), text, code == EVACUATION, remedies)
             for code, (text, remedies) in alerts.items()
         ]
+
+
+def _is_at_work(walker: Walker) -> bool:
+    is_heard = not (walker.is_vehicle or walker.is_silent or walker.is_stuck)
+    return is_heard and bool(walker.goals or walker.request.is_working)
 
 
 def _halt_of(vehicle: RobotId, ledger: Ledger) -> Immobility | None:

@@ -49,6 +49,7 @@ class Robots:
     has_stood: Callable[[RobotId], bool]
     named: Collection[RobotId]
     """Those that an alert names."""
+    is_any_at_work: bool
 
 
 @dataclass
@@ -101,12 +102,12 @@ class StuckTasks:
         if explanation is None or task.spec.earliest_start_s > at:
             return
         waits, found = explanation.waits, list[tuple[Line, float]]()
-        if task.state is TaskState.EXECUTING and robots.has_stood(task.robot):
+        halt = Wait(WaitKind.EVACUATION if ledger.duty.is_evacuating else WaitKind.PAUSE)
+        if task.state is TaskState.EXECUTING and task.robot not in ledger.vehicles:
+            waits = (halt,) * (ledger.duty.is_evacuating or not robots.is_any_at_work)
+        elif task.state is TaskState.EXECUTING and robots.has_stood(task.robot):
             waits += (Wait(WaitKind.AREA), *route_waits(task, config, ledger, Obstructions()))
-            if ledger.duty.team_pause is Pause.HOLDING:
-                waits += (
-                    Wait(WaitKind.EVACUATION if ledger.duty.is_evacuating else WaitKind.PAUSE),
-                )
+            waits += (halt,) * (ledger.duty.team_pause is Pause.HOLDING)
             state = robots.hindered.get(task.robot)
             if state in (Immobility.STOPPED, Immobility.PAUSED) and task.robot not in robots.named:
                 found.append((_about_robot(task.robot, state, False), STUCK_S - IMMOBILE_S))
@@ -122,9 +123,11 @@ class StuckTasks:
 
 
 def _is_watched(task: Task, ledger: Ledger) -> bool:
-    """A robot reports what holds up its running task. A vehicle does not."""
-    is_driven = task.state is TaskState.EXECUTING and task.robot in ledger.vehicles
-    return is_driven or task.state in (TaskState.PENDING, TaskState.AWARDED)
+    """A robot reports what holds up its running task. A vehicle does not, and a squad does not
+    report that a task which had begun waits for the team to go on."""
+    if task.state is TaskState.EXECUTING:
+        return task.robot in ledger.vehicles or bool(ledger.is_of_units and ledger.duty.team_pause)
+    return task.state in (TaskState.PENDING, TaskState.AWARDED)
 
 
 def _ends_by_itself(wait: Wait) -> bool:
