@@ -7,7 +7,7 @@ what befalls it, is for the caller to say."""
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 
@@ -243,12 +243,7 @@ class GivenTeamRun(TeamRun):
         setups = self._team.vehicles
         self.fleet = Fleet(config, section, world, setups, *site, self._stream, self.bites)
         self.fleet.held_floor = lambda: self.ledger.floor
-        self.fleet.cannot_move = lambda: (
-            one.body.pose
-            for one in self.robots.values()
-            if one.coordinator is None or one.is_stalled or not one.coordinator.report.is_fit
-            if not one.config.profile.is_witness
-        )
+        self.fleet.cannot_move = self._blocked_spots
         self.shared.broker = self.fleet.links
         referee = VehicleReferee(self.agenda, config, self.fleet, self.bites)
         check_traffic = self.referee.on_committed
@@ -259,6 +254,15 @@ class GivenTeamRun(TeamRun):
                 referee.committed(command, ledger)
 
         self.referee.on_committed = committed
+
+    def _blocked_spots(self) -> Iterator[Pose2D]:
+        """Where the robots that cannot move are, and where the team takes them to be."""
+        for name, one in self.robots.items():
+            is_able = one.coordinator and one.coordinator.report.is_fit and not one.is_stalled
+            if not (is_able or one.config.profile.is_witness):
+                yield one.body.pose
+                for strip in self.ledger.floor[name].strips if name in self.ledger.floor else ():
+                    yield from (Pose2D(at.real, at.imag, 0.0, strip.level) for at in strip.line)
 
 
 def _thriftier(stated: MotionProfile, truth: MotionProfile) -> MotionProfile:

@@ -102,7 +102,7 @@ class Fleet:
         """Called with each action that a vehicle has finished."""
         self.held_floor: Callable[[], Mapping[RobotId, Hold]] = dict
         self.cannot_move: Callable[[], Iterable[Pose2D]] = tuple
-        """Where the robots are that are dead, fallen or stopped."""
+        """The floor of robots that are dead, fallen, unfit or stopped."""
         self._agenda = agenda
         self._terrain = terrain
         self._crowd = crowd
