@@ -96,6 +96,20 @@ def test_a_closed_lane_replans_only_those_who_were_to_use_it(monkeypatch):
     assert geometry.to_line(11 + 1.8j, floor.routes()['through']) < 0.1
 
 
+def test_a_robot_that_obstacles_surround_off_the_graph_is_left_to_its_skill(monkeypatch):
+    controller, at = Floor(hall(4, 4), {}, monkeypatch).controller, 2.3 + 2.2j
+    request = FloorRequest(
+        Strip.of('', [at], 0.2),
+        goals=Strip.of('', [6 + 6j]),
+        path=Strip.of('', [at, 6 + 6j]),
+        obstacles=Strip.of('', [at + 0.6 * side for side in (1, 1j, -1, -1j)]),
+    )
+    for now in (0.1, 0.9, 1.7):
+        controller.heard('r', FloorReport(1, now, request), now)
+        controller.decide({}, RouteConditions(), now)
+    assert not controller.grant('r', 1, now, True).is_led
+
+
 def test_compiled_and_plain_kernels_plan_the_same_routes(monkeypatch):
     monkeypatch.setattr('muster.core.floor.work.PLAIN_FACTOR', 1.0)
     routes = []

@@ -174,8 +174,9 @@ class Planner:
 
     def spots_at(self, point: complex, query: Query, is_start: bool = True) -> list[int]:
         """The spot at a point, or those that are joined to it."""
-        spot = self.graph.spot_at.get(point)
-        return list(query.links(point, is_start)) if spot is None else [spot]
+        if (spot := self.graph.spot_at.get(point)) is not None:
+            return [spot]
+        return query.exits(self.graph, point) if is_start else list(query.links(point, False))
 
     def first_spots(self, point: complex, query: Query) -> list[int]:
         """The same for the start of a walk, where a robot may have to step away from somebody."""

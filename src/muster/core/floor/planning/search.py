@@ -77,6 +77,14 @@ class Query:
     clears: Sequence[Step] = ()
     """The route of another robot, which that pair is to leave."""
 
+    def exits(self, graph: FloorGraph, point: complex) -> list[int]:
+        """The spots to which the robot can walk from a point off the graph."""
+        return [
+            spot
+            for spot in self.links(point, True)
+            if not any(meets(point, graph.spots[spot], at) for at in self.obstacles)
+        ]
+
 
 class Search:
     """Runs searches on one graph, one after the other."""
@@ -176,11 +184,7 @@ class Search:
             if number is None and point not in extra:
                 own = count + len(extra)
                 extra.append(point)
-                links += (
-                    (own, spot)
-                    for spot in query.links(point, True)
-                    if not any(meets(point, graph.spots[spot], at) for at in query.obstacles)
-                )
+                links += ((own, spot) for spot in query.exits(graph, point))
                 if index < len(query.goals):
                     links += ((spot, own) for spot in query.links(point, False))
             numbers.append(count + extra.index(point) if number is None else number)
