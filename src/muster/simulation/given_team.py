@@ -244,6 +244,7 @@ class GivenTeamRun(TeamRun):
         self.fleet = Fleet(config, section, world, setups, *site, self._stream, self.bites)
         self.fleet.held_floor = lambda: self.ledger.floor
         self.fleet.cannot_move = self._blocked_spots
+        self.fleet.has_leader = lambda: bool(self.leader)
         self.shared.broker = self.fleet.links
         referee = VehicleReferee(self.agenda, config, self.fleet, self.bites)
         check_traffic = self.referee.on_committed

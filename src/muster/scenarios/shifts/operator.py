@@ -17,6 +17,8 @@ from muster.scenarios.virtual.link import VirtualLink
 
 WORKSHOP_S = 40.0
 """[s] for which a robot that was carried away stays off the floor."""
+TEAM_SILENT, SILENT_S = 'team_silent', 15.0
+"""The alert that an API server posts when it has heard no robot for so long [s]."""
 
 
 class Operator:
@@ -35,10 +37,16 @@ class Operator:
         self._rng, self._delays_s = rng, delays_s
         self._coming: set[str] = set()
         """The codes of the alerts that the operator is on the way for."""
+        self._heard_at = 0.0
 
     def look(self) -> None:
         """Set out for each alert that is new."""
-        for code in sorted({code for _, code in self._link.observer.alerts} - self._coming):
+        observer = self._link.observer
+        self._heard_at = self._run.agenda.now if observer.hosts else self._heard_at
+        codes = {code for _, code in observer.alerts}
+        if self._run.agenda.now - self._heard_at > SILENT_S:
+            codes.add(TEAM_SILENT)
+        for code in sorted(codes - self._coming):
             self._coming.add(code)
             self._run.agenda.after(self._rng.choice(self._delays_s), partial(self._visit, code))
 
@@ -46,6 +54,11 @@ class Operator:
         self._coming.remove(code)
         observer = self._link.observer
         observer.end_orphaned_alerts()
+        if code == TEAM_SILENT and not observer.hosts:
+            self.visits += 1
+            self._run.bites[f'visits: {code}'] += 1
+            for name in self._run.robots:
+                self._crew.repair(name)
         for (robot, _), alert in [x for x in observer.alerts.items() if x[0][1] == code]:
             self.visits += 1
             self._run.bites[f'visits: {code}'] += 1

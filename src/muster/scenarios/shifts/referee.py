@@ -198,7 +198,9 @@ class ShiftReferee:
                     self._unexplained.add(task_id)
                     self._asked[task_id] = now - CAUSE_S + AGAIN_S
         due = (run.ledger.tasks[one] for one in self._tasks)
-        if self._link.observer.alerts or all(x.spec.earliest_start_s > run.node_time for x in due):
+        # While no robot runs, an API server posts `team_silent`.
+        is_told = self._link.observer.alerts or not self._link.observer.hosts
+        if is_told or all(x.spec.earliest_start_s > run.node_time for x in due):
             self._heard_at = now
         moved = (one.advanced_at for one in self._tracks.values())
         changed = (since for _, since in self._tasks.values())
