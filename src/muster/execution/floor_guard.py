@@ -11,6 +11,7 @@ path. Otherwise the traffic controller plans a route, and the guard steers along
 from __future__ import annotations
 
 import cmath
+import itertools
 import math
 
 from muster.core.coordinator.base.effects import GrantFloor
@@ -41,8 +42,9 @@ BLIND_PATH_M = 2.0
 """[m] in the direction of its command that a skill without a path is taken to want."""
 HELD_S = (1.0, 5.0)
 """[s] without floor after which a skill is told to wait, and for how long at a time."""
-NARROW_M = 1.0
-"""[m] of its own path that a body keeps when it begins to be led."""
+NARROW_M = (1.0, 0.45)
+"""[m] of its own path that a body keeps when it begins to be led: the first that fits. The
+second is only for a body that is slow."""
 
 
 class FloorGuard:
@@ -76,6 +78,8 @@ class FloorGuard:
         self._is_enforced = self._has_lapsed = self._is_recalled = False
         self._command = STANDING
         self._walked_at = self._wished_at = self._held_until = -math.inf
+        self._strode_at = -math.inf
+        """When it was last commanded a speed from which it cannot stop within a track's room."""
         self._refused_since = math.inf
         self._obstacles = RouteObstacles()
 
@@ -154,9 +158,13 @@ class FloorGuard:
         if self._cannot_follow(zone[0]):
             return replace(step, command=STANDING)
         if held.is_wide:
-            ahead = geometry.prefix(self._itinerary.path, NARROW_M)
+            tracks = (geometry.prefix(self._itinerary.path, metres) for metres in NARROW_M)
             stops_at = held.stops_at(here, self._command)
-            if geometry.to_line(stops_at, ahead) > TRACK_M or not held.narrow_to(ahead):
+            is_slow = now - self._strode_at > self._config.reaction_s
+            if not any(
+                geometry.is_within(stops_at, track, TRACK_M) and held.narrow_to(track)
+                for track in itertools.islice(tracks, None if is_slow else 1)
+            ):
                 return replace(step, command=STANDING)
         line, degrees = held.line, grant.onward_deg if grant is not None else None
         onward = 0j if degrees is None else cmath.rect(1.0, math.radians(degrees))
@@ -200,6 +208,8 @@ class FloorGuard:
         self._command = Twist2D(share * wish.vx, share * wish.vy, wish.wz)
         if self._command.vx or self._command.vy:
             self._walked_at = now
+            if self._config.stopping_m(share * math.hypot(wish.vx, wish.vy)) > TRACK_M:
+                self._strode_at = now
         path = self._path(view, wish)
         is_shut_in = zone[1] != zone[0] and bool(self._zones.at(here))
         must_narrow = self.is_led and (held.is_wide or self._cannot_follow(zone[0]))

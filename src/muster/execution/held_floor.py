@@ -72,7 +72,7 @@ class HeldFloor:
         """Give back the floor behind the body, but not that of a goal which it has yet to
         reach."""
         at, line = complex(here.x, here.y), self.line
-        if here.level != self.level or geometry.to_line(at, line) > self.room_m + DISPLACED_M:
+        if here.level != self.level or not geometry.is_within(at, line, self.room_m + DISPLACED_M):
             self._place(here)
             return
         while len(line) > 1:
@@ -130,7 +130,10 @@ class HeldFloor:
         """
         if not (command.vx or command.vy):
             return 1.0
-        at = complex(here.x, here.y)
+        at, end = complex(here.x, here.y), self.stops_at(here, command)
+        is_within, line, room_m = geometry.is_within, self.line, self.room_m
+        if is_within(end, line, room_m) and is_within((at + end) / 2, line, room_m):
+            return 1.0
         off_m = geometry.to_line(at, self.line)
         for share in SHARES:
             slower = Twist2D(share * command.vx, share * command.vy, command.wz)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import cmath
+import math
 from collections.abc import Sequence
 
 from muster.core.floor import geometry
@@ -24,7 +25,12 @@ SIDESTEP_LIMIT, RETREAT_LIMIT = 0.25, 0.35
 """[m/s] that a humanoid manages sideways and backwards."""
 FACES_M, LEADS_RAD = 1.4, 0.4
 """[m] along the line that the body turns towards, and [rad] by which it may turn ahead of its
-walk."""
+walk at full speed."""
+SOON_M, MOST_LEAD_RAD = 0.2, 1.3
+"""A body that slows down may turn further ahead: as far as it can sidestep after so many metres,
+and by this angle at most."""
+REVERSAL_RAD = 2.6
+"""A turn from which either side will do, so the body keeps to the one that it has begun."""
 
 
 def steer(here: Pose2D, line: Sequence[complex], top_speed: float, onward: complex = 0) -> Twist2D:
@@ -52,7 +58,12 @@ def steer(here: Pose2D, line: Sequence[complex], top_speed: float, onward: compl
     if heading.real < 0:
         speed = min(speed, RETREAT_LIMIT / -heading.real)
     far = (geometry.prefix([*line, line[-1] + onward], FACES_M)[-1] - at) * to_body
-    lead = max(-LEADS_RAD, min(LEADS_RAD, cmath.phase(far / heading)))
+    soon = LEAST_SPEED + GAIN * max(0.0, abs(offset) - SOON_M)
+    most = min(max(math.asin(min(1.0, SIDESTEP_LIMIT / soon)), LEADS_RAD), MOST_LEAD_RAD)
+    bend = cmath.phase(far / heading)
+    if abs(bend) > REVERSAL_RAD:
+        bend = math.copysign(bend, -heading.imag)
+    lead = max(-most, min(most, bend))
     return Twist2D(speed * heading.real, speed * heading.imag, _turn(cmath.phase(offset) + lead))
 
 

@@ -122,6 +122,8 @@ class FloorService:
         self._life = rng.getrandbits(31)
         self._request: FloorRequest | None = None
         self._sent: FloorReport | None = None
+        self._reports_at = -math.inf
+        """When the body's report is next looked at. Others' reports are no reason for that."""
         self._wants: tuple[Strip | None, float] = None, 0.0
         """The body's goals, and since when it has had them."""
         self._grant: FloorGrant | None = None
@@ -148,7 +150,7 @@ class FloorService:
     def sensed(self, request: FloorRequest | None) -> None:
         """Take the body's newest request."""
         if request is not None:
-            self._request, self.due = request, -math.inf
+            self._request, self.due, self._reports_at = request, -math.inf, -math.inf
 
     def heard(self, event: EnvelopeReceived, coordinator: Coordinator, now: float) -> None:
         """Take an envelope of the floor's kinds; ProtocolError if it holds anything else."""
@@ -168,8 +170,10 @@ class FloorService:
         ----------
         config : of the machine that keeps the team's ledger, if that is not the coordinator.
         """
-        self.due, self.intent = now + STANDING_S, coordinator.departure.intent
-        self._report(coordinator, now)
+        if now >= self._reports_at or self.intent is not coordinator.departure.intent:
+            self._reports_at, self.intent = now + STANDING_S, coordinator.departure.intent
+            self._report(coordinator, now)
+        self.due = self._reports_at
         if self._grant is None or self._missing_since < math.inf:
             self._warn_of_old_member(coordinator, now)
         for _ in range(2):  # the leader's own report and its answer
@@ -260,7 +264,7 @@ class FloorService:
             self._sent = sent = coordinator.with_progress(report)
             if contact:
                 self.outbox.send(contact, sent)
-        self.due = min(self.due, sent.sent_at + period_s)
+        self._reports_at = sent.sent_at + period_s
 
     def _is_enabled(self, coordinator: Coordinator) -> bool:
         """Whether the team controls its floor. Bodies wait for that."""
@@ -305,7 +309,7 @@ class FloorService:
         self._grant, self._contact, self._seeks_at = grant, sender, now + SEEK_S + STANDING_S
         self.outbox.grant_floor(GrantFloor(grant, grant.heard_at + LAPSE_S))
         coordinator.heed_traffic(grant)
-        self.due = -math.inf
+        self.due = self._reports_at = -math.inf
 
     # The leader's side
 

@@ -51,9 +51,10 @@ from muster.core.queues import Urgency
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D, RobotId
 
-REFILL_M, AHEAD_M = 2.0, 3.0
-"""[m] of route ahead below which a robot is granted more, and up to which."""
-CLOSES_UP_M, PART_M = 1.0, 0.3
+REFILL_M, AHEAD_M = 1.0, 3.0
+"""[m] of route beyond its stopping distance below which a robot is granted more, and the length
+up to which it is."""
+CLOSES_UP_M, PART_M = 1.3, 0.3
 """[m] of route ahead below which a robot is granted parts of a step, and their least length."""
 OWN_PATH_M = (4.0, 2.5, 1.5, 0.8, 0.4)
 OWN_ROOM_M = (WIDE_M, 0.45)
@@ -340,8 +341,8 @@ class TrafficController:
         is_fresh : that grant was made by this controller, for this process of the robot.
         """
         walker, level = self.walkers[robot], self.walkers[robot].request.held.level
-        plan = self._table.plans[robot]
-        onward = next((x.b - x.a for x in plan[self._table.held(robot) :][:1]), None)
+        plan, held = self._table.plans[robot], self._table.held(robot)
+        onward = plan[held].b - plan[held].a if held < len(plan) else None
         makes_room = walker.makes_room and walker.can_make_room
         return FloorGrant(
             life,
@@ -393,14 +394,16 @@ class TrafficController:
         (self._table.towed.add if walker.is_towed else self._table.towed.discard)(walker.name)
         shapes = [(graph.line(x), x.room_m + walker.extra_m) for x in strips]
         is_lost = walker.doubt is not None and (walker.doubt.elsewhere or walker.is_silent)
-        blocked = [
-            Step(walker.name, a, b, room_m=room_m, is_held=True)
-            for line, room_m in (walker.shapes if is_lost else ())
-            for a, b in geometry.segments(line)
-        ]
-        self._table.block(walker.name, blocked)
-        heard = (one for one in self.walkers.values() if not one.is_silent)
-        if walker.is_silent and all(_is_left_to_senses(one, walker) for one in heard):
+        if is_lost or walker.name in self._table.blocks:
+            blocked = [
+                Step(walker.name, a, b, room_m=room_m, is_held=True)
+                for line, room_m in (walker.shapes if is_lost else ())
+                for a, b in geometry.segments(line)
+            ]
+            self._table.block(walker.name, blocked)
+        if walker.is_silent and all(
+            one.is_silent or _is_left_to_senses(one, walker) for one in self.walkers.values()
+        ):
             shapes = [(shapes[0][0][:1], walker.room_m)]
         if is_new or len(shapes) > 1 or not self._advance(walker, *shapes[0]):
             steps = [
@@ -478,10 +481,7 @@ class TrafficController:
         if stands or held.level != recorded.strips[-1].level:
             return recorded.strips != walker.strips
         # Another system may release floor to a vehicle without any grant of ours.
-        return any(
-            all(geometry.to_line(at, x.line) > x.room_m for x in recorded.strips)
-            for at in (held.line if walker.is_vehicle else held.line[:1])
-        )
+        return _is_off(held, recorded.strips, walker.is_vehicle)
 
     def _outdated(
         self, recorded: Mapping[RobotId, Hold], changed: Mapping[RobotId, Hold]
@@ -597,12 +597,14 @@ class TrafficController:
         plan, held = self._table.plans[walker.name], self._table.held(walker.name)
         line = self._graph.line(walker.request.held)
         metres, count = geometry.length(line), len(line)
+        if metres > REFILL_M + self._graph.config.stopping_m(walker.request.speed):
+            return None
         # A body may reach so near a spot on the floor that it holds, and would never ask for more.
         is_near = abs(plan[-1].b - line[-1]) < NEAR_M
         is_walking = walker.goals or (
             walker.makes_room and (walker.request.needs_floor or is_near)
         )
-        if metres > REFILL_M or not (is_walking and walker.can_be_led):
+        if not (is_walking and walker.can_be_led):
             return None
         last = self.dispatcher.last_step(walker)
         for before, step in itertools.pairwise(itertools.islice(plan, held - 1, None)):
@@ -685,6 +687,17 @@ class TrafficController:
             self.dispatcher.clear_way(walker, geometry.prefix(walker.path, OWN_PATH_M[0]))
             walker.plans_at += 2 * OWN_GRANT_S
         return strip if strip != held else None
+
+
+def _is_off(held: Strip, strips: Sequence[Strip], is_whole: bool) -> bool:
+    """Whether the first point of a strip, or any of its points, is on none of some others."""
+    for at in held.line if is_whole else held.line[:1]:
+        for strip in strips:
+            if geometry.is_within(at, strip.line, strip.room_m):
+                break
+        else:
+            return True
+    return False
 
 
 def _is_left_to_senses(walker: Walker, silent: Walker) -> bool:

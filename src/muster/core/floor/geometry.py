@@ -77,6 +77,16 @@ def to_line(point: complex, line: Sequence[complex]) -> float:
     return least
 
 
+def is_within(point: complex, line: Sequence[complex], metres: float) -> bool:
+    """Whether a point is at most so far from a polyline. It is quickest near the line's start."""
+    a = line[0]
+    for b in line[1:] or line:
+        if to_segment(point, a, b) <= metres:
+            return True
+        a = b
+    return False
+
+
 def prefix(line: Sequence[complex], metres: float) -> list[complex]:
     """The first metres of a polyline."""
     kept = [line[0]]

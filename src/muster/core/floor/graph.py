@@ -89,6 +89,7 @@ class FloorGraph:
         self._levels = sorted({at.level for at in poses.values()})
         ys = [at.y for at in poses.values()] or [0.0]
         self._level_gap = 1j * round(max(ys) - min(ys) + 1e4)
+        self._shift = lru_cache(64)(self._shift_of)
         self._middle_y = (max(ys) + min(ys)) / 2
         self.lanes = sorted(roadmap.lanes)
         self.rulebook = roadmap.rules.local
@@ -436,7 +437,7 @@ class FloorGraph:
 
     # Construction
 
-    def _shift(self, level: str) -> complex:
+    def _shift_of(self, level: str) -> complex:
         level = level or self._roadmap.rules.first_level
         return self._level_gap * (self._levels.index(level) if level in self._levels else -1)
 

@@ -27,6 +27,8 @@ def note_next_task(graph: FloorGraph, walker: Walker, team: Iterable[Walker], no
 
 def contender(graph: FloorGraph, walker: Walker, team: Iterable[Walker]) -> Urgency | None:
     """The claim of the first robot that waits for the spot on which another stands."""
+    if walker.goals:
+        return None
     first = min(_waiting_for(graph, walker, team), key=lambda one: one.rank, default=None)
     if first is None:
         return None

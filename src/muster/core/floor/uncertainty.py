@@ -39,6 +39,8 @@ def shapes_of(
     if doubt is not None:
         shapes += [(graph.line(strip), strip.room_m + extra_m) for strip in doubt.elsewhere]
         shapes = [(line, room_m + doubt.margin_cm / 100) for line, room_m in shapes]
+    if not graph.has_lifts:
+        return shapes
     return shapes + [([at], TRACK_M) for line, _ in shapes for at in graph.other_cabins(line)]
 
 

@@ -116,6 +116,8 @@ class Walker:
     def strips(self) -> tuple[Strip, ...]:
         """All floor that it may be on. What it holds is left out if a grant includes it."""
         held, granted = self.request.held, self.granted
+        if not granted:
+            return (held,)
         return granted if any(_includes(x, held) for x in granted) else (held, *granted)
 
     @property
@@ -140,7 +142,8 @@ class Walker:
     @property
     def is_on_track(self) -> bool:
         """What it holds is narrow, so a plan can begin at its end."""
-        return all(one.room_m <= TRACK_M for one in (self.request.held, *self.granted[-1:]))
+        is_granted_wide = self.granted and self.granted[-1].room_m > TRACK_M
+        return self.request.held.room_m <= TRACK_M and not is_granted_wide
 
     @property
     def can_be_led(self) -> bool:

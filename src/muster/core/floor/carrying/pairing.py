@@ -33,8 +33,9 @@ def carrying_of(walker: Walker, walkers: Mapping[RobotId, Walker]) -> Carrying:
     """What a robot is told of its load."""
     if walker.pair is not None:
         return walker.pair.state_of(walker)
-    crew = walker.request.crew
-    mates = [x for x in walkers.values() if crew and x.request.crew == crew and x is not walker]
+    if not (crew := walker.request.crew):
+        return Carrying.WAITS
+    mates = [x for x in walkers.values() if x.request.crew == crew and x is not walker]
     if any(_barred_m(walker, mate) > END_M for mate in mates):
         return Carrying.TAKES_FAR_END
     if any(_barred_m(mate, walker) > END_M for mate in mates):

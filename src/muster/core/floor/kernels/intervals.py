@@ -24,6 +24,8 @@ from muster.core.kernel import inlined, kernel
 
 TURN_S = 0.9
 """[s] that a turn costs, times one minus the cosine of its angle."""
+WAIT_SHARE = 0.6
+"""The cost of a second of waiting. One of walking costs 1, since it also takes others' floor."""
 PUSH_S = 3.0
 """[s] that a move costs for each robot that has to make room for it."""
 LINGER_S = 2.5
@@ -155,7 +157,7 @@ def _stand(
         query.windows = last
 
 
-@kernel
+@inlined
 def _is_closed(spot: Row, states: Rows, bodies: Rows, stage: int, until: float, body: int) -> bool:
     number = spot.closed
     while number >= 0:
@@ -176,7 +178,7 @@ def _on_graph_s(
     return float(query.greed * to_goals[stage][spot] / query.speed + stages[stage].later_s)
 
 
-@kernel
+@inlined
 def _estimate(
     query: Row,
     stages: Rows,
@@ -199,7 +201,7 @@ def _estimate(
     return least if is_linked else 0.0
 
 
-@kernel
+@inlined
 def _enqueue(
     scratch: Scratch, bound: float, state: int, to: int, arc: int, walk_s: float, turn_s: float
 ) -> None:
@@ -381,7 +383,8 @@ def _follow(
         state.spot, state.stage, state.body = entry.to, before.stage, body
         state.parent, state.arc, state.heading = entry.state, entry.arc, heading
         state.starts, state.walk_s, state.turn_s = starts, entry.walk_s, entry.turn_s
-        state.arrives, state.cost = arrives, before.cost + arrives - before.leaves + toll_s
+        state.arrives, waits_s = arrives, WAIT_SHARE * (arrives - earliest)
+        state.cost = before.cost + earliest - before.leaves + waits_s + toll_s
         _pass_goals(query, stages, state)
         if not _is_closed(
             there, scratch.states, known.bodies, state.stage, state.must_leave, body

@@ -106,7 +106,7 @@ def _is_walled(
     return False
 
 
-@kernel
+@inlined
 def touches(
     table: Table, one: Row, legs: Points, other: Row, others: Points, at_end: bool, more_m: float
 ) -> bool:

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Looks for quicker plans for a robot that is held up, and for those that hold it up.
+"""Looks for quicker plans for a robot that waits or makes a detour, and for those that hold it up.
 
 Each attempt is a trial in the timetable. It is kept if it saves the team time, and delays nobody
 beyond a bound. Replanning a few robots in another order is one step of a large neighbourhood
@@ -23,13 +23,15 @@ from muster.core.floor.planning.step_store import slots_of
 from muster.core.floor.steps import Step
 from muster.core.floor.walker import Walker
 
-REVIEW_S, REVIEWS_PER_S = 1.0, 16.0
-"""[s] between two looks at one robot's plan at least, and the most looks for the whole team."""
+REVIEW_S, REVIEW_CORES = 0.6, 0.02
+"""[s] between two looks at one robot's plan at least, and the share of a core that all such looks
+may take. Both hold until a robot's looks are `LATEST_REVIEW_S` apart."""
+LATEST_REVIEW_S = 8.0
 REVIEW_SHARE = 0.15
 """Of the work that a search for a first plan may take."""
 GAIN_S = 0.5
-"""[s] by which new plans must be quicker. They are looked for from twice that of waiting."""
-GROUPS = (1, 4, 0, 2)
+"""[s] by which new plans must be quicker. They are looked for if a robot loses twice that."""
+GROUPS = (1, 0, 2)
 """In turn, how many of those that a robot waits for are planned again after it."""
 YIELDS_S = 40.0
 """[s] by which a robot may be delayed for the team's gain, on the way to one set of goals."""
@@ -37,21 +39,43 @@ YIELDS_S = 40.0
 
 def review(planner: Planner, walker: Walker) -> None:
     """Make one attempt for a robot whose plan leads to its goals."""
+    began = planner.work.seconds
+    _improve(planner, walker)
+    pause_s = (planner.work.seconds - began) * len(planner.walkers) / REVIEW_CORES
+    walker.plans_at = planner.now + min(max(REVIEW_S, pause_s), LATEST_REVIEW_S)
+
+
+def _improve(planner: Planner, walker: Walker) -> None:
     table, index = planner.table, planner.goal_index(walker) or 0
     plan = table.plans[walker.name]
-    walker.plans_at = planner.now + max(REVIEW_S, len(planner.walkers) / REVIEWS_PER_S)
     if index < table.held(walker.name) or walker.pair:
         return
     planner.retime()
     walks_s = sum([step.seconds + step.turn_s for step in plan[: index + 1]])
+    spare_s = 2 * GAIN_S - (table.ends(plan[index]) - planner.now - walks_s)
+    ahead = plan[table.held(walker.name) : index + 1]
     if walker.has_new_routes:
         _attempt(planner, [walker], 1.0)
-    elif table.ends(plan[index]) - planner.now - walks_s >= 2 * GAIN_S:
+    elif spare_s <= 0.0 or _detour_s(planner, walker, ahead) >= spare_s:
         count = GROUPS[walker.reviews % len(GROUPS)]
         group = _holding_up(planner, walker, plan[index])[:count]
         _attempt(planner, [walker, *group], REVIEW_SHARE)
         walker.reviews += 1
     walker.has_new_routes = False
+
+
+def _detour_s(planner: Planner, walker: Walker, steps: Sequence[Step]) -> float:
+    """[s] by which some steps of a plan are longer than the shortest walk through their goals."""
+    query, spot_at = planner.rest_query(walker), planner.graph.spot_at
+    start, walks_s, detour_s = None, 0.0, 0.0
+    for step in steps:
+        if start is None:
+            start, walks_s = spot_at.get(step.a), 0.0
+        walks_s += step.seconds
+        if start is not None and step.b in walker.goals:
+            detour_s += walks_s - planner.to(step.b, query).item(start) / query.speed
+            start = None
+    return detour_s
 
 
 def _holding_up(planner: Planner, walker: Walker, last: Step) -> list[Walker]:

@@ -26,10 +26,10 @@ from muster.core.floor.walker import Walker
 from muster.core.floor.work import Work
 from muster.core.types import RobotId
 
-ONWARD_SHARE = 0.1
+ONWARD_SHARE = 0.02
 """Of the usual cost of waiting on a spot, for the spot after a robot's goals. Its next task mostly
 comes at once, and others would have waited for a long walk that never happens."""
-LATE_S = 4.0
+LATE_S = 10.0
 """[s] by which a robot with a new goal may hold up those who were to follow it."""
 HANDOVER_S = 1.0
 """[s] at a goal until a robot has its next one."""

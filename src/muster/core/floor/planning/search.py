@@ -58,7 +58,7 @@ class Query:
     to_goals: Sequence[Floats] = ()
     """For each goal the metres to it, by spot."""
     stay_s: float = 0.0
-    greed: float = 1.25
+    greed: float = 1.4
     """The weight of the heuristic. A higher one gives quicker searches and longer routes."""
     movable: Collection[RobotId] = ()
     """Robots that can be asked to leave the ends of their plans."""
