@@ -105,16 +105,21 @@ class Crew:
             self._run.fleet.vehicles[vehicle].loads = 0
 
     def tow_home(self, vehicle: RobotId) -> None:
-        """Take a vehicle that stands idle to its home, if nobody is there, and tell the team."""
+        """Take an idle vehicle to the free place nearest its home, and tell the team."""
         run, section = self._run, self._stage.team.vda5050
         assert run.fleet is not None and section is not None
         one = run.fleet.vehicles[vehicle]
         home = self._stage.world.pose_of({x.name: x.home for x in section.vehicles}[vehicle])
         bodies = run.terrain.bodies.values()
-        is_free = all(separation(home, x.pose) > CLEAR_M / (1 + _is_idle(x)) for x in bodies)
-        if is_free and one.target is None:
+        free = {
+            name: at
+            for name in self._stage.world.places
+            for at in (self._stage.world.pose_of(name),)
+            if all(separation(at, x.pose) > CLEAR_M / (1 + _is_idle(x)) for x in bodies)
+        }
+        if free and one.target is None:
             run.bites['vehicles towed'] += 1
-            one.pose = home
+            one.put_on(*min(free.items(), key=lambda x: separation(home, x[1])))
             self.apply(Remedy('', 'clear_floor', {'robot': vehicle}))
 
     def take_away(self, robot: RobotId, back_after_s: float) -> None:
