@@ -40,7 +40,7 @@ class PublisherCheck:
     def problems(self) -> list[str]:
         """A sentence for each topic with a publisher that cannot be heard."""
         node, by_topic = self._node, defaultdict(list)
-        for one in tuple(node.subscriptions):
+        for one in (*node.subscriptions, *getattr(node, 'polled', ())):
             by_topic[one.topic].append(one)
         known, self._known = self._known, {}
         self._round += 1

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import inspect
 from collections.abc import Callable
 
 from rclpy.clock import Clock, ClockType
@@ -17,7 +18,13 @@ MIN_WAKE_S = 0.002
 
 def steady_timer(node: Node, period_s: float, callback: Callable[[], None]) -> Timer:
     """A timer of a node that runs on the steady clock, whatever `use_sim_time` says."""
-    return node.create_timer(period_s, callback, clock=Clock(clock_type=ClockType.STEADY_TIME))
+
+    def call() -> None:
+        callback()
+
+    # rclpy inspects the callback at each call, which is slow unless it finds this attribute.
+    vars(call)['__signature__'] = inspect.Signature()
+    return node.create_timer(period_s, call, clock=Clock(clock_type=ClockType.STEADY_TIME))
 
 
 class WakeTimer:

@@ -32,8 +32,8 @@ from muster.ros.base import names
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.file_needs import FileNeeds
 from muster.ros.base.fuse import Fuse
-from muster.ros.base.nodes import BaseLifecycleNode
 from muster.ros.base.parameters import AUTOSTART, Number, declare, number
+from muster.ros.base.polling import PollingNode
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
@@ -53,7 +53,7 @@ CLOCK_PATIENCE_S = 5.0
 """[s] between complaints that simulated time has not been heard."""
 
 
-class CoordinatorNode(BaseLifecycleNode):
+class CoordinatorNode(PollingNode):
     """Lifecycle node `coordinator` of one robot.
 
     Parameters

@@ -131,6 +131,7 @@ class Body:
             node.create_subscription(kind, topic, fuse.guard(callback), qos.SENSORS)
             for kind, topic, callback in sources
         ]
+        self.odometry = self._subscriptions[0]
 
     def sensed_age(self) -> float:
         """[s] since the newest odometry; inf before the first."""

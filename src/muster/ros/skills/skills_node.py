@@ -33,8 +33,8 @@ from muster.execution.skills import SkillFactory
 from muster.ros.base import names
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
-from muster.ros.base.nodes import BaseLifecycleNode
 from muster.ros.base.parameters import AUTOSTART, Number, Switch, declare, number, switch
+from muster.ros.base.polling import PollingNode, deliver_newest
 from muster.ros.base.publisher_check import PublisherCheck
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
@@ -91,7 +91,7 @@ STALL_S = 1.0
 """[s] without a step, after which the skill server counts as inactive."""
 
 
-class SkillsNode(BaseLifecycleNode):
+class SkillsNode(PollingNode):
     """Lifecycle node `skills` of one robot, spun by a thread of its own.
 
     Parameters
@@ -279,8 +279,13 @@ class SkillsNode(BaseLifecycleNode):
             self._world = self._operations.world = switch.site.world
             if self._piloting is not None:
                 self._piloting.world = self._world
+        if self._body.odometry in self.polled:
+            deliver_newest(self._body.odometry)
         self._operations.step()
         self._host.step()
+        # Work and the proof of a stop need each pose at the time of its arrival.
+        is_idle = self._host.executor.execution is None and not self._brake.is_pulled
+        self.set_polled(self._body.odometry, is_idle)
 
     def _look(self) -> None:
         self._health.look()
@@ -341,6 +346,7 @@ class SkillsNode(BaseLifecycleNode):
     def on_deactivate(self, state: LifecycleState) -> TransitionCallbackReturn:
         for timer in self._clockwork:
             self.destroy_timer(timer)
+        self.set_polled(self._body.odometry, False)
         self.halt('the skill server was deactivated')
         return super().on_deactivate(state)
 
