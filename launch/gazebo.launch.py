@@ -34,7 +34,7 @@ from muster.runtime.processes.isolation import simulation_environment
 from muster.scenarios.runs.name_check import require_unused_names
 from muster_sim.gazebo.articulated import walking_models
 from muster_sim.gazebo.bridge import bridge_config
-from muster_sim.gazebo.sdf import LACKING_SKILLS, SPEED, resource_path, world_sdf
+from muster_sim.gazebo.sdf import SPEED, lacking_skills, resource_path, world_sdf
 
 READY_S = 120
 """[s] that Gazebo and the robots may take to start, before a scenario is given up."""
@@ -92,7 +92,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
         stage = read_scenario(find_config(scenario, 'scenarios'))
         team_file = stage.team_file
         kinds = {one.kind for task in stage.scenario.tasks for one in (task, *task.steps)}
-        if lacking := sorted(kinds.intersection(LACKING_SKILLS)):
+        if lacking := sorted(kinds.intersection(lacking_skills(stage.team))):
             raise ConfigurationError(
                 f'{scenario} has tasks of the kind {", ".join(lacking)}, but bodies in Gazebo '
                 'neither grip nor sit; play it with `muster demo`, or remove those tasks'
@@ -153,7 +153,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
                 'team': str(team_file),
                 'data': str(folder),
                 'use_sim_time': 'true',
-                'without_skills': ' '.join(LACKING_SKILLS),
+                'without_skills': ' '.join(lacking_skills(team)),
                 'namespace': '',  # the bridge has none
                 'allow_network': given['allow_network'],
             }.items(),

@@ -228,6 +228,14 @@ def test_tasks_that_need_hands_are_refused_in_gazebo():
         processes('gazebo', scenario='warehouse')
 
 
+def test_a_skill_of_the_user_that_requires_arms_is_refused_in_gazebo(tmp_path):
+    team = yaml.safe_load(find_config('trio', 'teams').read_text())
+    team['skills'] = {'go_to': {}, 'wipe': {'requires': ['arms']}, 'greet': {'requires': ['walk']}}
+    (tmp_path / 'team.yaml').write_text(yaml.safe_dump(team))
+    _, _, _, robot, *_ = processes('gazebo', team=str(tmp_path / 'team.yaml'))
+    assert [x for x in robot.cmd if x.startswith('--without-skill')] == ['--without-skill=wipe']
+
+
 def test_gazebo_gets_the_robots_in_a_world_of_the_user(tmp_path):
     (tmp_path / 'models').mkdir()
     world = tmp_path / 'own.sdf'

@@ -14,7 +14,7 @@ from pathlib import Path
 from defusedxml.ElementTree import fromstring
 
 from muster.core.types import ConfigurationError, Pose2D, RobotId
-from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry
+from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team
 from muster.runtime.files.text_file import read_bytes
 from muster.runtime.files.world_file import World
 from muster.sites.formats.sdf_models import near_folders
@@ -46,6 +46,14 @@ SYSTEMS = (
 WRENCH_SYSTEM = ('gz-sim-apply-link-wrench-system', 'gz::sim::systems::ApplyLinkWrench')
 LACKING_SKILLS = ('carry_parcel', 'carry_together', 'pick', 'drop', 'open_door', 'sit_down')
 """The standard skills that grip or sit, which no body in Gazebo does."""
+ARMS = 'arms'
+
+
+def lacking_skills(team: Team) -> list[str]:
+    """Those, and the team's own skills that require arms. One that calls a ROS server or plays a
+    policy stays, because the user may run what it needs beside Gazebo."""
+    own = (kind for kind, x in team.skills.items() if ARMS in x.requires and not x.is_declared)
+    return sorted({*LACKING_SKILLS, *own})
 
 
 def world_sdf(
