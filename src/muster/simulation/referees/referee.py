@@ -31,8 +31,9 @@ from muster.core.types import GroupId, MusterError, RequestId, Response, RobotId
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.agreement import Agreement
 
-DIGEST_EVERY = 16
-"""Ledgers are compared whenever this many more entries have been applied."""
+DIGEST_EVERY, LONG_LOG = 16, 4096
+"""Ledgers are compared whenever this many more entries have been applied. That interval grows
+after every `LONG_LOG` entries, because a ledger grows for hours and a difference stays."""
 TALK_WINDOW_S = 5.0
 MOST_SENT = 1000
 """Envelopes that a robot may send within that time for each other robot of its squad, whatever
@@ -240,7 +241,8 @@ class Referee:
 
     def _check_ledger(self, robot: RobotId, group: _Group, replica: Replica) -> None:
         applied = replica.applied_index
-        if applied % round(DIGEST_EVERY * self._hosts[robot].config.poll_scale):
+        every = round(DIGEST_EVERY * self._hosts[robot].config.poll_scale)
+        if applied % (every * (1 + applied // LONG_LOG)):
             return
         digest = ledger_digest(replica.ledger)
         if group.digests.setdefault(applied, digest) != digest:
