@@ -161,6 +161,16 @@ def test_work_behind_an_obstacle_waits_without_a_retry_under_one_alert(
         assert not alerts(team)
 
 
+def test_the_alert_about_a_fallen_robot_stays_while_it_is_switched_off_and_on(tmp_path):
+    with rooms(tmp_path) as team:
+        fall(team)
+        until_alert(team, 'robot_down', 40)
+        for switch, remedy in ((team.switch_off, 'clear_floor'), (team.switch_on, 'get_up')):
+            switch('r3')
+            team.run(15)
+            assert [x.operation for x in alerts(team)['robot_down'].remedies] == [remedy]
+
+
 def with_lift():
     top = {'cabin_top': (4, 0), 'landing': (0, 0), 'east': (-4, 0)}
     places = {name: ROOMS['places'][name] for name in ('west', 'a', 'c', 'door')}

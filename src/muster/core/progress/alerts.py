@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from muster.core.floor.messages import Immobility
 from muster.core.floor.walker import Walker
 from muster.core.progress.barriers import Barrier
-from muster.core.progress.monitor import STUCK_S, Finding
+from muster.core.progress.monitor import NEEDS_A_PERSON, STUCK_S, Finding
 from muster.core.remedies import Remedy
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotId, TaskId, separation
@@ -72,8 +72,6 @@ _UNHEARD = (
     'its name'
 )
 _JAMMED = 'the traffic is jammed: take its task back, or move a robot away'
-_NEEDS_A_PERSON = (Immobility.SILENT, Immobility.FALLEN, Immobility.UNFIT)
-"""These raise an alert even if they block nobody. An operator has chosen the others."""
 
 
 @dataclass(frozen=True)
@@ -167,7 +165,7 @@ def _code(finding: Finding) -> str:
         return 'floor_blocked'
     if stall.seconds < STUCK_S or finding.walker.is_vehicle:
         return ''
-    if stall.cause in _NEEDS_A_PERSON:
+    if stall.cause in NEEDS_A_PERSON:
         return 'robot_down'
     keeps_work = stall.cause in (Immobility.PAUSED, Immobility.STOPPED) and stall.task
     return 'robot_stuck' if keeps_work or stall.cause in (None, Immobility.WAITING) else ''

@@ -66,6 +66,8 @@ JAM_S = 90.0
 """[s] after which a wait for teammates who make no progress either is a jam."""
 MAKES_ROOM_S = 45.0
 """[s] after which an idle vehicle that still stands in a robot's way has nowhere to go."""
+NEEDS_A_PERSON = (Immobility.SILENT, Immobility.FALLEN, Immobility.UNFIT)
+"""These raise an alert even if they block nobody. An operator has chosen the others."""
 Halts: TypeAlias = Mapping[RobotId, Immobility | None]
 
 
@@ -90,6 +92,7 @@ class ProgressMonitor:
         self._began_at = self._due = now
         self._reports: dict[RobotId, FloorReport] = {}
         self._immobile: dict[RobotId, Stall] = {}
+        self._down_since: dict[RobotId, float] = {}
         self._blocking: tuple[Obstruction, ...] | None = None
         self._barred: dict[RobotId, RobotId] = {}
         """The obstruction of each robot that has no way to its goals."""
@@ -132,6 +135,11 @@ class ProgressMonitor:
             known = {one.robot for one in self._blocking}
         stalls = ((x, self._immobility(x, x.name in known, halts, now)) for x in walkers.values())
         self._immobile = {one.name: stall for one, stall in stalls if stall is not None}
+        self._down_since = {
+            name: self._down_since.get(name, now - stall.seconds)
+            for name, stall in self._immobile.items()
+            if stall.cause in NEEDS_A_PERSON
+        }
         obstructions = tuple(map(self._obstruction, self._immobile))
         self._barred = dict(self._find_barred(obstructions, known, lanes.closed))
         walking = (x for x in walkers.values() if x.path and not (x.is_silent or x.is_vehicle))
@@ -204,8 +212,12 @@ class ProgressMonitor:
     ) -> Stall | None:
         """Why a robot will not move by itself, and for how long it has not; None if it will."""
         silent_s, stall = int(now - self._heard_at(walker)), self._stall(walker.name)
+        # A robot that is down stays so when it is switched off or on, although it counts anew.
+        down_s = int(now - self._down_since.get(walker.name, now))
         if silent_s >= IMMOBILE_S or (is_known and silent_s >= SETTLES_S - 1):
-            return Stall(silent_s, Immobility.SILENT)
+            return Stall(max(silent_s, down_s), Immobility.SILENT)
+        if down_s and stall.cause in NEEDS_A_PERSON:
+            return replace(stall, seconds=max(stall.seconds, down_s))
         if walker.is_vehicle:  # it can neither give its task back nor step aside
             if stall.wait is not None and stall.wait.blocked_by in self._immobile:
                 is_stuck = stall.seconds >= IMMOBILE_S
