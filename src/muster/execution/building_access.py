@@ -280,7 +280,8 @@ class BuildingAccess:
             return dataclasses.replace(
                 held, outcome=Outcome.TASK_FAILED, detail=detail, trouble=Trouble.WAY_BLOCKED
             )
-        if must_wait and self._ride is None and (is_out or waited_s > self._late_s[lift]):
+        is_late = must_wait and waited_s > (LIFT_LATE_S if doubt else self._late_s[lift])
+        if self._ride is None and (is_out or is_late):
             return dataclasses.replace(held, obstacle=self._entrance(lift, here))
         if not must_wait and shut is not None and waited_s > DOOR_PATIENCE_S:
             self.is_held = False

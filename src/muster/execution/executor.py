@@ -445,7 +445,7 @@ class SkillExecutor:
         if load is not None and load.is_towed:
             self._gate.follow(cleared)
             return step
-        step = self._gate.let(step, view.pose, cleared, view)
+        step = self._gate.let(step, view.pose, cleared, view, self._access.is_held)
         if load is not None and load.leads and (follower := load.other_end(view)) is not None:
             self._gate.keep_for(follower, view.pose, cleared)
         return step

@@ -64,9 +64,19 @@ class Gate:
         self.whereabouts = Whereabouts(zone, bool(zone), word.order)
 
     def let(
-        self, step: SkillStep, here: Pose2D, word: ClearZone, view: BodyView | None = None
+        self,
+        step: SkillStep,
+        here: Pose2D,
+        word: ClearZone,
+        view: BodyView | None = None,
+        awaits_building: bool = False,
     ) -> SkillStep:
-        """What the body may do of what its skill wants."""
+        """What the body may do of what its skill wants.
+
+        Parameters
+        ----------
+        awaits_building : it stands for a door or a lift, so the next robot would do no better.
+        """
         if not self._zones:
             return step
         speed = math.hypot(step.command.vx, step.command.vy)
@@ -84,7 +94,8 @@ class Gate:
             if not zone and view is not None and view.is_led and self.whereabouts.zone:
                 zone, metres = self._zones.ahead(way, QUEUES_M)
                 zone = zone if zone == self.whereabouts.zone else ''
-        if view is not None and self._yields(bool(word.zone) and not is_inside, here, view):
+        may_yield = bool(word.zone) and not (is_inside or awaits_building)
+        if view is not None and self._yields(may_yield, here, view):
             zone, metres = '', math.inf
         self.wait_at = None
         if zone != self.whereabouts.zone:

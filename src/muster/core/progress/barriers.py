@@ -36,8 +36,6 @@ FAULT_FOUND_AFTER_S = (30.0, 10.0)
 CREW_FOUND_AFTER_S = 26.0
 """The most for a robot of a crew. Soon after, it would block its partners. They would give the
 task back, and begin it again at once."""
-TURNS_S = 40.0
-"""[s] within which the next robot must wait for a door or a lift for their waits to add up."""
 FIRST_PAUSE_S, LONGEST_PAUSE_S = 30.0, 120.0
 FORGOTTEN_S = 90.0
 """[s] for which robots may walk to a barrier after its pause, besides the time to find it."""
@@ -116,9 +114,6 @@ class Barriers:
         self.barred: dict[RobotId, str] = {}
         """For each robot that one of those keeps from its goals, the name of that one."""
         self._graph, self._walkers = graph, walkers
-        self._awaited: dict[str, tuple[float, float]] = {}
-        """By door or lift that is late, for how long robots have waited in all, and when last."""
-        self._ticked_at = math.inf
 
     def tick(
         self,
@@ -142,28 +137,17 @@ class Barriers:
             if not one.is_passed(positions)
             and now < one.opens_at + FORGOTTEN_S + FOUND_AFTER_S[one.wait.kind][1]
         ]
-        self._awaited = {k: x for k, x in self._awaited.items() if now - x[1] < TURNS_S}
         self.barred = {}
         for robot, stall in stalls.items():
             if stall.wait is not None and stall.wait.kind in FOUND_AFTER_S:
                 walker, wait = self._walkers[robot], stall.wait
                 own = [x for x in reported if x.cause == OBSTACLE and x.robot == robot]
-                seconds = max(stall.seconds, self._add_up(wait.blocked_by, now) if own else 0.0)
-                if met := self._meet(walker, wait, seconds, roadmap, own, now):
+                if met := self._meet(walker, wait, stall.seconds, roadmap, own, now):
                     self.barred[robot] = met.obstruction.robot
-        self._ticked_at = now
         self.paused = tuple(one.obstruction for one in self.known if now < one.opens_at)
         for robot in stalls if self.paused else ():
             if found := barrier_on(roadmap, self.paused, self._stops(self._walkers[robot])):
                 self.barred[robot] = found.robot
-
-    def _add_up(self, name: str, now: float) -> float:
-        """[s] that robots have waited for a door or a lift. Each alone may not wait for long,
-        because it lets the next have a turn."""
-        seconds, last_at = self._awaited.get(name, (0.0, -math.inf))
-        if name and last_at < now:
-            self._awaited[name] = seconds + max(0.0, now - self._ticked_at), now
-        return seconds
 
     def _meet(
         self,
