@@ -110,6 +110,18 @@ def test_a_robot_that_obstacles_surround_off_the_graph_is_left_to_its_skill(monk
     assert not controller.grant('r', 1, now, True).is_led
 
 
+def test_a_detour_is_given_up_when_the_robot_that_caused_it_has_gone(monkeypatch):
+    floor = Floor(hall(10, 5), {'r': (4j, 18 + 4j)}, monkeypatch)
+    lies = FloorRequest(Strip.of('', [15 + 4j], 0.2), is_working=True, radius_cm=180)
+    floor.controller.heard('other', FloorReport(1, 0.0, lies), 0.0)
+    floor.rounds(15)
+    detour_m = geometry.length(floor.routes()['r'])
+    floor.controller.forget('other')
+    del floor.holds['other']
+    floor.rounds(15)
+    assert geometry.length(floor.routes()['r']) < detour_m - 0.5
+
+
 def test_compiled_and_plain_kernels_plan_the_same_routes(monkeypatch):
     monkeypatch.setattr('muster.core.floor.work.PLAIN_FACTOR', 1.0)
     routes = []

@@ -128,11 +128,6 @@ class ModelledVehicle:
         """The node that it has reached last, and those that it has yet to reach."""
         return self._last, tuple(self._nodes)
 
-    def put_on(self, place: str, pose: Pose2D) -> None:
-        """A person has towed it to a node, and has told it so."""
-        sequence = self._last.sequence if self._last is not None else 0
-        self.pose, self._last = pose, OrderNode(place, sequence, pose, True)
-
     @property
     def is_held(self) -> bool:
         """It is paused, broken, blocked or stopped."""
@@ -243,6 +238,11 @@ class ModelledVehicle:
         self._warning: VehicleError | None = None
         self._reported: tuple[object, ...] = ()
         self.running = None
+
+    def put_on(self, place: str, pose: Pose2D) -> None:
+        """A person has towed it to a node, and has told it so."""
+        sequence = self._last.sequence if self._last is not None else 0
+        self.pose, self._last = pose, OrderNode(place, sequence, pose, True)
 
     @property
     def _errors(self) -> tuple[VehicleError, ...]:
