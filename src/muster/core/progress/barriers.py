@@ -46,7 +46,7 @@ ON_GOAL_M = 0.7
 BESIDE_M = 1.5
 """[m] to the side of a barrier up to which a robot may pass it."""
 TEAMMATE_M = 1.0
-"""[m] from a teammate's floor within which a sensed obstacle is taken for that teammate."""
+"""[m] from a teammate within which a sensed obstacle is taken for that teammate."""
 MOST_BARRIERS = 8
 
 
@@ -191,8 +191,14 @@ class Barriers:
         return [self._graph.pose(walker.request.held.level, one) for one in points]
 
     def _is_teammate(self, walker: Walker, point: complex) -> bool:
-        shapes = (x for one in self._walkers.values() if one is not walker for x in one.shapes)
-        return any(geometry.to_line(point, line) < TEAMMATE_M for line, _ in shapes)
+        """A robot that is heard is at the start of its floor; the rest is only granted to it."""
+        return any(
+            geometry.to_line(point, line if one.is_silent or one.is_vehicle else line[:1])
+            < TEAMMATE_M
+            for one in self._walkers.values()
+            if one is not walker
+            for line, _ in one.shapes
+        )
 
 
 _THINGS = {WaitKind.OBSTACLE: 'an obstacle', WaitKind.DOOR: 'door {}', WaitKind.LIFT: 'lift {}'}
