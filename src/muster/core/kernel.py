@@ -53,7 +53,12 @@ class Kernel(Generic[P, T]):
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> T:
         if runs_compiled():
             return self.compiled(*args, **kwargs)
-        return self.plain(*args, **kwargs)
+        if _form.get() is not None:
+            return self.plain(*args, **kwargs)
+        # Another thread may switch meanwhile. The callees have no compiled form that Python could
+        # call, so this thread would compile one for each, which takes many seconds.
+        with running(compiled=False):
+            return self.plain(*args, **kwargs)
 
     @cached_property
     def compiled(self) -> Callable[P, T]:

@@ -3,6 +3,7 @@
 
 """What the traffic controller plans in one round, and what it plans again."""
 
+import contextvars
 import random
 
 import pytest
@@ -132,6 +133,21 @@ def test_compiled_and_plain_kernels_plan_the_same_routes(monkeypatch):
         assert floor.served() == set(floor.trips)
         routes.append(floor.routes())
     assert routes[0] == routes[1]
+
+
+def test_a_plain_kernel_compiles_no_callee_when_the_switch_comes_during_its_run(monkeypatch):
+    monkeypatch.setattr(kernel._Switch, 'is_compiled', False)
+    inner = kernel.kernel(lambda: 1)
+
+    @kernel.kernel
+    def outer():
+        kernel.use_compiled(True)
+        return inner()
+
+    leader = contextvars.Context()
+    assert leader.run(outer) == 1
+    assert 'compiled' not in vars(inner)
+    assert leader.run(kernel.is_compiled)
 
 
 def test_planning_compiles_nothing_once_the_kernels_are_warm(monkeypatch):
