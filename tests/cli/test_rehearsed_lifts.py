@@ -95,11 +95,13 @@ def test_the_team_avoids_a_lift_that_does_not_come(tmp_path, monkeypatch, start,
 
 
 @pytest.mark.parametrize('lifts', ['a', 'ab'])
-def test_a_task_fails_with_the_reason_when_no_lift_comes(tmp_path, monkeypatch, lifts):
+def test_a_task_waits_with_the_reason_when_no_lift_comes(tmp_path, monkeypatch, lifts):
     monkeypatch.setattr(Lifts, 'open_at', lambda self: ('',) * len(lifts))
     task = GO | {'stops': ['room_a_top'], 'retries': 0}
-    stage = stage_in(tmp_path, world=building(*lifts), tasks=[task], time_limit_s=200)
-    assert f'{lifts[-1]} has not opened at ground' in Watched(stage).result.violation
+    stage = stage_in(tmp_path, world=building(*lifts), tasks=[task], time_limit_s=600)
+    task = Watched(stage).run.ledger.tasks['task_0001']
+    assert (task.state.is_final, task.failures) == (False, 0)
+    assert any(f'cabin_{one}_ground' in task.detail for one in lifts)
 
 
 def test_a_parcel_can_be_delivered_right_beside_a_lift(tmp_path):

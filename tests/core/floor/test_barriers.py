@@ -36,3 +36,14 @@ def test_an_obstacle_is_a_barrier_unless_it_may_be_a_teammate(line, is_silent, i
     barriers = Barriers(floor_graph_of(WORLD, CONFIG), walkers)
     barriers.tick(WORLD.roadmap(), (), {'first': Stall(50, wait=Wait(WaitKind.OBSTACLE))}, 50.0)
     assert ('first' in barriers.barred) == is_barrier
+
+
+@pytest.mark.parametrize(('obstacle', 'is_barrier'), [(2.5, True), (4.5, False)])
+def test_an_obstacle_that_keeps_an_idle_robot_in_the_way_is_a_barrier(obstacle, is_barrier):
+    idle = walker('idle', [1.9 + 0j], can_make_room=True)
+    idle.request = FloorRequest(idle.request.held, obstacles=Strip.of('', [obstacle]))
+    walkers = {'idle': idle, 'busy': walker('busy', [0j], path=[0j, 1.9 + 0j])}
+    barriers = Barriers(floor_graph_of(WORLD, CONFIG), walkers)
+    stall = Stall(50, wait=Wait(WaitKind.FLOOR, 'idle'), waited_s=50)
+    barriers.tick(WORLD.roadmap(), (), {'busy': stall}, 50.0)
+    assert ('busy' in barriers.barred) == is_barrier

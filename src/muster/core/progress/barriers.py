@@ -9,6 +9,7 @@ then tries again. The barrier is forgotten when a robot has passed it, or none h
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 import math
 from collections.abc import Mapping, Sequence
@@ -32,7 +33,8 @@ FOUND_AFTER_S = {
 """[s] without progress after which a wait of each kind shows a new barrier, and after which it
 shows that a known one is still there. Skills fail an attempt only later."""
 FAULT_FOUND_AFTER_S = (30.0, 10.0)
-"""The same for a door or a lift that is out of service, or whose state is not known."""
+"""The same for a door or a lift that is out of service, or whose state is not known, or to
+which the robot has turned from another that was late."""
 CREW_FOUND_AFTER_S = 26.0
 """The most for a robot of a crew. Soon after, it would block its partners. They would give the
 task back, and begin it again at once."""
@@ -139,15 +141,27 @@ class Barriers:
         ]
         self.barred = {}
         for robot, stall in stalls.items():
-            if stall.wait is not None and stall.wait.kind in FOUND_AFTER_S:
-                walker, wait = self._walkers[robot], stall.wait
-                own = [x for x in reported if x.cause == OBSTACLE and x.robot == robot]
-                if met := self._meet(walker, wait, stall.seconds, roadmap, own, now):
+            walker, wait, seconds = self._walkers[robot], stall.wait, stall.seconds
+            if wait is not None and (idle := self._shut_in(wait)) is not None:
+                walker, wait, seconds = idle, Wait(WaitKind.OBSTACLE), stall.waited_s
+            if wait is not None and wait.kind in FOUND_AFTER_S:
+                own = [x for x in reported if x.cause == OBSTACLE and x.robot == walker.name]
+                if met := self._meet(walker, wait, seconds, roadmap, own, now):
                     self.barred[robot] = met.obstruction.robot
         self.paused = tuple(one.obstruction for one in self.known if now < one.opens_at)
         for robot in stalls if self.paused else ():
             if found := barrier_on(roadmap, self.paused, self._stops(self._walkers[robot])):
                 self.barred[robot] = found.robot
+
+    def _shut_in(self, wait: Wait) -> Walker | None:
+        """The idle robot of a wait, with a path to the obstacle that keeps it from making room."""
+        idle = self._walkers.get(wait.blocked_by) if wait.kind is WaitKind.FLOOR else None
+        if idle is None or not idle.can_make_room or idle.request.obstacles is None:
+            return None
+        here = self._graph.line(idle.request.held)[0]
+        nearest = min(self._graph.line(idle.request.obstacles), key=lambda at: abs(at - here))
+        is_near = abs(nearest - here) < BESIDE_M
+        return dataclasses.replace(idle, path=[here, nearest]) if is_near else None
 
     def _meet(
         self,
@@ -160,7 +174,7 @@ class Barriers:
     ) -> Barrier | None:
         """The barrier before which a robot waits, given the obstacles that it has reported.
         Meeting one begins a pause."""
-        has_fault = wait.blocked_by and wait.detail
+        has_fault = wait.blocked_by and (wait.detail or len(reported) > 1)
         first_s, again_s = FAULT_FOUND_AFTER_S if has_fault else FOUND_AFTER_S[wait.kind]
         first_s = min(first_s, CREW_FOUND_AFTER_S) if walker.request.crew else first_s
         near = (one for one in self.known if abs(one.point - walker.path[0]) < NEAR_M)
@@ -196,7 +210,7 @@ class Barriers:
             geometry.to_line(point, line if one.is_silent or one.is_vehicle else line[:1])
             < TEAMMATE_M
             for one in self._walkers.values()
-            if one is not walker
+            if one.name != walker.name
             for line, _ in one.shapes
         )
 
