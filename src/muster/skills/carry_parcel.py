@@ -132,6 +132,9 @@ class CarryParcel:
         assert self._navigator is not None
         leg = self._navigator.step(body)
         if leg.getting is Getting.NOWHERE:
+            other, forbids = self._standing_place(body, at), self._router.forbids
+            if forbids(self._navigator.goal) and not forbids(other):  # An area has just begun.
+                return self._enter(self._find, body)
             return self._fail(f'{self._parcel}: {leg.detail}', leg.trouble)
         if leg.getting is Getting.THERE:
             return self._enter(self._face, body)
@@ -220,6 +223,7 @@ class CarryParcel:
     def _standing_place(self, body: BodyView, at: Pose2D) -> Pose2D:
         """Where to stand to take a parcel: beside it, with room, on the side that is nearest."""
         options = []
+        self._router.heed(body.conditions)
         for index in range(DIRECTIONS):
             angle = 2.0 * math.pi * index / DIRECTIONS
             option = Pose2D(
@@ -228,7 +232,7 @@ class CarryParcel:
                 math.remainder(angle + math.pi, math.tau),
                 at.level,
             )
-            if self._router.floor_at(at).obstacle_at(option):
+            if self._router.floor_at(at).obstacle_at(option) or self._router.forbids(option):
                 continue
             is_crowded = any(gap(option, other) < CROWD_M for other in body.neighbours)
             options.append((is_crowded, gap(option, body.pose), index, option))

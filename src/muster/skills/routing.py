@@ -127,6 +127,10 @@ class Router:
         route = route or roadmap.variant(penalties, access_m=ANYWHERE_M).route(start, goal)
         return (*self._round_zones(start, route), *route)
 
+    def forbids(self, goal: Pose2D) -> bool:
+        """Whether an area or a restriction that it heeds forbids a pose."""
+        return self._roadmap.forbids(goal)
+
     def rules_against(self, start: Pose2D, goal: Pose2D) -> list[Rule]:
         """The areas and restrictions that leave no way to a goal."""
         return self._roadmap.rules_against((start, goal))
