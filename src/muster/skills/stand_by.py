@@ -144,7 +144,8 @@ class StandBy:
             for spot in spots
             if floor.room_at(spot) >= BODY_M and floor.is_clear(spot, lies_at, margin=0.0)
         ]
-        return min(free, key=lambda spot: gap(spot, body.pose), default=None)
+        self._router.heed(body.conditions)
+        return min(free, key=lambda x: (self._router.forbids(x), gap(x, body.pose)), default=None)
 
     def _fail(self, detail: str, trouble: Trouble) -> SkillStep:
         return failed(detail, trouble, self._progress)
