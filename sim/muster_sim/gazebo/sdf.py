@@ -50,8 +50,8 @@ ARMS = 'arms'
 
 
 def lacking_skills(team: Team) -> list[str]:
-    """Those, and the team's own skills that require arms. One that calls a ROS server or plays a
-    policy stays, because the user may run what it needs beside Gazebo."""
+    """`LACKING_SKILLS`, and the team's own skills that require arms. One that calls a ROS server
+    or plays a policy stays, because the user may run what it needs beside Gazebo."""
     own = (kind for kind, x in team.skills.items() if ARMS in x.requires and not x.is_declared)
     return sorted({*LACKING_SKILLS, *own})
 

@@ -55,8 +55,8 @@ class PollingNode(BaseLifecycleNode):
         """The node's clock, with the newest simulated time. Any thread."""
         if self._simulated_clock is not None and time.monotonic() >= self._clock_due:
             with self._clock_lock:
-                self._clock_due = time.monotonic() + CLOCK_S
                 deliver_newest(self._simulated_clock)
+                self._clock_due = time.monotonic() + CLOCK_S
         return super().get_clock()
 
 

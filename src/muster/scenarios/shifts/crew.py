@@ -115,7 +115,7 @@ class Crew:
             name: at
             for name in self._stage.world.places
             for at in (self._stage.world.pose_of(name),)
-            if all(separation(at, x.pose) > CLEAR_M / (1 + _is_idle(x)) for x in bodies)
+            if _is_clear(at, bodies)
         }
         if free and one.target is None:
             run.bites['vehicles towed'] += 1
@@ -162,7 +162,7 @@ class Crew:
             starts += map(world.pose_of, world.places)
         for start in starts:
             at = run.robots[robot].config.roadmap.on_level(start)
-            if all(separation(at, x.pose) > CLEAR_M / (1 + _is_idle(x)) for x in others):
+            if _is_clear(at, others):
                 self._rehearsal.injector.move(robot, Stop(pose=at))
                 then()
                 return
@@ -252,6 +252,11 @@ class Crew:
             lambda _: self.client.apply_site(world_text(world)),
             partial(self._run.agenda.after, PATIENCE_S / 4, again),
         )
+
+
+def _is_clear(at: Pose2D, bodies: Collection[Any]) -> bool:
+    """Whether something can be put down at a pose without getting in the way of some bodies."""
+    return all(separation(at, x.pose) > CLEAR_M / (1 + _is_idle(x)) for x in bodies)
 
 
 def _is_idle(body: object) -> bool:

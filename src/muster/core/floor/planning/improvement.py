@@ -25,8 +25,9 @@ from muster.core.floor.walker import Walker
 
 REVIEW_S, REVIEW_CORES = 0.6, 0.02
 """[s] between two looks at one robot's plan at least, and the share of a core that all such looks
-may take. Both hold until a robot's looks are `LATEST_REVIEW_S` apart."""
+may take."""
 LATEST_REVIEW_S = 8.0
+"""[s] between two looks at most, even if that exceeds the share."""
 REVIEW_SHARE = 0.15
 """Of the work that a search for a first plan may take."""
 GAIN_S = 0.5
