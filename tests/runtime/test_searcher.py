@@ -11,6 +11,7 @@ from queue import SimpleQueue
 import numpy as np
 from tests.waiting import wait_until
 
+from muster.core import kernel
 from muster.core.allocation.problem import make_problem
 from muster.core.allocation.search import construct
 from muster.core.allocation.search.plan import Plan
@@ -40,3 +41,13 @@ def test_a_search_ends_with_its_budget_or_with_the_searcher() -> None:
         60.0,
     )
     assert outcomes.empty()
+
+
+def test_routes_wait_only_until_loading_has_ended_even_without_numba(monkeypatch):
+    monkeypatch.setattr('muster.runtime.searcher._warm_up', lambda: None)
+    searcher = Searcher(print, warm_after_s=3600.0)
+    with kernel.running(compiled=False):
+        assert kernel.is_loading()
+        searcher.prepare()
+        wait_until(lambda: not kernel.is_loading(), 'the end of loading', 60.0)
+    searcher.stop(60.0)

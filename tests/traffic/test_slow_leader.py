@@ -5,6 +5,10 @@
 
 import pytest
 
+from muster.core import kernel
+from muster.core.coordinator.base.outbox import Outbox
+
+from .floors import Site, two_rooms
 from .test_crowd import crowded
 
 
@@ -22,3 +26,24 @@ def test_a_leader_is_deposed_only_if_its_computer_is_far_too_slow(tmp_path, slow
     site.until(is_half_done, 150)
     assert (leaders != {leader}) == is_deposed
     assert bool(run.shared.bites['long steps of planning']) == is_deposed
+
+
+@pytest.mark.parametrize(('squads', 'loading_s'), [(1, 4.0), (2, 4.0), (1, 130.0)])
+def test_robots_wait_for_a_leader_that_loads_its_kernels(tmp_path, monkeypatch, squads, loading_s):
+    alerts = []
+    monkeypatch.setattr(Outbox, 'warn', lambda self, alert: alerts.append(alert))
+    site = Site(tmp_path, two_rooms(), [(1, 3), (7, 3), (1, 5)], squads=squads)
+    run, leader = site.run, site.run.leader
+    with monkeypatch.context() as loading:
+        loading.setattr(kernel._Switch, 'is_loading', True)
+        loading.setattr(kernel, 'runs_compiled', lambda: False)
+        site.submit('east', robot='r0')
+        site.submit('west', robot='r1')
+        run.agenda.run(run.agenda.now + loading_s)
+    assert not run.shared.bites['long steps of planning']
+    assert (run.leader, site.ended()) == (leader, 0)
+
+    site.until_all_done(60)
+    assert not any(task.failures for task in run.ledger.tasks.values())
+    told = [('planner_not_ready', True), ('planner_not_ready', False)]
+    assert [(one.code, one.is_active) for one in alerts] == (told if loading_s > 10 else [])

@@ -5,7 +5,7 @@
 
 The search is `muster.core.allocation.search.improve`; here are only the thread and the clock that
 it may not have. Where numba is installed the kernels are loaded after a delay, or as soon as
-the robot is about to plan. Until then, and without numba, they run as plain Python.
+the robot is about to plan. Until then they run as plain Python, and routes are not planned.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ import time
 from collections.abc import Callable
 from queue import SimpleQueue
 
+from muster.core import kernel
 from muster.core.allocation.search import improve
 from muster.core.coordinator.base.effects import Search
 from muster.core.coordinator.base.events import SearchEnded
@@ -41,6 +42,7 @@ class Searcher:
         self._queue: SimpleQueue[Search | None] = SimpleQueue()
         self._is_over = False
         self._thread = threading.Thread(target=self._run, name='searcher', daemon=True)
+        kernel.set_loading(True)
         self._thread.start()
 
     def prepare(self) -> None:
@@ -63,9 +65,12 @@ class Searcher:
 
     def _run(self) -> None:
         self._is_needed.wait(self._warm_after_s)
-        if self._is_over:
-            return
-        _warm_up()
+        try:
+            if self._is_over:
+                return
+            _warm_up()
+        finally:
+            kernel.set_loading(False)
         while (effect := self._queue.get()) is not None:
             outcome = self._search(effect)
             if not self._is_over:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
+from muster.core import kernel
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.status.explanation import Explanation
@@ -23,7 +24,12 @@ from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, RobotId, TaskId
 
 EVACUATION = 'evacuation_incomplete'
-ALERTS = (*CODES, EVACUATION)
+NOT_READY = 'planner_not_ready'
+ALERTS = (*CODES, EVACUATION, NOT_READY)
+COMPILING = (
+    'the leader is still compiling its traffic planner, so robots whose paths cross wait. This '
+    'ends by itself within minutes; to avoid it, run `muster prepare` before the first start'
+)
 
 
 class ProgressService:
@@ -63,6 +69,10 @@ class ProgressService:
         duty = ledger.duty
         left = self._roll_call.missing(walkers, duty.is_evacuating, duty.paused, now.steady)
         alerts = {code: merged(lines, code) for code in CODES} | {EVACUATION: left}
+        is_awaited = kernel.is_loading() and any(
+            one.path and monitor.has_stood(name) for name, one in walkers.items()
+        )
+        alerts[NOT_READY] = COMPILING if is_awaited else '', ()
         return [
             Warn(code, bool(text), text, code == EVACUATION, remedies)
             for code, (text, remedies) in alerts.items()

@@ -17,8 +17,8 @@ SEARCH_S = 0.012
 """[s] of work after which one search is given up."""
 UNIT_S = 4e-9
 """[s] for each unit of work that a compiled kernel counts."""
-PLAIN_FACTOR = 400.0
-"""By which kernels are slower until they are compiled."""
+PLAIN_FACTOR = 2000.0
+"""By which kernels are slower without numba."""
 
 
 class SliceSpentError(Exception):

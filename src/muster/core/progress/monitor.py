@@ -18,6 +18,7 @@ from typing import TypeAlias
 
 from msgspec.structs import replace
 
+from muster.core import kernel
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.graph import FloorGraph
@@ -342,6 +343,8 @@ class ProgressMonitor:
 
     def _jammed(self, now: float) -> Iterator[Finding]:
         before, self._jams = self._jams, {}
+        if kernel.is_loading():  # Nobody has been given a route yet.
+            return
         for name, report in self._reports.items():
             stall, walker = report.stall, self.walkers[name]
             if stall is None or stall.seconds < JAM_S - IMMOBILE_S or self._gets_on(stall):

@@ -17,6 +17,7 @@ from dataclasses import replace
 
 import numpy as np
 
+from muster.core import kernel
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, FloorGraph
@@ -105,6 +106,8 @@ class Dispatcher:
         """
         self._now = self._planner.now = now
         work, self.is_behind = self._work, False
+        if kernel.is_loading():  # One plain search could outlast an election timeout.
+            return
         for walker in self._walkers.values():
             self._drop_needless(walker)
         while stranded := self._table.stranded():
@@ -164,6 +167,8 @@ class Dispatcher:
 
     def clear_way(self, walker: Walker, line: Sequence[complex]) -> None:
         """Have those who stand on a line make room, for a robot whose skill steers."""
+        if kernel.is_loading():
+            return
         room_m = walker.room_m + 2 * TRACK_M
         if walker.is_vehicle:
             room_m = walker.request.held.room_m + 0.05
