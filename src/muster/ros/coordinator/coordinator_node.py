@@ -226,6 +226,7 @@ class CoordinatorNode(PollingNode):
             self._exchange_files(machine, now)
             self._driver.step(self._sense())
             now = self._driver.now()  # the machine has seen a later time than the one above
+            self._update_roster(machine, now)
         self._driver.tick(machine, now)
         self._pace()
         lease_s = machine.coordinator.lease_remaining_s(now.steady)
@@ -239,21 +240,25 @@ class CoordinatorNode(PollingNode):
             if trains := self._config.trains:
                 models = {k: one for k, one in own.ledger.learned.own.items() if k in trains}
                 self.training = machine.training_due(), models
-            # Only a chain of leaders, which a lease proves, links a squad to the other squads.
-            is_linked = not self._groups or lease_s > 0
-            members = machine.peers | {self._config.me} if is_linked else frozenset()
-            known = Roster(own.config, own.ledger)
-            bodies = members - {one for one in known if known[one].is_witness}
-            if self._groups:  # the other squads' witnesses, and robots that have left them
-                witnesses = self._groups[-1].robots - self._config.starts.keys()
-                bodies -= {*witnesses, *own.ledger.duty.left} - known.keys()
-            vehicles = {name for name, one in own.config.vehicles.items() if one.is_commanded}
-            self.roster = bodies | vehicles if members else frozenset()
         if self._contacts and machine.coordinator.is_outdated:
             self._driver.destroy()
             self._driver.end_alerts()
             self._open()
             self._driver.is_listening = True
+
+    def _update_roster(self, machine: Host, now: Instant) -> None:
+        """Call this before a status is published: whoever has seen the robot may stop the team."""
+        own = machine.coordinator
+        # Only a chain of leaders, which a lease proves, links a squad to the other squads.
+        is_linked = not self._groups or own.lease_remaining_s(now.steady) > 0
+        members = machine.peers | {self._config.me} if is_linked else frozenset()
+        known = Roster(own.config, own.ledger)
+        bodies = members - {one for one in known if known[one].is_witness}
+        if self._groups:  # the other squads' witnesses, and robots that have left them
+            witnesses = self._groups[-1].robots - self._config.starts.keys()
+            bodies -= {*witnesses, *own.ledger.duty.left} - known.keys()
+        vehicles = {name for name, one in own.config.vehicles.items() if one.is_commanded}
+        self.roster = bodies | vehicles if members else frozenset()
 
     def _exchange_files(self, machine: Host, now: Instant) -> None:
         files, history = self.files, machine.coordinator.ledger.duty.sites
