@@ -413,6 +413,15 @@ def test_a_load_that_overhangs_widens_the_floor_of_its_vehicle():
             team.until(lambda: team.yard.ledger.floor['cart'].strips[0].room_m > 1.5, 3.0)
 
 
+def test_a_measured_load_is_covered_closely_and_its_jitter_changes_no_record():
+    team, sides = Team(), {}
+    team.rewrite('state', lambda state: state | {'loads': [{'loadDimensions': sides}]})
+    for side_m, radius_m in ((1.0, 0.71), (0.95, 0.71), (1.02, 0.73), (1.0, 0.73), (0.7, 0.5)):
+        sides.update(length=side_m, width=side_m)
+        team.until(lambda until=team.now + 3: team.now > until)
+        assert team.yard.ledger.vehicles['cart'].radius_m == pytest.approx(radius_m)
+
+
 @pytest.mark.parametrize('radius_m', [None, 0.35])
 def test_a_size_that_is_guessed_allows_for_any_pivot_and_raises_an_alert(radius_m):
     team = Team(entry={'radius_m': radius_m, 'control': 'watch'})

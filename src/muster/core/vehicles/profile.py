@@ -25,6 +25,8 @@ MEAN_OVER_TOP = 0.7
 PAYLOAD = 'payload_kg'
 ENDLESS_J = 1e12
 """The standard states no consumption, so plans ignore a vehicle's energy. Thresholds decide."""
+LOAD_JITTER_M = 0.1
+"""[m] by which a measured load may shrink without a change of the record."""
 
 
 def described(
@@ -66,11 +68,12 @@ def _sized(
 ) -> VehicleRecord:
     stated_m = config.radius_m or min(sheet.radius_m, MOST_RADIUS_M)
     empty_m = stated_m or known.empty_radius_m or known.radius_m
-    if load_radius_m is None:
-        loaded_m = known.radius_m if known.empty_radius_m else 0.0
-    else:  # In steps, so that a size that is measured does not change the record all the time.
-        loaded_m = math.ceil(10 * min(load_radius_m, MOST_RADIUS_M) - 1e-9) / 10
-        loaded_m = loaded_m if load_radius_m > empty_m else 0.0
+    loaded_m = known.radius_m if known.empty_radius_m else 0.0
+    if load_radius_m is not None:
+        if load_radius_m <= empty_m:
+            loaded_m = 0.0
+        elif not loaded_m - LOAD_JITTER_M < load_radius_m <= loaded_m:
+            loaded_m = math.ceil(100 * min(load_radius_m, MOST_RADIUS_M) - 1e-9) / 100
     is_guessed = sheet.lacks_outline if stated_m else known.is_size_guessed or empty_m == RADIUS_M
     return replace(
         known,
