@@ -8,6 +8,7 @@ import pytest
 from muster.core import kernel
 from muster.core.allocation.account import decode_account
 from muster.core.hierarchy.child.squad import Squad
+from muster.core.hierarchy.parent.team_plan import TeamPlan
 from muster.core.types import Stop, Submit, TaskSpec, TaskState
 
 from .floors import Site, hall
@@ -86,3 +87,26 @@ def test_the_first_task_of_a_batch_waits_for_those_that_are_not_committed_yet(tm
     run.agenda.run(run.agenda.now + 0.25)
     assert site.ended(TaskState.PENDING) == 20
     site.until(lambda: site.ended(TaskState.PENDING) == 0, 5)
+
+
+def test_the_plan_across_squads_measures_a_large_site_in_slices(tmp_path, monkeypatch):
+    monkeypatch.setattr('muster.core.site.roadmap.SLICE_PLACES', 4 * 64)
+    holds_up, searches, planned = TeamPlan.holds_up, [], set()
+
+    def counted(plan, now):
+        before, is_held = plan.team.roadmap.rows_computed, holds_up(plan, now)
+        searches.append(plan.team.roadmap.rows_computed - before)
+        planned.update(plan.squads(now))
+        return is_held
+
+    monkeypatch.setattr(TeamPlan, 'holds_up', counted)
+    with kernel.running(compiled=True):
+        site = Site(tmp_path, hall(8, 8), [(2 * x, y) for x in range(3) for y in (0, 6)], squads=2)
+        places = iter(site.world.places)
+        for number in range(20):
+            spec = TaskSpec(
+                kind='go_to', stops=(Stop(place=next(places)), Stop(place=next(places)))
+            )
+            site.run.robots[site.run.leader].request(Submit(f'q{number}', spec))
+        site.until(lambda: len(planned) == 20 and site.ended(TaskState.PENDING) == 0, 5)
+    assert max(searches) <= 5 < 15 < sum(searches)

@@ -47,6 +47,10 @@ class Work:
     def is_spent(self) -> bool:
         return self.seconds - self._began >= SLICE_S
 
+    def slices_after(self, microseconds: float) -> float:
+        """What `slices` would be after some more work."""
+        return self.slices + 1e-6 * microseconds / SLICE_S
+
     def begin_round(self) -> None:
         self._began = self.seconds
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 import msgspec
 import numpy as np
@@ -32,6 +32,8 @@ __all__ = ['SAME_M', 'Lane', 'Roadmap', 'lane']
 SQUEEZE_M = 5.0
 """[m] that a distance gains for each blocker that cannot be avoided."""
 MOST_VIEWS = 16
+SLICE_PLACES = 100_000
+"""Places that the searches of one call of `precompute` visit: some 20 ms on a slow computer."""
 
 
 def _open_floor(a: Pose2D, b: Pose2D, margin: float) -> bool:
@@ -190,6 +192,18 @@ class Roadmap:
             costs_there = found[squeezed]
             found[squeezed] = costs_there % BLOCKED_M + costs_there // BLOCKED_M * SQUEEZE_M
         return found
+
+    def precompute(self, starts: Iterator[Pose2D]) -> bool:
+        """Cache the distances from some poses, for one slice of work. Returns False if it has to
+        be called again with the rest of them. A small site needs no such preparation."""
+        rows = SLICE_PLACES // max(1, len(self.places))
+        last = self.rows_computed + rows
+        for start in starts if rows < len(self.places) else ():
+            for link in self._access.links(start, is_start=True):
+                self._row(link.place)
+            if self.rows_computed > last:
+                return False
+        return True
 
     def route(self, start: Pose2D, goal: Pose2D) -> tuple[Pose2D, ...]:
         """Poses to walk through, ending with `goal`, without `start`; empty when there is no

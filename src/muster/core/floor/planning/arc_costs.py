@@ -21,8 +21,9 @@ from muster.core.types import OBSTACLE, Blocker
 
 BLOCKER_M = 200.0
 """[m] that a route may be longer in order to avoid a reported obstacle."""
-CACHED_NUMBERS = 6_000_000
-"""The size of each of the two caches."""
+CACHED_COSTS, CACHED_DISTANCES = 6_000_000, 16_000_000
+"""The numbers in each of the two caches. If the second lacks room for the goals of all robots,
+every review of a plan has to measure the site again."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -39,11 +40,11 @@ class ArcCosts:
         self._graph, self._work = graph, work
         self._conditions = RouteConditions()
         self._rules = lru_cache(32)(partial(RuleCosts, graph))
-        kept = min(64, max(8, CACHED_NUMBERS // (2 * graph.moves + 1)))
+        kept = min(64, max(8, CACHED_COSTS // (2 * graph.moves + 1)))
         self._own = lru_cache(kept)(self._costs_of)
         self._combined = lru_cache(kept)(self._combine)
         self._fields: dict[tuple[Costs, tuple[tuple[int, float], ...]], Floats] = {}
-        self._most_fields = min(512, max(16, CACHED_NUMBERS // (len(graph.spots) + 1)))
+        self._most_fields = min(512, max(16, CACHED_DISTANCES // (len(graph.spots) + 1)))
 
     def rules(self, request: FloorRequest) -> RuleCosts:
         """The costs of rules and walls for a body of a request's size."""

@@ -141,7 +141,7 @@ class Planner:
             if not bars:
                 to_goal, starts = self.to(goal, query), self.first_spots(start, query)
                 if self._is_barred(query, to_goal, starts, fixed):
-                    if to_goals and self.work.slices > 2.0:
+                    if to_goals and self.work.slices_after(self.graph.distances_us) > 2.0:
                         break  # The robot is planned again when it has passed the goals so far.
                     to_goal, bars = self._around(query, start, goal, fixed)
                 if to_goal[starts].min(initial=math.inf) < math.inf:

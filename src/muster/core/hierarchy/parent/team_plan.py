@@ -39,7 +39,7 @@ from muster.core.kernel import is_compiled
 from muster.core.learning.corrections import STATED
 from muster.core.ledger.task import Task
 from muster.core.membership.units import RobotSchedule
-from muster.core.types import GroupId, Instant, RobotId, RobotProfile, TaskId, TaskState
+from muster.core.types import GroupId, Instant, Pose2D, RobotId, RobotProfile, TaskId, TaskState
 
 MOST_ROBOTS, MOST_HELD, MOST_PENDING = 32, 300, 200
 """These bound the work, which must not delay the leader's heartbeats."""
@@ -99,6 +99,7 @@ class TeamPlan:
         self._asked_back: list[Task] = []
         self._valid_until = -math.inf
         self._traded_at: dict[TaskId, float] = {}
+        self._unmeasured: Iterator[Pose2D] | None = None
 
     def squads(self, now: Instant) -> Mapping[TaskId, GroupId]:
         """The squad for each task that is pending or being traded."""
@@ -115,6 +116,10 @@ class TeamPlan:
         """Whether the pending tasks are a batch that is being planned; begins that if so."""
         if self._search is None and now.steady >= self._batch_at:
             planned = self.squads(now)
+            if sum(task.id not in planned for task in self._candidates()) < BATCH_TASKS:
+                return False
+            if not self._has_distances(now):
+                return True
             if sum(task.id not in planned for task in self._pending()) >= BATCH_TASKS:
                 self._batch_at = now.steady + PERIOD_S
                 self._begin(now, now.steady + HOLDS_S)
@@ -122,7 +127,7 @@ class TeamPlan:
 
     def tick(self, now: Instant) -> None:
         """Search again if it is time. Call while no tasks are being given out."""
-        if now.steady >= self._next_at:
+        if now.steady >= self._next_at and self._has_distances(now):
             self._begin(now, -math.inf)
 
     def searched(self, event: SearchEnded, now: Instant) -> None:
@@ -150,6 +155,21 @@ class TeamPlan:
                 self._traded_at[task.id] = now.steady
             if is_worth_trading or not task.is_held:
                 self._squads[task.id] = squad
+
+    def _has_distances(self, now: Instant) -> bool:
+        """Measure a part of what the next plan needs. On a large site, all at once would delay
+        the heartbeats. Returns whether that is finished."""
+        self._unmeasured = self._unmeasured or self._poses(now)
+        if self.team.roadmap.precompute(self._unmeasured):
+            self._unmeasured = None
+        return self._unmeasured is None
+
+    def _poses(self, now: Instant) -> Iterator[Pose2D]:
+        schedules = [one.schedule for one in self._robots(now)[0]]
+        held = (self._ledger.tasks.get(task_id) for one in schedules for task_id in one.tasks)
+        for task in (*self._candidates(), *filter(None, held)):
+            yield from filter(None, map(self.team.roadmap.pose_of, task.spec.stops))
+        yield from (one.free_at for one in schedules)
 
     def _begin(self, now: Instant, holds_until: float) -> None:
         self._next_at, self._search = now.steady + PERIOD_S, None
@@ -211,10 +231,12 @@ class TeamPlan:
                 yield task
 
     def _pending(self) -> list[Task]:
+        return [task for task in self._candidates() if self._has_place(task)]
+
+    def _candidates(self) -> list[Task]:
         waiting = self._ledger.waiting_tasks() if is_compiled() else ()
         loose = (task for task in waiting if is_loose(task) and task.spec.priority < HIGH_PRIORITY)
-        first = heapq.nsmallest(MOST_PENDING, loose, key=lambda task: -task.spec.priority)
-        return [task for task in first if self._has_place(task)]
+        return heapq.nsmallest(MOST_PENDING, loose, key=lambda task: -task.spec.priority)
 
     def _has_place(self, task: Task) -> bool:
         outline = self.team.outlines.of(task.spec)
