@@ -22,6 +22,17 @@ from muster.scenarios.shifts.run import run_shift
 from muster.scenarios.shifts.shift import Event, Happening, Shift
 
 FAILURES = sorted(Path(__file__).with_name('shifts').glob('*.json'))
+SHORT_EVENTS = 6
+
+
+def stored_failures():
+    """Short shifts always run. Of the others, a third runs unless the run is a soak."""
+    long = [
+        x for x in FAILURES if len(msgspec.json.decode(x.read_bytes())['events']) > SHORT_EVENTS
+    ]
+    for file in FAILURES:
+        marks = [pytest.mark.sweep(f'shifts {long.index(file) // 3}')] if file in long else []
+        yield pytest.param(file, id=file.stem, marks=marks)
 
 
 def test_a_slice_of_the_seeds_keeps_every_invariant(breadth):
@@ -31,7 +42,7 @@ def test_a_slice_of_the_seeds_keeps_every_invariant(breadth):
         assert result.tasks['DONE']
 
 
-@pytest.mark.parametrize('file', FAILURES, ids=lambda file: file.stem)
+@pytest.mark.parametrize('file', list(stored_failures()))
 def test_a_shift_that_once_failed_keeps_every_invariant(file):
     result = run_shift(msgspec.json.decode(file.read_bytes(), type=Shift))
     assert not result.violation

@@ -81,6 +81,7 @@ def test_a_hundred_thousand_envelopes_of_garbage_do_no_harm() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.sweep('long runs')
 def test_a_hundred_thousand_requests_of_garbage_do_no_harm() -> None:
     team, rng = team_at_work(), random.Random(0)
     team.are_searches_slow = True  # plans are none the better for so many tasks
