@@ -5,9 +5,10 @@
 
 import pytest
 
-from muster.core.types import Pose2D, separation
+from muster.core.queues import TeamQueues
+from muster.core.types import Pose2D, TaskState, separation
 
-from .floors import Site, dead_end
+from .floors import Site, dead_end, hall
 
 WEST = [(4.5, 1.5), (4.5, 4.5), (3, 1.5), (3, 4.5), (1.5, 1.5)]
 END = Pose2D(14, 14)
@@ -77,3 +78,28 @@ def test_a_robot_is_not_turned_back_in_the_spur(tmp_path):
         return site.ended() == 3
 
     site.until(is_done, 150)
+
+
+@pytest.mark.parametrize('squads', [1, 2])
+def test_other_work_goes_first_while_any_squad_occupies_a_station(tmp_path, squads):
+    site = Site(tmp_path, hall(8, 2), [(0, 2), (4, 2), (14, -2)], squads=squads)
+    site.submit('p0_0', robot='r0', kind='inspect', duration_s=90.0)
+    site.submit('p2_0', robot='r1', kind='inspect', duration_s=8.0)
+    run_for(site, 6)
+    for place in ('p0_0', 'p7_1'):
+        site.submit(place, robot='r1', kind='inspect', duration_s=3.0)
+    site.until(lambda: site.ended() == 2, 45)
+    done = [
+        x.spec.stops[0].place for x in site.run.ledger.tasks.values() if x.state is TaskState.DONE
+    ]
+    assert done == ['p2_0', 'p7_1']
+
+
+def test_a_robot_forgets_the_queues_of_a_leader_that_has_fallen_silent(tmp_path):
+    site = Site(tmp_path, hall(4, 2), [(0, 2), (4, 2), (6, 2)], squads=2)
+    site.submit('p0_0', robot='r0', kind='inspect', duration_s=90.0)
+    known = site.run.robots['r1'].coordinator.config.team_queues
+    site.until(lambda: known.newest.stays, 8)
+    for robot in ('r0', 'r2'):
+        site.run.robots[robot].crash()
+    site.until(lambda: known.newest == TeamQueues(), 8)

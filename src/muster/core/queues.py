@@ -15,11 +15,12 @@ The ledger applies this rule, so changing it for requests that an earlier releas
 from __future__ import annotations
 
 import math
-from typing import NamedTuple
+from dataclasses import dataclass, field
+from typing import Annotated, NamedTuple
 
 import msgspec
 
-from muster.core.types import TaskSpec
+from muster.core.types import RobotId, TaskId, TaskSpec
 
 MOST_OVERTAKEN = 8
 """With fewer, urgent work waits more often. With more, other work waits longer."""
@@ -70,3 +71,35 @@ def rank(urgency: Urgency, arrival: float, overtaken: int = 0, is_inside: bool =
         return Rank(not is_inside, -math.inf, math.inf, arrival)
     deadline_s = urgency.deadline_s if urgency.deadline_s > 0 else math.inf
     return Rank(not is_inside, -urgency.priority, deadline_s, arrival)
+
+
+class Stay(msgspec.Struct, frozen=True, array_like=True):
+    """A running task that works at one place."""
+
+    task_id: TaskId
+    place: tuple[float, float, str]
+    left_s: Annotated[int, msgspec.Meta(ge=0, le=10**9)]
+    urgency: Urgency
+
+
+class ZoneRequest(msgspec.Struct, frozen=True, array_like=True):
+    """A robot that has a zone or a lift, or waits for it."""
+
+    robot: RobotId
+    zone: str
+    urgency: Urgency
+    is_granted: bool
+
+
+class TeamQueues(msgspec.Struct, frozen=True, array_like=True):
+    """The queues of all squads together."""
+
+    stays: tuple[Stay, ...] = ()
+    zones: tuple[ZoneRequest, ...] = ()
+
+
+@dataclass
+class KnownQueues:
+    """What a robot has last heard of them. It is empty in a team of one squad."""
+
+    newest: TeamQueues = field(default_factory=TeamQueues)

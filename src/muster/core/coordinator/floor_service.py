@@ -24,6 +24,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.standstill import old_member
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
 from muster.core.coordinator.machine import Coordinator
+from muster.core.coordinator.planning.team_queues import team_queues
 from muster.core.coordinator.progress_service import ALERTS, ProgressService
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.vehicles.service import VehicleService
@@ -42,6 +43,7 @@ from muster.core.floor.messages import (
 from muster.core.floor.work import Work
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
+from muster.core.queues import TeamQueues
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, Pose2D, ProtocolError, RobotId, TaskId
 from muster.core.vehicles.relay import LinkReport, SpeakFor
@@ -57,6 +59,8 @@ SEEK_S = 1.5
 ROUND_S = 0.1
 """[s] between two rounds of the controller, and so between its entries in the ledger."""
 IDLE_ROUND_S = 0.5
+QUEUES_S = 2.0
+"""[s] between two summaries of the queues of all squads."""
 PROPOSAL = 'floor'
 OF_THE_FLOOR = frozenset({*ALERTS, 'floor_unprotected'})
 """Its alerts. They outlast a change of squad, as the service does."""
@@ -79,6 +83,8 @@ class _Client:
     """Grants with higher numbers were made for its present process."""
     answer: FloorGrant | None = None
     answered_at: float = -math.inf
+    queues: TeamQueues | None = None
+    """To be sent with its next answer."""
 
 
 class FloorService:
@@ -136,7 +142,7 @@ class FloorService:
         self._clients: dict[RobotId, _Client] = {}
         self._unanswered: set[RobotId] = set()
         """The robots whose answers may have changed: by their own report, or by a round."""
-        self._round_at = self._decided_at = -math.inf
+        self._round_at = self._decided_at = self._queues_at = -math.inf
         self._progress: ProgressService | None = None
         self._explain = explain
         self._missing_since = math.inf
@@ -244,6 +250,8 @@ class FloorService:
             request = replace(request, goals=None, path=None, needs_floor=walks, is_working=False)
         is_answered = self._grant is not None and now < self._grant.heard_at + LAPSE_S
         coordinator.departure.is_controlled = is_answered or not request.senses_others
+        if not is_answered:
+            coordinator.config.team_queues.newest = TeamQueues()
         if request.goals != self._wants[0]:
             self._wants = request.goals, now
         report = FloorReport(
@@ -395,6 +403,10 @@ class FloorService:
             conditions = RouteConditions(ledger.closed_lanes, ledger.blockers)
             holds = controller.decide(ledger.floor, conditions, now)
             self._unanswered.update(self._clients)
+            if ledger.is_of_units and now >= self._queues_at:
+                self._queues_at, queues = now + QUEUES_S, team_queues(config, ledger, team_now)
+                for client in self._clients.values():
+                    client.queues = queues
             is_busy = any(
                 one.goals or one.path or one.makes_room for one in controller.walkers.values()
             )
@@ -447,7 +459,8 @@ class FloorService:
                 if not (is_asked and is_late) and _gist(grant) == _gist(last):
                     continue
             client.answer, client.answered_at = grant, now
-            self.outbox.send(robot, grant)
+            self.outbox.send(robot, replace(grant, queues=client.queues))
+            client.queues = None
 
     def _warn(self, alert: Warn) -> None:
         """Raise or clear an alert, if that is news."""

@@ -111,7 +111,7 @@ from muster.core.membership.units import (
 )
 from muster.core.membership.watch import Watch
 from muster.core.progress.obstructions import Obstructions
-from muster.core.queues import Urgency
+from muster.core.queues import KnownQueues, Urgency
 from muster.core.raft.messages import Append, AppendReply
 from muster.core.rollout.agent import ModelOrder, RolloutAgent
 from muster.core.site.roadmap import Roadmap
@@ -181,7 +181,11 @@ class Coordinator:
         founders = {**config.founders, config.me: own}
         self.obstructions = Obstructions()
         config = dataclasses.replace(
-            config, roadmap=roadmap, founders=founders, obstructions=self.obstructions
+            config,
+            roadmap=roadmap,
+            founders=founders,
+            obstructions=self.obstructions,
+            team_queues=KnownQueues(),
         )
         self.config = config
         """With a roadmap of this robot's own: it follows the lanes that the ledger closes."""
@@ -325,6 +329,8 @@ class Coordinator:
         busy one is held up for good."""
         room, state, departure = self._performer.room, self._performer.state, self.departure
         departure.contender = grant.contender
+        if grant.queues is not None:
+            self.config.team_queues.newest = grant.queues
         if state.evacuation.is_on and grant.refuge != state.evacuation.refuge:
             state.evacuation.refuge, self._work_due = grant.refuge, -math.inf
         if departure.intent is not None and grant.turn != departure.turn:

@@ -12,7 +12,7 @@ from typing import Annotated
 
 import msgspec
 
-from muster.core.queues import Urgency
+from muster.core.queues import TeamQueues, Urgency
 from muster.core.types import Blocker, Pose2D, RobotId, TaskId
 from muster.core.waits import Wait
 
@@ -321,6 +321,8 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     carrying: Carrying = Carrying.UNMANAGED
     obstructions: tuple[Obstruction, ...] | None = None
     """All that have blocked somebody; None until a new leader knows them."""
+    queues: TeamQueues | None = None
+    """Sent now and then, in a team of several squads."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

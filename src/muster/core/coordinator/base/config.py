@@ -20,6 +20,7 @@ from muster.core.membership.config import MembershipConfig
 from muster.core.missions import GO_TO
 from muster.core.model_versions import ModelFile
 from muster.core.progress.obstructions import Obstructions
+from muster.core.queues import KnownQueues
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
@@ -155,6 +156,8 @@ class CoordinatorConfig:
     """Gives the date at the present team time. They differ under a simulator's clock."""
     own_body: FloorConfig | None = None
     """The bounds on this robot's body; None: the team's, which `floor` has."""
+    team_queues: KnownQueues = field(default_factory=KnownQueues, compare=False)
+    """The queues of all squads. Each coordinator has its own."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

@@ -47,6 +47,8 @@ class Running:
     errand: Errand | None = None
     start: Pose2D | None = None
     """Where the body set out, which is what its progress counts from."""
+    worked_s: float = 0.0
+    """[s] since the body last had a goal to walk to."""
 
     @property
     def is_charging(self) -> bool:

@@ -116,6 +116,7 @@ class Waiting:
         aim = running.task_id, running.attempt, goals and goals.centimetres[-2:]
         share = running.progress + (report.battery if running.is_charging else 0.0)
         self._headway.note(aim, report.pose, 0.0 if goals else share, now)
+        running.worked_s = 0.0 if goals else now - self._headway.aimed_at
         stalled_s = now - self._headway.since
         if running.is_charging:
             self._state.charging.is_stuck = stalled_s > STUCK_S or running.blocker is not None

@@ -44,6 +44,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.missions import CHARGE
 from muster.core.progress.obstructions import refusal_for
+from muster.core.queues import rank
 from muster.core.types import (
     Outlook,
     Pose2D,
@@ -128,6 +129,10 @@ class Planner:
             self._effort = basis, self.effort(running.spec, start, report)
         seconds, joules, end = self._effort[1]
         left = 1.0 - min(max(running.progress, 0.0), 1.0)
+        spec = running.spec
+        if left and seconds and len(spec.stops) == 1 and not spec.steps:
+            # Progress is no share of time: a skill may count its walk as most of a long task.
+            left = max(left, min(1.0, (spec.duration_s - running.worked_s) / seconds))
         battery = max(0.0, report.battery - joules * left / self._motion.battery_j)
         return Outlook(end, round(seconds * left, 2), round(battery, 4), running.task_id)
 
@@ -145,7 +150,7 @@ class Planner:
         known = [task for task in known if task.id not in declined]
         held = [self.work_of(task) for task in schedule]
         extras = {task.id: self.extra(me, task, at) for task in known}
-        for task in known if has_zone_queue(self._ledger) else ():
+        for task in known if has_zone_queue(self._config, self._ledger) else ():
             if wait_s := zone_wait_s(self._config, self._ledger, me, task.spec):
                 extras[task.id] = extras[task.id] | {'zone_queue': round(wait_s, 2)}
         team = self.team
@@ -158,7 +163,7 @@ class Planner:
         return tuple(by_task.get(one, Bid(refusal='does not know it')) for one in lots)
 
     def circumstances(self, lots: Sequence[Work], at: float) -> Circumstances:
-        """The queues that bids on these lots count. They follow from the ledger alone."""
+        """The queues that bids on these lots count."""
         visits = self._visits(lots, at)
         held = self._held_visits({lot.task_id for lot in lots}, {}, at) if visits else []
         place_free = free_for_each(visits, held)
@@ -184,7 +189,13 @@ class Planner:
             when a robot set out, so the others count as if there had been no walk. Only one of
             them can have begun its work at each place.
         """
-        visits, in_use = [], set()
+        in_use, tasks = set(), self._ledger.tasks
+        visits = [
+            Visit(one.place, 0.0, one.left_s, rank(one.urgency, one.left_s), is_under_way=True)
+            for one in self._config.team_queues.newest.stays
+            if one.task_id not in but
+            if one.task_id not in tasks or tasks[one.task_id].is_returned
+        ]
         for task in self._ledger.held_tasks():
             if task.id in but:
                 continue

@@ -3,7 +3,7 @@
 
 """Estimates how long a robot would wait for the zones and lifts on its way to and through a task.
 
-It counts the queues that the ledger shows now, as far as they will not have cleared by then.
+It counts the queues that there are now, as far as they will not have cleared by then.
 """
 
 from __future__ import annotations
@@ -21,9 +21,10 @@ MOUTHS_M = 4.0
 """[m] that each robot walks between the waiting spots and the ends of a zone."""
 
 
-def has_zone_queue(ledger: Ledger) -> bool:
+def has_zone_queue(config: CoordinatorConfig, ledger: Ledger) -> bool:
     """Whether any robot waits for a zone or a lift."""
-    return any(one.kind == ZONE and one.is_waiting for one in ledger.reservations.values())
+    own = (one.kind == ZONE and one.is_waiting for one in ledger.reservations.values())
+    return bool(config.team_queues.newest.zones) or any(own)
 
 
 def zone_wait_s(
@@ -37,6 +38,12 @@ def zone_wait_s(
         if one.kind == ZONE and one.robot != me.robot
         if one.is_granted or ledger.turn_of(one) < mine
     ]
+    ahead += (
+        one.zone
+        for one in config.team_queues.newest.zones
+        if not ledger.is_present(one.robot)
+        if one.is_granted or not Urgency.of(spec).outranks(one.urgency)
+    )
     roadmap, zones = config.roadmap, config.zones
     here = roadmap.on_level(me.outlook.pose)
     stops = [here, *(at for at in map(roadmap.pose_of, spec.stops) if at is not None)]
