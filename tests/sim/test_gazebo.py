@@ -18,6 +18,9 @@ from ros.gazebo import HOME
 from muster.cli.main import cli
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster_sim.gazebo.sdf import world_sdf
+
+from .stage import open_floor
 
 pytestmark = pytest.mark.real_time
 GZ = HOME / 'bin' / 'gz'
@@ -64,3 +67,14 @@ def test_the_scene_is_valid_sdformat(team: str, tmp_path: Path) -> None:
         check=False,
     )
     assert 'Valid.' in checked.stdout, checked.stdout + checked.stderr
+
+
+def test_a_world_of_the_user_keeps_what_gazebo_reads(tmp_path):
+    """Gazebo compares prefixes as text, whether they are declared or not."""
+    own = '<physics gz:type="a" ignition:type="b" />'
+    (path := tmp_path / 'own.sdf').write_text(
+        f'<!-- gz sim --levels --><sdf xmlns:gz="urn:gz"><world name="w">{own}'
+        '<plugin><![CDATA[<!-- kept -->]]></plugin></world></sdf>'
+    )
+    text = world_sdf(open_floor(), [], path)
+    assert own in text and '-- kept --' in text

@@ -11,9 +11,8 @@ import xml.etree.ElementTree as Xml
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
-from defusedxml.ElementTree import fromstring
-
 from muster.core.types import ConfigurationError, Pose2D, RobotId
+from muster.runtime.files.robots.xml_file import parse_xml
 from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team
 from muster.runtime.files.text_file import read_bytes
 from muster.runtime.files.world_file import World
@@ -115,8 +114,8 @@ def _prepare_for_gaits(scene: Xml.Element, speed: float) -> None:
 
 def _read(path: Path) -> Xml.Element:
     try:
-        root: Xml.Element = fromstring(read_bytes(path))
-    except (ConfigurationError, Xml.ParseError, ValueError) as error:
+        root = parse_xml(read_bytes(path))
+    except ConfigurationError as error:
         raise ConfigurationError(f'{path}: {error}; world must name an SDF file') from error
     if root.tag != 'sdf' or root.find('world') is None:
         raise ConfigurationError(f'{path} holds no <world>; world must name an SDF world')

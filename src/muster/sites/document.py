@@ -18,11 +18,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NoReturn
 from xml.etree.ElementTree import Element as XmlElement
-from xml.etree.ElementTree import TreeBuilder
-from xml.parsers import expat
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.limits import MAX_MISTAKES
+from muster.runtime.files.robots.xml_file import parse_xml
 from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.files.yaml_document import parse_yaml, repeated_keys
 
@@ -166,19 +165,8 @@ def _unique(pairs: Iterable[tuple[Any, Any]]) -> dict[str, Any]:
 
 
 def _xml(data: bytes | str) -> XmlElement:
-    """Refuses entity declarations, so nothing is expanded or fetched."""
-
-    def refuse(*_: object) -> NoReturn:
-        raise ConfigurationError('declares XML entities, which are not read; remove the DOCTYPE')
-
-    builder = TreeBuilder()
-    parser = expat.ParserCreate()
-    parser.CharacterDataHandler = builder.data
-    parser.EntityDeclHandler = refuse
-    parser.StartElementHandler = lambda tag, fields: builder.start(tag.split(':')[-1], fields)
-    parser.EndElementHandler = lambda tag: builder.end(tag.split(':')[-1])
-    try:
-        parser.Parse(data, True)
-    except (expat.ExpatError, LookupError, ValueError) as error:
-        raise ConfigurationError(f'is not valid XML: {error}') from error
-    return builder.close()
+    """Without the prefixes of tags."""
+    root = parse_xml(data)
+    for element in root.iter():
+        element.tag = element.tag.rpartition(':')[2]
+    return root
