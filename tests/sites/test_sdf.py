@@ -28,11 +28,11 @@ WALLS = ''.join(
 )
 
 
-def imported(folder, content, walls=WALLS):
+def imported(folder, content, walls=WALLS, **options):
     ground = '<include><uri>model://ground_plane</uri></include>'
     text = f'<sdf version="1.9"><world name="w">{ground}{walls}{content}</world></sdf>'
     (folder / 'hall.sdf').write_text(text)
-    return load_site(folder / 'hall.sdf')
+    return load_site(folder / 'hall.sdf', **options)
 
 
 def is_solid(site, x, y):
@@ -68,6 +68,14 @@ def is_solid(site, x, y):
             model('a', POST) + '<state><model name="a"><pose>3 3 0.5 0 0 0</pose></model></state>',
             (3, 3),
             (0, 0),
+        ),
+        ('<!-- gz sim --levels --->' + model('a', POST), (0, 0), (1, 1)),
+        (
+            model(
+                'a', '<polyline><point>0 0</point><point>3 0</point><point>0 3</point></polyline>'
+            ),
+            (1, 1),
+            (2, 2),
         ),
         (model('floor', BOX.format('12 12 0.1'), '0 0 0 0 0 0'), (6, 0), (0, 0)),
         (model('ceiling', BOX.format('12 12 0.1'), '0 0 2.1 0 0 0'), (6, 0), (0, 0)),
@@ -121,3 +129,61 @@ def test_a_shape_that_is_not_read_is_reported(tmp_path):
 def test_an_obstacle_that_cannot_be_placed_stops_the_import(tmp_path, content, words):
     with pytest.raises(ConfigurationError, match=words):
         imported(tmp_path, content)
+
+
+@pytest.fixture
+def rack(tmp_path):
+    """A model at (1, 0), whose link is 2 m further along y."""
+    (folder := tmp_path / 'models' / 'Rack').mkdir(parents=True)
+    text = model('rack', POST, '1 0 0 0 0 0', inside='<pose>0 2 0 0 0 0</pose>')
+    (folder / 'model.sdf').write_text(f'<sdf>{text}</sdf>')
+
+
+RACK = '<uri>model://Rack</uri>'
+
+
+def post_beside(frame):
+    return model('a', POST, '2 0 0 0 0 0', f'relative_to="{frame}"')
+
+
+@pytest.mark.usefixtures('rack')
+@pytest.mark.parametrize(
+    ('content', 'solid'),
+    [
+        (f'<include>{RACK}<name>r</name></include>{post_beside("r")}', (3, 0)),
+        (f'<include>{RACK}</include>{post_beside("rack::l")}', (3, 2)),
+        (f'<model><include merge="true">{RACK}</include>{post_beside("l")}</model>', (3, 2)),
+        (
+            (
+                f'<include>{RACK}<placement_frame>l</placement_frame>'
+                '<pose>-3 -3 0 0 0 1</pose></include>'
+            ),
+            (-3, -3),
+        ),
+        ('<include><uri>https://fuel.invalid/1.0/A/models/Rack</uri></include>', (1, 2)),
+    ],
+)
+def test_an_included_model_and_its_frames_are_found(tmp_path, content, solid):
+    assert is_solid(imported(tmp_path, content), *solid)
+
+
+def test_a_submesh_is_reported(tmp_path):
+    trimesh.creation.box((1, 1, 1)).export(tmp_path / 'a.obj')
+    mesh = '<mesh><uri>a.obj</uri><submesh><name>leg</name></submesh></mesh>'
+    (line,) = imported(tmp_path, model('table', mesh)).left_out
+    assert '<submesh> of table' in line
+
+
+def test_an_enclosed_area_is_reported_and_can_be_chosen(tmp_path):
+    partition = model('a', BOX.format('0.2 12 2'), '2 0 1 0 0 0')
+    (line,) = imported(tmp_path, partition).left_out
+    point = tuple(map(float, line.partition('--inside')[2].split()))
+    site = imported(tmp_path, partition, inside=point)
+    assert all(2 < at.x < 6 for at in site.world.places.values())
+    for wrong in ((2, 0), (-50, 0), (float('nan'), 0)):
+        with pytest.raises(ConfigurationError, match='give a point on free floor'):
+            imported(tmp_path, partition, inside=wrong)
+
+
+def test_a_gap_that_no_robot_fits_is_not_reported(tmp_path):
+    assert not imported(tmp_path, model('a', BOX.format('0.2 12 2'), '5.2 0 1 0 0 0')).left_out

@@ -38,6 +38,7 @@ FLAGS = {
     'keepout_mask': '--keepout-mask',
     'speed_mask': '--speed-mask',
     'speed_filter': '--speed-filter',
+    'inside': '--inside',
 }
 """The command line's name for each import option."""
 MASKS = ('keepout_mask', 'speed_mask', 'speed_filter')
@@ -100,7 +101,7 @@ def _importer_for(document: Element | XmlElement) -> Importer:
         if document.tag == 'model':
             return Importer(opentcs.FORMAT, opentcs.read_plant_model)
         if document.tag == 'sdf':
-            return Importer(sdf_world.FORMAT, sdf_world.read_sdf)
+            return Importer(sdf_world.FORMAT, sdf_world.read_sdf, ('inside',))
     elif not document:
         raise ConfigurationError('is empty; check the name')
     elif isinstance(fields := document.value, dict):

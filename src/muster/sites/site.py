@@ -32,6 +32,8 @@ class ImportOptions:
     """Likewise of a speed filter's mask."""
     speed_filter: tuple[float, float, float] | None = None
     """The type, base and multiplier of that filter."""
+    inside: tuple[float, float] | None = None
+    """SDF world: [m] a point of the area that gets the roadmap."""
 
 
 @dataclass(frozen=True)

@@ -58,6 +58,12 @@ OPTIONS = (
         metavar='TYPE BASE MULTIPLIER',
         help='The parameters of that filter, such as 1 100 -1. Type 1 is percent, 2 is m/s.',
     ),
+    click.option(
+        '--inside',
+        type=(float, float),
+        metavar='X Y',
+        help='SDF world: a point of the area that gets the roadmap, in metres.',
+    ),
 )
 
 

@@ -52,23 +52,23 @@ class SdfWorld:
         self.sources: list[Path] = []
         self._world, self._folder, self._models = world, path.absolute().parent, 0
         self._documents: dict[Path, Element] = {}
+        self._folders: dict[Element, Path] = {}
+        """Of the file that holds each link."""
 
     def collisions(self) -> Iterator[Collision]:
         """Of all models, whether they are static or not."""
-        return self._within(self._world, np.eye(4), self._folder, '', 0)
+        return self._within(self._expanded(self._world, self._folder, 0), np.eye(4), '')
 
     def find(self, uri: str, folder: Path) -> Path:
         """The file or folder that a URI names. Nothing is downloaded."""
         parts = urlsplit(uri := uri.strip())
+        named = (x for one in PATH_VARIABLES for x in os.environ.get(one, '').split(os.pathsep))
+        near = (*near_folders(folder), *near_folders(self._folder))
+        roots = [*map(Path, filter(None, named)), *near, Path.home() / '.gazebo' / 'models']
         if parts.scheme in ('http', 'https'):
-            candidates = _in_fuel_cache(parts.netloc, unquote(parts.path))
+            candidates = _copies_from_fuel(parts.netloc, unquote(parts.path), roots)
         else:
             name = uri.partition('://')[2] if parts.scheme else uri
-            named = (
-                x for one in PATH_VARIABLES for x in os.environ.get(one, '').split(os.pathsep)
-            )
-            near = (*near_folders(folder), *near_folders(self._folder))
-            roots = [*map(Path, filter(None, named)), *near]
             shared = (
                 Path(x, 'share') for x in os.environ.get('AMENT_PREFIX_PATH', '').split(':') if x
             )
@@ -78,42 +78,43 @@ class SdfWorld:
         if found := next(filter(os.path.exists, candidates), None):
             return found
         raise ConfigurationError(
-            f'{uri} is not found, so its obstacles are unknown; add the folder of its model to '
-            'GZ_SIM_RESOURCE_PATH, or open the world in Gazebo once to download it from Fuel'
+            f'{uri} is not found, so its obstacles are unknown; add the folder that holds its '
+            'model to GZ_SIM_RESOURCE_PATH, or open the world in Gazebo once to download it'
         )
 
-    def _within(
-        self, scope: Element, pose: Array, folder: Path, name: str, depth: int
-    ) -> Iterator[Collision]:
-        self._models += 1
-        if depth > MOST_DEPTH or self._models > MOST_MODELS:
-            raise ConfigurationError(
-                f'{name}: there are too many models; does one include itself?'
-            )
+    def _within(self, scope: Element, pose: Array, name: str) -> Iterator[Collision]:
         for link in scope.findall('link'):
             for collision in link.findall('collision'):
                 at = pose @ _in_scope(collision, scope, _in_scope(link, scope))
                 for geometry in collision.findall('geometry/*'):
-                    yield Collision(name, geometry, at, folder)
-        for child in scope:
-            own, model, inside = child.get('name', ''), child, folder
-            if child.tag == 'include':
-                uri = child.findtext('uri', '').strip()
-                if unquote(uri).rstrip('/').rpartition('/')[2].lower() in WITHOUT_OBSTACLES:
-                    continue
-                model, inside = self._included(uri, folder)
-                own = str(child.findtext('name') or model.get('name', ''))
-                if child.find('placement_frame') is not None:
-                    raise ConfigurationError(f'{own}: placement_frame is not read; give its pose')
-            if model.tag != 'model':
-                continue
-            placed = child if child.find('pose') is not None else model
+                    yield Collision(name, geometry, at, self._folders[link])
+        for model in scope.findall('model'):
+            own = model.get('name', '')
             # Gazebo Classic saves where models were moved to as the world's state.
             saved = (x for x in scope.findall('state/model') if x.get('name') == own)
-            placed = next((x for x in saved if x.find('pose') is not None), placed)
-            yield from self._within(
-                model, pose @ _in_scope(placed, scope), inside, name or own, depth + 1
+            placed = next((x for x in saved if x.find('pose') is not None), model)
+            yield from self._within(model, pose @ _in_scope(placed, scope), name or own)
+
+    def _expanded(self, scope: Element, folder: Path, depth: int) -> Element:
+        """A copy of a world or model in which each include is replaced by its model."""
+        self._models += 1
+        if depth > MOST_DEPTH or self._models > MOST_MODELS:
+            raise ConfigurationError(
+                f'{scope.get("name")}: there are too many models; does one include itself?'
             )
+        copy = Element(scope.tag, scope.attrib)
+        self._folders.update(dict.fromkeys(scope.findall('link'), folder))
+        for child in scope:
+            if child.tag == 'include':
+                uri = child.findtext('uri', '').strip()
+                if unquote(uri).rstrip('/').rpartition('/')[2].lower() not in WITHOUT_OBSTACLES:
+                    copy.append(self._expanded(*self._included(uri, folder), depth + 1))
+                    _override(copy[-1], child)
+            elif child.tag == 'model':
+                copy.append(self._expanded(child, folder, depth + 1))
+            else:
+                copy.append(child)
+        return copy
 
     def _included(self, uri: str, folder: Path) -> tuple[Element, Path]:
         if not uri:
@@ -155,11 +156,20 @@ def numbers(element: Element, tag: str, default: str, *counts: int) -> Array:
     except ValueError:
         values = np.zeros(0)
     if len(values) not in counts or not (np.abs(values) < 1e7).all():
-        raise ConfigurationError(
-            f'<{tag}> of {element.get("name") or element.tag} is {text[:60]!r}; give '
-            f'{counts[0]} numbers'
-        )
+        name = element.get('name') or element.tag
+        where = f'<{name}>' if tag == '.' else f'<{tag}> of {name}'
+        raise ConfigurationError(f'{where} is {text[:60]!r}; give {counts[0]} numbers')
     return values
+
+
+def _override(model: Element, include: Element) -> None:
+    """Give an included model what its include says about it."""
+    for tag in ('name', 'placement_frame'):
+        if text := include.findtext(tag, '').strip():
+            model.set(tag, text)
+    model.set('merge', include.get('merge', ''))
+    if (pose := include.find('pose')) is not None:
+        model[:] = [pose, *(one for one in model if one.tag != 'pose')]
 
 
 def _in_scope(
@@ -177,6 +187,8 @@ def _in_scope(
         unit = math.pi / 180 if options.get('degrees') in ('true', '1') else 1.0
         turn = Rotation.from_euler('xyz', unit * values[3:])
     matrix[:3, :3], matrix[:3, 3] = turn.as_matrix(), values[:3]
+    if placement := element.get('placement_frame'):
+        matrix = matrix @ np.linalg.inv(_frame(placement, element, depth + 1))
     implied = element.findtext('child', '').strip() if element.tag == 'joint' else ''
     frame = options.get('relative_to') or element.get('attached_to') or implied
     if not frame:
@@ -188,21 +200,41 @@ def _frame(name: str, scope: Element, depth: int) -> Array:
     if name in ('world', '__model__'):
         return np.eye(4)
     first, _, rest = name.partition('::')
-    named = (x for x in scope if first == (x.get('name') or x.findtext('name')))
-    found = next(named, None)
+    found = _holder(first, scope)
+    if found is not None and _is_merged(found):
+        rest = name
     if found is None or depth > MOST_DEPTH or (rest and found.tag != 'model'):
         raise ConfigurationError(f'a pose is relative to {name}, which is not found; correct it')
     own = _in_scope(found, scope, depth=depth)
     return own @ _frame(rest, found, depth + 1) if rest else own
 
 
-def _in_fuel_cache(host: str, path: str) -> list[Path]:
-    """Gazebo keeps `/1.0/OWNER/models/NAME[/VERSION/files/FILE]` under `owner/models/name/N`."""
+def _holder(name: str, scope: Element) -> Element | None:
+    """The child that is a frame of this name, or the merged model that has one."""
+    for one in scope:
+        if _is_merged(one):
+            if _holder(name, one) is not None:
+                return one
+        elif one.tag in ('model', 'link', 'joint', 'frame') and one.get('name') == name:
+            return one
+    return None
+
+
+def _is_merged(model: Element) -> bool:
+    return model.get('merge') in ('true', '1')
+
+
+def _copies_from_fuel(host: str, path: str, roots: list[Path]) -> list[Path]:
+    """Gazebo keeps `/1.0/OWNER/models/NAME[/VERSION/files/FILE]` under `owner/models/name/N`.
+    A model that was downloaded by hand is the folder NAME in one of the roots."""
     _, owner, _, name, *rest = (*path.strip('/').split('/'), '', '', '')
     cache = Path(os.environ.get('GZ_FUEL_CACHE_PATH') or Path.home() / '.gz' / 'fuel')
     names = dict.fromkeys((name.lower(), name.lower().replace(' ', '%20')))
     versions = [
-        x for one in names for x in (cache / host / owner.lower() / 'models' / one).glob('[0-9]*')
+        version
+        for folder in (cache, Path.home() / '.ignition' / 'fuel')
+        for one in names
+        for version in (folder / host / owner.lower() / 'models' / one).glob('[0-9]*')
     ]
     newest = sorted(versions, key=lambda one: (len(one.name), one.name), reverse=True)
-    return [one.joinpath(*rest[2:]) for one in newest]
+    return [one.joinpath(*rest[2:]) for one in (*newest, *(x / name for x in roots if name))]

@@ -20,7 +20,9 @@ from scipy import ndimage
 from scipy.spatial import ConvexHull, QhullError
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.floor import BODY_M
 from muster.runtime.files.occupancy import FREE, MAX_CELLS, OCCUPIED, UNKNOWN, Cells, encode_map
+from muster.runtime.files.world_file import Place
 from muster.sites.assembly import empty_world
 from muster.sites.derivation import derive_roadmap
 from muster.sites.draft import Draft
@@ -35,27 +37,36 @@ MARGIN_M = 2.0
 """[m] of floor around the obstacles of a world that no walls enclose."""
 ENCLOSED_SHARE = 0.25
 """Of the obstacles' extent, from which an enclosed area is the inside of a building."""
+ROOM_M2 = 4.0
+"""[m^2] from which an enclosed area is reported. Smaller ones are mostly hollow furniture."""
 ROUND = ('sphere', 'ellipsoid', 'cylinder', 'capsule', 'cone')
 SIDES = 24
 
 
 def read_sdf(document: Element, path: Path, options: ImportOptions) -> Site:
-    """The site of the first world in a file, with a roadmap through its largest free area."""
+    """The site of the first world in a file, with a roadmap through one free area."""
     element = document.find('world')
     if element is None:
         raise ConfigurationError('holds no <world>; give the world that includes this model')
     sdf, draft = SdfWorld(element, path), Draft(path.stem)
     polygons, unread, mesh_of = list[Array](), defaultdict(set), cache(_mesh)
+    whole = set[str]()
     for one in sdf.collisions():
         if one.geometry.tag == 'mesh':
             sdf.sources.append(file := sdf.find(one.geometry.findtext('uri', ''), one.folder))
             corners = mesh_of(file) * numbers(one.geometry, 'scale', '1 1 1')
             polygons += _in_band(corners @ one.pose[:3, :3].T + one.pose[:3, 3])
+            if one.geometry.find('submesh') is not None:
+                whole.add(one.model)
+        elif one.geometry.tag == 'polyline':
+            polygons += _in_band(_sides(one.geometry) @ one.pose[:3, :3].T + one.pose[:3, 3])
         elif one.geometry.tag in ('box', *ROUND):
             polygons += _footprint(one)
         elif one.geometry.tag not in ('plane', 'empty'):
             unread[one.geometry.tag].add(one.model)
     draft.left_out += [f'<{tag}> shapes of {listed(sorted(x))}' for tag, x in unread.items()]
+    if whole:
+        draft.left_out.append(f'<submesh> of {listed(sorted(whole))}: the whole mesh is used')
     draft.skip(len(element.findall('actor')), 'actors')
     draft.skip(len(element.findall('population')), 'populations of models')
     if not polygons:
@@ -63,14 +74,19 @@ def read_sdf(document: Element, path: Path, options: ImportOptions) -> Site:
             f'has no collision shape between {LOW_M} m and {HIGH_M} m above z = 0, so the extent '
             'of its floor is unknown; add walls, or move its floor to z = 0'
         )
-    cells, origin = _cells(polygons)
+    cells, origin = _cells(polygons, options.inside, draft.left_out)
     draft.maps.append(encode_map(cells, CELL_M, (*origin, 0.0)))
-    world = derive_roadmap(empty_world(draft), draft.left_out)
+    world = empty_world(draft)
+    if options.inside:
+        x, y = options.inside
+        world = world.model_copy(update={'places': {'inside': Place(x=x, y=y)}})
+    world = derive_roadmap(world, draft.left_out)
     if not world.lanes:
         raise ConfigurationError('has no free area in which a robot can walk; check its scale')
     notes = (
         f'all shapes from z = {LOW_M} m to {HIGH_M} m are obstacles, also doors and robots',
         'the roadmap is derived from the free space; rename places as needed',
+        'the roadmap covers one connected area; --inside X Y chooses another',
     )
     return Site(world, FORMAT, tuple(draft.left_out), notes, tuple(dict.fromkeys(sdf.sources)))
 
@@ -93,6 +109,18 @@ def _mesh(path: Path) -> Array:
     if not triangles.size or not np.isfinite(triangles).all():
         raise ConfigurationError(f'{path} holds no usable triangles; export it again')
     return triangles
+
+
+def _sides(polyline: Element) -> Array:
+    """(triangles, 3, 3) the sides of an extruded outline, which is closed."""
+    (height,) = numbers(polyline, 'height', '1')
+    points = [numbers(one, '.', '0 0') for one in polyline.findall('point')]
+    triangles = [
+        [(*a, 0.0), corner, (*b, height)]
+        for a, b in itertools.pairwise(points + points[:1])
+        for corner in ((*b, 0.0), (*a, height))
+    ]
+    return np.array(triangles).reshape(-1, 3, 3)
 
 
 def _footprint(collision: Collision) -> list[Array]:
@@ -134,7 +162,9 @@ def _in_band(triangles: Array) -> Iterator[Array]:
         yield np.array(corners)[:, :2]
 
 
-def _cells(polygons: list[Array]) -> tuple[Cells, tuple[float, float]]:
+def _cells(
+    polygons: list[Array], inside: tuple[float, float] | None, left_out: list[str]
+) -> tuple[Cells, tuple[float, float]]:
     """The map, and the position of its lower left corner. Only one area of it is free."""
     corners = np.vstack(polygons)
     origin = np.floor(corners.min(axis=0) - MARGIN_M)
@@ -156,6 +186,26 @@ def _cells(polygons: list[Array]) -> tuple[Cells, tuple[float, float]]:
     sizes, outside = np.bincount(areas.ravel()), areas[0, 0]
     sizes[[0, outside]] = 0
     is_building = sizes.max() * CELL_M**2 >= ENCLOSED_SHARE * np.ptp(corners, axis=0).prod() > 0
-    cells = np.where(areas == (sizes.argmax() if is_building else outside), FREE, UNKNOWN)
+    chosen = sizes.argmax() if is_building else outside
+    if inside:
+        column, row = (np.array(inside) - origin) / CELL_M
+        chosen = areas[int(row), int(column)] if 0 <= row < rows and 0 <= column < columns else 0
+        if not chosen:
+            raise ConfigurationError(
+                f'--inside {inside[0]:g} {inside[1]:g} is in an obstacle or beyond the world; '
+                'give a point on free floor'
+            )
+    sizes[chosen] = 0
+    clearance = ndimage.distance_transform_cdt(~is_solid)
+    sizes *= np.bincount(areas[clearance > BODY_M / CELL_M + 2], minlength=len(sizes)) > 0
+    if len(rooms := sizes[sizes * CELL_M**2 >= ROOM_M2]):
+        row, column = divmod((clearance * (areas == sizes.argmax())).argmax(), columns)
+        x, y = origin + CELL_M * np.array([column, row])
+        left_out.append(
+            f'areas that walls or closed doors enclose ({len(rooms)}, '
+            f'{rooms.sum() * CELL_M**2:.0f} square metres); for the largest, pass '
+            f'--inside {x:.1f} {y:.1f}'
+        )
+    cells = np.where(areas == chosen, FREE, UNKNOWN)
     cells[is_solid] = OCCUPIED
     return cells.astype(np.uint8), (float(origin[0]), float(origin[1]))
