@@ -245,3 +245,39 @@ def test_check_names_what_is_wrong_with_a_model_and_its_team(walker, tmp_path, c
         assert any(words in one.message for one in check_file(path).findings)
     with pytest.raises(ConfigurationError):
         read_setup(str(team), None, 0, 8.0)
+
+
+def test_xacro_finds_a_package_beside_its_own_or_names_it(tmp_path):
+    for name, file, text in (('stick', 'a.xacro', STICK), ('stick_parts', 'part.xacro', PART)):
+        (tmp_path / name).mkdir()
+        (tmp_path / name / file).write_text(text)
+        (tmp_path / name / 'package.xml').write_text(f'<package><name>{name}</name></package>')
+    assert len(movable_joints(Urdf('stick/a.xacro', tmp_path).read())) == 2
+    (tmp_path / 'stick_parts' / 'package.xml').unlink()
+    with pytest.raises(ConfigurationError, match='--package stick_parts=FOLDER'):
+        Urdf('stick/a.xacro', tmp_path).read()
+
+
+def test_a_description_may_have_dashes_in_a_comment(tmp_path):
+    (tmp_path / 'a.urdf').write_text('<robot><!---- legs ----><link name="a"/></robot>')
+    assert len(Urdf('a.urdf', tmp_path).read()) == 1
+
+
+def test_only_the_joints_of_a_gait_need_a_torque_limit(walker, tmp_path):
+    robot = Xml.parse(walker.with_suffix('.urdf'))
+    model = walker.with_name('without_torque.yaml')
+    model.write_text(walker.read_text().replace('walker.urdf', str(tmp_path / 'a.urdf')))
+
+    def findings_without_torque(name):
+        joint = robot.find(f'joint[@name="{name}"]')
+        joint.set('type', 'revolute')
+        joint.find('limit').set('effort', '0')
+        robot.write(tmp_path / 'a.urdf')
+        return check_file(model).findings
+
+    assert not findings_without_torque('left_wrist_roll_joint')
+    starts = (RobotStart('a', (0, 0, 0), model=str(model)),)
+    with closing(World(Setup(open_floor(), starts))) as world:
+        assert world.robots.effort_limit.all()
+    (finding,) = findings_without_torque('left_knee_joint')
+    assert 'left_knee_joint of the gait has no torque' in finding.message

@@ -18,6 +18,8 @@ Array = NDArray[np.float64]
 
 BASE = -1
 """Bullet's number for the link that everything hangs on."""
+HOLDING_TORQUE = 100.0
+"""[N m] of a joint whose description states no limit, as is common for fingers."""
 
 
 @dataclass(frozen=True)
@@ -59,9 +61,10 @@ class Skeleton:
             for link in (BASE, *links.values())
         }
         left, right = (links[foot] for foot in model.feet)
+        efforts = (infos[joint][10] for joint in order)
         return cls(
             joints=tuple(order),
-            effort_limit=tuple(infos[joint][10] for joint in order),
+            effort_limit=tuple(one if one > 0.0 else HOLDING_TORQUE for one in efforts),
             feet=(left, right),
             torso=links.get(model.file.hands.link, BASE),
             link_names={BASE: 'base', **{link: name for name, link in links.items()}},

@@ -45,6 +45,10 @@ def model_mistakes(model: ModelFile, folder: Path) -> Iterator[str]:
         return
     yield from (f'urdf: {problem}' for problem in description_problems(robot))
     yield from _unknown_names(model, robot, gait)
+    listed = {one.name for one in gait.joints} if gait else set()
+    for name, joint in movable_joints(robot).items():
+        if name in listed and not _number(joint.find('limit'), 'effort') > 0.0:
+            yield f'urdf: the joint {name} of the gait has no torque; give it `<limit effort=...>`'
 
 
 def description_problems(robot: Xml.Element) -> Iterator[str]:
@@ -58,8 +62,8 @@ def description_problems(robot: Xml.Element) -> Iterator[str]:
     for name, joint in movable_joints(robot).items():
         if joint.get('type') not in SIMULATED_JOINTS:
             yield f'the joint {name} is {joint.get("type")}; make it revolute, prismatic or fixed'
-        elif not _number(joint.find('limit'), 'effort') > 0.0:
-            yield f'the joint {name} has no torque; give it `<limit effort=...>`, or make it fixed'
+        elif joint.find('limit') is None and joint.get('type') != 'continuous':
+            yield f'the joint {name} has no limits; give it `<limit>`, or make it fixed'
     if not any(_number(one, 'value') > 0.0 for one in robot.findall('link/inertial/mass')):
         yield 'no link has a mass; give the links `<inertial>`'
     if not movable_joints(robot):

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -20,6 +21,7 @@ from defusedxml.ElementTree import fromstring
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.robots.assets import Asset
+from muster.runtime.files.robots.xml_file import with_blank_comments
 
 ROS_PACKAGE = 'package://'
 XACRO_S = 60.0
@@ -50,7 +52,7 @@ class Urdf:
         can be found named by their absolute paths. Raises ConfigurationError."""
         path = self.locate().absolute()
         try:
-            data = path.read_bytes()
+            data = with_blank_comments(path.read_bytes())
         except OSError as error:
             raise ConfigurationError(f'{path} cannot be read: {error.strerror}') from error
         if path.suffix == '.xacro' or b'<xacro:' in data:
@@ -89,21 +91,15 @@ class Urdf:
         for folder in (*installed, *sources, *around):
             if os.path.isfile(folder / inside):  # noqa: PTH113 (raises for a name that is too long)
                 return folder / inside
+        if folder := _packages_beside(near).get(package):
+            return folder / inside
         raise ConfigurationError(
             f'{url} is in no known package; source its workspace, or name its folder in `packages`'
         )
 
     def _packages(self, near: Path) -> dict[str, Path]:
         """Those that are named, and the one that holds a folder."""
-        manifests = (one / 'package.xml' for one in (near, *near.parents))
-        found = {}
-        if manifest := next((one for one in manifests if one.is_file()), None):
-            try:
-                name = fromstring(manifest.read_bytes()).findtext('name', '').strip()
-                found[name] = manifest.parent
-            except (OSError, Xml.ParseError, ValueError):
-                pass  # It is no ROS package.
-        return found | dict(self.packages)
+        return _own_package(near) | dict(self.packages)
 
     def _expanded(self, path: Path) -> bytes:
         """xacro finds packages only by the ament index, so it gets one for those in `packages`."""
@@ -112,7 +108,8 @@ class Urdf:
         with tempfile.TemporaryDirectory(prefix='muster_xacro_') as prefix:
             index = Path(prefix, 'share', 'ament_index', 'resource_index', 'packages')
             index.mkdir(parents=True)
-            for name, folder in self._packages(path.parent).items():
+            packages = _packages_beside(path.parent) | self._packages(path.parent)
+            for name, folder in packages.items():
                 if name.replace('-', '_').isidentifier():
                     (index / name).touch()
                     Path(prefix, 'share', name).symlink_to(folder.absolute())
@@ -126,16 +123,56 @@ class Urdf:
                 )
             except subprocess.TimeoutExpired as error:
                 raise ConfigurationError(f'{path}: xacro does not end; correct it') from error
-            expanded = done.stdout
+            text = done.stderr if done.returncode else done.stdout
             for link in Path(prefix, 'share').iterdir():  # `$(find ...)` has put them into paths
-                expanded = expanded.replace(bytes(link) + b'/', bytes(link.resolve()) + b'/')
+                text = text.replace(bytes(link) + b'/', bytes(link.resolve()) + b'/')
         if done.returncode:
-            said = ' '.join(done.stderr.decode(errors='replace').split())[-300:]
-            raise ConfigurationError(
-                f'{path}: xacro fails: {said}; give its arguments in `xacro_args`, and the '
-                'folders of its packages in `packages`'
-            )
-        return expanded
+            raise ConfigurationError(f'{path}: {_xacro_problem(text.decode(errors="replace"))}')
+        return text
+
+
+def _own_package(near: Path) -> dict[str, Path]:
+    """The ROS package that holds a folder, if any."""
+    near = Path(os.path.normpath(near))
+    return next(filter(None, map(_package_in, (near, *near.parents))), {})
+
+
+def _packages_beside(near: Path) -> dict[str, Path]:
+    """Those next to the package that holds a folder, unless they are installed. Makers often
+    spread a description over several packages of one repository."""
+    return {
+        name: folder
+        for own in _own_package(near).values()
+        for sibling in sorted(own.parent.glob('*'))
+        for name, folder in _package_in(sibling).items()
+        if not any(Path(x, 'share', name).is_dir() for x in _paths('AMENT_PREFIX_PATH'))
+    }
+
+
+def _package_in(folder: Path) -> dict[str, Path]:
+    try:
+        manifest = fromstring((folder / 'package.xml').read_bytes())
+    except (OSError, Xml.ParseError, ValueError, LookupError):
+        return {}
+    return {manifest.findtext('name', '').strip(): folder}
+
+
+def _xacro_problem(said: str) -> str:
+    """The cause and the remedy, from the error output of xacro."""
+    if match := re.search(r"package '([^']+)' not found", said):
+        return (
+            f'xacro needs the package {match[1]}; source its workspace, or name its folder in '
+            f'`packages` (for a draft: --package {match[1]}=FOLDER)'
+        )
+    if match := re.search(r'Undefined substitution argument (\S+)', said):
+        return (
+            f'xacro needs the argument {match[1]}; give it in `xacro_args` (for a draft: '
+            f'--xacro-arg {match[1]}=VALUE)'
+        )
+    # Warnings come before the cause, and the chain of includes and macros after it.
+    lines = (x for x in said.splitlines() if not x.startswith(('included from', 'instantiated')))
+    cause = ' '.join(' '.join(lines).split())[-600:]
+    return f'xacro fails: {cause}; correct the description, its `xacro_args` or its `packages`'
 
 
 def end_of(joint: Xml.Element, which: str) -> str:
