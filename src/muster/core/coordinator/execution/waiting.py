@@ -134,6 +134,8 @@ class Waiting:
         if wait is not None or stalled_s < STUCK_S:
             return wait
         if self.request is not None and self.request.path is not None:
+            if self.request.load is not None and not self.request.load.leads:
+                return Wait(WaitKind.PARTNER)  # It follows, and the one that leads knows why.
             is_in_lift = self._config.floor and self._config.floor.is_lift_zone(self.request.zone)
             return Wait(WaitKind.LIFT if is_in_lift else WaitKind.OBSTACLE)
         return Wait(WaitKind.SKILL, running.spec.kind)
