@@ -221,9 +221,6 @@ class FloorGuard:
         if self.load.is_towed and not self._is_recalled:
             is_idle = False  # Its floor is the track of its leader, which it could not find again.
         must_narrow |= self.load.is_turning
-        if may_ask and self._held_until > now and not self.load.is_towed:
-            # The robot that it waits for may need the floor that its skill has turned away from.
-            must_narrow |= not all(geometry.is_within(x, path, held.room_m) for x in held.line[1:])
         if view.is_fallen:
             held.lie(here)
         elif (is_idle or must_narrow) and now - self._walked_at > STOPS_S:

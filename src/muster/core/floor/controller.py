@@ -63,6 +63,8 @@ CHECK_S = 2.0
 """[s] between checks whether a robot that is led could steer by itself again."""
 OWN_GRANT_S = 0.25
 """[s] between two grants along one skill's path."""
+GIVES_WAY_S = 4.0
+"""[s] without a grant for such a skill, after it had to return its floor to end a deadlock."""
 NEAR_M = 2 * TRACK_M
 """[m] from a spot within which a body may count as being there."""
 RECALL_CM = 10
@@ -666,6 +668,10 @@ class TrafficController:
         if not (walker.path and walker.request.needs_floor) or now < walker.plans_at:
             return None
         walker.plans_at, graph, held = now + OWN_GRANT_S, self._graph, walker.request.held
+        if walker.is_deadlocked and len(held.line) > 1 and walker.pair is None:
+            # Others' plans expect it to pass along this floor, which its skill does not do.
+            walker.is_recalled, walker.plans_at = True, now + GIVES_WAY_S
+            return None
         _, anchor = geometry.nearest(walker.path[0], graph.line(held))
         is_inside = abs(anchor - walker.path[0]) <= held.room_m - TRACK_M
         narrow = walker.path if is_inside else [anchor, *walker.path[1:]]

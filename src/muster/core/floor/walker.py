@@ -66,6 +66,8 @@ class Walker:
     is_disputed: bool = False
     """Its first pose is not accepted, so its request still says where the ledger has it."""
     is_recalled: bool = False
+    is_deadlocked: bool = False
+    """It has stood for a while in a circle of robots that wait for each other."""
     is_stuck: bool = False
     """The monitor of progress does not expect it to get on soon."""
 

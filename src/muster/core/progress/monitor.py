@@ -10,6 +10,7 @@ that.
 
 from __future__ import annotations
 
+import itertools
 import math
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
@@ -150,6 +151,8 @@ class ProgressMonitor:
         for name, one in walkers.items():
             is_held = name in self._immobile or name in self._barred
             one.is_stuck = is_held or self._stall(name).seconds >= JAM_S
+            standing = itertools.takewhile(lambda x: self.has_stood(x.name), self._chain(one))
+            one.is_deadlocked = self.has_stood(name) and any(x.waits_for == name for x in standing)
         behind = (x.wait.blocked_by for x in self._immobile.values() if x.wait and _is_behind(x))
         for name in (*self._barred.values(), *behind):
             if name in self._immobile and self._immobile[name].seconds >= BLOCKS_S:
