@@ -175,8 +175,8 @@ class FloorGuard:
         command = steer(here, line, min(view.top_speed, load.speed), onward)
         is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1
         obstacle = self._obstacles.while_led(view, line, is_pressing, now)
-        if obstacle is not None:
-            held.shrink(here)
+        if obstacle is not None or (self._obstacles.skill_steers and not load.is_stated):
+            held.shrink(here)  # Otherwise every later route would begin through the obstacle.
         if obstacle is not None or self._obstacles.is_blocked:
             command = STANDING
         return replace(step, command=command, obstacle=obstacle)
