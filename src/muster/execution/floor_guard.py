@@ -267,7 +267,9 @@ class FloorGuard:
             return step
         if grant is None:
             return step.waiting(Wait(WaitKind.LEADER))
-        return step.waiting(Wait(WaitKind.FLOOR, grant.waits_for)) if grant.waits_for else step
+        if grant.waits_for:
+            return step.waiting(Wait(WaitKind.FLOOR, grant.waits_for))
+        return step.waiting(Wait(WaitKind.OBSTACLE)) if self._obstacles.skill_steers else step
 
     def _cannot_follow(self, own_zone: str) -> bool:
         """Whether the floor enters a zone that the body queues for, or an area that has begun. The
