@@ -267,9 +267,9 @@ class FloorGuard:
             return step
         if grant is None:
             return step.waiting(Wait(WaitKind.LEADER))
-        if grant.waits_for:
-            return step.waiting(Wait(WaitKind.FLOOR, grant.waits_for))
-        return step.waiting(Wait(WaitKind.OBSTACLE)) if self._obstacles.skill_steers else step
+        if self._obstacles.is_on(path, view):  # More floor would not get it past.
+            return step.waiting(Wait(WaitKind.OBSTACLE))
+        return step.waiting(Wait(WaitKind.FLOOR, grant.waits_for)) if grant.waits_for else step
 
     def _cannot_follow(self, own_zone: str) -> bool:
         """Whether the floor enters a zone that the body queues for, or an area that has begun. The

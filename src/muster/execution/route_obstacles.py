@@ -90,6 +90,14 @@ class RouteObstacles:
             return Pose2D(thing.real, thing.imag, 0.0, view.pose.level)
         return None
 
+    def is_on(self, path: Sequence[complex], view: BodyView) -> bool:
+        """Whether a thing that has stopped the body is still sensed, just ahead on a path."""
+        return bool(path and self._seen) and any(
+            geometry.to_line(at, geometry.prefix(path, PASSED_M)) < BESIDE_M
+            for at in _sensed(view)
+            if _coarse(at) in self._seen
+        )
+
     def points(
         self, view: BodyView, is_led: bool, goal: complex | None, now: float
     ) -> Strip | None:

@@ -16,7 +16,7 @@ from collections.abc import Callable
 from muster.core.coordinator.base.running import Errand, Running
 from muster.core.ledger.state import Reservation
 
-BARRED = 'a robot that cannot move bars its way'
+BARRED = 'an obstacle or a robot that cannot move bars its way'
 UNCONFIRMED = 'it waits for a confirmation'
 NEEDS_HELP = 'it waits for help'
 OVERRUNS = 'its work takes far longer than estimated'
