@@ -83,7 +83,7 @@ class Gate:
         walks = speed > 0.0
         ahead = _projected(here, step.command, max(LOOKS_S, LOOKS_M / max(speed, 1e-9)))
         zone, metres = self._zones.at(here), 0.0
-        if walks and not zone and self._is_leaving(here, ahead, word.zone):
+        if (walks or step.path) and not zone and self._is_leaving(here, ahead, word.zone):
             zone = word.zone
         is_inside = bool(zone)
         if not is_inside and not (walks or step.path):

@@ -213,6 +213,9 @@ class Dispatcher:
 
     def _plan(self, walker: Walker) -> None:
         planner, walker.plans_at, walker.is_beside = self._planner, self._now + RETRY_S, False
+        if walker.pair is not None and planner.must_swap(walker.pair):
+            walker.pair.has_no_route = True
+            return
         rest = planner.rest_query(walker)
         goals = walker.goals[:MOST_STAGES]
         open_floor = [planner.to(goal, rest) for goal in goals]

@@ -12,8 +12,9 @@ from functools import partial
 
 import numpy as np
 
+from muster.core.floor.carrying.pair import Pair
 from muster.core.floor.config import WIDE_M
-from muster.core.floor.geometry import Floats
+from muster.core.floor.geometry import Floats, segments
 from muster.core.floor.graph import BARRED_M, NEVER_S, ON_LANE_S, FloorGraph
 from muster.core.floor.kernels.arrays import MOST_STAGES
 from muster.core.floor.planning.arc_costs import ArcCosts, Costs
@@ -108,7 +109,7 @@ class Planner:
             (last.b - last.a) / abs(last.b - last.a) if last.a != last.b else 0,
             request.speed,
             self.arc_costs(walker, request.zone, obstacles),
-            partial(rules.links, request),
+            partial(self._links, walker),
             graph.rest_s,
             graph.to_rest_s,
             ON_LANE_S,
@@ -119,6 +120,23 @@ class Planner:
             train=last.train and last.train.to(last.b),
             load_half_m=walker.pair.half_m if walker.pair else 0.0,
         )
+
+    def _links(self, walker: Walker, point: complex, is_start: bool) -> Sequence[int]:
+        """The spots that a robot may join to a point, and its follower too."""
+        spots = self.costs.rules(walker.request).links(walker.request, point, is_start)
+        if walker.pair is None or walker.pair.follower.request.rules == walker.request.rules:
+            return spots
+        behind, order = walker.pair.follower.request, 1 if is_start else -1
+        allows = partial(self.costs.rules(behind).allows, behind)
+        return [spot for spot in spots if allows(*(point, self.graph.spots[spot])[::order])]
+
+    def must_swap(self, pair: Pair) -> bool:
+        """Whether only the leader of a pair may use the floor between the two."""
+        follower_may, leader_may = (
+            all(self.costs.rules(one).allows(one, *leg) for leg in segments(pair.track))
+            for one in (pair.follower.request, pair.leader.request)
+        )
+        return leader_may and not follower_may
 
     def start_time(self, last: Step) -> float:
         """When a plan can go on after one of its steps."""
