@@ -8,7 +8,7 @@ import json
 import pytest
 from tests.virtual_hall import write_hall
 
-from muster.core.types import TaskState
+from muster.core.types import Outcome, TaskState
 from muster.core.waits import WaitKind
 from muster.execution.skills import SkillStep
 from muster.testing import VirtualTeam
@@ -308,6 +308,28 @@ def test_a_task_that_waits_for_an_operator_raises_an_alert_whose_remedy_frees_it
         team.client.apply_remedy(button)
         assert task.wait(40).state is TaskState.DONE
         assert not alerts(team)
+
+
+class SeesNothing:
+    def __init__(self, spec, world):
+        pass
+
+    def step(self, body):
+        return SkillStep(outcome=Outcome.ROBOT_FAILED, detail='no picture')
+
+
+@pytest.mark.parametrize('squads', ['aaa', 'aab'])
+def test_a_task_on_which_every_robot_fails_raises_one_alert_until_it_ends(tmp_path, squads):
+    with rooms(tmp_path, squads, skills={'ask': SeesNothing}) as team:
+        task = team.client.submit('ask', ['west'])
+        team.run(30)
+        (alert,) = team.client.alerts()
+        assert alert.code == 'task_keeps_failing' and 'no picture' in alert.text
+        (remedy,) = alert.remedies
+        assert (remedy.operation, remedy.arguments) == ('cancel', {'task_id': task.id})
+        task.cancel()
+        team.run(5)
+        assert not team.client.alerts()
 
 
 class Hangs:

@@ -341,10 +341,11 @@ class Coordinator:
     def with_progress(self, report: FloorReport) -> FloorReport:
         """Add to a report what the monitor of progress is to know."""
         stall = self._performer.waiting.stall(report.can_make_room, report.sent_at)
-        if stall is None and not self.obstructions.all:
+        failing = self._performer.waiting.failures.reported(report.sent_at)
+        if stall is None and failing is None and not self.obstructions.all:
             return report
         known = tuple(one.robot for one in self.obstructions.all)
-        return msgspec.structs.replace(report, stall=stall, obstructions=known)
+        return msgspec.structs.replace(report, stall=stall, obstructions=known, failing=failing)
 
     @property
     def own_roadmap(self) -> Roadmap:

@@ -18,7 +18,7 @@ from muster.core.floor.messages import Immobility
 from muster.core.floor.walker import Walker
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
-from muster.core.progress.alerts import CODES, RobotAlerts, about_barrier, merged
+from muster.core.progress.alerts import CODES, RobotAlerts, about_barrier, about_failures, merged
 from muster.core.progress.monitor import ProgressMonitor
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, RobotId, TaskId
@@ -57,6 +57,9 @@ class ProgressService:
             return []
         lines = self._robot_alerts.lines(monitor.findings, walkers, config.roadmap, now.steady)
         lines += map(about_barrier, monitor.barriers.known)
+        if failing := monitor.failing():
+            open_ids = {task.id for task in ledger.open_tasks()}
+            lines += about_failures({k: x for k, x in failing.items() if x.task_id in open_ids})
         robots = Robots(
             idle={name for name, one in walkers.items() if one.can_make_room},
             hindered={x.walker.name: x.stall.cause for x in monitor.findings if x.stall.cause},

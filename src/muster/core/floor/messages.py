@@ -264,6 +264,13 @@ class Obstruction(msgspec.Struct, frozen=True, array_like=True):
         return [(one.line, one.room_m) for one in self.floor]
 
 
+class FailingTask(msgspec.Struct, frozen=True, array_like=True):
+    """A task on which a robot has failed several times without using a retry."""
+
+    task_id: TaskId
+    detail: str
+
+
 class FloorReport(msgspec.Struct, frozen=True, array_like=True):
     """From a robot to the traffic controller."""
 
@@ -284,6 +291,7 @@ class FloorReport(msgspec.Struct, frozen=True, array_like=True):
     stall: Stall | None = None
     obstructions: Annotated[tuple[RobotId, ...], msgspec.Meta(max_length=MOST_OBSTRUCTIONS)] = ()
     """Those of its last grant, for a new leader."""
+    failing: FailingTask | None = None
 
 
 class FloorGrant(msgspec.Struct, frozen=True, array_like=True):

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from muster.core.floor.messages import Immobility
+from muster.core.floor.messages import FailingTask, Immobility
 from muster.core.floor.walker import Walker
 from muster.core.progress.barriers import Barrier
 from muster.core.progress.monitor import NEEDS_A_PERSON, STUCK_S, Finding
@@ -21,7 +21,9 @@ from muster.core.waits import Wait, WaitKind
 UNHEARD_S = 10.0
 """[s] that a robot gets for its first report."""
 MOST_NAMED = 8
+KEEPS_FAILING = 'task_keeps_failing'
 CODES = (
+    KEEPS_FAILING,
     'floor_blocked',
     'robot_down',
     'robot_stuck',
@@ -130,6 +132,18 @@ def about_barrier(barrier: Barrier) -> Line:
     advice = _AFTER_WAITS[barrier.wait.kind]
     why = f' ({barrier.wait.detail})' if barrier.wait.detail else ''
     return Line('floor_blocked', f'{barrier.obstruction.robot} blocks the way{why}; {advice}')
+
+
+def about_failures(failing: Mapping[RobotId, FailingTask]) -> Iterator[Line]:
+    """One line for each task that robots keep failing."""
+    for task_id in sorted({one.task_id for one in failing.values()}):
+        robots = sorted(name for name, one in failing.items() if one.task_id == task_id)
+        text = (
+            f'{task_id} keeps failing on {", ".join(robots[:MOST_NAMED])}: '
+            f'{failing[robots[0]].detail}; remove the cause, or cancel the task'
+        )
+        cancel = Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id})
+        yield Line(KEEPS_FAILING, text, (cancel,))
 
 
 def _about_positions(walkers: Mapping[RobotId, Walker], now: float) -> Iterator[Line]:

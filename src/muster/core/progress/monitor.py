@@ -25,6 +25,7 @@ from muster.core.floor.config import TRACK_M
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import (
     MOST_OBSTRUCTIONS,
+    FailingTask,
     FloorGrant,
     FloorReport,
     Immobility,
@@ -180,6 +181,10 @@ class ProgressMonitor:
             waits_for=blocker or grant.waits_for,
             obstructions=self._blocking,
         )
+
+    def failing(self) -> dict[RobotId, FailingTask]:
+        """The task on which each robot keeps failing, for those that have one."""
+        return {name: one.failing for name, one in self._reports.items() if one.failing}
 
     def is_unhindered(self, robot: RobotId) -> bool:
         """Whether a robot is heard, and can move."""

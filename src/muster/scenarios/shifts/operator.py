@@ -10,6 +10,7 @@ import re
 from collections.abc import Sequence
 from functools import partial
 
+from muster.core.progress.alerts import KEEPS_FAILING
 from muster.core.remedies import Remedy
 from muster.core.types import RobotId, Stop
 from muster.scenarios.shifts.crew import Crew
@@ -79,7 +80,8 @@ class Operator:
             areas = self._crew.areas if is_in_the_way else {*self._crew.spills}
             for area in sorted(words & areas):
                 self._crew.wipe_up(area)
-            for remedy in remedies:
+            # Cancelling a task that keeps failing would hide that it is never done.
+            for remedy in remedies if code != KEEPS_FAILING else ():
                 self._follow(remedy)
 
     def _follow(self, remedy: Remedy) -> None:

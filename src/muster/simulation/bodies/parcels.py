@@ -12,6 +12,7 @@ from collections.abc import Callable, Sequence
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import StartTask
+from muster.core.coordinator.execution.unloading import LET_GO
 from muster.core.ledger.hand_over.parts import MOST_REACH_M
 from muster.core.missions import DROP, PICK
 from muster.core.types import Pose2D, RobotId, TaskId, TaskSpec, separation
@@ -95,7 +96,8 @@ class Parcels:
         spec, work = start.spec, (start.task_id, start.spec.first_step)
         self._meant.pop(robot, None)
         self._put_down.pop(robot, None)  # what an earlier attempt dropped was not delivered
-        (self._delivering.add if spec.kind in DELIVERING else self._delivering.discard)(robot)
+        delivers = spec.kind in DELIVERING and not start.task_id.startswith(LET_GO)
+        (self._delivering.add if delivers else self._delivering.discard)(robot)
         if not (self._supplied and spec.kind in FETCHING and spec.stops):
             return spec
         given = json.loads(spec.parameters or '{}')

@@ -244,6 +244,8 @@ class Performer:
         if detail == RAN_LOW and self.state.charging.ran_low_again(event.task_id):
             outcome = Outcome.TASK_FAILED  # a task that outlasts every charge must not loop
         self.state.rest.ended(outcome, now)
+        if outcome is Outcome.ROBOT_FAILED:
+            self.waiting.failures.note(event.task_id, detail, now)
         if outcome is not Outcome.SUCCEEDED:
             self._unloading.ended_early(event.task_id, now)
         if running.is_alone:

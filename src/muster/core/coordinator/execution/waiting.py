@@ -15,6 +15,7 @@ from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.floor.messages import FloorGrant, FloorRequest, Immobility, Stall
 from muster.core.ledger.state import DOCK, TOOL, ZONE
+from muster.core.progress.failures import RepeatedFailures
 from muster.core.progress.headway import Headway
 from muster.core.progress.monitor import IMMOBILE_S, PERIOD_S, STUCK_S
 from muster.core.progress.obstructions import wait_for
@@ -38,6 +39,7 @@ class Waiting:
         self.of_body: Wait | None = None
         self.request: FloorRequest | None = None
         """Both are from the body's newest report."""
+        self.failures = RepeatedFailures()
         self._config, self._replica, self._state = config, replica, state
         self._departure = departure
         self._headway = Headway()
