@@ -285,8 +285,10 @@ class ShiftReferee:
         free = roadmap.under(RouteConditions(known.closed | lanes, rules=known.rules))
         docks = [roadmap.places[one] for one in coordinator.config.docks]
         way = [body.pose, *filter(None, map(roadmap.pose_of, spec.stops))]
+        # A robot beside a closed lane may still join it, in order to leave along it.
+        joins = free.route(way[0], way[1])[:1] if len(way) > 1 else ()
         return (
-            all(separation(at, one) > AROUND_M for at in way for one in stuck)
+            all(separation(at, one) > AROUND_M for at in (*way, *joins) for one in stuck)
             and all(math.isfinite(free.distance(*leg)) for leg in itertools.pairwise(way))
             and any(math.isfinite(free.distance(way[-1], dock)) for dock in docks)
         )
