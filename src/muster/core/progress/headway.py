@@ -19,6 +19,8 @@ STRIDE_M = 1.0
 MOST_VISITS = 2
 """Visits of one cell that count as progress, so that a body may walk back out of a dead end."""
 MOST_CELLS = 4096
+STANDS_M = 0.3
+"""[m] within which a body has not moved between two aims."""
 
 
 class Headway:
@@ -31,6 +33,9 @@ class Headway:
         self.aimed_at = math.inf
         """When it turned to its present aim."""
         self._aim: object = None
+        self._aims_here: set[object] = set()
+        """Those that it has had since it came to stand where it does."""
+        self._stands_at = Pose2D(0.0, 0.0)
         self._best = 0.0
         self._sampled_at = Pose2D(0.0, 0.0)
         self._visits: Counter[tuple[int, int, str]] = Counter()
@@ -40,10 +45,16 @@ class Headway:
 
         Parameters
         ----------
-        aim : identifies the attempt and its next goal. Another one counts as progress.
+        aim : identifies the attempt and its next goal. Another one counts as progress, unless the
+            body has had it before and has not moved since.
         share : [0..1] of the work on the spot that is done; 0 while the body is on its way.
         """
-        if aim != self._aim or self.since == math.inf:
+        if self.since == math.inf or not separation(self._stands_at, pose) < STANDS_M:
+            self._aims_here, self._stands_at = {self._aim}, pose
+        if aim not in self._aims_here or self.since == math.inf:
+            if len(self._aims_here) >= MOST_CELLS:
+                self._aims_here.clear()
+            self._aims_here.add(aim)
             self._aim, self._best, self._sampled_at = aim, share, pose
             self.since = self.aimed_at = now
             self._visits.clear()

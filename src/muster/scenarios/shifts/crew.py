@@ -20,6 +20,7 @@ from muster.scenarios.play.rehearsal import Rehearsal
 from muster.scenarios.play.rehearsal_faults import middle
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.floors.rule_referee import polygon_distance
 from muster.sites.writing import world_text
 
 PATIENCE_S = 60.0
@@ -104,6 +105,10 @@ class Crew:
             self._run.bites['vehicles unloaded by hand'] += 1
             self._run.fleet.vehicles[vehicle].loads = 0
 
+    def _is_forbidden(self, at: Pose2D) -> bool:
+        areas = (polygon for level, polygon in self.keep_outs.values() if level == at.level)
+        return any(polygon_distance(complex(at.x, at.y), one) == 0.0 for one in areas)
+
     def tow_home(self, vehicle: RobotId) -> None:
         """Take an idle vehicle to the free place nearest its home, and tell the team."""
         run, section = self._run, self._stage.team.vda5050
@@ -115,7 +120,7 @@ class Crew:
             name: at
             for name in self._stage.world.places
             for at in (self._stage.world.pose_of(name),)
-            if _is_clear(at, bodies)
+            if _is_clear(at, bodies) and not self._is_forbidden(at)
         }
         if free and one.target is None:
             run.bites['vehicles towed'] += 1

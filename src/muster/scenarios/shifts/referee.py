@@ -40,6 +40,8 @@ UNSEEN_S = 240.0
 STRIDE_M, PASSES = 0.7, 4
 AROUND_M = 2.5
 """[m] from a robot that cannot move within which no lane counts as free."""
+FALLEN_M = 1.8
+"""[m] from a fallen robot within which no route passes."""
 NEVER_TRUE = (
     'files_differ',
     'other_constants',
@@ -288,7 +290,8 @@ class ShiftReferee:
         # A robot beside a closed lane may still join it, in order to leave along it.
         joins = free.route(way[0], way[1])[:1] if len(way) > 1 else ()
         return (
-            all(separation(at, one) > AROUND_M for at in (*way, *joins) for one in stuck)
+            all(separation(at, one) > AROUND_M for at in way for one in stuck)
+            and all(separation(at, one) > FALLEN_M for at in joins for one in stuck)
             and all(math.isfinite(free.distance(*leg)) for leg in itertools.pairwise(way))
             and any(math.isfinite(free.distance(way[-1], dock)) for dock in docks)
         )
