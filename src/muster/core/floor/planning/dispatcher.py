@@ -304,8 +304,8 @@ class Dispatcher:
         walker.search_share = min(2 * walker.search_share, MOST_SHARE) if is_cut else 1.0
         if steps is None:
             self._drop_if_stale(walker)
-            self._note_if_too_long(walker, query)
-            walker.waits_for = planner.likely_blocker(walker, query)
+            route = self._note_if_too_long(walker, query)
+            walker.waits_for = planner.likely_blocker(walker, query, route)
             return []
         way = steps or [Step(walker.name, query.start, query.start, room_m=query.room_m)]
         count = next((n for n, x in enumerate(steps, 1) if x.stay_s is not None), 0)
@@ -319,15 +319,19 @@ class Dispatcher:
         self._adopt(walker, query, steps)
         return None
 
-    def _note_if_too_long(self, walker: Walker, query: Query) -> None:
-        """Note that a pair which stands would have no route even if it were alone on the site."""
+    def _note_if_too_long(self, walker: Walker, query: Query) -> Sequence[Step]:
+        """Note that a pair which stands would have no route even if it were alone on the site.
+        Otherwise return that route."""
         planner, pair, plan = self._planner, walker.pair, self._table.plans[walker.name]
         if pair is not None and plan[0].a == plan[-1].b and not pair.has_no_route:
             costs = planner.arc_costs(walker, walker.request.zone)
             alone = replace(query, costs=costs, obstacles=(), movable=())
             alone = replace(alone, to_goals=[planner.to(goal, alone) for goal in query.goals])
             empty = Timetable(self._graph, self._work)
-            pair.has_no_route = planner.searches.run(empty, alone, MOST_SHARE) is None
+            route = planner.searches.run(empty, alone, MOST_SHARE)
+            pair.has_no_route = route is None
+            return route or ()
+        return ()
 
     def _drop_if_stale(self, walker: Walker) -> None:
         """Drop a plan that was made for other goals."""

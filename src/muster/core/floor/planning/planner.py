@@ -180,9 +180,11 @@ class Planner:
             ends_at_goal=walker.stays_long and is_whole,
         )
 
-    def likely_blocker(self, walker: Walker, query: Query) -> RobotId:
-        """The nearest robot that will not make room, for one whose search has failed."""
-        return _nearest(self._fixed(walker), query.start)
+    def likely_blocker(self, walker: Walker, query: Query, route: Sequence[Step]) -> RobotId:
+        """The nearest robot that will not make room, for one whose search has failed. Those on
+        the route that it would take alone count first."""
+        fixed = self._fixed(walker)
+        return _nearest(self.table.touched(route, fixed) or fixed, query.start)
 
     # Distances
 
