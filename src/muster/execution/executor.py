@@ -76,7 +76,7 @@ from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.execution.values import replace
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
-from muster.runtime.site_traffic import spots_of
+from muster.runtime.routes import Routes, adopt, roadmap_of, routes_of
 
 IDLE = SkillStep()
 STILL_M, STILL_RAD, STILL_S = 0.2, 0.5, 3.0
@@ -148,7 +148,7 @@ class SkillExecutor:
         self._piloting = piloting
         self._max_speed = math.inf if max_speed is None else max_speed
         self._fence = Fence()
-        self._gate = Gate(zones, spots or spots_of(world))
+        self._gate = Gate(zones, spots or routes_of(world).spots)
         self._access = BuildingAccess(world, zones)
         self._obstacles = ObstacleMemory()
         self._loads = LoadKeeper(world, zones)
@@ -175,7 +175,7 @@ class SkillExecutor:
     def _take_world(self, world: World) -> None:
         self.world = world
         """The version of the site that the body works on."""
-        self._limited_roadmap = world.roadmap() if world.speed_limits else None
+        self._limited_roadmap = roadmap_of(world) if world.speed_limits else None
 
     def _follow_site(self) -> None:
         """Take the coordinator's version of the site. Zones, doors and lifts wait for the end of
@@ -184,6 +184,8 @@ class SkillExecutor:
         if switch is not None and switch is not self._site:
             self._site, world = switch, switch.site.world
             assert isinstance(world, World)
+            if isinstance(switch.site.routes, Routes):
+                adopt(switch.site.routes)
             self._take_world(world)
             self._rules.take_world(world)
             self._loads.take_world(

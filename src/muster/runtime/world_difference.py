@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import cmath
 import math
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from muster.core.site.rules import lane
@@ -33,13 +33,14 @@ class Outline(NamedTuple):
 
 class _Entry(NamedTuple):
     value: object
-    outlines: tuple[Outline, ...]
+    source: object
+    """As the world has it."""
 
 
 def differences(old: World, new: World, renames: Mapping[str, str]) -> list[Difference]:
     """List all differences. What only follows from a rename is left out."""
     found = [Difference('places', was, 'renamed', f'to {name}') for was, name in renames.items()]
-    for field, name, before, after in _unequal(old, new, lambda place: renames.get(place, place)):
+    for field, name, before, after in _unequal(old, new, renames, World.model_fields):
         if before is None or after is None:
             found.append(Difference(field, name, 'removed' if after is None else 'added'))
         else:
@@ -48,28 +49,41 @@ def differences(old: World, new: World, renames: Mapping[str, str]) -> list[Diff
 
 
 def changed_floor(old: World, new: World, renames: Mapping[str, str]) -> list[Outline]:
-    """Find where a route that was planned on the old version may be wrong on the new one."""
+    """Find where a route that was planned on the old version may be wrong on the new one.
+
+    It runs between two commands to a body, so it must spend little on what has not changed.
+    """
     found: list[Outline] = []
-    for field, _, before, after in _unequal(old, new, lambda place: renames.get(place, place)):
-        if field == 'lanes':  # a new lane makes no route wrong
-            found += before.outlines if before is not None else ()
-        elif field not in NOT_ON_ROUTES:
-            found += (x for one in (before, after) if one is not None for x in one.outlines)
+    fields = (one for one in World.model_fields if one != 'lanes' and one not in NOT_ON_ROUTES)
+    for _, _, before, after in _unequal(old, new, renames, fields):
+        for world, entry in ((old, before), (new, after)):
+            found += _outlines(world, entry.source) if entry is not None else ()
     moved = {name for name in old.places if has_moved(name, old, new, renames)}
-    return found + [_along(old, ends) for ends in old.lanes if not moved.isdisjoint(ends)]
+    lanes = set(new.lanes)
+    for a, b in old.lanes:  # A new lane makes no route wrong.
+        ends = renames.get(a, a), renames.get(b, b)
+        if a in moved or b in moved or not (ends in lanes or ends[::-1] in lanes):
+            found.append(_along(old, (a, b)))
+    return found
 
 
 def has_moved(place: str, old: World, new: World, renames: Mapping[str, str]) -> bool:
     """Whether a place of the old version is elsewhere in the new one, or is gone."""
     name = renames.get(place, place)
-    return name not in new.places or new.pose_of(name) != old.pose_of(place)
+    if name not in new.places:
+        return True
+    is_edited = vars(new.places[name]) != vars(old.places[place])
+    return is_edited and new.pose_of(name) != old.pose_of(place)
 
 
 def _unequal(
-    old: World, new: World, name_of: Callable[[str], str]
+    old: World, new: World, renames: Mapping[str, str], fields: Iterable[str]
 ) -> Iterator[tuple[str, str, _Entry | None, _Entry | None]]:
-    for field in World.model_fields:
-        before, after = _entries(old, field, name_of), _entries(new, field, lambda place: place)
+    for field in fields:
+        if not renames and getattr(old, field) == getattr(new, field):
+            continue
+        before = _entries(old, field, lambda place: renames.get(place, place))
+        after = _entries(new, field, lambda place: place)
         for name in {**before, **after}:
             one, other = before.get(name), after.get(name)
             if one is None or other is None or one.value != other.value:
@@ -81,10 +95,7 @@ def _entries(world: World, field: str, name_of: Callable[[str], str]) -> dict[st
     value = getattr(world, field)
     if field in ('lanes', 'one_way'):
         order: Callable[..., tuple[str, ...]] = lane if field == 'lanes' else lambda *ends: ends
-        return {
-            ' to '.join(order(*map(name_of, ends))): _Entry(None, (_along(world, ends),))
-            for ends in value
-        }
+        return {' to '.join(order(*map(name_of, ends))): _Entry(None, ends) for ends in value}
     if isinstance(value, dict):
         named = {name_of(key) if field == 'places' else key: one for key, one in value.items()}
     elif isinstance(value, tuple) and field != 'bounds':
@@ -95,17 +106,14 @@ def _entries(world: World, field: str, name_of: Callable[[str], str]) -> dict[st
                 name = f'{first} ({len(named) + 1})'
             named[name] = one
     else:
-        return {'': _Entry(value, (Outline(),))}
-    return {
-        name: _Entry(_plain(one, name_of), tuple(_outlines(world, one)))
-        for name, one in named.items()
-    }
+        return {'': _Entry(value, None)}
+    return {name: _Entry(_plain(one, name_of), one) for name, one in named.items()}
 
 
 def _name(entry: Any, name_of: Callable[[str], str]) -> str:
     """Name an entry of a list in a way that does not depend on its position."""
     level = f' on {entry.level}' if getattr(entry, 'level', '') else ''
-    if hasattr(entry, 'name'):
+    if 'name' in vars(entry):
         return str(entry.name)
     if hasattr(entry, 'start'):
         return f'{entry.start} to {entry.end}{level}'
@@ -124,7 +132,9 @@ def _plain(entry: Any, name_of: Callable[[str], str]) -> dict[str, Any]:
 
 def _outlines(world: World, entry: Any) -> Iterator[Outline]:
     level = world.level_of(getattr(entry, 'level', ''))
-    if isinstance(entry, Box | Stairs):
+    if isinstance(entry, tuple):
+        yield _along(world, entry)
+    elif isinstance(entry, Box | Stairs):
         turn, (length, width, *_) = cmath.rect(0.5, entry.yaw), entry.size
         signs = ((1, 1), (1, -1), (-1, -1), (-1, 1), (1, 1))
         middle = complex(*entry.center)

@@ -14,6 +14,7 @@ from muster.core.types import ConfigurationError, RobotId
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files.team_file import Team, read_world_of
 from muster.runtime.files.world_file import World
+from muster.runtime.routes import Routes
 from muster.sites.waiting_room import check_waiting_room
 
 MOST_CHARACTERS = 4000
@@ -55,4 +56,4 @@ def prepare_version(
     starts = {name: at for name, at in starts.items() if roadmap.is_reachable(at)}
     findings = check_waiting_room(world, team.body_of(), starts)
     warnings = '\n'.join(finding.message for finding in findings)[:MOST_CHARACTERS]
-    return SitePrepared(file, config, world, warnings=warnings)
+    return SitePrepared(file, config, world, warnings=warnings, routes=Routes.build(world))

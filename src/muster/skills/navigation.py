@@ -20,7 +20,6 @@ from muster.core.traffic.spots import ZoneSpot
 from muster.core.types import Blocker, Pose2D
 from muster.execution.skills import SHUT, TOP_SPEED, BodyView, Trouble, Twist2D
 from muster.runtime.files.floor import BODY_M
-from muster.runtime.site_traffic import spots_of
 from muster.skills.avoidance import (
     COMFORT_M,
     PERSONAL_M,
@@ -346,7 +345,7 @@ class Navigator:
         if not self._has_waited:
             self._has_waited = True
             self._looks_at_s = body.now_s + LOOKS_AROUND_S
-            self._own_spot = ZoneSpot(self._router.zones, spots_of(self._router.world))
+            self._own_spot = ZoneSpot(self._router.zones, self._router.spots)
         if self._router.zones.is_refuge(spot):  # all who wait for that zone may be sent there
             spot = self._own_spot.near(spot, body.pose, body.neighbours)
         self._headway_s = self._patience_s = body.now_s

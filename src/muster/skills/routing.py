@@ -6,6 +6,7 @@ such as shut doors and who stands nearby."""
 
 from __future__ import annotations
 
+import copy
 import math
 from collections.abc import Mapping, Sequence
 
@@ -17,7 +18,7 @@ from muster.core.site.rules import Penalty, RouteConditions, lane
 from muster.core.types import OBSTACLE, Blocker, ConfigurationError, Pose2D, Stop, separation
 from muster.runtime.files.floor import BODY_M, Floor, floor_of
 from muster.runtime.files.world_file import World
-from muster.runtime.routes import roadmap_of, zones_of
+from muster.runtime.routes import routes_of
 
 NEAR_M = 3.0
 """[m] from the start within which others count."""
@@ -39,18 +40,21 @@ class Router:
     """
 
     def __init__(self, world: World, shut: frozenset[str] = frozenset()) -> None:
-        doors = [door for door in world.doors if door.name in shut]
-        self.shut = shut
+        self._world, self._open_roadmap, self.zones, self.spots = routes_of(world)
         self.automatic_doors = frozenset(door.name for door in world.doors if door.automatic)
-        self._world = self._solid = world
+        self._shut_doors(shut)
+
+    def _shut_doors(self, shut: frozenset[str]) -> None:
+        self.shut = shut
+        world = self._solid = self._world
+        doors = [door for door in world.doors if door.name in shut]
         if doors:
             boxes = (*world.boxes, *map(world.leaf, doors))
             self._solid = world.model_copy(update={'boxes': boxes})
-        self._roadmap = self._solid.roadmap() if doors else roadmap_of(world)
+        self._roadmap = self._solid.roadmap() if doors else self._open_roadmap.copy()
         self._behind_doors = frozenset(lane(*door.lane) for door in doors if door.lane)
         self.floor = floor_of(self._solid)
         """Of the first level."""
-        self.zones = zones_of(world)
         self.heed(RouteConditions())
 
     @property
@@ -59,7 +63,9 @@ class Router:
 
     def with_shut(self, doors: frozenset[str]) -> Router:
         """The same for a world in which exactly these doors are shut."""
-        return Router(self._world, doors)
+        router = copy.copy(self)
+        router._shut_doors(doors)
+        return router
 
     def heed(self, conditions: RouteConditions) -> None:
         """Honour these closed and blocked lanes, areas and restrictions from now on."""

@@ -20,7 +20,6 @@ from muster.core.traffic.spots import is_taken
 from muster.core.types import Pose2D
 from muster.execution.skills import BodyView
 from muster.runtime.files.floor import BODY_M, Floor
-from muster.runtime.site_traffic import spots_of
 from muster.skills.routing import Router, distance_to_line, gap, span
 
 STANDOFF_M = 1.6
@@ -54,7 +53,7 @@ class Standoff:
     """Of one walk."""
 
     def __init__(self, router: Router) -> None:
-        self._world, self._zones = router.world, router.zones
+        self._spots, self._zones = router.spots, router.zones
         self._round: tuple[Pose2D, ...] = ()
         self._yielding: _Yielding | None = None
         self._until_s = -math.inf
@@ -139,7 +138,7 @@ class Standoff:
 
     def _spot(self, body: BodyView, other: Pose2D) -> Pose2D | None:
         """Off the lanes, and away from the other body."""
-        here, spots = body.pose, spots_of(self._world)
+        here, spots = body.pose, self._spots
         for spot in spots.near(Pose2D(round(here.x, 1), round(here.y, 1), 0.0, here.level)):
             is_away = distance_to_line(other, here, spot) > span(here, other) - 0.1
             is_aside = distance_to_line(spot, here, other) > CLEAR_M

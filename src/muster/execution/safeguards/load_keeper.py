@@ -25,6 +25,7 @@ from muster.execution.safeguards.load_spots import LoadSpots
 from muster.execution.skills import BodyView, SkillStep
 from muster.execution.values import replace
 from muster.runtime.files.world_file import World
+from muster.runtime.routes import roadmap_of
 
 AT_STOP_M = 0.5
 MOVED_M = 0.2
@@ -55,7 +56,7 @@ class LoadKeeper:
     def take_world(self, world: World, zones: Zones) -> None:
         """Go by another version of the site."""
         self._world, self._zones = world, zones
-        self._places = {name: world.pose_of(name) for name in world.places}
+        self._places = roadmap_of(world).places
         self._spots: LoadSpots | None = None
         self._looked: tuple[Pose2D, RouteConditions, bool] | None = None
         self._chosen: tuple[Pose2D, RouteConditions, Pose2D | None] | None = None

@@ -18,6 +18,7 @@ from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, Stop, separation
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
+from muster.runtime.routes import roadmap_of
 
 CLEAR_M = 1.9
 """[m] that a body keeps from a door, a lift or a narrow passage when it sets a load down. The load
@@ -39,7 +40,7 @@ class LoadSpots:
     """Of one version of the site."""
 
     def __init__(self, world: World, zones: Zones) -> None:
-        self._world, self._zones, self._roadmap = world, zones, world.roadmap().copy()
+        self._world, self._zones, self._roadmap = world, zones, roadmap_of(world)
         self._narrows = cache(self._find_narrows)
         self._openings: list[tuple[str, complex, complex, float]] = []
         """The level, the ends and the radius of each door and each cabin."""

@@ -27,6 +27,7 @@ from muster.execution.held_floor import SHARES, stopping_point
 from muster.execution.skills import SkillStep, Trouble, Twist2D
 from muster.execution.speed_limit import no_faster_than
 from muster.runtime.files.world_file import World
+from muster.runtime.routes import roadmap_of
 
 SURPRISED_S = 2.0
 """[s] after a rule has begun in which a body may still be braking."""
@@ -50,7 +51,7 @@ class RuleKeeper:
         """The rules in force, for the traffic controller."""
         self._world = world
         has_rules = world.areas or world.restrictions or excess_m(self._body.radius_m)
-        self._roadmap = world.roadmap() if has_rules else None
+        self._roadmap = roadmap_of(world) if has_rules else None
         self._conditions = RouteConditions()
         self._rules: list[Rule] = []
         self._began_at: dict[str, float] = {}

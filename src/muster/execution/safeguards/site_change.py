@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from itertools import groupby
 
+import numpy as np
 from msgspec.structs import replace
 
 from muster.core.floor import geometry
@@ -34,7 +35,12 @@ class OutdatedAttempt:
         renames = {name: former_names[name] for name in old.places if name in former_names}
         self._old = old
         self._old_names = {name: was for was, name in renames.items()}
-        self._outlines = changed_floor(old, new, renames)
+        outlines = changed_floor(old, new, renames)
+        self._is_everywhere = not all(one.line for one in outlines)
+        sides: dict[str, list[geometry.Segment]] = {}
+        for level, line in () if self._is_everywhere else outlines:
+            sides.setdefault(level, []).extend(geometry.segments(line))
+        self._sides = {level: np.array(one, np.complex128).T for level, one in sides.items()}
         places = (stop.place for stop in spec.stops if stop.place in old.places)
         self._has_moved_stop = any(has_moved(one, old, new, renames) for one in places)
         self._checked: Sequence[Pose2D] | None = None
@@ -58,11 +64,12 @@ class OutdatedAttempt:
             return False
         self._checked = path
         for level, poses in groupby((here, *path), lambda at: self._old.level_of(at.level)):
-            legs = geometry.segments([complex(at.x, at.y) for at in poses])
-            for outline in self._outlines:
-                sides = geometry.segments(outline.line) if outline.level == level else []
-                if not outline.line or any(
-                    geometry.is_near(*leg, *side, NEAR_M) for leg in legs for side in sides
-                ):
+            if level not in self._sides:
+                continue
+            c, d = self._sides[level]
+            middles, reach_m = (c + d) / 2, np.abs(d - c) / 2 + NEAR_M
+            for a, b in geometry.segments([complex(at.x, at.y) for at in poses]):
+                near = np.abs(middles - a) <= reach_m + abs(b - a)
+                if near.any() and geometry.between_all(a, b, c[near], d[near]).min() < NEAR_M:
                     return True
-        return False
+        return self._is_everywhere

@@ -147,6 +147,8 @@ _FLOORS_LOCK = threading.Lock()
 def floor_of(world: Solids, level: str = '') -> Floor:
     """The floor of a level, built on first use and kept as long as the world object lives."""
     level = world.level_of(level)
+    if (floors := _FLOORS.get(id(world))) and level in floors:
+        return floors[level]  # Another thread may hold the lock for a new version of the site.
     with _FLOORS_LOCK:
         if id(world) not in _FLOORS:
             _FLOORS[id(world)] = {}

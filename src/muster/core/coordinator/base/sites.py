@@ -37,6 +37,8 @@ class SitePrepared(msgspec.Struct, frozen=True):
     """What `muster check` would say about this team on that site, a line for each."""
     listing: str = ''
     """The site as the driver publishes it for programs."""
+    routes: object = None
+    """What the body's skills need of `world`, built in advance."""
 
 
 class SiteLibrary:
