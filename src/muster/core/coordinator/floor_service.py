@@ -28,7 +28,7 @@ from muster.core.coordinator.planning.team_queues import team_queues
 from muster.core.coordinator.progress_service import ALERTS, ProgressService
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.vehicles.service import VehicleService
-from muster.core.floor.config import LAPSE_S
+from muster.core.floor.config import LAPSE_S, REFILL_M
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import (
@@ -40,6 +40,7 @@ from muster.core.floor.messages import (
     Intent,
     Strip,
 )
+from muster.core.floor.walker import Walker
 from muster.core.floor.work import Work
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
@@ -52,8 +53,9 @@ KINDS = 'floor.'
 """What the kinds of all its messages begin with."""
 MOVING_S, STANDING_S = 0.3, 1.0
 """[s] between two reports of a robot."""
-ANSWER_S = 0.7
-"""[s] between two answers that bring no news."""
+ANSWER_S, ROUTINE_S = 0.7, 0.9
+"""[s] after the last answered report from which the next is answered even without news, and at
+which a robot sends one that nobody waits for."""
 SEEK_S = 1.5
 """[s] without an answer, after which a robot asks another that may lead the team."""
 ROUND_S = 0.1
@@ -82,9 +84,15 @@ class _Client:
     fresh_after: int
     """Grants with higher numbers were made for its present process."""
     answer: FloorGrant | None = None
-    answered_at: float = -math.inf
     queues: TeamQueues | None = None
     """To be sent with its next answer."""
+
+    def needs_answer(self, walker: Walker) -> bool:
+        """Whether its newest report is answered even if there is no news."""
+        if self.answer is None:
+            return True
+        seconds = self.report.sent_at - self.answer.heard_at
+        return seconds >= ANSWER_S or (seconds != 0.0 and not walker.is_acknowledged)
 
 
 class FloorService:
@@ -221,8 +229,9 @@ class FloorService:
     ) -> None:
         match message:
             case FloorReport():
-                self.due = -math.inf
                 self._reported(sender, order, message, now)
+                can_wait = self.controller is not None and not self._unanswered
+                self.due = min(self.due, self._round_at) if can_wait else -math.inf
             case FloorGrant():
                 self._granted(sender, message, coordinator, now)
             case FloorRedirect(controller=controller):
@@ -268,11 +277,28 @@ class FloorService:
         contact = self._find_controller(now)
         is_busy = request.goals or request.needs_floor or len(request.held.centimetres) > 2
         period_s = MOVING_S if is_busy else STANDING_S
-        if sent is None or now >= sent.sent_at + period_s - 0.01 or _is_news(report, sent):
-            self._sent = sent = coordinator.with_progress(report)
+        if sent is None or _is_news(report, sent):
+            due = now
+        elif self._grant is not None and self._is_routine(request, sent.request, self._grant):
+            due = max(sent.sent_at + period_s, self._grant.heard_at + ROUTINE_S)
+        else:
+            due = sent.sent_at + period_s
+        if now >= due - 0.01:
+            self._sent, due = coordinator.with_progress(report), now + period_s
             if contact:
-                self.outbox.send(contact, sent)
-        self._reports_at = sent.sent_at + period_s
+                self.outbox.send(contact, self._sent)
+        self._reports_at = due
+
+    def _is_routine(self, new: FloorRequest, old: FloorRequest, grant: FloorGrant) -> bool:
+        """The body follows a plan, and nobody needs to know at once how far it has got."""
+        if not grant.is_led or new.needs_floor or new.crew or new.number < grant.number:
+            return False
+        if new.held != old.held and (
+            grant.is_followed
+            or new.held.length_m <= REFILL_M + self._graph.config.stopping_m(new.speed)
+        ):
+            return False
+        return replace(new, held=old.held, path=old.path) == old
 
     def _is_enabled(self, coordinator: Coordinator) -> bool:
         """Whether the team controls its floor. Bodies wait for that."""
@@ -377,10 +403,12 @@ class FloorService:
         if client is None or client.report.life != report.life:
             number = self.controller.walkers[sender].number
             client = self._clients[sender] = _Client(order, report, number)
-        if _is_news(report, client.report) or report.request.held != client.report.request.held:
+        is_news = _is_news(report, client.report)
+        if is_news or report.request.held != client.report.request.held:
             self._round_at = min(self._round_at, self._decided_at + ROUND_S)
         client.order, client.report = order, report
-        self._unanswered.add(sender)
+        if is_news or client.needs_answer(self.controller.walkers[sender]):
+            self._unanswered.add(sender)
 
     def _belongs(self, robot: RobotId, top: Replica) -> bool:
         return robot in self._vehicle_names or top.ledger.may_hold_floor(robot)
@@ -394,7 +422,7 @@ class FloorService:
         if top.is_under_way(PROPOSAL):
             self.due = min(self.due, now + 0.02)
             return
-        self._answer(controller, now)
+        self._answer(controller)
         if now >= self._round_at:
             ledger, self._decided_at = top.ledger, now
             for robot in [x for x in controller.walkers if self._is_gone(x, top, controller)]:
@@ -421,7 +449,7 @@ class FloorService:
                 top.propose(PROPOSAL, SetFloor(holds), concerns_followers=False)
                 self.due = min(self.due, now + 0.02)
             else:
-                self._answer(controller, now)
+                self._answer(controller)
         self.due = min(self.due, self._round_at)
 
     def _repeat_refused(self, top: Replica) -> None:
@@ -442,7 +470,7 @@ class FloorService:
         is_cleared = controller.walkers[robot].is_silent and robot not in top.ledger.floor
         return is_cleared or not self._belongs(robot, top)
 
-    def _answer(self, controller: TrafficController, now: float) -> None:
+    def _answer(self, controller: TrafficController) -> None:
         """Send news at once, and otherwise a sign of life. No entry is under way."""
         robots, self._unanswered = self._unanswered, set()
         for robot, client in self._clients.items() if robots else ():
@@ -453,12 +481,10 @@ class FloorService:
             grant = controller.grant(robot, report.life, report.sent_at, is_fresh)
             assert self._progress is not None
             grant = self._progress.monitor.complete(robot, grant)
-            if last is not None:
-                is_asked = last.heard_at != grant.heard_at
-                is_late = not walker.is_acknowledged or now - client.answered_at >= ANSWER_S
-                if not (is_asked and is_late) and _gist(grant) == _gist(last):
-                    continue
-            client.answer, client.answered_at = grant, now
+            is_same = last and grant.is_followed <= last.is_followed and _gist(grant) == _gist(last)
+            if is_same and not client.needs_answer(walker):
+                continue
+            client.answer = grant
             self.outbox.send(robot, replace(grant, queues=client.queues))
             client.queues = None
 

@@ -27,7 +27,7 @@ from msgspec.structs import replace
 from muster.core.floor import conflicts, geometry, occupancy
 from muster.core.floor.admission import Admission
 from muster.core.floor.carrying import pairing
-from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
+from muster.core.floor.config import REFILL_M, SILENT_S, TRACK_M, WIDE_M
 from muster.core.floor.evacuation import Refuges
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import (
@@ -51,9 +51,10 @@ from muster.core.queues import Urgency
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D, RobotId
 
-REFILL_M, AHEAD_M = 1.0, 3.0
-"""[m] of route beyond its stopping distance below which a robot is granted more, and the length
-up to which it is."""
+AHEAD_M = 3.0
+"""[m] of route up to which a robot is granted more."""
+FOLLOWED_S = 2.0
+"""[s] for which a robot reports often after another has waited for it."""
 CLOSES_UP_M, PART_M = 1.3, 0.3
 """[m] of route ahead below which a robot is granted parts of a step, and their least length."""
 OWN_PATH_M = (4.0, 2.5, 1.5, 0.8, 0.4)
@@ -326,6 +327,8 @@ class TrafficController:
                 walker.waits_for = unplaced
             elif walker.is_acknowledged and not (walker.is_silent or walker.is_recalled):
                 strip = self._next_strip(walker, now)
+            if walker.waits_for in self.walkers:
+                self.walkers[walker.waits_for].followed_at = now
             if strip is not None:
                 walker.number, walker.granted = walker.number + 1, (strip,)
                 self._note_floor(walker)
@@ -365,6 +368,7 @@ class TrafficController:
             carrying=pairing.carrying_of(walker, self.walkers),
             refuge=self._refuges.answers.get(robot),
             contender=occupancy.contender(self._graph, walker, self.walkers.values()),
+            is_followed=self._now - walker.followed_at < FOLLOWED_S,
         )
 
     def route_of(self, robot: RobotId) -> list[complex]:
@@ -468,13 +472,20 @@ class TrafficController:
 
     def _is_misplaced(self, walker: Walker, recorded: Hold | None) -> bool:
         """The robot stands, and the ledger has it elsewhere or on more floor than it needs."""
-        held = walker.request.held
         if (
             recorded is None
             or (recorded.doubt, recorded.footprint) != (walker.doubt, walker.footprint)
             or recorded.number < 0 <= walker.number
         ):
             return True
+        state = recorded, walker.request, walker.number, walker.granted, walker.makes_room
+        if state != walker.matched and self._has_left(walker, recorded):
+            return True
+        walker.matched = state
+        return False
+
+    def _has_left(self, walker: Walker, recorded: Hold) -> bool:
+        held = walker.request.held
         first, origins_at = recorded.strips[0], self._first_poses.origins_at
         has_moved = walker.is_acknowledged and not walker.is_vehicle and first != held
         if has_moved and origins_at(walker.name, first) != origins_at(walker.name, held):
@@ -596,11 +607,14 @@ class TrafficController:
 
     def _extend(self, walker: Walker) -> Strip | None:
         """The held route of a robot with as many further steps as are free."""
-        plan, held = self._table.plans[walker.name], self._table.held(walker.name)
-        line = self._graph.line(walker.request.held)
-        metres, count = geometry.length(line), len(line)
+        metres = walker.request.held.length_m
         if metres > REFILL_M + self._graph.config.stopping_m(walker.request.speed):
             return None
+        if walker.refused_for and walker.refused_for == self._state_of_wait(walker):
+            return None
+        plan, held = self._table.plans[walker.name], self._table.held(walker.name)
+        line = self._graph.line(walker.request.held)
+        count, walker.refused_for = len(line), ()
         # A body may reach so near a spot on the floor that it holds, and would never ask for more.
         is_near = abs(plan[-1].b - line[-1]) < NEAR_M
         is_walking = walker.goals or (
@@ -625,11 +639,22 @@ class TrafficController:
                 if metres < CLOSES_UP_M and (end := self._free_part(walker, step)) is not None:
                     self._table.split(step, end)
                     line.append(end)
+                elif len(line) == count:
+                    walker.refused_for = self._state_of_wait(walker)
                 break
             line.append(step.b)
             metres += abs(step.b - step.a)
         level = walker.request.held.level
         return self._graph.strip(level, line, TRACK_M) if len(line) > count else None
+
+    def _state_of_wait(self, walker: Walker) -> tuple[object, ...]:
+        """What must change before a blocked step can be free. The present second is included,
+        because a third robot or a lift may block it too."""
+        other, versions = self.walkers.get(walker.waits_for), self._table.versions
+        if other is None:
+            return ()
+        is_close = walker.request.held.length_m < CLOSES_UP_M
+        return int(self._now), is_close, versions[walker.name], versions[other.name], other.shapes
 
     def _free_part(self, walker: Walker, step: Step) -> complex | None:
         """How far a robot can walk into a step that is not free as a whole."""

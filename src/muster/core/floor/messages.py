@@ -12,6 +12,7 @@ from typing import Annotated
 
 import msgspec
 
+from muster.core.floor.geometry import length
 from muster.core.queues import TeamQueues, Urgency
 from muster.core.types import Blocker, Pose2D, RobotId, TaskId
 from muster.core.waits import Wait
@@ -53,6 +54,10 @@ class Strip(msgspec.Struct, frozen=True, array_like=True):
         return list(_points(self.centimetres))
 
     @property
+    def length_m(self) -> float:
+        return _length_m(self.centimetres)
+
+    @property
     def room_m(self) -> float:
         return self.room_cm / 100
 
@@ -61,6 +66,11 @@ class Strip(msgspec.Struct, frozen=True, array_like=True):
 def _points(numbers: tuple[int, ...]) -> tuple[complex, ...]:
     pairs = zip(numbers[::2], numbers[1::2], strict=False)
     return tuple([complex(x / 100, y / 100) for x, y in pairs])
+
+
+@lru_cache(maxsize=256)
+def _length_m(numbers: tuple[int, ...]) -> float:
+    return length(_points(numbers))
 
 
 class Doubt(msgspec.Struct, frozen=True, array_like=True):
@@ -331,6 +341,8 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     """All that have blocked somebody; None until a new leader knows them."""
     queues: TeamQueues | None = None
     """Sent now and then, in a team of several squads."""
+    is_followed: bool = True
+    """Another robot waits for the floor that this one returns, so it is to report often."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

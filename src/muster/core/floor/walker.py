@@ -109,6 +109,12 @@ class Walker:
     makes_room: bool = False
     is_beside: bool = False
     waits_for: RobotId = ''
+    followed_at: float = -math.inf
+    """When another robot last waited for it."""
+    refused_for: tuple[object, ...] = ()
+    """The state in which its next step was last found blocked."""
+    matched: tuple[object, ...] = ()
+    """The state in which its record in the ledger was last found to be right."""
 
     @property
     def margin_m(self) -> float:
