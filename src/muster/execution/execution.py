@@ -179,14 +179,14 @@ def _flaw(step: object) -> str:
         return f'returned {type(step).__name__}, not a SkillStep'
     command = step.command
     for value in (command.vx, command.vy, command.wz, step.progress):
-        if not isinstance(value, Real) or not math.isfinite(value):
+        if not isinstance(value, (float, Real)) or not math.isfinite(value):
             return f'returned {command}, progress {step.progress!r}: not finite numbers'
     at = step.obstacle
     if at is not None and not (isinstance(at, Pose2D) and math.isfinite(at.x + at.y)):
         return f'returned the obstacle {at!r}: not a finite Pose2D'
     if not isinstance(step.carries, str):
         return f'returned carries {step.carries!r}: not a name'
-    if not isinstance(step.outcome, Outcome | None):
+    if step.outcome is not None and not isinstance(step.outcome, Outcome):
         return f'returned the outcome {step.outcome!r}'
     if not isinstance(step.trouble, int) or not 0 <= step.trouble < 2**16:
         return f'returned the trouble {step.trouble!r}'

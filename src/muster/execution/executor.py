@@ -353,7 +353,8 @@ class SkillExecutor:
         here = view.pose
         if level := self._access.arrival():
             here = Pose2D(here.x, here.y, here.yaw, level)
-        self._access.heed(self._authority.floor, here, now)
+        if self._access or self._access.status.alert:
+            self._access.heed(self._authority.floor, here, now)
         self._rules.heed(self._authority.conditions, here, site_now)
         guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
         if guard is not None:
@@ -379,7 +380,7 @@ class SkillExecutor:
             is_led=guard is not None and guard.is_led,
             is_goal_taken=guard is not None and guard.is_beside,
             piloting=self._piloting,
-            shut_doors=self._access.shut(here.level),
+            shut_doors=self._access.shut(here.level) if self._access else frozenset(),
             top_speed=min(view.top_speed, self._max_speed),
             radius_m=self._body.radius_m,
             carrying=guard.load.carrying if guard is not None else Carrying.UNMANAGED,

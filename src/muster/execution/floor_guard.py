@@ -45,6 +45,8 @@ HELD_S = (1.0, 5.0)
 NARROW_M = (1.0, 0.45)
 """[m] of its own path that a body keeps when it begins to be led: the first that fits. The
 second is only for a body that is slow."""
+RETURNED_M = 0.2
+"""[m] of a planned route that a body returns at a time, while nobody waits for it."""
 
 
 class FloorGuard:
@@ -82,6 +84,8 @@ class FloorGuard:
         """When it was last commanded a speed from which it cannot stop within a track's room."""
         self._refused_since = math.inf
         self._obstacles = RouteObstacles()
+        self._ahead: tuple[object, ...] = ()
+        self._reported_at = 0j
 
     @property
     def holds_skill(self) -> bool:
@@ -236,11 +240,12 @@ class FloorGuard:
         must_steer = not itinerary.goals or self._obstacles.skill_steers
         must_steer |= is_coupled and not self.load.leads
         goal = itinerary.goals[-1] if itinerary.goals else None
+        held_strip, goals, path_strip = self._strips(held, path)
         self.request = FloorRequest(
-            held.strip,
+            held_strip,
             self._number,
-            Strip.of(here.level, itinerary.goals) if itinerary.goals else None,
-            Strip.of(here.level, path) if path else None,
+            goals,
+            path_strip,
             needs_floor=may_ask and (share < 0.5 or self._leaves(path)),
             is_working=spec is not None and (is_shut_in or must_steer),
             waits=itinerary.waits,
@@ -270,6 +275,25 @@ class FloorGuard:
         if self._obstacles.is_on(path, view):  # More floor would not get it past.
             return step.waiting(Wait(WaitKind.OBSTACLE))
         return step.waiting(Wait(WaitKind.FLOOR, grant.waits_for)) if grant.waits_for else step
+
+    def _strips(
+        self, held: HeldFloor, path: list[complex]
+    ) -> tuple[Strip, Strip | None, Strip | None]:
+        """The floor, the goals and the path to report. Those of the last request stay while the
+        body has only walked a little along its route, since that floor includes the present."""
+        goals, last = self._itinerary.goals, self.request
+        grant = self._permit.grant if self._permit else None
+        ahead = self._number, held.room_m, held.line[1:], goals, path[1:]
+        is_alone = self.is_led and grant is not None and not grant.is_followed
+        is_near = len(held.line) > 1 and abs(held.line[0] - self._reported_at) < RETURNED_M
+        if is_alone and is_near and last and not last.crew and ahead == self._ahead:
+            return last.held, last.goals, last.path
+        self._ahead, self._reported_at = ahead, held.line[0]
+        return (
+            held.strip,
+            Strip.of(held.level, goals) if goals else None,
+            Strip.of(held.level, path) if path else None,
+        )
 
     def _cannot_follow(self, own_zone: str) -> bool:
         """Whether the floor enters a zone that the body queues for, or an area that has begun. The

@@ -62,6 +62,7 @@ class RouteObstacles:
         things = [
             at
             for at in (_sensed(view) if len(line) > 1 else ())
+            if abs(at - ahead[0]) < AHEAD_M + BESIDE_M
             if geometry.to_line(at, ahead) < min(BESIDE_M, abs(at - ahead[0]) - 0.01)
         ]
         self._blocked_since = min(self._blocked_since, now) if things else math.inf

@@ -481,7 +481,9 @@ class FloorService:
             grant = controller.grant(robot, report.life, report.sent_at, is_fresh)
             assert self._progress is not None
             grant = self._progress.monitor.complete(robot, grant)
-            is_same = last and grant.is_followed <= last.is_followed and _gist(grant) == _gist(last)
+            is_same = (
+                last and grant.is_followed <= last.is_followed and _gist(grant) == _gist(last)
+            )
             if is_same and not client.needs_answer(walker):
                 continue
             client.answer = grant

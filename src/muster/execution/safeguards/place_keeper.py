@@ -57,11 +57,15 @@ class PlaceKeeper:
         ----------
         floor : the line of the floor that the body holds; empty if it holds none.
         """
+        if command.vx or command.vy:
+            self.release()
+            self._rest, self._stepped_at, self._walked_at, self._turned_at = here, now, now, now
+            return command
         at, rest = complex(here.x, here.y), complex(self._rest.x, self._rest.y)
         is_stuck = now - min(self._walks_since, self._turns_since) > GIVES_UP_S
         is_displaced = here.level != self._rest.level or abs(at - rest) > DISPLACED_M
         was_frozen, self._stepped_at = now - self._stepped_at > FROZEN_S, now
-        if command.vx or command.vy or is_stuck or is_displaced or was_frozen:
+        if is_stuck or is_displaced or was_frozen:
             self.release()
         self._walked_at = min(self._walked_at, now)
         self._turned_at = now if command.wz else min(self._turned_at, now)

@@ -193,7 +193,7 @@ class CoordinatorNode(PollingNode):
         """Tick at the usual rate, unless the robot is idle and needs no tick for longer."""
         now = steady_now()
         longest_s = self._config.raft.election_min_s / RESTS_PER_ELECTION
-        due = min(self._driver.needed_at(), self._sense_due, now + longest_s)
+        due = min(self._driver.needed_at(), self._sense_due + self._period_s, now + longest_s)
         rests = due > now + self._period_s
         period_s = due - now if rests else self._period_s
         if rests or self._rests_until > -math.inf:
@@ -212,7 +212,9 @@ class CoordinatorNode(PollingNode):
         machine = self._driver.machine or self._start(now)
         if machine is None:
             return
-        is_sensing = now.steady >= self._sense_due
+        # An idle robot senses a little early or late if that saves it a tick.
+        early_s = 1.5 * self._period_s if self._rests_until > -math.inf else 0.0
+        is_sensing = now.steady + early_s >= self._sense_due
         if is_sensing:
             self._sense_due = now.steady + 1.0 / number(self, SENSE_RATE)
             if machine.coordinator.ledger.rollouts.number:

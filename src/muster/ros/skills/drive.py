@@ -87,6 +87,10 @@ class Drive:
         unheard = self._output.problem if is_sensed else ''
         self._report(body.frame_problem or unheard or self._monitor.problem)
 
+    def stand(self) -> None:
+        """Repeat the command to stand."""
+        self._output.send(Twist2D(), self._body.base_frame)
+
     def _match(self) -> None:
         now, before = steady_now(), self._output.receivers
         if before and now - self._matched_at < MATCH_S:

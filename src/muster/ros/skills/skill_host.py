@@ -26,6 +26,7 @@ from muster.core.types import Outcome, Pose2D, separation
 from muster.execution.authority import Authority
 from muster.execution.execution import Execution, Limits
 from muster.execution.executor import SkillExecutor
+from muster.execution.pilot import STANDING
 from muster.execution.piloted import Piloting
 from muster.execution.policy_link import JointCommand, PolicyLink
 from muster.execution.skills import SkillFactory, SkillStep
@@ -44,6 +45,8 @@ from muster.ros.skills.skill_server import SkillServer
 from muster.ros.skills.switch import Switch
 from muster.runtime.files.world_file import World
 
+RESTS_S = 0.125
+"""[s] after a step for which an idle body is commanded to stand without another."""
 DRIFTED_M = 0.25
 """[m] of drift under an emergency stop after which the robot says where it is, each time."""
 
@@ -112,6 +115,9 @@ class SkillHost:
         self._limits = limits
         self._event_log = event_log
         self._commanded_at = 0.0
+        self._rests_until = -math.inf
+        self._stepped = 0.0, 0.0
+        """The steady time and the site's time of the last step."""
         self._is_open = False
         self._is_frozen = False
         self._owed_grip: bool | None = None
@@ -168,6 +174,14 @@ class SkillHost:
         self.executor.stop(reason)
         self.step()
 
+    def stand_on(self) -> bool:
+        """In place of a step, only repeat the command of an idle body that has just been sensed.
+        Returns False if a step is needed."""
+        if self.executor.execution is not None or steady_now() > self._rests_until:
+            return False
+        self.drive.stand()
+        return True
+
     def step(self) -> None:
         """One period of work, or of holding still."""
         self.stepped_at = steady_now()
@@ -203,6 +217,7 @@ class SkillHost:
         if self._building is not None:
             self._building.ask(output.needs, body.time())
         self.drive.move(step.command, deadline)
+        self._plan_rest(execution is None and step.command == STANDING, view.sensed_age_s)
         if execution is None:
             body.look(False)
             if not self._is_frozen:
@@ -222,6 +237,14 @@ class SkillHost:
             self._gripper.want(step.grip)
             self._seat.want(step.sit)
         self._server.tell(execution, step)
+
+    def _plan_rest(self, is_at_rest: bool, sensed_age_s: float) -> None:
+        (steady, site), self._stepped = self._stepped, (self.stepped_at, self._body.time())
+        # Simulated time may pass more quickly, and the odometry ages by it.
+        rate = max(1.0, (self._stepped[1] - site) / max(self.stepped_at - steady, 1e-3))
+        spare_s = min(RESTS_S, self._limits().sensing_timeout_s / 4) - sensed_age_s
+        may_rest = is_at_rest and not self._is_frozen
+        self._rests_until = self.stepped_at + spare_s / rate if may_rest else -math.inf
 
     def _watch_drift(self, here: Pose2D) -> None:
         if self._stopped_at is None:

@@ -280,6 +280,8 @@ class SkillsNode(PollingNode):
             if self._piloting is not None:
                 self._piloting.world = self._world
         if self._body.odometry in self.polled:
+            if self._host.stand_on():
+                return
             deliver_newest(self._body.odometry)
         self._operations.step()
         self._host.step()

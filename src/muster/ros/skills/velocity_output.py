@@ -15,6 +15,7 @@ from typing import Any
 from geometry_msgs.msg import Twist, TwistStamped, Vector3
 from rclpy.node import Node
 from rclpy.qos import DurabilityPolicy, LivelinessPolicy, QoSProfile
+from rclpy.serialization import serialize_message
 
 from muster.execution.skills import Twist2D
 from muster.ros.base import names, qos
@@ -44,6 +45,7 @@ class VelocityOutput:
         """Why there is none, with the remedy."""
         self._node = node
         self._name = topic
+        self._standing = serialize_message(Twist())
         self._publisher: Any = None
         self.match()
 
@@ -69,6 +71,9 @@ class VelocityOutput:
     def send(self, velocity: Twist2D, frame: str) -> None:
         """Publish a velocity of the base frame `frame`."""
         if self._publisher is None:
+            return
+        if self.kind is Twist and not (velocity.vx or velocity.vy or velocity.wz):
+            qos.try_publish(self._publisher, self._standing)
             return
         linear = Vector3(x=float(velocity.vx), y=float(velocity.vy))
         message: Any = Twist(linear=linear, angular=Vector3(z=float(velocity.wz)))

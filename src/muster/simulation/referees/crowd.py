@@ -131,14 +131,14 @@ class Crowd:
         self._poses[robot] = at
         reach_m = math.inf if self._touching or self._wider_m else max(APART_M, self.least_gap_m)
         for other, pose in self._poses.items():
-            if abs(pose.x - at.x) > reach_m:
+            if abs(pose.x - at.x) > reach_m or other == robot:
                 continue
             metres = self._between(robot, other)
             own = (self._wider_m.get(x, 0.0) for x in (robot, other) if x in self._radii)
             gap_m = metres + sum(own) if self._wider_m else metres
-            if other != robot and gap_m < self.least_gap_m and self._is_there(other):
+            if gap_m < self.least_gap_m and self._is_there(other):
                 self.least_gap_m = gap_m
-            if other == robot or (metres > APART_M and not self._touching):
+            if metres > APART_M and not self._touching:
                 continue
             pair = frozenset((robot, other))
             if metres > APART_M:

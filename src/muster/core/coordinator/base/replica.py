@@ -283,6 +283,8 @@ class Replica:
         self._is_own_log_in_order = False
         self._answered = (0, 0)
         """Term and round of the newest sign of life that was answered."""
+        self._answered_index = 0
+        """The commit index at that answer."""
         self._saving: dict[int, int] = {}
         self._proposals: list[tuple[str, Command]] = []
         self._is_urgent = False
@@ -578,7 +580,8 @@ class Replica:
 
     def _send(self, recipient: RobotId, message: RaftMessage) -> None:
         """An answer that acknowledges nothing but what is committed only says that this robot
-        hears its leader. It waits for company, and a newer one takes its place."""
+        hears its leader. It waits for company, and a newer one takes its place. On a quiet
+        ledger it leaves at once if no newer one can come in time, which saves a tick."""
         state, message = self.raft.state, self._with_identity(recipient, message)
         if not (
             isinstance(message, AppendReply)
@@ -591,7 +594,10 @@ class Replica:
             self._outbox.send(recipient, message, state.config.answer_patience_s)
         else:
             self._answered = (message.term, message.round)
-            self._outbox.send_instead(recipient, message, state.config.answer_patience_s)
+            before, self._answered_index = self._answered_index, state.commit_index
+            patience_s = state.config.answer_patience_s
+            is_in_vain = before == state.commit_index and patience_s < state.config.heartbeat_s
+            self._outbox.send_instead(recipient, message, 0.0 if is_in_vain else patience_s)
 
     def _write(self, ready: Ready) -> None:
         records: list[StoredRecord] = list(ready.records)

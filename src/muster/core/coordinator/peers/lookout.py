@@ -68,7 +68,7 @@ class Lookout:
         self._led_at = now
         raft, report_s = config.raft, config.membership.report_s
         way_there_s = ROOM * raft.heartbeat_s
-        way_back_s = max(raft.answer_patience_s, report_s)
+        way_back_s = max(raft.answer_patience_s, raft.heartbeat_s, report_s)
         swim = SwimConfig(
             period_s=report_s,
             ack_s=ROOM * (way_there_s + way_back_s),
@@ -145,4 +145,5 @@ class Lookout:
         raft = self._config.raft
         if self._replica.leader == self._config.me:
             return ROOM * raft.heartbeat_when(self._node.slowdown)
-        return raft.answer_patience_s if recipient == self._replica.leader else 0.0
+        patience_s = max(raft.answer_patience_s, raft.heartbeat_s)
+        return patience_s if recipient == self._replica.leader else 0.0

@@ -101,6 +101,7 @@ class FileCheck:
         self._own = config.site_version, file_digests(config)
         self._due = -math.inf
         self._described: Mapping[str, int] | None = None
+        self._compared: object = None
         self._of_peers = self._of_tasks = ''
 
     def tick(self, now: float) -> None:
@@ -113,16 +114,23 @@ class FileCheck:
             return  # their tasks name places differently for a moment
         open_tasks = len(self._ledger.tasks) - self._ledger.count_ended
         self._due = now + self._config.poll_scale * max(PERIOD_S, PER_TASK_S * open_tasks)
+        self._compare_with_peers()
+        if (text := _listed(self._task_differences())) != self._of_tasks:
+            self._of_tasks = text
+            text = f'{text}. Restore that and restart, or cancel the task' if text else ''
+            self._outbox.warn(Warn('unknown_work', bool(text), text or 'all open tasks are known'))
+
+    def _compare_with_peers(self) -> None:
+        files = [(*one, self._ledger.is_present(one[0])) for one in self._ledger.files.items()]
+        before, self._compared = self._compared, (self._config.site_version, files)
+        if before == self._compared:
+            return
         sites = self._sites()
         self.unfit_reason = _minority(sites, self._config.me)
         if (text := _listed(self._peer_differences(sites))) != self._of_peers:
             self._of_peers = text
             text = f'{text}. Give all robots the same files' if text else ''
             self._outbox.warn(Warn('files_differ', bool(text), text or 'the files agree'))
-        if (text := _listed(self._task_differences())) != self._of_tasks:
-            self._of_tasks = text
-            text = f'{text}. Restore that and restart, or cancel the task' if text else ''
-            self._outbox.warn(Warn('unknown_work', bool(text), text or 'all open tasks are known'))
 
     def _sites(self) -> dict[RobotId, dict[str, int]]:
         """The digests of the world files that are in use. Those of absent robots count too, so

@@ -23,15 +23,20 @@ from muster.core.floor.planning.step_store import slots_of
 from muster.core.floor.steps import Step
 from muster.core.floor.walker import Walker
 
-REVIEW_S, REVIEW_CORES = 0.6, 0.02
+REVIEW_S, REVIEW_CORES = 0.6, 0.013
 """[s] between two looks at one robot's plan at least, and the share of a core that all such looks
-may take."""
+may take, if each plan loses the usual time."""
+LEAST_LOSS_S, USUAL_LOSS_S, MOST_LOSS_S = 2.5, 8.0, 16.0
+"""[s] that a plan loses by waits and detours. The gain of an attempt grows with that loss, so
+attempts are frequent in proportion to it. Below the least there are none."""
+GREED = 1.15
+"""The weight of the heuristic in these searches."""
 LATEST_REVIEW_S = 8.0
 """[s] between two looks at most, even if that exceeds the share."""
 REVIEW_SHARE = 0.15
 """Of the work that a search for a first plan may take."""
 GAIN_S = 0.5
-"""[s] by which new plans must be quicker. They are looked for if a robot loses twice that."""
+"""[s] by which new plans must be quicker."""
 GROUPS = (1, 0, 2)
 """In turn, how many of those that a robot waits for are planned again after it."""
 YIELDS_S = 40.0
@@ -41,28 +46,31 @@ YIELDS_S = 40.0
 def review(planner: Planner, walker: Walker) -> None:
     """Make one attempt for a robot whose plan leads to its goals."""
     began = planner.work.seconds
-    _improve(planner, walker)
+    loss_s = _improve(planner, walker)
     pause_s = (planner.work.seconds - began) * len(planner.walkers) / REVIEW_CORES
-    walker.plans_at = planner.now + min(max(REVIEW_S, pause_s), LATEST_REVIEW_S)
+    pause_s = max(REVIEW_S, pause_s) * USUAL_LOSS_S / min(max(loss_s, LEAST_LOSS_S), MOST_LOSS_S)
+    walker.plans_at = planner.now + min(pause_s, LATEST_REVIEW_S)
 
 
-def _improve(planner: Planner, walker: Walker) -> None:
+def _improve(planner: Planner, walker: Walker) -> float:
+    """Returns the time [s] that the robot's former plan lost by waits and detours."""
     table, index = planner.table, planner.goal_index(walker) or 0
     plan = table.plans[walker.name]
     if index < table.held(walker.name) or walker.pair:
-        return
+        return 0.0
     planner.retime()
     walks_s = sum([step.seconds + step.turn_s for step in plan[: index + 1]])
-    spare_s = 2 * GAIN_S - (table.ends(plan[index]) - planner.now - walks_s)
-    ahead = plan[table.held(walker.name) : index + 1]
+    loss_s = table.ends(plan[index]) - planner.now - walks_s
+    loss_s += _detour_s(planner, walker, plan[table.held(walker.name) : index + 1])
     if walker.has_new_routes:
         _attempt(planner, [walker], 1.0)
-    elif spare_s <= 0.0 or _detour_s(planner, walker, ahead) >= spare_s:
+    elif loss_s >= LEAST_LOSS_S:
         count = GROUPS[walker.reviews % len(GROUPS)]
         group = _holding_up(planner, walker, plan[index])[:count]
         _attempt(planner, [walker, *group], REVIEW_SHARE)
         walker.reviews += 1
     walker.has_new_routes = False
+    return loss_s
 
 
 def _detour_s(planner: Planner, walker: Walker, steps: Sequence[Step]) -> float:
@@ -107,7 +115,9 @@ def _attempt(planner: Planner, group: Sequence[Walker], share: float) -> None:
             table.replace(one.name, table.held(one.name))
         for number, (one, query) in enumerate(zip(group, queries, strict=True), 1):
             by = float(before[served.index(one)]) + spare_s
-            query = replace(query, by=by, movable=[later.name for later in group[number:]])
+            query = replace(
+                query, by=by, greed=GREED, movable=[later.name for later in group[number:]]
+            )
             if (arrival := _replan(planner, query, share)) is None:
                 return
             ends[served.index(one)], spare_s = arrival.slot, by - arrival.ends
