@@ -15,6 +15,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -107,7 +108,8 @@ class Bench:
     def _in_both(self, name: str, robots: int, seconds: float) -> list[dict[str, Any]]:
         scenario = self._write(name, *_in_warehouse(self._robots(robots)))
         sources = ROOT, prepared_source(self._against)
-        return [_play(source, scenario, WARM_UP_S, seconds) for source in sources]
+        with ThreadPoolExecutor() as pool:  # A change of the computer's speed affects both.
+            return list(pool.map(lambda one: _play(one, scenario, WARM_UP_S, seconds), sources))
 
     def _write(
         self,

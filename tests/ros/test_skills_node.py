@@ -181,6 +181,14 @@ def test_an_attempt_is_started_told_and_ended_with_the_body_at_rest(stage: Stage
     assert not any(command.linear.x == 9.0 for command in stage.commands)
 
 
+def test_an_idle_body_is_commanded_more_often_than_it_is_stepped(stage, monkeypatch):
+    steps, step, before = [], Workplace.step, len(stage.commands)
+    monkeypatch.setattr(Workplace, 'step', lambda self: steps.append(step(self)))
+    stage.until(lambda: len(steps) > 3 and len(stage.commands) - before > len(steps) + 5)
+    assert all(one == Twist() for one in stage.commands)
+    stage.walk()
+
+
 def test_a_stopped_attempt_ends_once_and_as_stopped(stage: Stage) -> None:
     stage.walk()
     stage.client.stop(StopTask('t', 1, 'cancelled by ann'))

@@ -104,7 +104,7 @@ class FloorGraph:
             self._lay_level(level, {name: at for name, at in poses.items() if at.level == level})
             self._spots_by_level[level] = range(first, len(self.spots))
         self.moves = len(self._moves.ends)
-        self.distances_us = 150.0 + 0.05 * self.moves
+        self.distances_us = 150.0 + 0.08 * self.moves
         """[µs] of work for one call of `distances`."""
         self.has_speed_limits = bool(roadmap.rules.speed_limits)
         self.spot_at = {point: number for number, point in enumerate(self.spots)}
