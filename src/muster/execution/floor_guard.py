@@ -174,7 +174,8 @@ class FloorGuard:
         onward = 0j if degrees is None else cmath.rect(1.0, math.radians(degrees))
         if self._itinerary.next_stop in line[1:]:
             index = line.index(goals[0], 1)
-            after = line[index + 1] - goals[0] if index + 1 < len(line) else 0j
+            after = onward if len(goals) > 1 else 0j
+            after = line[index + 1] - goals[0] if index + 1 < len(line) else after
             line, onward = line[: index + 1], after / abs(after) if after else 0j
         command = steer(here, line, min(view.top_speed, load.speed), onward)
         is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1

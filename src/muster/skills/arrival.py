@@ -28,8 +28,8 @@ SETTLE_S = 0.8
 """[s] until a body that is told to stand does."""
 REST_M_S = 0.03
 """[m/s] below which a body that need not face any way has settled already."""
-GAIN = 1.0
-"""[1/s]"""
+GAIN, STRAIGHT_GAIN = 1.0, 2.0
+"""[1/s] for a body that also turns, and for one that need not."""
 SPEED = (0.12, 0.3)
 """[m/s] least and most: a humanoid steps on the spot when asked for less."""
 TURN = (0.25, 0.7)
@@ -66,7 +66,8 @@ class Arrival:
         if distance <= NEAR_M and abs(turn) <= NEAR_RAD:
             self._stands_s = body.now_s
             return STANDING
-        speed = _within(GAIN * distance, SPEED) if distance > NEAR_M else 0.0
+        gain = GAIN if self._faces else STRAIGHT_GAIN
+        speed = _within(gain * distance, SPEED) if distance > NEAR_M else 0.0
         rate = _within(GAIN * abs(turn), TURN) if abs(turn) > NEAR_RAD else 0.0
         heading = math.atan2(dy, dx) - body.pose.yaw
         return Twist2D(

@@ -13,7 +13,7 @@ WIDE_M = 0.8
 """[m] by which a skill that steers by itself may leave its path, where there is room."""
 SLIDES_M = 0.04
 """[m] by which a fallen body may leave the point that it holds."""
-REFILL_M = 1.0
+REFILL_M = 0.7
 """[m] of route beyond its stopping distance below which a robot is granted more."""
 LAPSE_S = 2.5
 """[s] without an answer from the traffic controller, after which a robot returns the floor

@@ -52,7 +52,8 @@ from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D, RobotId
 
 AHEAD_M = 3.0
-"""[m] of route up to which a robot is granted more."""
+"""[m] of route up to which a robot is granted more. One that others wait for gets only what it
+needs, because granted floor cannot be planned again."""
 FOLLOWED_S = 2.0
 """[s] for which a robot reports often after another has waited for it."""
 CLOSES_UP_M, PART_M = 1.3, 0.3
@@ -368,7 +369,7 @@ class TrafficController:
             carrying=pairing.carrying_of(walker, self.walkers),
             refuge=self._refuges.answers.get(robot),
             contender=occupancy.contender(self._graph, walker, self.walkers.values()),
-            is_followed=self._now - walker.followed_at < FOLLOWED_S,
+            is_followed=self._is_followed(walker),
         )
 
     def route_of(self, robot: RobotId) -> list[complex]:
@@ -608,7 +609,8 @@ class TrafficController:
     def _extend(self, walker: Walker) -> Strip | None:
         """The held route of a robot with as many further steps as are free."""
         metres = walker.request.held.length_m
-        if metres > REFILL_M + self._graph.config.stopping_m(walker.request.speed):
+        needed_m = REFILL_M + self._graph.config.stopping_m(walker.request.speed)
+        if metres > needed_m:
             return None
         if walker.refused_for and walker.refused_for == self._state_of_wait(walker):
             return None
@@ -623,8 +625,9 @@ class TrafficController:
         if not (is_walking and walker.can_be_led):
             return None
         last = self.dispatcher.last_step(walker)
+        most_m = needed_m if self._is_followed(walker) else max(needed_m, AHEAD_M)
         for before, step in itertools.pairwise(itertools.islice(plan, held - 1, None)):
-            if metres > AHEAD_M or before is last:
+            if metres > most_m or before is last:
                 break
             if self._now + metres / walker.request.speed < step.not_before:
                 ahead = self._table.ahead_of(plan[held], or_later=True)
@@ -646,6 +649,9 @@ class TrafficController:
             metres += abs(step.b - step.a)
         level = walker.request.held.level
         return self._graph.strip(level, line, TRACK_M) if len(line) > count else None
+
+    def _is_followed(self, walker: Walker) -> bool:
+        return self._now - walker.followed_at < FOLLOWED_S
 
     def _state_of_wait(self, walker: Walker) -> tuple[object, ...]:
         """What must change before a blocked step can be free. The present second is included,

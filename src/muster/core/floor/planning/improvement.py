@@ -29,7 +29,7 @@ may take, if each plan loses the usual time."""
 LEAST_LOSS_S, USUAL_LOSS_S, MOST_LOSS_S = 2.5, 8.0, 16.0
 """[s] that a plan loses by waits and detours. The gain of an attempt grows with that loss, so
 attempts are frequent in proportion to it. Below the least there are none."""
-GREED = 1.15
+GREED = 1.05
 """The weight of the heuristic in these searches."""
 LATEST_REVIEW_S = 8.0
 """[s] between two looks at most, even if that exceeds the share."""
