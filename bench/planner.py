@@ -11,6 +11,7 @@ from __future__ import annotations
 import argparse
 import json
 import random
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -20,7 +21,7 @@ from pathlib import Path
 from typing import Any
 
 from aims import Aim, Bound
-from campaign_speed import ROOT, environment_for, prepared_source
+from campaign_speed import ROOT, environment_for, median_ratio, prepared_source
 from harness import Peer, Report, parser, publish
 from planner_teams import idle_cost, needless_elections
 from traffic_floor import hall, hall_trips, starts, warehouse
@@ -93,10 +94,18 @@ class Bench:
         }
 
     def idle(self) -> Figures:
-        seconds, release = 2.0 if self._is_quick else 20.0, prepared_source(self._against)
-        cores, memory = idle_cost(ROOT, self._folder / 'idle', seconds)
-        peer, _ = idle_cost(release, self._folder / 'idle_release', seconds)
-        return {'idle_cpu_vs_release': cores / peer, 'idle_cores': cores, 'idle_memory_mb': memory}
+        """The versions take turns, because the computer's speed changes from minute to minute."""
+        rounds, seconds = (1, 2.0) if self._is_quick else (3, 15.0)
+        release, own, peer = prepared_source(self._against), [], []
+        for number in range(rounds):
+            cores, memory = idle_cost(ROOT, self._folder / f'idle_{number}', seconds)
+            own.append(cores)
+            peer.append(idle_cost(release, self._folder / f'release_{number}', seconds)[0])
+        return {
+            'idle_cpu_vs_release': median_ratio(own, peer),
+            'idle_cores': statistics.median(own),
+            'idle_memory_mb': memory,
+        }
 
     def elections(self) -> Figures:
         seconds = 1.0 if self._is_quick else 8.0

@@ -44,11 +44,14 @@ from muster.runtime.access.signers import Verifier
 from muster.runtime.backup.generation import read_generation
 
 TICK_RATE = Number('tick_rate_hz', 50.0, 10.0, 500.0, '[Hz] how often time is let pass, at most.')
-SENSE_RATE = Number('sense_rate_hz', 10.0, 1.0, 50.0, '[Hz] how often the body is looked at.')
+SENSE_RATE = Number('sense_rate_hz', 10.0, 1.0, 50.0, '[Hz] how often a busy body is looked at.')
 STATUS_RATE = Number('status_rate_hz', 2.0, 0.1, 10.0, '[Hz] of the status topic.')
 PARAMETERS = (AUTOSTART, TICK_RATE, SENSE_RATE, STATUS_RATE)
 RESTS_PER_ELECTION = 5.0
 """Least ticks of an idle robot in an election timeout. `KeepAlive` takes fewer for a stall."""
+IDLE_SENSE_PERIODS = 1.6
+"""After so many of its usual periods, an idle robot looks at its body in any tick. It waits as
+much longer again before it ticks only for that."""
 CLOCK_PATIENCE_S = 5.0
 """[s] between complaints that simulated time has not been heard."""
 
@@ -118,7 +121,7 @@ class CoordinatorNode(PollingNode):
         self._log_folder = log_folder
         self._authority = authority
         self._sense = sense
-        self._sense_due = 0.0
+        self._sense_due = self._idle_sense_due = 0.0
         self._clock_missed_at = 0.0
         self._tick_late_at = math.inf
         self._rests_until = -math.inf
@@ -193,7 +196,8 @@ class CoordinatorNode(PollingNode):
         """Tick at the usual rate, unless the robot is idle and needs no tick for longer."""
         now = steady_now()
         longest_s = self._config.raft.election_min_s / RESTS_PER_ELECTION
-        due = min(self._driver.needed_at(), self._sense_due + self._period_s, now + longest_s)
+        sense_by = 2 * self._idle_sense_due - self._sense_due
+        due = min(self._driver.needed_at(), sense_by, now + longest_s)
         rests = due > now + self._period_s
         period_s = due - now if rests else self._period_s
         if rests or self._rests_until > -math.inf:
@@ -212,11 +216,11 @@ class CoordinatorNode(PollingNode):
         machine = self._driver.machine or self._start(now)
         if machine is None:
             return
-        # An idle robot senses a little early or late if that saves it a tick.
-        early_s = 1.5 * self._period_s if self._rests_until > -math.inf else 0.0
-        is_sensing = now.steady + early_s >= self._sense_due
+        is_resting = self._rests_until > -math.inf
+        is_sensing = now.steady >= (self._idle_sense_due if is_resting else self._sense_due)
         if is_sensing:
             self._sense_due = now.steady + 1.0 / number(self, SENSE_RATE)
+            self._idle_sense_due = now.steady + IDLE_SENSE_PERIODS / number(self, SENSE_RATE)
             if machine.coordinator.ledger.rollouts.number:
                 self._driver.step(ModelsSensed(self._ladders))
             if machine.coordinator is not self._reminded:  # a change of squad makes a new one
