@@ -332,6 +332,7 @@ class TrafficController:
                 self.walkers[walker.waits_for].followed_at = now
             if strip is not None:
                 walker.number, walker.granted = walker.number + 1, (strip,)
+                walker.extended_at = now
                 self._note_floor(walker)
             if strip is not None or self._is_misplaced(walker, recorded.get(walker.name)):
                 changed[walker.name] = self._hold(walker)

@@ -109,6 +109,8 @@ class Walker:
     makes_room: bool = False
     is_beside: bool = False
     waits_for: RobotId = ''
+    extended_at: float = -math.inf
+    """When it was last granted floor."""
     followed_at: float = -math.inf
     """When another robot last waited for it."""
     refused_for: tuple[object, ...] = ()

@@ -126,10 +126,16 @@ def _attempt(planner: Planner, group: Sequence[Walker], share: float) -> None:
             return
         losses = table.all_ends(ends) - before
         late = [(served[n], float(losses[n])) for n in np.flatnonzero(losses > 0.0)]
-        is_fair = all(one.yielded_s + loss <= YIELDS_S for one, loss in late)
+        is_fair = all(_may_yield(one, loss, planner.now) for one, loss in late)
         trial.is_kept = is_fair and bool(losses.sum() < -GAIN_S)
         for one, loss in late if trial.is_kept else ():
             one.yielded_s += loss
+
+
+def _may_yield(walker: Walker, seconds: float, now: float) -> bool:
+    """Whether a robot may be delayed. The time for which it has been standing counts too."""
+    stood_s = now - max(walker.extended_at, walker.wants_since) if seconds > LEAST_LOSS_S else 0.0
+    return max(walker.yielded_s, stood_s) + seconds <= YIELDS_S
 
 
 def _replan(planner: Planner, query: Query, share: float) -> Step | None:
