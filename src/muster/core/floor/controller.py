@@ -284,6 +284,7 @@ class TrafficController:
             self._table.block(robot, [])
             self._table.towed.discard(robot)
             self._reconcile_pairs()
+            self.dispatcher.note_new_routes()
 
     def decide(
         self, recorded: Mapping[RobotId, Hold], conditions: RouteConditions, now: float

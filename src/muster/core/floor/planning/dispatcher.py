@@ -90,7 +90,13 @@ class Dispatcher:
             is_touched = any(step.arc in dearer for step in plan if not step.is_held)
             if is_touched or not self.serves_goals(walker):
                 self.drop_plan(walker)
-            walker.has_new_routes |= has_new_routes
+        if has_new_routes:
+            self.note_new_routes()
+
+    def note_new_routes(self) -> None:
+        """Floor has become free, so look at all plans in the next rounds."""
+        for walker in filter(self.serves_goals, self._walkers.values()):
+            walker.has_new_routes, walker.plans_at = True, min(walker.plans_at, self._now)
 
     def drop_plan(self, walker: Walker) -> None:
         """End a robot's plan where its floor ends."""
