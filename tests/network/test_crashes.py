@@ -13,7 +13,7 @@ import pytest
 from muster.core.types import TaskState
 from muster.runtime.files.team_file import read_team
 
-from .team import PLACES, HostedTeam
+from .team import HostedTeam
 
 pytestmark = [
     pytest.mark.network,
@@ -141,9 +141,8 @@ def test_a_leader_whose_disk_is_full_gives_way(team: HostedTeam) -> None:
     team.until(lambda: team.alert(leader, 'storage_failed'), 'a disk that refuses')
     assert 'No space left on device' in team.alert(leader, 'storage_failed')
     team.until(lambda: team.leader(others) in others, 'another leader')
-    # The former leader stands and holds its floor, so the task is where another robot is.
-    x = team.robots[others[0]].pose.x
-    team.finish(team.submit(min(PLACES, key=lambda place: abs(PLACES[place] - x))))
+    # The former leader stands and holds its floor, so the task is far from it.
+    team.finish(team.submit(team.farthest_from(team.robots[leader].pose)))
     team.clear_disk(leader)
     team.kill(leader)
     team.judge()
