@@ -86,6 +86,7 @@ class FloorGuard:
         self._obstacles = RouteObstacles()
         self._ahead: tuple[object, ...] = ()
         self._reported_at = 0j
+        """The route ahead of the body, and its position, when the strips were last made."""
 
     @property
     def holds_skill(self) -> bool:
@@ -280,8 +281,8 @@ class FloorGuard:
     def _strips(
         self, held: HeldFloor, path: list[complex]
     ) -> tuple[Strip, Strip | None, Strip | None]:
-        """The floor, the goals and the path to report. Those of the last request stay while the
-        body has only walked a little along its route, since that floor includes the present."""
+        """The floor, the goals and the path to report. The last ones are reused after a short
+        walk along the route. This is safe, because the older strip contains the present one."""
         goals, last = self._itinerary.goals, self.request
         grant = self._permit.grant if self._permit else None
         ahead = self._number, held.room_m, held.line[1:], goals, path[1:]

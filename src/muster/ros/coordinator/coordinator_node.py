@@ -50,8 +50,8 @@ PARAMETERS = (AUTOSTART, TICK_RATE, SENSE_RATE, STATUS_RATE)
 RESTS_PER_ELECTION = 5.0
 """Least ticks of an idle robot in an election timeout. `KeepAlive` takes fewer for a stall."""
 IDLE_SENSE_PERIODS = 1.6
-"""After so many of its usual periods, an idle robot looks at its body in any tick. It waits as
-much longer again before it ticks only for that."""
+"""Periods of `sense_rate_hz` after which an idle robot reads its body's state in its next tick. If
+no tick comes within another 0.6 periods, it schedules one."""
 CLOCK_PATIENCE_S = 5.0
 """[s] between complaints that simulated time has not been heard."""
 
