@@ -147,3 +147,36 @@ def test_a_kill_at_work_hits_another_robot_if_its_target_stays_idle():
     play = director(kill(6, 'leader').model_copy(update={'while_working': True}))
     (killed,) = kills(play.step(replace(scene(17.0), starting={'b': 'task_1'})))
     assert killed.robot == 'b'
+
+
+def weak(target: str) -> Fault:
+    return Fault(at=6, target=target, failure='torque_loss', duration_s=2)
+
+
+def hit(play: Director, now: float, **activity: object) -> list[str]:
+    actions = play.step(replace(scene(now), **activity))
+    return [one.robot for one in actions if isinstance(one, Break)]
+
+
+@pytest.mark.parametrize('seed', range(5))
+def test_a_fault_of_the_legs_waits_for_a_follower_that_will_walk_on(seed):
+    play, early = director(weak('follower'), seed=seed), {'a': 'T1', 'b': 'T2'}
+    assert hit(play, 6, busy=ROBOTS, starting=early, walking=()) == []
+    assert hit(play, 7, busy=ROBOTS, starting=early, walking=('a', 'c')) == []
+    assert hit(play, 8, busy=ROBOTS, starting=early, walking=ROBOTS) == ['b']
+
+
+def test_it_takes_any_walking_follower_after_a_while():
+    assert hit(director(weak('follower')), 17, busy=ROBOTS, walking=('a', 'c')) == ['c']
+
+
+def test_it_is_on_time_for_a_named_robot_or_without_work_or_before_a_mend():
+    assert hit(director(weak('b')), 6, busy=ROBOTS, walking=()) == ['b']
+    assert hit(director(weak('follower')), 6, walking=())
+    mend = Fault(at=8, target='b', failure='mend')
+    assert hit(director(weak('follower'), mend), 6, busy=ROBOTS, walking=())
+
+
+def test_a_fault_gives_up_waiting_for_its_effect_before_the_time_limit():
+    (action,) = director(push(1, 'b')).step(scene(1))
+    assert action.failure.patience_s == 4.0

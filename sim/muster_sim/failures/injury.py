@@ -19,7 +19,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
-from muster.runtime.faults.failures import Failure, severity_of
+from muster.runtime.faults.failures import FAILURES, Failure, Lasts, severity_of
 from muster_sim.bodies.battery import Batteries
 from muster_sim.bodies.computers import Computers
 from muster_sim.bodies.humanoids import Humanoids
@@ -87,12 +87,20 @@ class Injury(abc.ABC):
 
     def __init__(self, robot: int, wanted: Failure, bodies: Bodies) -> None:
         self.robot = robot
+        self.wanted = wanted
         self.name = wanted.failure
         self.severity = severity_of(wanted)
         self.bodies = bodies
         self.has_bitten = False
         self.elapsed_s = 0.0
         self._patience_s = float(np.clip(wanted.duration_s, *WATCH_S))
+        self.may_wait = FAILURES[self.name].lasts is not Lasts.AN_INSTANT
+        """It is in place, so it may still take effect."""
+
+    @property
+    def is_waiting(self) -> bool:
+        """It has had no effect so far, and was asked to wait for one."""
+        return self.may_wait and not self.has_bitten and self.elapsed_s < self.wanted.patience_s
 
     def impair(self, injuries: Injuries) -> None:  # noqa: B027 (some are over at once)
         """Write down what it changes. Called again whenever any failure begins or ends."""
@@ -114,7 +122,7 @@ class Injury(abc.ABC):
         self.look(motion)
         has_fallen = self.needs_balance and bool(motion.is_down[self.robot])
         wait_s = self.settles_s if self.has_bitten else self._patience_s
-        if not has_fallen and self.elapsed_s < wait_s - TICK_S / 2:
+        if self.is_waiting or (not has_fallen and self.elapsed_s < wait_s - TICK_S / 2):
             return None
         detail, evidence = self.proof()
         if self.needs_balance:

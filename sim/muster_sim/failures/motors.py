@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections import deque
 from collections.abc import Mapping, Sequence
 
 import numpy as np
@@ -13,8 +14,9 @@ from numpy.typing import NDArray
 from muster.core.health.handicaps import Handicap
 from muster.core.types import ConfigurationError
 from muster.runtime.faults.failures import Failure
+from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.failures.injuries import Injuries
-from muster_sim.failures.injury import Bodies, Injury, Motion
+from muster_sim.failures.injury import WATCH_S, Bodies, Injury, Motion
 
 Array = NDArray[np.float64]
 
@@ -101,8 +103,9 @@ class LockedJoint(Injury):
         # Whatever it is called, a knee has the strongest motor.
         knee = next(knees, int(bodies.robots.effort_limit[robot].argmax()))
         self._joints = _numbers(self._names, wanted.joints) or [knee]
-        self._wanted: list[Array] = []
-        self._angles: list[Array] = []
+        ticks = round(WATCH_S[1] / TICK_S)
+        self._wanted: deque[Array] = deque(maxlen=ticks)
+        self._angles: deque[Array] = deque(maxlen=ticks)
 
     def impair(self, injuries: Injuries) -> None:
         injuries.is_locked[self.robot, self._joints] = True

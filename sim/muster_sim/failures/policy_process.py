@@ -16,6 +16,7 @@ from muster_sim.failures.computer import FanFailure
 from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.injury import Bodies, Injury, Motion
 from muster_sim.failures.networks import ModelKill, NetworkFailure
+from muster_sim.verdict import NotYetError
 
 LEAST_REPLIES = 25
 """That must have been measured under starvation."""
@@ -34,7 +35,7 @@ class CpuStarvation(Injury):
         super().__init__(robot, wanted, bodies)
         self._link = bodies.computers.policy_links[robot]
         if self._link.process is None or not self._link.latencies:
-            raise ConfigurationError('its policy process does not run')
+            raise NotYetError('its policy process does not run')
         self._before_s = statistics.median(self._link.latencies)
         self._mean_before_s = statistics.fmean(self._link.latencies)
         self._replies = self._link.replies
@@ -71,7 +72,7 @@ class ModelProcessKill(Injury):
         super().__init__(robot, wanted, bodies)
         self._link = bodies.computers.policy_links[robot]
         if self._link.process is None or not self._link.latest.best_pid:
-            raise ConfigurationError('the best rung of its ladder has no process to kill')
+            raise NotYetError('the best rung of its ladder has no process to kill')
         self._earlier = len(self._link.killed)
         self._replies_when_gone: int | None = None
         self._pid = 0

@@ -40,7 +40,7 @@ from muster_sim.failures.sensing import (
     SensorNoise,
 )
 from muster_sim.sensors.faulty import FaultySensors
-from muster_sim.verdict import Verdict, refusal
+from muster_sim.verdict import NotYetError, Verdict, refusal
 
 Array = NDArray[np.float64]
 
@@ -113,11 +113,10 @@ class Failures:
             kind = injury_for(wanted.failure, usual, has_process)
             injury = kind(robot, wanted, self._bodies)
         except ConfigurationError as error:
-            return refusal(str(error))
+            return refusal(error)
         self._watched[request] = injury
         if FAILURES[wanted.failure].lasts is not Lasts.AN_INSTANT:
-            lasts = math.ceil(wanted.duration_s / TICK_S) if wanted.duration_s else math.inf
-            self._present.append((self._ticks + lasts, injury))
+            self._present.append((self._end_of(injury), injury))
             self._add_up()
         return None
 
@@ -160,7 +159,11 @@ class Failures:
         return verdicts
 
     def end(self) -> list[Injury]:
-        """End what is over; returns it."""
+        """End what is over; returns it. A failure that still waits for its effect is renewed."""
+        self._present = [
+            (self._end_of(injury) if end <= self._ticks and injury.is_waiting else end, injury)
+            for end, injury in self._present
+        ]
         over = [injury for end, injury in self._present if end <= self._ticks]
         if over:
             self._present = [one for one in self._present if one[1] not in over]
@@ -171,7 +174,12 @@ class Failures:
         """Make Bullet what it should be, after a world was restored."""
         self._bodywork.follow(self.injuries)
 
-    def _why_not(self, wanted: Failure, is_down: NDArray[np.bool_]) -> str:
+    def _end_of(self, injury: Injury) -> float:
+        """The tick at which a failure ends that begins now."""
+        duration_s = injury.wanted.duration_s
+        return self._ticks + math.ceil(duration_s / TICK_S) if duration_s else math.inf
+
+    def _why_not(self, wanted: Failure, is_down: NDArray[np.bool_]) -> str | NotYetError:
         """Why a failure cannot strike; empty when it can."""
         if wanted.robot not in self._names:
             return f'no robot {wanted.robot!r}; there are {", ".join(self._names)}'
@@ -186,10 +194,12 @@ class Failures:
             if robot not in self._bodies.robots.dynamic:
                 return 'the robot is kinematic: it has neither motors nor balance to lose'
             if is_down[robot]:
-                return 'the robot lies on the floor'
+                return NotYetError('the robot lies on the floor')
         return ''
 
     def _mend(self, robot: int) -> Verdict:
+        for injury in self._watched.values():
+            injury.may_wait &= injury.robot != robot
         mended = [injury.name for _, injury in self._present if injury.robot == robot]
         self._present = [one for one in self._present if one[1].robot != robot]
         self._add_up()

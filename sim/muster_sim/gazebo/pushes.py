@@ -12,7 +12,7 @@ import time
 from muster.runtime.faults.failures import Failure, severity_of
 from muster_sim.gazebo.sdf import STEP_S
 from muster_sim.gazebo.walker import Walker
-from muster_sim.verdict import Verdict, refusal
+from muster_sim.verdict import NotYetError, Verdict, refusal
 
 PATIENCE_S, WATCH_S, LOOK_S = 20.0, 1.0, 0.01
 BITE_M_S = 0.15
@@ -22,7 +22,8 @@ BITE_M_S = 0.15
 def push(wanted: Failure, walker: Walker) -> Verdict:
     """Give a robot's base the whole impulse in one physics step, and watch its speed."""
     if walker.is_fallen or not walker.is_released:
-        return refusal(f'{wanted.robot} does not stand')
+        reason = f'{wanted.robot} does not stand'
+        return refusal(reason if walker.is_fallen else NotYetError(reason))
     try:
         listed = subprocess.run(
             ['gz', 'topic', '-l'], capture_output=True, text=True, timeout=PATIENCE_S, check=False

@@ -11,6 +11,7 @@ import math
 import threading
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 import msgspec
@@ -21,7 +22,8 @@ from std_msgs.msg import String
 
 from muster.core.types import RobotId
 from muster.runtime.faults.computers import Computers
-from muster.runtime.faults.failures import Failure, severity_of
+from muster.runtime.faults.failures import Failure, renewed_duration, severity_of
+from muster_sim.ros.patience import await_effect
 from muster_sim.ros.radio_port import EVENTS, LATCHED
 from muster_sim.verdict import Verdict
 
@@ -92,19 +94,21 @@ class ComputerPort:
         robot, fault = wanted.robot, OF_COMPUTERS[wanted.failure]
         with self._change:
             self._felt.pop((robot, fault.event), None)
-            ends_s = self._now_s + (wanted.duration_s or math.inf)
+            began_s = self._now_s
+            ends_s = began_s + (wanted.duration_s or math.inf)
             # A robot feels a wrong clock as soon as it hears of it, which discovery can delay.
             # That fault therefore does not end before the robot has answered.
             wrong = self._wrong[robot, fault.field] = _Wrong(
                 wanted.failure,
                 fault.value(severity_of(wanted)),
-                math.inf if fault.field == 'clock_rate' else ends_s,
+                math.inf if fault.field == 'clock_rate' or wanted.patience_s else ends_s,
             )
             self._failures += 1
             self._awaited[robot, fault.event] = self._failures
             self._say()
-            self._change.wait_for(lambda: (robot, fault.event) in self._felt, patience_s)
-            wrong.ends_s = ends_s
+            wait = partial(self._change.wait_for, lambda: (robot, fault.event) in self._felt)
+            await_effect(wait, lambda: self._now_s, wanted.patience_s, patience_s)
+            wrong.ends_s = began_s + renewed_duration(wanted, self._now_s - began_s)
             felt = self._felt.get((robot, fault.event))
         if felt is None:
             return Verdict(True, False, f'{robot} {fault.unfelt}')

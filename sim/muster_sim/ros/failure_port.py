@@ -9,7 +9,9 @@ where everybody is. All other failures are passed on to whoever has the bodies.
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import partial
 
 from muster_msgs.msg import RobotStatus
@@ -21,13 +23,14 @@ from muster.core.types import RobotId
 from muster.runtime.faults.failures import MEND, Failure, offences, read_parameters
 from muster.runtime.files.world_file import World
 from muster_sim.ros.computer_port import OF_COMPUTERS, ComputerPort
+from muster_sim.ros.patience import await_effect
 from muster_sim.ros.process_kill import kill_process
 from muster_sim.ros.process_pause import Pauses
 from muster_sim.ros.radio_port import LATCHED, RadioPort
 from muster_sim.scene.radio import OF_RADIO, Radio
 from muster_sim.simulation_setup import FLEET
 from muster_sim.snapshot import Whereabouts
-from muster_sim.verdict import Verdict, refusal
+from muster_sim.verdict import NotYetError, Verdict, refusal
 
 MISSED_S = 10.0
 """[s] of wall time to wait for robots to notice what is wrong around them."""
@@ -66,6 +69,8 @@ class FailurePort:
         self._computers = ComputerPort(node, group)
         self._pauses = Pauses()
         self._now_s = 0.0
+        self._mended = {name: threading.Event() for name in robots}
+        """Set by a robot's next `mend`, which also cancels the failures that are put off."""
         node.create_service(InjectFailure, 'inject_failure', self._on_inject, callback_group=group)
 
     def tick(self, state: Whereabouts) -> None:
@@ -113,14 +118,33 @@ class FailurePort:
         if wrong:
             return refusal(wrong)
         if wanted.failure == MEND:
+            self._mended[wanted.robot].set()
+            self._mended[wanted.robot] = threading.Event()
             mended = self._radio.mend(wanted.robot) + self._computers.mend(wanted.robot)
             return with_mended(self._physics(wanted), 'around it', mended)
-        return self._break(wanted) if wanted.failure in WITHOUT_PHYSICS else self._physics(wanted)
+        return self._break_when_possible(wanted) if wanted.patience_s else self._break(wanted)
+
+    def _break_when_possible(self, wanted: Failure) -> Verdict:
+        """Put a failure off while it cannot begin, for example because its robot has fallen."""
+        until_s, mended = self._now_s + wanted.patience_s, self._mended[wanted.robot]
+        verdict = self._break(wanted)
+
+        def is_settled(pause_s: float) -> bool:
+            nonlocal verdict
+            if not verdict.is_temporary or mended.wait(pause_s) or self._now_s >= until_s:
+                return True
+            verdict = self._break(replace(wanted, patience_s=max(until_s - self._now_s, 0.0)))
+            return False
+
+        await_effect(is_settled, lambda: self._now_s, wanted.patience_s, MISSED_S)
+        return verdict
 
     def _break(self, wanted: Failure) -> Verdict:
+        if wanted.failure not in WITHOUT_PHYSICS:
+            return self._physics(wanted)
         status = self._statuses.get(wanted.robot)
         if status is None:
-            return refusal(f'{wanted.robot} has published no status yet')
+            return refusal(NotYetError(f'{wanted.robot} has published no status yet'))
         if wanted.failure in OF_RADIO:
             return self._radio.impair(wanted, MISSED_S)
         if wanted.failure in OF_COMPUTERS:

@@ -10,11 +10,13 @@ that a robot would make which recognises what is in its way.
 
 from __future__ import annotations
 
+import math
 import threading
 import time
 import uuid
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
 from muster_msgs.msg import TaskRequest, TaskResponse
 from rclpy.callback_groups import CallbackGroup
@@ -24,12 +26,13 @@ from muster.core.site.roadmap import lane
 from muster.core.types import ConfigurationError, Pose2D, RobotId, SetLane
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import request_to_msg
-from muster.runtime.faults.failures import Failure
+from muster.runtime.faults.failures import Failure, renewed_duration
 from muster_sim.requests import Obstruct
+from muster_sim.ros.patience import await_effect
 from muster_sim.scene.obstacles import OBSTACLES
 from muster_sim.scene.passages import Lane, Passages
 from muster_sim.snapshot import Snapshot
-from muster_sim.verdict import Verdict, refusal
+from muster_sim.verdict import NotYetError, Verdict, refusal
 
 AGAIN_S = 1.0
 """[s] between two sendings of a request that has not been answered."""
@@ -90,20 +93,24 @@ class PassagePort:
             if self._state is None:
                 return refusal('the simulation has not begun')
             if wanted.failure in self._blocks:
-                return refusal(f'{OBSTACLES[wanted.failure].what}: in another lane already')
+                what = OBSTACLES[wanted.failure].what
+                return refusal(NotYetError(f'{what}: in another lane already'))
             robot = self._robots.index(wanted.robot)
             try:
                 ahead = self._passages.choose(robot, wanted, self._state)
                 spot = self._passages.spot(wanted.failure, ahead, self._state)
             except ConfigurationError as error:
-                return refusal(str(error))
-            ends_s = self._state.time_s + (wanted.duration_s or float('inf'))
+                return refusal(error)
+            began_s = self._now_s()
+            ends_s = math.inf if wanted.patience_s else began_s + (wanted.duration_s or math.inf)
             block = _Block(wanted.robot, ahead, spot, ends_s)
             self._blocks[wanted.failure] = block
             self._obstruct(Obstruct(wanted.failure, spot))
-            has_bitten = self._change.wait_for(
-                lambda: block.witness and lane(*ahead) in self._kept_closed, patience_s
+            wait = partial(
+                self._change.wait_for, lambda: block.witness and lane(*ahead) in self._kept_closed
             )
+            has_bitten = await_effect(wait, self._now_s, wanted.patience_s, patience_s)
+            block.ends_s = began_s + renewed_duration(wanted, self._now_s() - began_s)
         detail = f'{OBSTACLES[wanted.failure].what} between {ahead[0]} and {ahead[1]}'
         if has_bitten:
             detail += f'; {block.witness} saw it, and the team closed the lane'
@@ -111,7 +118,7 @@ class PassagePort:
             detail += f'; {block.witness} saw it, but nobody led to close the lane'
         else:
             detail += '; nobody has seen it yet'
-        return Verdict(True, bool(has_bitten), detail)
+        return Verdict(True, has_bitten, detail)
 
     def mend(self, robot: RobotId) -> list[str]:
         """Clear the ways that were blocked to a robot; returns what was in them."""
@@ -147,6 +154,9 @@ class PassagePort:
         seen = {lane(*block.lane) for block in self._blocks.values() if block.witness}
         unseen = {lane(*block.lane) for block in self._blocks.values()} - seen
         return frozenset(seen | (self._passages.shut(state) - (unseen - self._closed)))
+
+    def _now_s(self) -> float:
+        return self._state.time_s if self._state else 0.0
 
     def _clear(self, name: str) -> None:
         del self._blocks[name]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import threading
+from functools import partial
 
 import msgspec
 from muster_msgs.msg import Event
@@ -16,8 +17,9 @@ from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from std_msgs.msg import String
 
 from muster.core.types import RobotId
-from muster.runtime.faults.failures import Failure
+from muster.runtime.faults.failures import Failure, renewed_duration
 from muster.runtime.faults.links import Links
+from muster_sim.ros.patience import await_effect
 from muster_sim.scene.radio import Radio
 from muster_sim.snapshot import Whereabouts
 from muster_sim.verdict import Verdict, refusal
@@ -71,18 +73,19 @@ class RadioPort:
         with self._change:
             if self._state is None:
                 return refusal('the simulation has not begun')
-            self._radio.begin(wanted, self._state.time_s)
+            began_s = self._now_s()
+            self._radio.begin(wanted, began_s)
             self._say(self._radio.links(self._state))
             number = self._said.failures
-            has_bitten = self._change.wait_for(
-                lambda: self._is_felt(wanted, side, number), patience_s
-            )
+            wait = partial(self._change.wait_for, lambda: self._is_felt(wanted, side, number))
+            has_bitten = await_effect(wait, self._now_s, wanted.patience_s, patience_s)
+            self._radio.end_at(wanted, began_s + renewed_duration(wanted, self._now_s() - began_s))
             cut = self._radio.told(wanted, self._state)
             felt = ', '.join(sorted(self._troubled(number))) if has_bitten else 'nobody'
         is_late = wanted.failure in ('message_delay', 'low_bandwidth')
         late = 'got envelopes late' if is_late else 'missed envelopes'
         detail = '; '.join(filter(None, (cut, f'{felt} {late}')))
-        return Verdict(True, bool(has_bitten), detail)
+        return Verdict(True, has_bitten, detail)
 
     def mend(self, robot: RobotId) -> list[str]:
         """End all that is wrong with a robot's radio; returns what was."""
@@ -91,6 +94,9 @@ class RadioPort:
             if self._state is not None:
                 self._say(self._radio.links(self._state))
             return mended
+
+    def _now_s(self) -> float:
+        return self._state.time_s if self._state else 0.0
 
     def _say(self, links: Links) -> None:
         if links != self._said:

@@ -7,7 +7,7 @@ threads of their own."""
 from __future__ import annotations
 
 from collections.abc import Callable
-from concurrent.futures import TimeoutError as NoVerdictError
+from concurrent.futures import wait
 from functools import partial
 
 from rclpy.callback_groups import ReentrantCallbackGroup
@@ -15,11 +15,13 @@ from rclpy.node import Node
 from std_srvs.srv import SetBool, Trigger
 
 from muster.runtime.faults.failures import MEND, Failure
+from muster_sim.failures.injury import WATCH_S
 from muster_sim.process.physics_link import PhysicsEndedError, PhysicsLink
 from muster_sim.process.physics_messages import Pause, Step
 from muster_sim.requests import Grip, Moment, Request, Sit
 from muster_sim.ros.failure_port import MISSED_S, FailurePort, with_mended
 from muster_sim.ros.passage_port import PassagePort
+from muster_sim.ros.patience import await_effect
 from muster_sim.scene.obstacles import OBSTACLES
 from muster_sim.scene.passages import Passages
 from muster_sim.simulation_setup import FLEET, Setup
@@ -27,7 +29,7 @@ from muster_sim.snapshot import Snapshot
 from muster_sim.verdict import Verdict
 
 VERDICT_S = 20.0
-"""[s] of wall time to wait for a verdict: a simulation may run slower than real time."""
+"""[s] of wall time to wait for a verdict that is overdue, or from a paused simulation."""
 
 MOMENTS = {'save': Moment.SAVE, 'restore': Moment.SAVED, 'reset': Moment.START}
 """By the service that asks for it."""
@@ -40,6 +42,7 @@ class ServiceNode(Node):
         super().__init__('services', namespace='sim')
         robots = tuple(robot.name for robot in setup.robots)
         self._link = link
+        self._now_s = 0.0
         at_once = ReentrantCallbackGroup()
         self.create_service(SetBool, 'pause', self._on_pause, callback_group=at_once)
         for name, moment in MOMENTS.items():
@@ -60,6 +63,7 @@ class ServiceNode(Node):
 
     def tick(self, state: Snapshot) -> None:
         """Let time pass for what is wrong outside the bodies."""
+        self._now_s = state.time_s
         self._passages.tick(state)
         self._failures.tick(state)
 
@@ -98,14 +102,17 @@ class ServiceNode(Node):
         """Bodies, and the ways before them."""
         if wanted.failure in OBSTACLES:
             return self._passages.block(wanted, MISSED_S)
-        verdict = self._ask(wanted)
+        verdict = self._ask(wanted, max(wanted.patience_s, *WATCH_S))
         cleared = self._passages.mend(wanted.robot) if wanted.failure == MEND else []
         return with_mended(verdict, 'in its way', cleared)
 
-    def _ask(self, request: Request | Moment) -> Verdict:
+    def _ask(self, request: Request | Moment, simulated_s: float = 0.0) -> Verdict:
         try:
-            return self._link.ask(request).result(VERDICT_S)
+            verdict = self._link.ask(request)
+            if await_effect(
+                lambda s: wait([verdict], s).done, lambda: self._now_s, simulated_s, VERDICT_S
+            ):
+                return verdict.result()
         except PhysicsEndedError as error:
             return Verdict(False, False, str(error))
-        except NoVerdictError:
-            return Verdict(True, False, f'the simulation gave no verdict within {VERDICT_S:.0f} s')
+        return Verdict(True, False, f'the simulation gave no verdict within {VERDICT_S:.0f} s')

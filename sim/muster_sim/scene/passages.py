@@ -17,6 +17,7 @@ from muster.runtime.files.world_file import World
 from muster_sim.scene.doors import shut
 from muster_sim.scene.obstacles import OBSTACLES
 from muster_sim.snapshot import Snapshot
+from muster_sim.verdict import NotYetError
 
 Lane = tuple[str, str]
 
@@ -65,7 +66,7 @@ class Passages:
             if NEAR_M <= distance <= FAR_M:
                 ahead.append((distance + TURN_M * beside, known))
         if not ahead:
-            raise ConfigurationError('no lane lies ahead of the robot: name one')
+            raise NotYetError('no lane lies ahead of the robot: name one')
         return min(ahead)[1]
 
     def spot(self, failure: str, lane: Lane, state: Snapshot) -> Pose2D:
@@ -85,7 +86,7 @@ class Passages:
         ahead = np.abs(offset @ (math.cos(spot.yaw), math.sin(spot.yaw))) - along / 2
         aside = np.abs(offset @ (-math.sin(spot.yaw), math.cos(spot.yaw))) - across / 2
         if (np.maximum(ahead, aside) < ROOM_M).any():
-            raise ConfigurationError(f'a robot stands between {lane[0]} and {lane[1]}')
+            raise NotYetError(f'a robot stands between {lane[0]} and {lane[1]}')
         return spot
 
     def shut(self, state: Snapshot) -> set[Lane]:

@@ -34,9 +34,14 @@ class Radio:
         self._begun = 0
 
     def begin(self, wanted: Failure, now_s: float) -> None:
-        """Let something go wrong."""
+        """Let something go wrong. A failure with patience lasts until `end_at` is called."""
         self._begun += 1
-        self._present.append((now_s + (wanted.duration_s or math.inf), wanted))
+        lasts_s = math.inf if wanted.patience_s else wanted.duration_s or math.inf
+        self._present.append((now_s + lasts_s, wanted))
+
+    def end_at(self, wanted: Failure, end_s: float) -> None:
+        """Set the end of a failure that is in place."""
+        self._present = [(end_s if one is wanted else at, one) for at, one in self._present]
 
     def mend(self, robot: RobotId) -> list[str]:
         """End all that is wrong with a robot's radio; returns what was."""

@@ -70,6 +70,9 @@ class Failure:
     """One of `SENSORS`."""
     lane: tuple[str, ...] = ()
     """Two neighbouring places of the roadmap."""
+    patience_s: float = 0.0
+    """[s] of simulated time for which it waits to take effect. Meanwhile it is put off if it
+    cannot begin, and renewed whenever its duration runs out."""
 
 
 MEND = 'mend'
@@ -215,10 +218,16 @@ KINDS = (
 )
 FAILURES: Mapping[str, FailureKind] = {kind.name: kind for kind in KINDS}
 """By name, in the order in which they are shown."""
+NEED_WALKING = frozenset(
+    {'torque_loss', 'locked_joint', 'slippery_floor', 'brown_out', 'thermal_throttle'}
+    | {'poisoned_weights', 'model_kill', 'memory_pressure', 'cpu_starvation', 'sensor_freeze'}
+)
+"""The failures that may have no effect on a robot that stands."""
+MOST_PATIENCE_S = 3600.0
 
-ALWAYS = frozenset({'robot', 'failure', 'severity', 'duration_s'})
+ALWAYS = frozenset({'robot', 'failure', 'severity', 'duration_s', 'patience_s'})
 """Fields that every failure may have, or that have checks of their own."""
-PARAMETERS = {'with': 'companions', 'sensor': 'sensor', 'lane': 'lane'}
+PARAMETERS = {'with': 'companions', 'sensor': 'sensor', 'lane': 'lane', 'patience_s': 'patience_s'}
 """Fields that travel in the `parameters` of muster_msgs/InjectFailure, by their names there."""
 
 
@@ -226,6 +235,13 @@ def severity_of(wanted: Failure) -> float:
     """The severity that is asked for, or else the usual one; 0 where there is none to choose."""
     severity = FAILURES[wanted.failure].severity
     return wanted.severity or (severity.usual if severity else 0.0)
+
+
+def renewed_duration(wanted: Failure, waited_s: float) -> float:
+    """[s] that a failure lasts in all, if it has waited for so long to take effect."""
+    if not (wanted.duration_s and wanted.patience_s):
+        return wanted.duration_s or math.inf
+    return waited_s - waited_s % wanted.duration_s + wanted.duration_s
 
 
 def parameters_of(wanted: Failure) -> str:
@@ -239,10 +255,15 @@ def read_parameters(text: str) -> dict[str, Any]:
     given = json.loads(text or '{}')
     if not isinstance(given, dict) or not given.keys() <= PARAMETERS.keys():
         raise ValueError(f'may have the names {", ".join(PARAMETERS)}')
-    return {
+    if type(given.get('patience_s', 0.0)) not in (int, float):
+        raise ValueError('patience_s must be a number of seconds')
+    read: dict[str, Any] = {
         PARAMETERS[name]: tuple(map(str, value)) if isinstance(value, list) else str(value)
         for name, value in given.items()
     }
+    if 'patience_s' in read:
+        read['patience_s'] = float(read['patience_s'])
+    return read
 
 
 def offences(wanted: Failure) -> Iterator[tuple[str, str]]:
@@ -259,6 +280,8 @@ def offences(wanted: Failure) -> Iterator[tuple[str, str]]:
             yield field.name, f'means nothing to {kind.name}: leave it out'
     if not math.isfinite(wanted.direction):
         yield 'direction', f'is {wanted.direction}, but must be an angle in radians'
+    if not 0.0 <= wanted.patience_s <= MOST_PATIENCE_S:
+        yield 'patience_s', f'is {wanted.patience_s:g}, but must be 0 to {MOST_PATIENCE_S:g} s'
     if len(wanted.lane) not in (0, 2):
         yield 'lane', f'is {", ".join(wanted.lane)}, but must be two neighbouring places'
     if wanted.sensor not in ('', *SENSORS):

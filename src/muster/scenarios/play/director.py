@@ -21,6 +21,7 @@ from typing import TypeAlias
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
 from muster.core.types import Confirm, RequestId, Response, RobotId, Submit, TaskId
+from muster.runtime.faults.failures import MEND, NEED_WALKING, Failure
 from muster.runtime.files.moments import as_stated
 from muster.runtime.files.scenario_file import FOLLOWER, LEADER, RANDOM, Arrival, Fault, Scenario
 
@@ -30,6 +31,8 @@ TARGET_PATIENCE_S = 10.0
 """[s] that a fault waits for its own target to be at work, before it takes another robot."""
 WORK_PATIENCE_S = 120.0
 """[s] that a fault waits for anybody to be at work, and a restart for the takeover."""
+EFFECT_PATIENCE_S = 120.0
+"""[s] that an injected fault waits to take effect, but at most half of the time that is left."""
 
 
 @dataclass(frozen=True)
@@ -46,6 +49,12 @@ class Break:
     fault: Fault
     robot: RobotId
     companions: tuple[RobotId, ...] = ()
+    patience_s: float = field(default=0.0, compare=False)
+
+    @property
+    def failure(self) -> Failure:
+        """What to ask a simulator for."""
+        return replace(self.fault.upon(self.robot, self.companions), patience_s=self.patience_s)
 
 
 @dataclass(frozen=True)
@@ -81,6 +90,8 @@ class Scene:
     answers: Mapping[RequestId, Response] = field(default_factory=dict)
     witnesses: Collection[RobotId] = ()
     """They can be killed, but a simulator knows nothing of them."""
+    walking: Collection[RobotId] | None = None
+    """None in a rehearsal, where failures also take effect on a robot that stands."""
 
 
 @dataclass
@@ -189,6 +200,8 @@ class Director:
             scene = replace(scene, alive=bodies)
         if due.while_working and late_s < WORK_PATIENCE_S:
             robot = self._working_target(due, scene, late_s)
+        elif self._needs_walker(due, scene) and late_s < WORK_PATIENCE_S:
+            robot = self._walking_target(due, scene, late_s)
         else:
             robot = self._target(due, scene)
         others = sorted(set(scene.alive) - {robot})
@@ -197,7 +210,8 @@ class Director:
         self._hit.add(robot)
         self._interrupted[robot] = scene.starting.get(robot, '') if due.while_working else ''
         self._awaited += 1
-        return Break(due, robot, tuple(self.rng.sample(others, due.companions)))
+        patience_s = min(EFFECT_PATIENCE_S, max(self.scenario.time_limit_s - scene.now, 0.0) / 2)
+        return Break(due, robot, tuple(self.rng.sample(others, due.companions)), patience_s)
 
     def _submit(self, arrival: Arrival, scene: Scene) -> Submit:
         if arrival.name not in self._asked:
@@ -220,6 +234,23 @@ class Director:
         if not candidates and late_s > TARGET_PATIENCE_S:
             candidates = working
         return self.rng.choice(candidates) if candidates else None
+
+    def _needs_walker(self, fault: Fault, scene: Scene) -> bool:
+        """Whether to wait for a robot that walks. A given target is hit on time, and so is any
+        target if no work is left, or if the fault could otherwise come after its `mend`."""
+        if scene.walking is None or fault.failure not in NEED_WALKING:
+            return False
+        if any(one.failure == MEND and one.at >= fault.at for one in self.scenario.faults):
+            return False
+        has_work = scene.busy or scene.unbegun or len(self._asked) < len(self.scenario.tasks)
+        return bool(has_work) and fault.target in (FOLLOWER, RANDOM)
+
+    def _walking_target(self, fault: Fault, scene: Scene, late_s: float) -> RobotId | None:
+        """A robot that walks. At first it must be early in a task, so that it will walk on."""
+        walking = [robot for robot in scene.walking or () if robot in scene.alive]
+        if late_s <= TARGET_PATIENCE_S:
+            walking = [robot for robot in walking if robot in scene.starting]
+        return self._target(fault, replace(scene, alive=walking))
 
     def _target(self, fault: Fault, scene: Scene) -> RobotId | None:
         if fault.target == LEADER:

@@ -22,6 +22,7 @@ from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId
 from muster.runtime.storage.archive import TaskFilter
+from muster.scenarios.play.activity import Activity
 from muster.scenarios.play.director import Ask, Break, Director, Scene
 from muster.scenarios.play.requests import RequestPlayer, cancelled_by, requests_over_ros
 from muster.scenarios.play.simulated_time import SimulatedTime
@@ -53,6 +54,7 @@ class Guest:
         self._director = director
         self._tell = tell
         self._told = 0
+        self._activity = Activity()
         self._injector = link.find_simulator() if director.scenario.faults else None
         self._time = SimulatedTime(link.session, SILENT_S) if director.scenario.faults else link
         self._began_at = self._time.now
@@ -114,16 +116,16 @@ class Guest:
 
     def _step(self) -> None:
         link = self._link
-        for action in self._director.step(self._scene()):
+        scene = self._activity.complete(self._scene(), link.observer.robots, link.observer.tasks)
+        for action in self._director.step(scene):
             match action:
                 case Ask(submit):
                     link.desk.ask(submit)
-                case Break(fault, robot, companions):
+                case Break(fault, robot):
                     assert self._injector is not None
                     if fault.failure == 'process_kill':
                         self._killed[robot] = self._incarnation(robot)
-                    failure = fault.upon(robot, companions)
-                    self._injector.inject(failure, partial(self._hear_bite, action))
+                    self._injector.inject(action.failure, partial(self._hear_bite, action))
         link.send_due()
         link.session.spin(PERIOD_S)
         for answer in list(link.desk.answers.values())[self._told :]:

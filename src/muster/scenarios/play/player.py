@@ -7,6 +7,7 @@ of it."""
 from __future__ import annotations
 
 import itertools
+import math
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -16,16 +17,17 @@ import msgspec
 from muster.client.ros.injector import Bite, Injector
 from muster.client.ros.request_desk import RequestDesk
 from muster.client.ros.requester import Requester
-from muster.core.types import Request, RequestId, Response, RobotId, Submit, TaskState
+from muster.core.types import Request, RequestId, Response, RobotId, Submit
 from muster.invariants.record import FAULT_INJECTED, REQUEST_ANSWERED, REQUEST_PLAYED, REQUEST_SENT
-from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
+from muster.scenarios.play.activity import Activity
+from muster.scenarios.play.director import Ask, Break, Director, Restart, Scene
 from muster.scenarios.play.requests import requests_over_ros
 from muster.scenarios.runs.team_run import TeamRun
 
-PATIENCE_S = 15.0
-"""[s] that the simulator is given to answer about a fault: it waits until it has seen it bite."""
-EXIT_S = 2.0
-"""[s] within which a process is gone after SIGKILL."""
+PATIENCE_S = 30.0
+"""[s] of wall time that the simulator has to answer, once a fault has run out of patience."""
+EXIT_S = 30.0
+"""[s] within which a process is gone after SIGKILL, even on a busy computer."""
 SETTLE_S = 1.5
 """[s] in which last words still arrive after everything is over."""
 
@@ -34,7 +36,10 @@ SETTLE_S = 1.5
 class _Asked:
     action: Break
     was_leader: bool
-    deadline: float
+    due_s: float
+    """Simulated time by which the fault must have taken effect."""
+    deadline: float = math.inf
+    """Steady time by which the answer must have come."""
 
 
 class Player:
@@ -43,6 +48,7 @@ class Player:
     def __init__(self, run: TeamRun, director: Director) -> None:
         self._run = run
         self._director = director
+        self._activity = Activity()
         self._desk = RequestDesk()
         self._requester = Requester(run.session.node, self._desk, self._note_sending, run.observer)
         self._requester.on_refusal = lambda response: self._note_answer(response, '')
@@ -85,7 +91,6 @@ class Player:
         run = self._run
         team = run.observer.team
         tasks = run.observer.tasks
-        executing = {task.id: task.crew for task in tasks if task.state is TaskState.EXECUTING}
         scene = Scene(
             now=run.now - self._ready_at,
             node_time=run.now,
@@ -93,15 +98,9 @@ class Player:
             witnesses=[one.name for one in run.plan.team.witnesses],
             alive=run.alive,
             busy=frozenset(name for name, view in run.observer.robots.items() if view.task_id),
-            starting={
-                name: view.task_id
-                for name, view in run.observer.robots.items()
-                if name in executing.get(view.task_id, ()) and view.progress < EARLY
-            },
-            unbegun={task.id for task in tasks if task.state < TaskState.EXECUTING},
-            executing=executing,
             answers=self._desk.answers,
         )
+        scene = self._activity.complete(scene, run.observer.robots, tasks)
         for action in self._director.step(scene):
             match action:
                 case Ask(submit):
@@ -163,18 +162,19 @@ class Player:
         self._note_fault(action, was_leader, Bite(bool(pid), is_gone, detail))
 
     def _inject(self, action: Break, was_leader: bool) -> None:
-        fault = action.fault
         number = next(self._numbers)
-        self._asked[number] = _Asked(action, was_leader, time.monotonic() + PATIENCE_S)
+        self._asked[number] = _Asked(action, was_leader, self._run.now + action.patience_s)
 
         def answered(bite: Bite) -> None:
             if self._asked.pop(number, None) is not None:
                 self._note_fault(action, was_leader, bite)
 
-        failure = fault.upon(action.robot, action.companions)
-        self._injector.inject(failure, answered)
+        self._injector.inject(action.failure, answered)
 
     def _give_up_waiting(self) -> None:
+        for one in self._asked.values():
+            if self._run.now >= one.due_s:
+                one.deadline = min(one.deadline, time.monotonic() + PATIENCE_S)
         late = [number for number, one in self._asked.items() if time.monotonic() > one.deadline]
         for number in late:
             one = self._asked.pop(number)
