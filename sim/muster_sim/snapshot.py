@@ -78,6 +78,8 @@ class Snapshot(Whereabouts):
     vehicles: Array = field(default_factory=lambda: np.empty((0, 3)))
     """(k, 3) x, y [m] and yaw [rad] of the wheeled vehicles."""
     vehicles_touched: NDArray[np.bool_] = field(default_factory=lambda: np.empty(0, bool))
+    command_ages: Array = field(default_factory=lambda: np.empty((0, 2)))
+    """(n, 2) [s] since a body got its last command, and its last command to move."""
 
     def is_silent(self, robot: int, sensor: str) -> bool:
         """Whether a sensor tells nothing."""

@@ -176,6 +176,7 @@ class World:
         self._ticks = 0
         self._commands = np.zeros((count, 3))
         self._commanded_s = np.full(count, -np.inf)
+        self._moved_s = np.full(count, -np.inf)
         self._attended_s = np.zeros(count)
         self._fallen_s = np.full(count, np.inf)
         self._verdicts: list[tuple[int, Verdict]] = []
@@ -226,6 +227,8 @@ class World:
         if math.isfinite(vx + vy + wz):
             self._commands[robot] = (vx, vy, wz)
             self._commanded_s[robot] = self._attended_s[robot] = self._ticks * TICK_S
+            if vx or vy or wz:
+                self._moved_s[robot] = self.time_s
 
     def command_all(self, velocities: ArrayLike) -> None:
         """The same for all robots at once, (n, 3); rows that are not finite are left out."""
@@ -233,6 +236,7 @@ class World:
         told = np.isfinite(wanted).all(axis=1)
         self._commands[told] = wanted[told]
         self._commanded_s[told] = self._attended_s[told] = self.time_s
+        self._moved_s[told & wanted.any(axis=1)] = self.time_s
 
     def use_building(self, doors: Iterable[str], lift: str = '', level: str = '') -> None:
         """Hold automatic doors open for the next seconds, and send a lift to a level."""
@@ -316,6 +320,7 @@ class World:
             lifts_open_at=self._lifts.open_at(),
             vehicles=self.vehicles.poses.copy(),
             vehicles_touched=self.vehicles.has_touched.copy(),
+            command_ages=self.time_s - np.column_stack((self._commanded_s, self._moved_s)),
         )
 
     def contacts(self) -> set[Contact]:

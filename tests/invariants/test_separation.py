@@ -55,3 +55,17 @@ def test_poses_that_end_before_the_run_do_not_pass():
 def test_a_single_robot_passes_untested():
     verdict = check_separation(measured([0, 1]))
     assert (verdict.holds, verdict.checked) == (True, 0)
+
+
+@pytest.mark.parametrize(('radius', 'metres', 'holds'), [(0.5, 0.7, False), (0.15, 0.45, True)])
+def test_each_body_has_its_own_radius(radius, metres, holds):
+    positions = np.array([[0, 3, 9, 9.6], [0, metres, 9, 9.6]])[:, :, None] * (1, 0)
+    found = measure_separation('abcd', np.arange(2), positions, {'a': radius})
+    record = Record(at=1, steady=1, kind=SEPARATION_MEASURED, data=msgspec.to_builtins(found))
+    assert check_separation(record).holds == holds
+
+
+def test_a_record_without_radii_is_judged_by_the_usual_size():
+    record = measured([0, 0], [3, 0.49])
+    del record.data['nearest'][0]['touch_m']
+    assert not check_separation(record).holds

@@ -39,6 +39,8 @@ class Scene(msgspec.Struct, frozen=True):
     """Of each robot; 0 when legs were not recorded, as for hundreds of robots."""
     vehicles: tuple[tuple[str, float], ...] = ()
     """Name and radius [m] of each."""
+    has_commands: bool = False
+    """False in the films of release 0.4 and older."""
 
     @property
     def layout(self) -> np.dtype[np.void]:
@@ -57,6 +59,7 @@ class Scene(msgspec.Struct, frozen=True):
                 ('people', '<f4', (len(world.people), 3)),
                 ('obstacles', '<f4', (OBSTACLE_POINTS, 2)),
                 ('vehicles', '<f4', (len(self.vehicles), 3)),
+                *([('command_ages', '<f4', (robots, 2))] if self.has_commands else []),
             ]
         )
 
@@ -73,7 +76,9 @@ class ReelWriter:
     def __init__(self, path: Path, setup: Setup, joints: int) -> None:
         robots = tuple((robot.name, robot.model) for robot in setup.robots)
         vehicles = tuple((one.name, one.traits.radius_m) for one in setup.vehicles)
-        scene = Scene(setup.world.model_dump(mode='json'), robots, joints, vehicles)
+        scene = Scene(
+            setup.world.model_dump(mode='json'), robots, joints, vehicles, has_commands=True
+        )
         self._frame = np.zeros((), scene.layout)
         try:
             path.write_bytes(msgspec.json.encode(scene) + b'\n')
@@ -134,3 +139,11 @@ def true_positions(path: Path) -> tuple[list[str], NDArray[np.float64], NDArray[
     """
     scene, frames = read_reel(path)
     return [name for name, _ in scene.robots], frames['time_s'], frames['position'][:, :, :2]
+
+
+def command_ages(path: Path) -> tuple[list[str], NDArray[np.float64], NDArray[np.float32]]:
+    """The robots' names, the time of each frame, and `Snapshot.command_ages` in each frame."""
+    scene, frames = read_reel(path)
+    if not scene.has_commands:
+        raise ConfigurationError(f'{path} is from a release that recorded no commands')
+    return [name for name, _ in scene.robots], frames['time_s'], frames['command_ages']

@@ -28,6 +28,7 @@ from muster.dashboard.console import PlainConsole
 from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.tables import event_line, robots_table, tasks_table, team_line
 from muster.invariants.record import (
+    COMMANDS_MEASURED,
     LEDGER_TASK,
     REQUEST_ANSWERED,
     REQUEST_SENT,
@@ -39,6 +40,7 @@ from muster.invariants.retelling import Retelling
 QUIET_KINDS = {
     ROBOT_POSE,
     SEPARATION_MEASURED,
+    COMMANDS_MEASURED,
     LEDGER_TASK,
     REQUEST_SENT,
     REQUEST_ANSWERED,

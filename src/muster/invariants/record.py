@@ -73,6 +73,8 @@ ALERT_RAISED = 'alert_raised'
 ALERT_CLEARED = 'alert_cleared'
 SEPARATION_MEASURED = 'separation_measured'
 """How near the simulated bodies came; data holds the fields of `Separation`."""
+COMMANDS_MEASURED = 'commands_measured'
+"""When commands reached the simulated bodies; data holds the fields of `Commands`."""
 LEDGER_TASK = 'ledger_task'
 """A task as the ledger has it at the end of the run; data holds the fields of `LedgerTask`."""
 

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 import msgspec
@@ -17,7 +17,7 @@ from muster.invariants.record import Record
 from muster.invariants.verdict import Offence, Verdict
 
 TOUCH_M = 0.5
-"""[m] between the centres of two bodies that touch."""
+"""[m] between the centres of two bodies of the usual size that touch."""
 UNSEEN_S = 1.0
 """[s] at the end of a run for which positions may be missing."""
 
@@ -28,6 +28,13 @@ class Approach(msgspec.Struct, frozen=True):
     robots: tuple[RobotId, RobotId]
     metres: float
     at: float
+    touch_m: float = TOUCH_M
+    """The sum of their radii."""
+
+    @property
+    def clearance_m(self) -> float:
+        """Negative if they touched."""
+        return self.metres - self.touch_m
 
     def __str__(self) -> str:
         return f'{" and ".join(self.robots)} were {self.metres:.2f} m apart at {self.at:.1f} s'
@@ -43,33 +50,39 @@ class Separation(msgspec.Struct, frozen=True):
 
 
 def measure_separation(
-    robots: Sequence[RobotId], times: NDArray[Any], positions: NDArray[Any]
+    robots: Sequence[RobotId],
+    times: NDArray[Any],
+    positions: NDArray[Any],
+    radii: Mapping[RobotId, float] | None = None,
 ) -> Separation:
     """Compare all pairs of bodies, up to the first frame with an invalid position.
 
     `positions` has the shape (frames, robots, 2). Bodies that overlap at the start count only
-    once they have parted, as in the deterministic simulation.
+    once they have parted, as in the deterministic simulation. A robot that `radii` lacks has the
+    usual size.
     """
     frames = int(np.isfinite(positions).all(axis=(1, 2)).cumprod().sum())
     if not frames:
         return Separation()
     points = positions[:frames, :, 0] + 1j * positions[:frames, :, 1]
+    radius = [(radii or {}).get(robot, TOUCH_M / 2) for robot in robots]
     found = []
     for index, robot in enumerate(robots):
         for other in range(index + 1, len(robots)):
             gaps = np.abs(points[:, index] - points[:, other])
-            parted = int(np.argmax(gaps >= TOUCH_M))
+            pair, touch_m = (robot, robots[other]), radius[index] + radius[other]
+            parted = int(np.argmax(gaps >= touch_m))
             frame = parted + int(gaps[parted:].argmin())
-            found.append(Approach((robot, robots[other]), float(gaps[frame]), float(times[frame])))
-    found.sort(key=lambda one: one.metres)
-    nearest = (*found[:1], *(one for one in found[1:] if one.metres < TOUCH_M))
+            found.append(Approach(pair, float(gaps[frame]), float(times[frame]), touch_m))
+    found.sort(key=lambda one: one.clearance_m)
+    nearest = (*found[:1], *(one for one in found[1:] if one.clearance_m < 0.0))
     return Separation(frames, float(times[frames - 1]), nearest)
 
 
 def check_separation(record: Record) -> Verdict:
     """Check I9. A run whose positions are missing does not pass."""
     measured = msgspec.convert(record.data, Separation)
-    offences = [str(one) for one in measured.nearest if one.metres < TOUCH_M]
+    offences = [str(one) for one in measured.nearest if one.clearance_m < 0.0]
     if not measured.frames or measured.until_s < record.at - UNSEEN_S:
         cause = record.detail or "see the simulator's log"
         offences.append(f'true poses are missing after {measured.until_s:.1f} s: {cause}')

@@ -6,6 +6,9 @@
 An execution lasts from the skill server's `execution_started` to its `execution_ended`. A robot
 that is killed never tells the end: its body goes on with the last command until the command times
 out, so its execution ends that long after the process exited.
+
+A report can be late or wrong. If a simulator has recorded the commands that reached the bodies,
+the reports only say which task those belong to, and the commands say when its execution ended.
 """
 
 from __future__ import annotations
@@ -13,14 +16,19 @@ from __future__ import annotations
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise
+
+import msgspec
+import numpy as np
 
 from muster.core.coordinator.execution.right_of_way import way_out_of
 from muster.core.coordinator.execution.way_ahead import WAY_AHEAD
 from muster.core.coordinator.execution.way_home import WAY_HOME
 from muster.core.types import RobotId, TaskId
+from muster.invariants.commands import Commands
 from muster.invariants.record import (
+    COMMANDS_MEASURED,
     PROCESS_EXITED,
     History,
     LedgerTask,
@@ -97,7 +105,10 @@ def check_single_execution(history: History, command_timeout_s: float = 0.5) -> 
     """Check I1. Tasks that the ledger calls not exclusive are left out."""
     ledger = ledger_of(history)
     by_task: dict[tuple[TaskId, RobotId], list[Execution]] = defaultdict(list)
-    for one in executions(history, command_timeout_s):
+    found = executions(history, command_timeout_s)
+    measured = next((one for one in history if one.kind == COMMANDS_MEASURED), None)
+    commands = msgspec.convert(measured.data, Commands) if measured else Commands()
+    for one in _as_commanded(found, commands, history) if commands.received else found:
         if one.task_id not in ledger or ledger[one.task_id].exclusive:
             owner = one.robot if one.task_id.startswith(_ERRANDS) else ''
             by_task[one.task_id, owner].append(one)
@@ -117,6 +128,10 @@ def check_single_execution(history: History, command_timeout_s: float = 0.5) -> 
     evidence = f'{count} executions of {len(by_task)} exclusive tasks, {len(gaps)} handed over'
     if gaps:
         evidence += '; shortest gap {:.2f} s ({})'.format(*min(gaps))
+    if commands.received:
+        evidence += '; by the commands that reached the bodies'
+    elif measured is not None:
+        evidence += f"; by the robots' reports only: {measured.detail}"
     return Verdict(
         invariant='I1',
         promise='no double execution',
@@ -124,6 +139,28 @@ def check_single_execution(history: History, command_timeout_s: float = 0.5) -> 
         evidence=evidence,
         offences=tuple(offences),
     )
+
+
+def _as_commanded(
+    found: list[Execution], commands: Commands, history: History
+) -> Iterator[Execution]:
+    """The executions with the ends that the commands show, as far as those were recorded."""
+    at, steady = np.array(sorted((x.at, x.steady) for x in history if not x.robot)).T
+    for index, one in enumerate(found):
+        is_recorded = one.robot in commands.received and one.end <= commands.until_s
+        if one.closed_by is None or not is_recorded:
+            yield one
+            continue
+        following = next((x.begin for x in found[index + 1 :] if x.robot == one.robot), math.inf)
+        end = commands.driven_on_until(one.robot, one.end, following)
+        if end is None:
+            admitted = one.closed_by.data.get('last_command_s', one.closed_by.at)
+            last = commands.last_at_work(one.robot, one.begin, admitted, one.end)
+            # Leases allow for the command timeout on the steady clock. A slow simulator stretches
+            # it, which no real body does.
+            timed_out = np.interp(np.interp(last, at, steady) + commands.timeout_s, steady, at)
+            end = min(one.end, last + commands.timeout_s, float(timed_out))
+        yield replace(one, end=end)
 
 
 def _execution(begun: Record, end: float, closed_by: Record | None) -> Execution:

@@ -9,7 +9,6 @@ from __future__ import annotations
 import random
 import sys
 from dataclasses import dataclass, replace
-from importlib.metadata import entry_points
 from pathlib import Path
 
 import msgspec
@@ -18,18 +17,18 @@ from rich.table import Table
 from rich.text import Text
 
 from muster.client.exits import FailedError
-from muster.core.types import HAND_OVER, ConfigurationError
+from muster.core.types import HAND_OVER
 from muster.dashboard.output import echo, print_json, print_rich
 from muster.dashboard.server.address import shown_address
 from muster.dashboard.server.port import free_port
 from muster.dashboard.views import Board, View, view_of
-from muster.invariants.record import RUN_ENDED, RUN_READY, RUN_STARTED, SEPARATION_MEASURED
-from muster.invariants.separation import Separation, measure_separation
+from muster.invariants.record import RUN_ENDED, RUN_READY, RUN_STARTED
 from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
 from muster.runtime.files.share import find_config
 from muster.runtime.processes.process_specs import SimulatorOptions
 from muster.runtime.processes.stop_signals import StopSignals
 from muster.scenarios.play.director import Director, random_kill
+from muster.scenarios.play.ground_truth import note_ground_truth
 from muster.scenarios.play.judgement import judge_folder, plain
 from muster.scenarios.play.player import Player
 from muster.scenarios.play.report import report
@@ -148,19 +147,8 @@ def _play(run: TeamRun, board: Board, view: View, director: Director) -> None:
     except FailedError as error:
         ending = str(error)
     run.recorder.note_ledger(run.observer.tasks, run.capable)
-    _note_separation(run)
+    note_ground_truth(run.recorder, run.plan.team, run.plan.simulator.film)
     run.recorder.note(RUN_ENDED, detail=ending)
-
-
-def _note_separation(run: TeamRun) -> None:
-    """Record how near the bodies came, so that the events alone suffice to judge I9."""
-    measured, problem = Separation(), 'muster_sim cannot read its film; install it again'
-    for reader in entry_points(group='muster.simulator', name='true_positions'):
-        try:
-            measured, problem = measure_separation(*reader.load()(run.plan.simulator.film)), ''
-        except ConfigurationError as error:
-            problem = str(error)
-    run.recorder.note(SEPARATION_MEASURED, detail=problem, data=msgspec.to_builtins(measured))
 
 
 def _announce(performance: Performance, scenario: Scenario, folder: Path) -> None:
