@@ -20,7 +20,10 @@ IS_PIP = 'setuptools.build_meta' in sys.modules
 HAS_SIM = IS_PIP and 'MUSTER_SEPARATE_SIM' not in os.environ
 """colcon and `make setup` install sim/ by its own setup.py."""
 SIM_SCRIPTS = ['muster_sim = muster_sim.main:main', 'gazebo_bodies = muster_sim.gazebo.main:main']
-SIM_READERS = ['true_positions = muster_sim.film.reel:true_positions']
+SIM_READERS = [
+    'true_positions = muster_sim.film.reel:true_positions',
+    'command_ages = muster_sim.film.reel:command_ages',
+]
 
 
 def requirements(name: str) -> list[str]:
@@ -53,7 +56,7 @@ def page() -> list[str]:
 
 setup(
     name='muster-ros' if IS_PIP else PACKAGE,
-    version='0.4.0',
+    version='0.5.0',
     description='Coordination for teams of humanoid robots, with no server',
     license='Apache-2.0',
     package_dir={'': 'src', **({'muster_sim': 'sim/muster_sim'} if HAS_SIM else {})},

@@ -7,7 +7,7 @@ PACKAGE = 'muster_sim'
 
 setup(
     name=PACKAGE,
-    version='0.4.0',
+    version='0.5.0',
     description='Simulated humanoids for muster, in PyBullet',
     license='Apache-2.0',
     packages=find_packages(include=[PACKAGE, f'{PACKAGE}.*']),
@@ -34,6 +34,9 @@ setup(
             'gazebo_bodies = muster_sim.gazebo.main:main',
         ],
         'muster.commands': ['sim = muster_sim.commands:sim'],
-        'muster.simulator': ['true_positions = muster_sim.film.reel:true_positions'],
+        'muster.simulator': [
+            'true_positions = muster_sim.film.reel:true_positions',
+            'command_ages = muster_sim.film.reel:command_ages',
+        ],
     },
 )

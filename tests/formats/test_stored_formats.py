@@ -168,13 +168,16 @@ def test_campaign_results_of_an_earlier_release_are_still_reported(stored):
     assert '0.2.0' in told['warnings'][0]
 
 
-def test_campaign_results_of_release_0_3_are_still_reported(tmp_path):
-    subprocess.run(['tar', '-xf', SAMPLES.parent / 'study_0.3.0.tar.gz'], cwd=tmp_path, check=True)
+@pytest.mark.parametrize(('release', 'runs'), [('0.3.0', 4), ('0.4.0', 2)])
+def test_campaign_results_of_later_releases_are_still_reported(tmp_path, release, runs):
+    subprocess.run(
+        ['tar', '-xf', SAMPLES.parent / f'study_{release}.tar.gz'], cwd=tmp_path, check=True
+    )
     study = tmp_path / 'study'
     command = ['campaign', str(study / 'study.yaml'), '--out', str(study / 'results')]
     told = json.loads(CliRunner().invoke(cli, [*command, '--report-only', '--json']).stdout)
-    assert told['statuses'] == {'ok': 4}
-    assert '0.3.0' in told['warnings'][0]
+    assert told['statuses'] == {'ok': runs}
+    assert release in told['warnings'][0]
 
 
 def test_campaigns_know_every_earlier_release_that_had_them():

@@ -29,6 +29,7 @@ RELEASES = {
     '0.1.0': ('866afaf9', 'muster_sim.skills.go_to:GoTo'),
     '0.2.0': ('66696256', 'muster.skills.go_to:GoTo'),
     '0.3.0': ('e9dfdb56', 'muster.skills.go_to:GoTo'),
+    '0.4.0': ('6bd86fe2', 'muster.skills.go_to:GoTo'),
 }
 """The commit of each, and where it has the skill `go_to`."""
 ROOT = Path(__file__).parents[2]
@@ -217,12 +218,19 @@ class Shuttle:
 
 
 @pytest.mark.timeout(400)
-@pytest.mark.parametrize('old', ['0.3.0'], indirect=True)
+@pytest.mark.parametrize(
+    ('old', 'lacks'),
+    [pytest.param('0.3.0', 'kept_waits', marks=pytest.mark.soak), ('0.4.0', '')],
+    indirect=['old'],
+)
 def test_a_team_at_work_keeps_its_bodies_apart_while_it_is_upgraded_robot_by_robot(
-    robots: RobotProcesses, wire: Wire, old: str
+    robots: RobotProcesses, wire: Wire, old: str, lacks: str
 ) -> None:
+    """`lacks` is a ledger feature that the old release does not have, if there is one."""
+
     def has_new_features() -> bool:
-        return any(x.kind == 'features_enabled' and 'kept_waits' in x.detail for x in wire.events)
+        enabled = (one.detail for one in wire.events if one.kind == 'features_enabled')
+        return bool(lacks) and any(lacks in one for one in enabled)
 
     def upgrade(robot: str) -> None:
         assert not has_new_features()
@@ -246,7 +254,8 @@ def test_a_team_at_work_keeps_its_bodies_apart_while_it_is_upgraded_robot_by_rob
     asked, before = {one for some in shuttle.asked.values() for one in some}, done(wire)
     wire.until(lambda: done(wire) - before, 'a walk that ends in the mixed team', patience_s=120.0)
     upgrade(last)
-    wire.until(has_new_features, 'the new features')
+    if lacks:
+        wire.until(has_new_features, 'the new features')
     wire.until(lambda: done(wire) == asked, 'the end of all walks', patience_s=120.0)
 
     assert not shuttle.contacts

@@ -45,7 +45,7 @@ OF_QUEUE = frozenset({'wait_p50_s', 'wait_p95_s', 'wait_mean_s', 'missed_deadlin
 """Metrics that grow with the length of the run under overload."""
 HOPELESS_BACKLOG = 150
 """Tasks that must wait before a search ends a run early."""
-EARLIER_RELEASES = ('0.3.0', '0.2.0')
+EARLIER_RELEASES = ('0.4.0', '0.3.0', '0.2.0')
 """Whose results can still be reported."""
 WARMUP = 0.2
 """Share of `duration_s` that is not measured, unless the file says otherwise."""
@@ -301,6 +301,11 @@ class Plan:
         """The runs discard a warm-up and test for overload, unlike those of release 0.2.0."""
         return self.release != '0.2.0'
 
+    @property
+    def records_fallbacks(self) -> bool:
+        """The results say which plug-ins failed, unlike those of releases up to 0.4.0."""
+        return self.release not in ('0.2.0', '0.3.0', '0.4.0')
+
     def key(self, configuration: Configuration) -> str:
         """A digest of all that decides a run's result, but its seed."""
         may_end_early = self.may_end_early(configuration) and self.judges_steady_state
@@ -319,7 +324,7 @@ class Plan:
         release = self.release or __version__
         if self.slows_heartbeats and release != '0.2.0':
             fields['heartbeats'] = 'slow'
-        world = _as_released(self.world) if release in EARLIER_RELEASES else self.world
+        world = _as_released(self.world) if release in ('0.2.0', '0.3.0') else self.world
         return _digest([release, fields, world, self.team, self.health, self.orders])
 
 
