@@ -92,6 +92,8 @@ def timed(
     results: Results = {}
     began = time.monotonic()
     for job, outcome in workers.as_completed(run_job, jobs):
+        if isinstance(outcome, Outcome) and outcome.fallbacks:
+            raise SystemExit(f'a run had a fallback: {outcome.fallbacks[0]}')
         if not results:
             after_first()
         results[plan.key(job.configuration), job.seed] = outcome

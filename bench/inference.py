@@ -98,6 +98,8 @@ def calls(table: Table, name: str, rows: Sequence[int], count: int) -> None:
             found.rung, f'{found.rung} in the process that asks, {found.rows} at once'
         )
         table.row(f'{name}: {what}', _both(found.by_ladder), '')
+        if found.changes:
+            table.row(f'  Fallback: {found.changes[0].text}', '', '')
         table.row('the same model, called directly', _both(found.plain), '')
 
 

@@ -18,6 +18,7 @@ import yaml
 from bare_process import bare_process
 from questions import questions
 
+from muster.models.selection.governor import Change
 from muster.models.selection.verdict import Values
 from muster.models.serving.ladder_file import read_ladder
 from muster.models.serving.network import open_network
@@ -36,6 +37,8 @@ class Calls:
     rows: int
     plain: Sequence[float]
     by_ladder: Sequence[float]
+    changes: Sequence[Change] = ()
+    """If there are any, some of the times are not those of the named model."""
 
 
 def measure(path: Path, count: int, rows: Sequence[int]) -> Iterator[Calls]:
@@ -43,8 +46,10 @@ def measure(path: Path, count: int, rows: Sequence[int]) -> Iterator[Calls]:
     each model alone, with as many questions at once."""
     file, models = read_ladder(path)
     best, _ = open_network(models[0])
-    with Respondent(path) as respondent:
-        yield Calls('', 1, *_compare(best, respondent.ask, questions(path), count))
+    changes: list[Change] = []
+    with Respondent(path, changes.append) as respondent:
+        taken = _compare(best, respondent.ask, questions(path), count)
+        yield Calls('', 1, *taken, (*respondent.changes_at_load, *changes))
     with bare_process(models[0]) as call:
         yield Calls(BARE, 1, *_compare(best, call, questions(path), count))
     fields = file.model_dump(mode='json', exclude={'rungs'}, exclude_defaults=True)
@@ -59,12 +64,13 @@ def measure(path: Path, count: int, rows: Sequence[int]) -> Iterator[Calls]:
             entry = rung.model_dump(mode='json', exclude={'sha256'}, exclude_defaults=True)
             entry |= {'model': str(mine), 'in_process': True}
             alone.write_text(yaml.safe_dump(fields | {'rungs': [entry]}), encoding='utf-8')
-            with Respondent(alone) as respondent:
+            changes.clear()
+            with Respondent(alone, changes.append) as respondent:
                 # The same session, so that both find the same in the processor's memory.
                 network = respondent._models[0]._model._network
                 for many in rows:
                     taken = _compare(network, respondent.ask, questions(path, many), count // 4)
-                    yield Calls(rung.name, many, *taken)
+                    yield Calls(rung.name, many, *taken, (*respondent.changes_at_load, *changes))
 
 
 def _compare(

@@ -118,7 +118,7 @@ def serve(connection: Connection) -> None:
         if is_examined:
             detectors = detectors or Detectors()
             seen = detectors.examine(picture)
-        connection.send((picture, seen))
+        connection.send((picture, seen, detectors.take_changes() if detectors else []))
 
 
 if __name__ == '__main__':

@@ -29,8 +29,13 @@ MOST_TORQUE = 1000.0
 """[N m] of a joint whose description states no limit."""
 
 
-def walking_models(robots: Iterable[RobotEntry]) -> dict[RobotId, RobotModel]:
-    """The robots that can walk: dynamic ones whose model has a policy that is installed."""
+def walking_models(
+    robots: Iterable[RobotEntry], gliding: dict[RobotId, str] | None = None
+) -> dict[RobotId, RobotModel]:
+    """The robots that can walk: dynamic ones whose model has a policy that is installed.
+
+    `gliding` gets the reason for each robot whose shipped policy is missing.
+    """
     found = {}
     for robot in (one for one in robots if one.tier == 'dynamic'):
         try:
@@ -38,9 +43,11 @@ def walking_models(robots: Iterable[RobotEntry]) -> dict[RobotId, RobotModel]:
             if model.gait is not None and model.networks and model.joints:
                 model.policy.locate()
                 found[robot.name] = model
-        except ConfigurationError:
+        except ConfigurationError as error:
             if robot.model not in SHIPPED_MODELS:
                 raise
+            if gliding is not None:
+                gliding[robot.name] = str(error)
     return found
 
 

@@ -19,13 +19,16 @@ from contextlib import closing
 from functools import partial
 
 import rclpy
+from builtin_interfaces.msg import Time
 from rclpy.callback_groups import ReentrantCallbackGroup
 from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 from rclpy.utilities import remove_ros_args
 
 from muster.core.types import ConfigurationError, RobotId
+from muster.models.selection.governor import DEGRADED, Change
 from muster.ros.base.spinning import executor_for
+from muster.ros.inference.model_news import ModelNews
 from muster.runtime.faults.failures import MEND, Failure
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
@@ -48,17 +51,18 @@ def main() -> int:
     parser.add_argument('--team', required=True, help='file, or name of one in config/teams')
     parser.add_argument('--walk', action='store_true', help='the scene was written with --walk')
     options = parser.parse_args(remove_ros_args(sys.argv)[1:])
+    gliding: dict[RobotId, str] = {}
     try:
         team, world = read_team(find_config(options.team, 'teams'))
         crowd = Crowd(world)
-        models = walking_models(team.robots) if options.walk else {}
+        models = walking_models(team.robots, gliding) if options.walk else {}
         walkers = {name: Walker(model) for name, model in models.items()}
     except ConfigurationError as error:
         print(error, file=sys.stderr)
         return os.EX_CONFIG
     rclpy.init(signal_handler_options=SignalHandlerOptions.NO)
     robots = tuple(robot.name for robot in team.robots)
-    _run(robots, world, crowd, team.coordination.command_timeout_s, walkers)
+    _run(robots, world, crowd, team.coordination.command_timeout_s, walkers, gliding)
     rclpy.shutdown()
     return os.EX_OK
 
@@ -69,6 +73,7 @@ def _run(
     crowd: Crowd,
     command_timeout_s: float,
     walkers: Mapping[RobotId, Walker],
+    gliding: Mapping[RobotId, str],
 ) -> None:
     stop = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):
@@ -76,6 +81,10 @@ def _run(
     # The bodies tell it the time: /clock would wake its threads at each step of Gazebo.
     no_clock = [Parameter('use_sim_time', value=False)]
     services = rclpy.create_node('services', namespace='sim', parameter_overrides=no_clock)
+    news = ModelNews(services)
+    for robot, why in gliding.items():
+        change = Change('policy', 'gliding', f'it glides without a gait: {why}', at_load=DEGRADED)
+        news.tell(robot, 'walking', change, Time())
     failures = FailurePort(
         services, robots, world, ReentrantCallbackGroup(), partial(_break, walkers)
     )

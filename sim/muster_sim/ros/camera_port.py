@@ -17,6 +17,7 @@ from rclpy.qos import qos_profile_sensor_data
 from sensor_msgs.msg import CameraInfo, Image
 from std_msgs.msg import Header
 
+from muster.ros.inference.model_news import ModelNews
 from muster.runtime.processes.child_process import ChildProcess
 from muster.skills.pictures import FOCAL, HEIGHT, WIDTH, Picture
 from muster.skills.sightings import Sighting
@@ -24,6 +25,7 @@ from muster_sim.bodies.robot_model import model_of
 from muster_sim.ros import conversions
 from muster_sim.ros.detector_port import DetectorPort
 from muster_sim.sensors.fault import CAMERA
+from muster_sim.sight.detectors import LADDER
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 
@@ -48,6 +50,7 @@ class CameraPort:
     def __init__(self, node: Node, setup: Setup, robots_detect: bool = False) -> None:
         self._detectors = [DetectorPort(node, one.name) for one in setup.robots if robots_detect]
         self._setup = setup
+        self._model_news = ModelNews(node)
         self._newest: Snapshot | None = None
         self._due_s = 0.0
         self._wakes = threading.Condition()
@@ -137,8 +140,11 @@ class CameraPort:
                 eyes = [model_of(one.model).file.camera for one in setup.robots]
                 self._child.connection.send((setup.world, len(eyes), setup.seed, eyes))
         self._child.connection.send((robot, state, is_examined))
-        answer: tuple[Picture, tuple[Sighting, ...] | None] = self._child.connection.recv()
-        return answer
+        picture, seen, changes = self._child.connection.recv()
+        for change in changes:
+            name, at = self._setup.robots[robot].name, conversions.stamp(state.time_s)
+            self._model_news.tell(name, LADDER, change, at)
+        return picture, seen
 
     def _publish(self, robot: int, state: Snapshot, picture: Picture) -> None:
         name = self._setup.robots[robot].name

@@ -54,6 +54,7 @@ def run(team_file: Path, robot: str, data: Path) -> None:
                 'stop it, or set another ROS_DOMAIN_ID'
             ) from error
         listener.listen()
+        changes += ladder.changes_at_load
         while True:
             connection, _ = listener.accept()
             with connection, contextlib.suppress(ConnectionError, PermissionError):

@@ -12,11 +12,11 @@ import json
 import math
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from importlib.metadata import entry_points
 from typing import Any, Literal, get_args
 
 from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.types import ConfigurationError, TaskSpec
+from muster.execution.skills import skill_entries
 from muster.open_rmf.requests import KEPT
 from muster.open_rmf.work import ZONE
 from muster.runtime.files.call_entry import CallEntry
@@ -100,7 +100,7 @@ def of_policy(policy: PolicyEntry) -> tuple[Parameter, ...]:
 def declared_parameters(skills: Mapping[str, SkillEntry]) -> dict[str, tuple[Parameter, ...]]:
     """Of a team's skills, by kind. Skills that declare none, or that this computer lacks or cannot
     load, are left out."""
-    installed = {entry.name: entry for group in GROUPS for entry in entry_points(group=group)}
+    installed = {kind: one for group in GROUPS for kind, one in skill_entries(group).items()}
     found = {}
     for kind, skill in skills.items():
         if skill.ros is not None:

@@ -15,7 +15,7 @@ from __future__ import annotations
 import abc
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from importlib.metadata import entry_points
+from importlib.metadata import EntryPoint, entry_points
 from typing import Any, Protocol
 
 import numpy as np
@@ -271,6 +271,13 @@ def installed_skills() -> dict[str, SkillFactory]:
     return load_skills(ENTRY_POINT_GROUP)
 
 
+def skill_entries(group: str) -> dict[str, EntryPoint]:
+    """The entry points of a group by name. Another package's skill replaces muster's own of the
+    same name, whatever the order in which Python finds the two."""
+    entries = sorted(entry_points(group=group), key=lambda x: not x.value.startswith('muster.'))
+    return {entry.name: entry for entry in entries}
+
+
 def load_skills(group: str) -> dict[str, Any]:
     """What packages on this machine name in a group of entry points.
 
@@ -280,10 +287,10 @@ def load_skills(group: str) -> dict[str, Any]:
         if an entry point cannot be loaded; the message names its package.
     """
     skills = {}
-    for entry in entry_points(group=group):
+    for entry in skill_entries(group).values():
         try:
             skills[entry.name] = entry.load()
-        except (ImportError, AttributeError) as error:
+        except Exception as error:  # importing runs the user's code
             raise ConfigurationError(
                 f'skill {entry.name!r} ({entry.value}) cannot be loaded: {error}; '
                 'reinstall its package'

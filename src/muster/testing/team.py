@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import math
 import os
+import warnings
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
 from functools import cached_property
@@ -16,6 +17,7 @@ from typing import Any
 from muster.client.blocking import Client
 from muster.client.errors import NoTeamError, WaitTimeoutError
 from muster.core.types import ConfigurationError, Pose2D, RobotId
+from muster.dashboard.fallbacks import Fallback
 from muster.execution.skills import SkillFactory
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.scenario_file import (
@@ -35,6 +37,10 @@ from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.robot import SimulatedRobot
 
 File = str | os.PathLike[str]
+
+
+class FallbackWarning(UserWarning):
+    """A cost or a skill failed or was replaced, and the test did not read `fallbacks`."""
 
 
 class VirtualTeam:
@@ -70,6 +76,7 @@ class VirtualTeam:
             raise ConfigurationError(f'{stage.team_file}: add {unknown} to its `skills`')
         start_s = start.timestamp() if isinstance(start, datetime) else start
         self._stage = stage
+        self._fallbacks_read = 0
         self._rehearsal = Rehearsal(stage, seed, has_clients=True, skills=skills, start_s=start_s)
         assert self._rehearsal.link is not None
         self._link = self._rehearsal.link
@@ -94,6 +101,17 @@ class VirtualTeam:
             if kind is None:
                 self.run(0.0)
                 self.simulation.check_ledger()
+                for fallback in self._rehearsal.fallbacks[self._fallbacks_read :]:
+                    warnings.warn(str(fallback), FallbackWarning, stacklevel=2)
+
+    @property
+    def fallbacks(self) -> tuple[Fallback, ...]:
+        """The costs and skills that have failed or were replaced so far. Those that the test has
+        not read here give a `FallbackWarning` when the context is left."""
+        with self._link.lock:
+            found = self._rehearsal.fallbacks
+        self._fallbacks_read = len(found)
+        return found
 
     @cached_property
     def client(self) -> Client:

@@ -51,7 +51,11 @@ SHOWN = 10
     default=None,
     help='Search for the smallest team, or run every combination.  [default: as the file says]',
 )
-@click.option('--retry', is_flag=True, help='Repeat the runs that crashed or hung.')
+@click.option(
+    '--retry',
+    is_flag=True,
+    help='Repeat the runs that crashed, hung, or in which a plug-in failed.',
+)
 @click.option('--report-only', is_flag=True, help='Report the results so far, and start no runs.')
 @click.option(
     '--seed', type=click.IntRange(0), help='Make one run with this seed, and print its trace.'
@@ -82,7 +86,8 @@ def campaign(
     same command resumes an interrupted campaign. The folder gets report.html, results.csv and
     results.sqlite.
 
-    The exit status is 1 if a run crashed, hung, broke an invariant or could not be set up.
+    The exit status is 1 if a run crashed, hung, broke an invariant or could not be set up, or if
+    a skill, a custom cost or a model was defective.
 
     \b
     Examples:
@@ -102,7 +107,14 @@ def campaign(
     from muster.scenarios.campaigns.staging import check_plan, idle_docks
     from muster.scenarios.campaigns.store import open_store, with_stored_release
     from muster.scenarios.campaigns.study import chosen, complete, runs_in_all
-    from muster.scenarios.campaigns.wording import caveats, reasons, tally, verdict, warnings
+    from muster.scenarios.campaigns.wording import (
+        caveats,
+        fallback_notes,
+        reasons,
+        tally,
+        verdict,
+        warnings,
+    )
     from muster.scenarios.play.rehearsal_fields import ignored_in
     from muster.simulation.workers.executors import open_workers
 
@@ -152,6 +164,8 @@ def campaign(
         size, told = runs_in_all(plan, store), list(caveats(plan, answers))
         if not answers:
             told += itertools.islice(warnings(plan, rows(plan, store)), SHOWN)
+        fallbacks = store.fallbacks()
+        told += fallback_notes(fallbacks)
         found = (row for row in rows(plan, store) if row.runs)
         findings = [_document(plan, one) for one in itertools.islice(found, MOST_ROWS * as_json)]
     if as_json:
@@ -164,6 +178,7 @@ def campaign(
                 'smallest_teams': [_answer(plan, one) for one in answers],
                 'configurations': findings,
                 'warnings': told,
+                'fallbacks': [one._asdict() for one in fallbacks],
                 'problems': [dict(zip(fields, one, strict=True)) for one in problems],
                 'report': folder / 'report.html',
                 'table': folder / 'results.csv',
@@ -211,6 +226,7 @@ def _document(plan: Plan, row: Row) -> dict[str, Any]:
         'needed_duration_s': math.ceil(row.judgement.needed_s) or None,
         'bottleneck': row.bottleneck and row.bottleneck._asdict(),
         'finding': finding(plan, row),
+        'fallbacks': [one._asdict() for one in row.fallbacks],
         'metrics': {
             name: asdict(one) | ({'high': None} if one.high == math.inf else {})
             for name, one in row.estimates.items()
@@ -219,14 +235,20 @@ def _document(plan: Plan, row: Row) -> dict[str, Any]:
 
 
 def _one_run(job: Job, as_json: bool) -> ExitCode:
+    import msgspec
+
     from muster.scenarios.campaigns.running import OK, play
 
     folder = Path(tempfile.mkdtemp(prefix='muster_campaign_'))
     echo(f'The files of this run are in {folder}', err=True)
     outcome, trace = play(job, folder)
     if as_json:
-        print_json({name: getattr(outcome, name) for name in ('status', 'detail', 'metrics')})
+        told = {name: getattr(outcome, name) for name in ('status', 'detail', 'metrics')}
+        print_json(told | {'fallbacks': msgspec.to_builtins(outcome.fallbacks)})
     else:
         figures = (f'{name}: {value:.6g}' for name, value in outcome.metrics.items())
-        echo('\n'.join((*trace, *figures, f'{outcome.status} {outcome.detail}'.strip())))
+        fallbacks = (f'Fallback: {one}' for one in outcome.fallbacks if not one.is_defect)
+        echo(
+            '\n'.join((*trace, *figures, *fallbacks, f'{outcome.status} {outcome.detail}'.strip()))
+        )
     return ExitCode.OK if outcome.status == OK else ExitCode.FAILED

@@ -47,7 +47,8 @@ def rehearse(
     without physics. Fields of the files that have no effect here are listed before the run.
     A minute of the team's time takes a second or two.
 
-    A run fails if an invariant is broken, or a task is not done within the scenario's time limit.
+    A run fails if an invariant is broken, a task is not done within the scenario's time limit, or
+    a skill or a custom cost raises an exception or returns an invalid value.
 
     \b
     Examples:
@@ -82,10 +83,12 @@ def rehearse(
     processes = min(jobs or len(os.sched_getaffinity(0)), len(seeds))
     missed: Counter[str] = Counter()
     requests: Counter[str] = Counter()
+    fallbacks: Counter[str] = Counter()
 
     def note(run: RehearsalResult) -> RehearsalResult:
         missed.update(run.missed_deadlines)
         requests.update(list(dict.fromkeys(map(str, run.requests))))
+        fallbacks.update(one.cause for one in run.fallbacks)
         return run
 
     result = sum_up(
@@ -100,6 +103,7 @@ def rehearse(
 
         told = {'ok': failure is None, 'scenario': scenario, 'took_s': round(took_s, 2)}
         told |= {'sensed': sensed, 'requests': requests, 'missed_deadlines': missed}
+        told |= {'fallbacks': fallbacks}
         echo(json.dumps(msgspec.to_builtins(result) | told | {'ignored': ignored}))
     else:
         verdict = 'every task done, all invariants held' if failure is None else 'one FAILED'
@@ -110,6 +114,8 @@ def rehearse(
             echo(f'  {line} ({count} of {runs})')
         for name, count in missed.items():
             echo(f'  {name} MISSED its hard deadline ({count} of {runs})')
+        for cause, count in fallbacks.items():
+            echo(f'  Fallback in {count} of {runs}: {cause}')
         if failure is not None:
             repeat = f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed} --trace'
             faults = [line.strip() for line in failure.trace if FAULT_MARK in line]

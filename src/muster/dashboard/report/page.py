@@ -16,6 +16,7 @@ from io import BytesIO
 from pathlib import Path
 
 from muster.core.types import RobotId, Severity, TaskState
+from muster.dashboard.fallbacks import fallbacks_in
 from muster.dashboard.paths import draw_paths
 from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.recording.history import MODEL_CHANGED
@@ -26,12 +27,17 @@ from muster.dashboard.report.traffic import draw_heat, draw_throughput, has_acti
 from muster.dashboard.timeline import draw_timeline
 from muster.dashboard.traffic.summary import Waited
 from muster.invariants import History, Record
-from muster.invariants.record import ALERT_RAISED, LEDGER_TASK, SEPARATION_MEASURED
+from muster.invariants.record import (
+    ALERT_RAISED,
+    COMMANDS_MEASURED,
+    LEDGER_TASK,
+    SEPARATION_MEASURED,
+)
 from muster.invariants.retelling import Retelling
 from muster.runtime.files.world_file import World
 
 STYLE = Path(__file__).with_name('style.css')
-UNTOLD = {ROBOT_POSE, SEPARATION_MEASURED, LEDGER_TASK, MODEL_CHANGED}
+UNTOLD = {ROBOT_POSE, COMMANDS_MEASURED, SEPARATION_MEASURED, LEDGER_TASK, MODEL_CHANGED}
 """Kinds of records that are charts and tables, not news."""
 
 
@@ -75,6 +81,8 @@ def _overview(title: str, history: History) -> Iterable[str]:
     lasted = timedelta(seconds=round(history[-1].at - beginning(history)))
     yield f'<h1>{escape(title)}</h1>'
     yield f'<p>{lasted} long. {tasks}Times count from when the team was ready.</p>'
+    rows = ((', '.join(one.robots), one.cause) for one in fallbacks_in(history))
+    yield from _table('Fallbacks', ('robots', 'cause'), rows)
 
 
 def _pictures(history: History, world: World | None) -> Iterable[str]:
@@ -186,8 +194,14 @@ def _tasks(history: History) -> Iterable[str]:
 
 def _models(history: History) -> Iterable[str]:
     start = beginning(history)
+    # A record that was made from diagnostics has `rung`, and a robot's own event has `after`.
     rows = (
-        (_seconds(one.at - start), one.subject, one.data['ladder'], one.data['rung'])
+        (
+            _seconds(one.at - start),
+            one.subject,
+            one.data['ladder'],
+            one.data.get('rung') or one.data['after'],
+        )
         for one in history
         if one.kind == MODEL_CHANGED
     )

@@ -28,6 +28,8 @@ SAFE = 'safe answer'
 """Name of what is below the last rung."""
 LATE = 'it did not answer in time'
 """The flaw of a call that was given up."""
+UNUSABLE, DEGRADED = 'unusable', 'degraded'
+"""Values of `Change.at_load`: a rung is left out, or lacks something that is not installed."""
 PAUSE_PERIODS = 1.5
 """Without a request, from which on the caller has paused."""
 
@@ -59,6 +61,15 @@ class Change:
     why: str
     is_worse: bool = True
     """Than the one before."""
+    at_load: str = ''
+    """Set if `before` did not load as its file says. `why` is then a whole sentence."""
+
+    @property
+    def text(self) -> str:
+        """The change and its cause, for people."""
+        if self.at_load:
+            return self.why
+        return f'{self.after} takes over from {self.before}: {self.why}'
 
 
 class Governor:

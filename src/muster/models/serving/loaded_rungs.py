@@ -175,7 +175,7 @@ def remote_rung(
             'no time; raise deadline_s'
         )
     like = next(one.loaded for one in below if one.loaded.signature is signature)
-    loaded = replace(like, typical_s=limit_s / 2, is_batchable=False, provider='')
+    loaded = replace(like, typical_s=limit_s / 2, is_batchable=False, provider='', warning='')
     model = RemoteModel(entry.model, entry.server, signature, limit_s)
     return LoadedRung(file, entry, Path(entry.model), training, model, loaded)
 

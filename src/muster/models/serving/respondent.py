@@ -19,7 +19,7 @@ import psutil
 from numpy.typing import ArrayLike
 
 from muster.core.types import ConfigurationError
-from muster.models.selection.governor import Change, Governor
+from muster.models.selection.governor import DEGRADED, UNUSABLE, Change, Governor
 from muster.models.selection.ladder import Ladder
 from muster.models.selection.memory import Memory
 from muster.models.selection.signature import BAD_INPUT as BAD_INPUT
@@ -220,6 +220,21 @@ class Respondent:
     def rungs(self) -> Sequence[LoadedRung]:
         """Those that can be used, best first."""
         return self._rungs
+
+    @property
+    def changes_at_load(self) -> list[Change]:
+        """The rungs that were left out, or that run without their execution provider. `on_change`
+        is not called for these."""
+        loaded, serving = {one.rung.name: one.loaded for one in self._rungs}, self.governor.name
+        missing = [one.name for one in self.file.rungs if one.name not in loaded]
+        return [
+            Change(name, serving, why, at_load=UNUSABLE)
+            for name, why in zip(missing, self.left_out, strict=True)
+        ] + [
+            Change(name, serving, f'rung {name!r}: {one.warning}', at_load=DEGRADED)
+            for name, one in loaded.items()
+            if one.warning
+        ]
 
     @property
     def in_charge(self) -> LoadedRung | None:

@@ -107,6 +107,9 @@ class InferenceNode(BaseLifecycleNode):
             self._end_models()
             return TransitionCallbackReturn.FAILURE
         self._news = ModelNews(self)
+        for name, desk in self._desks.items():
+            for change in desk.respondent.changes_at_load:
+                self._news.tell(self._robot, name, change)
         self._limits = self.create_publisher(BodyLimits, names.LIMITS, qos.COMMANDS)
         self._diagnostics = self.create_publisher(
             DiagnosticArray, names.of_team(self, names.DIAGNOSTICS), qos.DIAGNOSTICS

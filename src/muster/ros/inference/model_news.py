@@ -23,16 +23,22 @@ class ModelNews:
 
     def tell(self, robot: RobotId, ladder: str, change: Change, stamp: Time | None = None) -> None:
         """A robot's ladder has changed, at this time; None: now."""
-        report = Report(
-            'model_changed',
-            severity=Severity.WARNING if change.is_worse else Severity.INFO,
-            subject=robot,
-            detail=f'{ladder}: {change.after} takes over from {change.before}: {change.why}',
-            data={'ladder': ladder, 'before': change.before, 'after': change.after},
-        )
+        report = report_of(robot, ladder, change)
         # One line for each: rclpy allows a line of the source one severity.
         if change.is_worse:
             self._node.get_logger().warning(f'{robot}: {report.detail}')
         else:
             self._node.get_logger().info(f'{robot}: {report.detail}')
         self._notices.tell(report, robot, stamp)
+
+
+def report_of(robot: RobotId, ladder: str, change: Change) -> Report:
+    """The event for a change of a robot's ladder."""
+    data = {'ladder': ladder, 'before': change.before, 'after': change.after}
+    return Report(
+        'model_changed',
+        severity=Severity.WARNING if change.is_worse else Severity.INFO,
+        subject=robot,
+        detail=f'{ladder}: {change.text}',
+        data=data | ({'at_load': change.at_load} if change.at_load else {}),
+    )

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import base64
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from io import BytesIO
 
 from matplotlib.backends.backend_agg import FigureCanvasAgg
@@ -28,12 +28,19 @@ Line = Mapping[str, Mapping[str, Estimate]]
 
 
 @plain_text()
-def chart(axis: str, values: Sequence[str], lines: Mapping[str, Line], goal: Goal | None) -> str:
-    """A PNG picture as a data URL. `lines` are keyed by their name in the legend."""
+def chart(
+    axis: str,
+    values: Sequence[str],
+    lines: Mapping[str, Line],
+    goal: Goal | None,
+    marked: Collection[str] = (),
+) -> str:
+    """A PNG picture as a data URL. `lines` are keyed by their name in the legend, and the
+    `marked` values had runs with fallbacks."""
     figure = Figure(figsize=(13, 7.8), layout='constrained')
     FigureCanvasAgg(figure)
     ticks = range(0, len(values), -(-len(values) // MOST_TICKS))
-    labels = [_shortened(values[x], 16) for x in ticks]
+    labels = [_shortened(values[x], 16) + '*' * (values[x] in marked) for x in ticks]
     limits = [*goal.at_least.items(), *goal.at_most.items()] if goal else []
     for index, (name, shown) in enumerate(SHOWN.items(), start=1):
         axes = figure.add_subplot(3, 4, index)
@@ -68,6 +75,8 @@ def chart(axis: str, values: Sequence[str], lines: Mapping[str, Line], goal: Goa
     legend['95 % confidence interval'] = Line2D([], [], color='grey', alpha=0.35, linewidth=3)
     if limits:
         legend['goal'] = Line2D([], [], color='red', linestyle=':')
+    if marked:
+        legend['* has runs with fallbacks'] = Line2D([], [], linestyle='')
     corner = figure.add_subplot(3, 4, len(SHOWN) + 1)
     corner.set_axis_off()
     corner.legend(legend.values(), legend, loc='center', frameon=False)

@@ -32,6 +32,7 @@ from muster.scenarios.campaigns.wording import (
     SHOWN,
     VERDICTS,
     caveats,
+    fallback_notes,
     finding,
     limits,
     named,
@@ -90,6 +91,7 @@ def _csv(plan: Plan, store: Store) -> Iterator[list[object]]:
     yield [
         *(*map(as_text, plan.campaign.axes), 'runs', *first, 'meets_goal', 'is_smallest', *later),
         *('verdict', 'overloaded', 'needed_duration_s', 'bottleneck', 'bottleneck_name'),
+        'fallbacks',
     ]
     for row, is_smallest in _marked(plan, store):
         values, judgement = row.configuration.values(), row.judgement
@@ -104,6 +106,7 @@ def _csv(plan: Plan, store: Store) -> Iterator[list[object]]:
             YES_NO[judgement.is_overloaded if row.runs > 1 and row.doing else None],
             math.ceil(judgement.needed_s) or '',
             *((row.bottleneck.kind, as_text(row.bottleneck.name)) if row.bottleneck else ('', '')),
+            '; '.join(map(str, row.fallbacks)),
         ]
 
 
@@ -129,12 +132,14 @@ def _page(plan: Plan, store: Store, notes: Sequence[str]) -> Iterator[str]:
     yield '<meta name="viewport" content="width=device-width">'
     yield f'<title>{title}</title>\n<style>\n{style}{STYLE}</style>\n<h1>{title}</h1>'
     yield from (f'<p>{escape(one)}</p>' for one in _summary(plan, store, notes))
+    if fallbacks := store.fallbacks():
+        yield f'<h2>Fallbacks</h2>\n{_list(fallback_notes(fallbacks))}'
     yield from _answers(plan, store)
     yield '<h2>Configurations</h2>'
     lines: Iterable[list[str]] = (
         [
             *(escape(label(value)) for value in one.configuration.values()),
-            str(one.runs),
+            f'{one.runs}{_fallback_mark(one)}',
             f'<span title="{escape(finding(plan, one))}">{VERDICTS[one.verdict]}</span>',
             escape(named(one.bottleneck)) if one.bottleneck else '',
             *_cells(one.estimates),
@@ -152,6 +157,11 @@ def _page(plan: Plan, store: Store, notes: Sequence[str]) -> Iterator[str]:
     yield '<h2>What is measured</h2>'
     yield from _table(['Metric', 'Meaning'], ([one.title, one.meaning] for one in SHOWN.values()))
     yield '</html>'
+
+
+def _fallback_mark(row: Row) -> str:
+    causes = escape('; '.join(map(str, row.fallbacks)))
+    return f' <small title="{causes}">with fallbacks</small>' if causes else ''
 
 
 def _answers(plan: Plan, store: Store) -> Iterator[str]:
@@ -227,7 +237,8 @@ def _by_axis(plan: Plan, store: Store, axis: str) -> Iterator[str]:
     if goal and THROUGHPUT in goal.at_least and not plan.orders and plan.judges_steady_state:
         judged = {CAPACITY if name == THROUGHPUT else name: x for name, x in goal.at_least.items()}
         goal = goal.model_copy(update={'at_least': judged})
-    picture = chart(axis, values, lines, goal)
+    marked = {label(x[axis]) for x in plan.configurations() if store.fallbacks(plan.key(x))}
+    picture = chart(axis, values, lines, goal, marked)
     yield f'<img alt="Each metric against {escape(axis)}" src="{picture}">'
     if is_averaged:
         table = ([escape(value), *_cells(one)] for value, one in lines[''].items())

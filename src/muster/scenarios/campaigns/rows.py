@@ -13,7 +13,7 @@ from muster.scenarios.campaigns.campaign_file import Configuration, Plan
 from muster.scenarios.campaigns.estimates import Estimate, Summary
 from muster.scenarios.campaigns.judging import Judgement, Verdict, judge
 from muster.scenarios.campaigns.measuring import ROBOTS
-from muster.scenarios.campaigns.store import Store
+from muster.scenarios.campaigns.store import CountedFallback, Store
 
 OF_SIZE = frozenset({'broken_invariants', 'energy_per_task_j'})
 """Metrics that may be better in a smaller team."""
@@ -35,6 +35,7 @@ class Row:
     bottleneck: Bottleneck | None = None
     doing: Mapping[str, float] = field(default_factory=dict)
     """Shares of the robots' time."""
+    fallbacks: tuple[CountedFallback, ...] = ()
 
     @property
     def verdict(self) -> Verdict:
@@ -73,6 +74,7 @@ def row_of(plan: Plan, store: Store, configuration: Configuration) -> Row:
         judgement,
         bottleneck(summary.use, summary.waiting),
         summary.doing,
+        tuple(store.fallbacks(key)),
     )
 
 

@@ -11,10 +11,11 @@ import math
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from muster.core.types import ConfigurationError, TaskState
+from muster.dashboard.fallbacks import Fallback, defects
 from muster.runtime.files.scenario_file import Stage
 from muster.scenarios.campaigns.activity import ActivitySampler
 from muster.scenarios.campaigns.campaign_file import HOPELESS_BACKLOG, Configuration, Plan
@@ -22,9 +23,12 @@ from muster.scenarios.campaigns.learned import embody
 from muster.scenarios.campaigns.measuring import Details, Record, Times, Usage, measure
 from muster.scenarios.campaigns.staging import scratch_folder, stage_run
 from muster.scenarios.play.rehearsal import RUN, Rehearsal
+from muster.scenarios.virtual.stand_ins import unused_models
 from muster.simulation.workers.process import CrashError, report_progress
 
 OK, BROKEN, CRASHED, HUNG, INVALID = 'ok', 'broken', 'crashed', 'hung', 'invalid'
+PLUGIN_FAILED = 'plugin_failed'
+"""Such a run has no metrics, because they would be those of the plug-in's replacement."""
 SAMPLE_S = 1.0
 """[s] between two readings of the batteries and the ledger, which forgets ended tasks."""
 _DEMO = (
@@ -59,6 +63,7 @@ class Outcome:
     metrics: Mapping[str, float] = field(default_factory=dict)
     """Without those that are undefined, such as energy per task where none was done."""
     details: Details | None = None
+    fallbacks: tuple[Fallback, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -138,9 +143,15 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     sample()
     times = {request.removeprefix(f'{RUN}/'): one for request, one in seen.items()}
     end = run.agenda.now, spent_j, result.violation
-    return _measured(
-        job, stage, times, *end, whole if is_hopeless else warm, is_hopeless
-    ), result.trace
+    outcome = _measured(job, stage, times, *end, whole if is_hopeless else warm, is_hopeless)
+    fallbacks = (*rehearsal.fallbacks, *unused_models(stage.team))
+    return _with_fallbacks(outcome, fallbacks), result.trace
+
+
+def _with_fallbacks(outcome: Outcome, fallbacks: tuple[Fallback, ...]) -> Outcome:
+    if broken := defects(fallbacks):
+        outcome = Outcome(PLUGIN_FAILED, '; '.join(filter(None, (*broken, outcome.detail))))
+    return replace(outcome, fallbacks=fallbacks)
 
 
 def _is_hopeless(arrived: int, waiting: int) -> bool:
@@ -183,9 +194,11 @@ def _in_pybullet(job: Job, stage: Stage, folder: Path) -> Outcome:
         one.spent * team.motion_of(team.robot(one.robot)).battery_j
         for one in robot_figures(history, [robot.name for robot in team.robots])
     )
-    broken = [one for one in summarise(history).verdicts if not one.holds]
+    judged = summarise(history)
+    broken = [one for one in judged.verdicts if not one.holds]
     violation = '; '.join(f'{one.invariant}: {one.offences[0].text}' for one in broken)
-    return _measured(job, stage, times, history[-1].at, spent_j, violation)
+    outcome = _measured(job, stage, times, history[-1].at, spent_j, violation)
+    return _with_fallbacks(outcome, judged.fallbacks)
 
 
 def _measured(

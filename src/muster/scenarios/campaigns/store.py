@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import replace
 from pathlib import Path
+from typing import NamedTuple
 
 import msgspec
 
@@ -29,7 +30,15 @@ from muster.scenarios.campaigns.campaign_file import (
 )
 from muster.scenarios.campaigns.estimates import Values
 from muster.scenarios.campaigns.measuring import Details
-from muster.scenarios.campaigns.running import BROKEN, CRASHED, HUNG, OK, Job, Outcome
+from muster.scenarios.campaigns.running import (
+    BROKEN,
+    CRASHED,
+    HUNG,
+    OK,
+    PLUGIN_FAILED,
+    Job,
+    Outcome,
+)
 
 _COLUMNS = ', '.join(METRICS)
 _DETAILED = 'LEFT JOIN details USING (key, seed)'
@@ -37,10 +46,23 @@ _DETAILS = msgspec.json.Decoder(Details)
 _OURS = 'runs JOIN wanted USING (key) WHERE seed < :seeds'
 
 
+class CountedFallback(NamedTuple):
+    """A `Fallback`, with the number of runs that had it."""
+
+    kind: str
+    name: str
+    cause: str
+    is_defect: bool
+    runs: int
+
+    def __str__(self) -> str:
+        return f'Fallback in {self.runs} {"run" if self.runs == 1 else "runs"}: {self.cause}'
+
+
 class Store:
     """The file may hold runs of other versions of the campaign; they are kept and not counted.
 
-    The table `runs` is that of release 0.2.0, and `details` has what was added since.
+    The table `runs` is that of release 0.2.0, and the others have what was added since.
     """
 
     def __init__(self, database: sqlite3.Connection, plan: Plan) -> None:
@@ -52,6 +74,8 @@ class Store:
             f'{", ".join(FIRST_METRICS)}, PRIMARY KEY (key, seed)) WITHOUT ROWID; '
             'CREATE TABLE IF NOT EXISTS details (key, seed, '
             f'{", ".join(LATER_METRICS)}, json, PRIMARY KEY (key, seed)); '
+            'CREATE TABLE IF NOT EXISTS fallbacks (key, seed, kind, name, is_defect, cause, '
+            'PRIMARY KEY (key, seed, kind, name, is_defect)); '
             'CREATE TEMP TABLE wanted (key PRIMARY KEY); '
             'CREATE TEMP TABLE cells (axis, value, key, PRIMARY KEY (axis, value, key));'
         )
@@ -75,6 +99,11 @@ class Store:
             for table, row in rows.items():
                 marks = ', '.join('?' * len(row))
                 self._database.execute(f'INSERT OR REPLACE INTO {table} VALUES ({marks})', row)
+            self._database.execute('DELETE FROM fallbacks WHERE key = ? AND seed = ?', run)
+            self._database.executemany(
+                'INSERT OR IGNORE INTO fallbacks VALUES (?, ?, ?, ?, ?, ?)',
+                ((*run, *one.key, one.cause) for one in outcome.fallbacks),
+            )
 
     def seeds_of(self, key: str) -> set[int]:
         """Those with a run, whatever it came to."""
@@ -86,10 +115,11 @@ class Store:
         return self._database.execute(query, (key, seed)).fetchone() is not None
 
     def forget_unfinished(self) -> None:
-        """Have the runs that crashed or hung count as missing."""
+        """Have the runs that crashed, hung or lost a plug-in count as missing."""
         with self._database:
             self._database.execute(
-                'DELETE FROM runs WHERE status IN (?, ?) AND key IN wanted', (CRASHED, HUNG)
+                'DELETE FROM runs WHERE status IN (?, ?, ?) AND key IN wanted',
+                (CRASHED, HUNG, PLUGIN_FAILED),
             )
 
     def counts(self) -> dict[str, int]:
@@ -101,6 +131,19 @@ class Store:
         """Status, detail and command of runs that are not ok."""
         query = f"SELECT status, detail, command FROM {_OURS} AND status != '{OK}' LIMIT {most}"
         return self._database.execute(query, self._seeds).fetchall()
+
+    def fallbacks(self, key: str = '') -> list[CountedFallback]:
+        """Those of all runs, or of one configuration. Defects come first."""
+        found = self._database.execute(
+            'SELECT kind, name, min(cause), is_defect, count(*) FROM fallbacks JOIN runs '
+            f'USING (key, seed) WHERE key {"= :key" if key else "IN wanted"} AND seed < :seeds '
+            'GROUP BY is_defect, kind, name ORDER BY is_defect DESC, kind, name',
+            self._seeds | {'key': key},
+        )
+        return [
+            CountedFallback(kind, name, cause, bool(is_defect), runs)
+            for kind, name, cause, is_defect, runs in found
+        ]
 
     def of_configuration(self, key: str) -> Iterator[tuple[Values, Details | None]]:
         """Each run that was measured."""

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from muster.scenarios.campaigns.analysis import SIZE_AXES, Answer
@@ -17,6 +17,7 @@ from muster.scenarios.campaigns.judging import CAPACITY, THROUGHPUT, Verdict
 from muster.scenarios.campaigns.measuring import CHARGING, DOCKS, EMPTY, ROBOTS
 from muster.scenarios.campaigns.rows import Row
 from muster.scenarios.campaigns.staging import described
+from muster.scenarios.campaigns.store import CountedFallback
 
 
 class Shown(NamedTuple):
@@ -140,6 +141,7 @@ def finding(plan: Plan, row: Row) -> str:
         parts.append(f'{role}: {named(row.bottleneck)}{_evidence(row.bottleneck)}')
     if row.doing.get(EMPTY):
         parts.append('Batteries ran empty')
+    parts += (str(one) for one in row.fallbacks if one.is_defect)
     return '. '.join(filter(None, parts)) + '.'
 
 
@@ -196,6 +198,13 @@ def _evidence(found: Bottleneck) -> str:
     return f' ({"; ".join(told)})'.replace('%', ' %') if told else ''
 
 
+def fallback_notes(fallbacks: Sequence[CountedFallback]) -> Iterator[str]:
+    """A line for each, and the remedy if runs failed because of them."""
+    yield from map(str, fallbacks)
+    if any(one.is_defect for one in fallbacks):
+        yield 'Runs in which a plug-in failed have no figures. Correct it, and use --retry.'
+
+
 def caveats(plan: Plan, answers: Iterable[Answer]) -> Iterator[str]:
     """What a planner must know before relying on the smallest teams."""
     if not plan.judges_steady_state:
@@ -205,6 +214,9 @@ def caveats(plan: Plan, answers: Iterable[Answer]) -> Iterator[str]:
         )
     elif plan.release:
         yield f'These results are of muster {plan.release}. Run the campaign again to update them.'
+    has_costs = plan.team.get('costs') or any('costs' in axis for axis in plan.campaign.axes)
+    if has_costs and not plan.records_fallbacks:
+        yield 'That release did not record whether a custom cost failed.'
     goal = plan.campaign.goal
     wanted = goal.at_least.get(THROUGHPUT, 0.0) if goal and not plan.orders else 0.0
     never_charges = is_extrapolated = False

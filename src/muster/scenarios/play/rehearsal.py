@@ -20,6 +20,7 @@ import msgspec
 
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import HAND_OVER, TEAM, TaskState
+from muster.dashboard.fallbacks import Fallback, defects
 from muster.dashboard.recorder import ledger_entry
 from muster.execution.skills import SkillFactory
 from muster.runtime.configure import coordinator_config, upper_groups
@@ -32,6 +33,7 @@ from muster.scenarios.play.rehearsal_fields import runnable_skills
 from muster.scenarios.play.requests import RequestLine, RequestPlayer, cancelled_by
 from muster.scenarios.play.slow_heartbeats import POLL_SCALE, with_slow_heartbeats
 from muster.scenarios.virtual.link import VirtualLink
+from muster.scenarios.virtual.stand_ins import watch_fallbacks
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.clock import NODE_TIME_S
@@ -53,6 +55,7 @@ class RehearsalResult(RunResult, frozen=True, kw_only=True):
     requests: tuple[RequestLine, ...]
     missed_deadlines: tuple[str, ...]
     """The tasks that were not done by their hard deadline, by their names."""
+    fallbacks: tuple[Fallback, ...] = ()
 
 
 def rehearse_stage(job: tuple[Stage, int]) -> RehearsalResult:
@@ -137,6 +140,7 @@ class Rehearsal:
             )
         self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s)
         self._run.is_over = self._is_over
+        self._fallbacks = watch_fallbacks(self._run, stage.team, team.skills)
         for name in scenario.switched_off:
             self._run.robots[name].is_away = True
         self.link = VirtualLink(self._run, stage) if has_clients else None
@@ -168,6 +172,11 @@ class Rehearsal:
         """What has come of the scenario's requests so far."""
         return self._requests.lines if self._requests else []
 
+    @property
+    def fallbacks(self) -> tuple[Fallback, ...]:
+        """The plug-ins that have failed or were replaced so far."""
+        return self._fallbacks.found
+
     def begin(self) -> None:
         """Start the team and the scenario, for a caller that lets the time pass."""
         self._run.agenda.after(LOOK_S, self._direct)
@@ -180,7 +189,7 @@ class Rehearsal:
             return self._run.run()
 
     def run(self) -> RehearsalResult:
-        """The verdict: its `violation` is a broken invariant, or else what is not done."""
+        """The verdict: its `violation` is a broken invariant, undone work or a broken plug-in."""
         run, missed = self._run, dict[str, str]()
 
         def is_over() -> bool:  # it looks all the time, because the ledger forgets old tasks
@@ -197,10 +206,14 @@ class Rehearsal:
         if not result.violation and (undone := '; '.join(self._undone())):
             run.note(complaint := f'not done{when}: {undone}')
             result = msgspec.structs.replace(result, violation=complaint, trace=tuple(run.trace))
+        if not result.violation and (broken := '; '.join(defects(self.fallbacks))):
+            run.note(complaint := f'a plug-in failed: {broken}')
+            result = msgspec.structs.replace(result, violation=complaint, trace=tuple(run.trace))
         return RehearsalResult(
             **msgspec.structs.asdict(result),
             requests=tuple(self.requests),
             missed_deadlines=tuple(missed.values()),
+            fallbacks=self.fallbacks,
         )
 
     @property

@@ -39,6 +39,9 @@ def report(summary: RunSummary) -> Iterable[RenderableType]:
         yield _apart(summary.apart)
     yield _verdicts(summary.verdicts)
     yield from _offences(summary.verdicts)
+    for fallback in summary.fallbacks:
+        if not fallback.is_defect:  # defects are among the shortcomings
+            yield Text(f'Fallback: {fallback}', style='yellow')
     if summary.passed:
         asked = sum(one.state == 'DONE' and not one.is_own for one in summary.tasks)
         yield Text(

@@ -14,6 +14,7 @@ import msgspec
 from muster.core.allocation.config import AuctionConfig
 from muster.core.membership.config import MembershipConfig
 from muster.core.types import TEAM, ConfigurationError, RobotId, TaskId, TaskState
+from muster.dashboard.fallbacks import Fallback, defects, fallbacks_in
 from muster.invariants import History, ProgressBounds, Record, Verdict, check_all
 from muster.invariants.record import (
     ALERT_RAISED,
@@ -139,6 +140,7 @@ class RunSummary(msgspec.Struct, frozen=True, kw_only=True):
     """The tasks that were not done by their hard deadline."""
     sensed: str = Sensors(pose_error_m=0.01).describe()
     """As in the physics simulation."""
+    fallbacks: tuple[Fallback, ...] = ()
 
     @property
     def passed(self) -> bool:
@@ -184,6 +186,7 @@ def summarise(history: History) -> RunSummary:
     returns = tuple(_returns(history))
     verdicts = check_all(history, facts.bounds)
     verdicts += tuple(check_separation(one) for one in history if one.kind == SEPARATION_MEASURED)
+    fallbacks = fallbacks_in(history)
     return RunSummary(
         facts=facts,
         lasted_s=end - start,
@@ -195,8 +198,10 @@ def summarise(history: History) -> RunSummary:
         apart=tuple(_apart(history)),
         requests=_requests(history),
         missed_deadlines=tuple(key for key in sorted(ledger) if ledger[key].misses_deadline(end)),
-        shortcomings=tuple(
-            _shortcomings(history, facts, tasks, faults, failovers, returns, verdicts)
+        fallbacks=fallbacks,
+        shortcomings=(
+            *_shortcomings(history, facts, tasks, faults, failovers, returns, verdicts),
+            *defects(fallbacks),
         ),
     )
 

@@ -1,0 +1,54 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Reports what replaces a team's skills and models in virtual time, and what fails there."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from muster.core.coordinator.base.effects import Report, StartTask
+from muster.core.types import RobotId
+from muster.dashboard.fallbacks import STAND_IN, Fallback, FallbackLog, of_attempt
+from muster.execution.skills import SkillStep
+from muster.runtime.files.team_file import SkillEntry, Team
+from muster.simulation.given_team import GivenTeamRun
+
+
+def watch_fallbacks(run: GivenTeamRun, team: Team, runnable: Collection[str]) -> FallbackLog:
+    """A log that fills while the run is played. `runnable` are the kinds whose real skills run."""
+    log, on_report, on_ended = FallbackLog(), run.shared.on_report, run.on_ended
+
+    def reported(robot: RobotId, report: Report) -> None:
+        log.hear(robot, report)
+        on_report(robot, report)
+
+    def ended(start: StartTask, last: SkillStep) -> None:
+        kind = start.spec.kind
+        if kind in team.skills and kind not in runnable:
+            log.add(_stand_in(kind, team.skills[kind]))
+        if fallback := of_attempt(last.trouble, last.detail):
+            log.add(fallback)
+        on_ended(start, last)
+
+    run.shared.on_report, run.on_ended = reported, ended
+    return log
+
+
+def unused_models(team: Team) -> list[Fallback]:
+    """The ladders, gaits and learners that a team file names, none of which run here."""
+    names = {*team.ladders, *team.trains}
+    for robot in team.robots:
+        names.update(robot.ladders or (), filter(None, (robot.walks_by, robot.gait)))
+    return [
+        Fallback(STAND_IN, name, f'{name!r} had no effect: no models run in virtual time')
+        for name in sorted(names)
+    ]
+
+
+def _stand_in(kind: str, skill: SkillEntry) -> Fallback:
+    why = 'it is not installed'
+    if skill.is_declared:
+        why = f'no {"policy" if skill.policy else "ROS server"} runs in virtual time'
+    cause = f'skill {kind!r} was replaced by a walk to its stops and a wait: {why}'
+    return Fallback(STAND_IN, kind, cause)
