@@ -67,6 +67,14 @@ class Instant(msgspec.Struct, frozen=True):
     """[s] the robot's own steady clock: never jumps, starts anywhere. Timeouts and leases."""
     node: float
     """[s] wall time or simulated time. Stamps, deadlines, durations."""
+    lag_s: float = 0.0
+    """[s] by which a simulator has fallen behind the steady clock; 0 on a real robot."""
+
+    @property
+    def work(self) -> float:
+        """[s] the steady clock, slowed down to the pace of a simulator. It times whatever waits
+        for a body: overruns, stalls, rests and traffic plans (`work_clock`)."""
+        return self.steady - self.lag_s
 
 
 Moment: TypeAlias = Annotated[float, msgspec.Meta(ge=-1e11, le=1e11)]

@@ -44,7 +44,7 @@ class AbandonedSessions:
         Parameters
         ----------
         own_lift : the lift that this robot calls or stands in.
-        now : [s] steady time, on the clock of the permit.
+        now : [s] on the clock of the permit.
         """
         grant = permit.grant if permit is not None and now < permit.until else None
         self._door_since = {one: self._door_since.get(one, now) for one in status.door_sessions}

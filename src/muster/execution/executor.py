@@ -24,7 +24,7 @@ from dataclasses import dataclass, field
 from msgspec import structs
 
 from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
-from muster.core.coordinator.base.effects import ClearZone, SwitchSite
+from muster.core.coordinator.base.effects import ClearZone, GrantFloor, SwitchSite
 from muster.core.coordinator.base.events import BodySensed, Whereabouts
 from muster.core.coordinator.base.sites import CHANGED
 from muster.core.floor.config import FloorConfig
@@ -46,6 +46,7 @@ from muster.core.types import (
     separation,
 )
 from muster.core.waits import Wait, WaitKind
+from muster.core.work_clock import WorkClock
 from muster.execution.authority import Authority
 from muster.execution.building_access import BuildingAccess
 from muster.execution.building_status import BuildingStatus, Needs
@@ -160,6 +161,7 @@ class SkillExecutor:
         self._body = floor or FloorConfig()
         self._rules = RuleKeeper(world, self._body)
         self._keeper = PlaceKeeper()
+        self._work_clock = WorkClock()
         self.pose_check = PoseCheck(self._body)
         """While it has a problem, the robot is unfit."""
         self.guard = (
@@ -350,16 +352,22 @@ class SkillExecutor:
     def _advance(self, view: BodyView, now: float, site_now: float) -> Output:
         """Step the attempt, if there is one, within the rules of the site and the floor."""
         execution, cleared = self.execution, self._authority.cleared(now)
-        here = view.pose
+        here, permit = view.pose, self._authority.floor
+        lag_s = self._work_clock.lag_s(now, site_now)
+        work_now = now - lag_s
+        if lag_s and permit is not None:
+            permit = GrantFloor(
+                permit.grant, permit.until - lag_s
+            )  # It lapses at the same moment.
         if level := self._access.arrival():
             here = Pose2D(here.x, here.y, here.yaw, level)
         if self._access or self._access.status.alert:
-            self._access.heed(self._authority.floor, here, now)
+            self._access.heed(permit, here, work_now)
         self._rules.heed(self._authority.conditions, here, site_now)
         guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
         if guard is not None:
             view = replace(view, pose=here) if level else view
-            guard.begin_step(self._authority.floor, view, now)
+            guard.begin_step(permit, view, work_now)
         if execution is None:
             if math.isfinite(view.sensed_age_s):
                 self._gate.stand(here, cleared)
@@ -367,7 +375,9 @@ class SkillExecutor:
                 self._use_building(IDLE, here, cleared.zone, site_now)
             if guard is not None:
                 zones = (cleared.zone, self._gate.whereabouts.zone)
-                guard.limit(guard.steer(IDLE, view, zones, now), view, None, '', zones, now)
+                guard.limit(
+                    guard.steer(IDLE, view, zones, work_now), view, None, '', zones, work_now
+                )
             return Output(self._keep_load(IDLE, view), None, self._access.needs, level)
         standstill = self._authority.standstill
         is_paused = standstill is not None
@@ -392,11 +402,11 @@ class SkillExecutor:
         if standstill is not None and step.load is not None:
             step = replace(step, load=replace(step.load, speed=0.0))
         if guard is not None:
-            step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), now)
+            step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), work_now)
         step = self._obey_site(step, view, cleared, site_now)
         if guard is not None:
             zones = (cleared.zone, self._gate.whereabouts.zone)
-            step = guard.limit(step, view, execution.spec, execution.task_id, zones, now)
+            step = guard.limit(step, view, execution.spec, execution.task_id, zones, work_now)
         self._note_obstacle(here, step.obstacle, site_now)
         if step.outcome is not None:
             self.execution = self.dead_man = None

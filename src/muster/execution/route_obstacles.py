@@ -28,7 +28,7 @@ MOST_OBSTACLES = 12
 
 
 class RouteObstacles:
-    """Of one body. Times are steady."""
+    """Of one body. Times are work time."""
 
     def __init__(self) -> None:
         self._seen: dict[complex, float] = {}

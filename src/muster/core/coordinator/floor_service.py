@@ -5,6 +5,8 @@
 
 Robots report to the team's leader directly, whatever their squad. The leader records every grant
 in the team's ledger before it answers.
+
+Reports and the lapse of grants go by steady time. The controller plans and waits in work time.
 """
 
 from __future__ import annotations
@@ -144,6 +146,8 @@ class FloorService:
         self._is_enforced = False
         self._contact: RobotId = ''
         self._seeks_at = -math.inf
+        self._lag_s = 0.0
+        """`Instant.lag_s` of the present call."""
         self._term = -1
         self._proposed: dict[RobotId, Hold] = {}
         """The records of the last round that the ledger may lack."""
@@ -166,8 +170,9 @@ class FloorService:
         if request is not None:
             self._request, self.due, self._reports_at = request, -math.inf, -math.inf
 
-    def heard(self, event: EnvelopeReceived, coordinator: Coordinator, now: float) -> None:
+    def heard(self, event: EnvelopeReceived, coordinator: Coordinator, at: Instant) -> None:
         """Take an envelope of the floor's kinds; ProtocolError if it holds anything else."""
+        now, self._lag_s = at.steady, at.lag_s
         letters = unpack(event.kind, event.payload)
         messages = [decode_message(*letter) for letter in letters]
         self.outbox.talk.heard(letters)
@@ -176,7 +181,7 @@ class FloorService:
             self._deliver(event.sender, order, message, coordinator, now)
 
     def tick(
-        self, coordinator: Coordinator, now: float, config: CoordinatorConfig | None = None
+        self, coordinator: Coordinator, at: Instant, config: CoordinatorConfig | None = None
     ) -> tuple[Effect, ...]:
         """Report, decide and answer as far as that is due. The ledger may then have a proposal.
 
@@ -184,6 +189,7 @@ class FloorService:
         ----------
         config : of the machine that keeps the team's ledger, if that is not the coordinator.
         """
+        now, self._lag_s = at.steady, at.lag_s
         if now >= self._reports_at or self.intent is not coordinator.departure.intent:
             self._reports_at, self.intent = now + STANDING_S, coordinator.departure.intent
             self._report(coordinator, now)
@@ -208,9 +214,9 @@ class FloorService:
         config: CoordinatorConfig,
         now: float,
     ) -> None:
-        at = Instant(now, coordinator.time.now.node)
+        at = Instant(now, coordinator.time.now.node, self._lag_s)
         due = vehicles.tick(config, self._top(), self.controller, coordinator.watch, at)
-        for alert in vehicles.alerts(now):
+        for alert in vehicles.alerts(at):
             self._warn(alert)
         walkers = self.controller.walkers if self.controller is not None else {}
         asking = (walkers[x] for x in vehicles.names & walkers.keys())
@@ -261,8 +267,9 @@ class FloorService:
         coordinator.departure.is_controlled = is_answered or not request.senses_others
         if not is_answered:
             coordinator.config.team_queues.newest = TeamQueues()
+        work_now = now - self._lag_s
         if request.goals != self._wants[0]:
-            self._wants = request.goals, now
+            self._wants = request.goals, work_now
         report = FloorReport(
             self._life,
             now,
@@ -272,7 +279,7 @@ class FloorService:
             evacuee=coordinator.evacuee,
             begun=coordinator.departure.begun,
             urgency=coordinator.urgency if request.goals else None,
-            waited_s=round(now - self._wants[1]) if request.goals else 0,
+            waited_s=round(work_now - self._wants[1]) if request.goals else 0,
         )
         contact = self._find_controller(now)
         is_busy = request.goals or request.needs_floor or len(request.held.centimetres) > 2
@@ -284,7 +291,7 @@ class FloorService:
         else:
             due = sent.sent_at + period_s
         if now >= due - 0.01:
-            self._sent, due = coordinator.with_progress(report), now + period_s
+            self._sent, due = coordinator.with_progress(report, work_now), now + period_s
             if contact:
                 self.outbox.send(contact, self._sent)
         self._reports_at = due
@@ -348,7 +355,7 @@ class FloorService:
     # The leader's side
 
     def _follow_term(self, now: float) -> Replica | None:
-        """The replica, if this robot controls the floor."""
+        """The replica, if this robot controls the floor; `now` is work time."""
         top = self._top()
         if top is None or not (
             top.is_awake and top.is_settled and top.ledger.all_have(Feature.FLOOR)
@@ -387,7 +394,7 @@ class FloorService:
     def _reported(
         self, sender: RobotId, order: tuple[int, int], report: FloorReport, now: float
     ) -> None:
-        top = self._follow_term(now)
+        top = self._follow_term(now - self._lag_s)
         if top is None or self.controller is None:
             known = self._top()
             leader = known.leader if known is not None else self._contact
@@ -398,7 +405,7 @@ class FloorService:
         if (client is not None and order < client.order) or not self._belongs(sender, top):
             return
         assert self._progress is not None
-        self.controller.heard(sender, report, now)
+        self.controller.heard(sender, report, now - self._lag_s)
         self._progress.monitor.heard(sender, report)
         if client is None or client.report.life != report.life:
             number = self.controller.walkers[sender].number
@@ -414,7 +421,7 @@ class FloorService:
         return robot in self._vehicle_names or top.ledger.may_hold_floor(robot)
 
     def _control(self, config: CoordinatorConfig, team_now: float, now: float) -> None:
-        top, controller = self._follow_term(now), self.controller
+        top, controller = self._follow_term(now - self._lag_s), self.controller
         if top is None or controller is None:
             return
         if not top.is_under_way(PROPOSAL):
@@ -429,7 +436,7 @@ class FloorService:
                 controller.forget(robot)
                 self._clients.pop(robot, None)
             conditions = RouteConditions(ledger.closed_lanes, ledger.blockers)
-            holds = controller.decide(ledger.floor, conditions, now)
+            holds = controller.decide(ledger.floor, conditions, now - self._lag_s)
             self._unanswered.update(self._clients)
             if ledger.is_of_units and now >= self._queues_at:
                 self._queues_at, queues = now + QUEUES_S, team_queues(config, ledger, team_now)
@@ -442,7 +449,7 @@ class FloorService:
             if controller.dispatcher.is_behind:
                 self._round_at = now + ROUND_S
             assert self._progress is not None
-            for alert in self._progress.tick(config, ledger, Instant(now, team_now)):
+            for alert in self._progress.tick(config, ledger, Instant(now, team_now, self._lag_s)):
                 self._warn(alert)
             if holds:
                 self._proposed = holds

@@ -293,7 +293,7 @@ class Coordinator:
     def finds_blocked(self, task: Task) -> bool:
         """Whether it leaves a task alone because a teammate blocks the way; for checkers."""
         state = self._performer.state
-        return bool(state.reason_if_blocked(task.id, self.time.now.steady))
+        return bool(state.reason_if_blocked(task.id, self.time.now.work))
 
     @property
     def can_make_room(self) -> bool:
@@ -335,13 +335,13 @@ class Coordinator:
             state.evacuation.refuge, self._work_due = grant.refuge, -math.inf
         if departure.intent is not None and grant.turn != departure.turn:
             departure.turn, self._work_due = grant.turn, -math.inf
-        if self._performer.waiting.heed(grant) or grant.make_room_at != room.spot:
+        if self._performer.waiting.heed(grant, self.time.now) or grant.make_room_at != room.spot:
             room.spot, self._work_due = grant.make_room_at, -math.inf
 
-    def with_progress(self, report: FloorReport) -> FloorReport:
-        """Add to a report what the monitor of progress is to know."""
-        stall = self._performer.waiting.stall(report.can_make_room, report.sent_at)
-        failing = self._performer.waiting.failures.reported(report.sent_at)
+    def with_progress(self, report: FloorReport, now: float) -> FloorReport:
+        """Add to a report what the monitor of progress is to know at a work time."""
+        stall = self._performer.waiting.stall(report.can_make_room, now)
+        failing = self._performer.waiting.failures.reported(now)
         if stall is None and failing is None and not self.obstructions.all:
             return report
         known = tuple(one.robot for one in self.obstructions.all)
@@ -572,7 +572,7 @@ class Coordinator:
         if is_news or event.cargo is not None:
             self._work_due = -math.inf
         self._poll_work(now.steady)
-        self._position_alert.sensed(report, now.steady)
+        self._position_alert.sensed(report, now.work)
 
     def _on_own_event(self, event: Event, now: Instant) -> None:
         match event:
@@ -596,7 +596,7 @@ class Coordinator:
                     self._models.task_failed(self.ledger.rollouts)
                 if self._learning is not None:
                     self._learning.ended(event, now)
-                self._performer.ended(event, now.steady)
+                self._performer.ended(event, now.work)
             case SearchEnded():
                 if self._leadership is not None:
                     self._leadership.searched(event, now)

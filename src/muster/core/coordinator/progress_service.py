@@ -53,9 +53,9 @@ class ProgressService:
         halts = {name: _halt_of(name, ledger) for name in ledger.vehicles}
         monitor.idle = [name for name in ledger.vehicles if not ledger.held_by(name)]
         lanes = RouteConditions(ledger.closed_lanes, ledger.blockers)
-        if not monitor.tick(config.roadmap, lanes, halts, now.steady):
+        if not monitor.tick(config.roadmap, lanes, halts, now.work):
             return []
-        lines = self._robot_alerts.lines(monitor.findings, walkers, config.roadmap, now.steady)
+        lines = self._robot_alerts.lines(monitor.findings, walkers, config.roadmap, now.work)
         lines += map(about_barrier, monitor.barriers.known)
         if failing := monitor.failing():
             open_ids = {task.id for task in ledger.open_tasks()}
@@ -68,9 +68,9 @@ class ProgressService:
             named={name for one in lines for name in one.robots},
             is_any_at_work=any(map(_is_at_work, walkers.values())),
         )
-        lines += self._tasks.lines(config, ledger, robots, now.steady, now.node)
+        lines += self._tasks.lines(config, ledger, robots, now.work, now.node)
         duty = ledger.duty
-        left = self._roll_call.missing(walkers, duty.is_evacuating, duty.paused, now.steady)
+        left = self._roll_call.missing(walkers, duty.is_evacuating, duty.paused, now.work)
         alerts = {code: merged(lines, code) for code in CODES} | {EVACUATION: left}
         is_awaited = kernel.is_loading() and any(
             one.path and monitor.has_stood(name) for name, one in walkers.items()

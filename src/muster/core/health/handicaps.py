@@ -51,7 +51,7 @@ class Handicaps:
         return found
 
     def note(self, source: str, handicap: Handicap, now: float) -> None:
-        """A source has spoken, at this steady time [s]."""
+        """A source has spoken, at this work time [s]."""
         self._by_source[source] = now, handicap
 
     def together(self, now: float, without: str = '') -> Handicap:

@@ -234,7 +234,7 @@ class Host:
         if isinstance(event, EnvelopeReceived) and event.kind.startswith(KINDS):
             if not (self._floors or event.sender in self.coordinator.peers):
                 raise StrangerError(f'{event.sender!r} is no other robot of this team')
-            traffic.heard(event, self.coordinator, now.steady)
+            traffic.heard(event, self.coordinator, now)
             return self._with_traffic((), now)
         if isinstance(event, BodySensed):
             traffic.sensed(event.floor)
@@ -267,7 +267,7 @@ class Host:
         if self.traffic.vehicles is not None or self.traffic.controller is not None:
             self.time.read(now)
             config = self._top_machine.config
-        effects += self.traffic.tick(self.coordinator, now.steady, config)
+        effects += self.traffic.tick(self.coordinator, now, config)
         if (top := self.top_replica()) is not None and top.has_proposals:
             self._floors_due = -math.inf
             effects += self._tick(now)

@@ -76,7 +76,7 @@ def _gap_m(at: Pose2D, route: Sequence[Pose2D]) -> float:
 
 @dataclass
 class Barrier:
-    """One of them. Points are in the graph's plane, and times are steady."""
+    """One of them. Points are in the graph's plane, and times are work time."""
 
     obstruction: Obstruction
     wait: Wait

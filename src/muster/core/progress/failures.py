@@ -20,7 +20,7 @@ MOST_CHARACTERS = 160
 
 
 class RepeatedFailures:
-    """Belongs to one robot. Times are steady."""
+    """Belongs to one robot. Times are work time."""
 
     def __init__(self) -> None:
         self._counts: dict[TaskId, tuple[int, float]] = {}

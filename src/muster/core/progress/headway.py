@@ -24,7 +24,7 @@ STANDS_M = 0.3
 
 
 class Headway:
-    """Belongs to one robot. Times are steady."""
+    """Belongs to one robot. Times are work time."""
 
     def __init__(self) -> None:
         self.since = math.inf

@@ -43,6 +43,7 @@ from muster.ros.base.estops import record_estop
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
+from muster.ros.base.work_time import WorkTime
 from muster.ros.coordinator.archive_service import ArchiveService
 from muster.ros.coordinator.bulletin import Bulletin
 from muster.ros.coordinator.explainer import Explainer
@@ -133,6 +134,7 @@ class Driver:
         self._undecided = 0
         """How many restored tasks its alert has counted."""
         self._node = node
+        self._work_time = WorkTime(node)
         self._wall_ahead_s: float | None = None
         """By which the wall clock was ahead of the steady one; None where time is simulated."""
         if not node.get_parameter('use_sim_time').value:
@@ -253,8 +255,10 @@ class Driver:
 
     def now(self) -> Instant:
         """On the robot's own clocks. The wall clock is read once: somebody may set it later."""
-        steady, ahead_s = steady_now(), self._wall_ahead_s
-        return Instant(steady, self._node_now() if ahead_s is None else steady + ahead_s)
+        if self._wall_ahead_s is None:
+            return self._work_time.simulated_instant()
+        steady = steady_now()
+        return Instant(steady, steady + self._wall_ahead_s)
 
     def _node_now(self) -> float:
         return self._node.get_clock().now().nanoseconds * 1e-9

@@ -28,6 +28,7 @@ from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.stamps import Stamps
 from muster.ros.base.steady import steady_now
+from muster.ros.base.work_time import WorkTime
 from muster.ros.skills.battery import BatteryGauge
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
 from muster.ros.skills.locator import Locator
@@ -73,6 +74,7 @@ class Body:
     ) -> None:
         is_simulated = bool(node.get_parameter('use_sim_time').value)
         self.time = partial(_node_time, node) if is_simulated else steady_now
+        self.work_time = WorkTime(node).now
         """[s] Never jumps, and passes as fast as the world does."""
         self.localisation = Localisation(
             node, node.get_namespace(), self.time, map_frame, transform_timeout_s, fuse.guard
@@ -139,11 +141,11 @@ class Body:
 
     def handicap(self) -> Handicap:
         """What keeps the body below its best at present."""
-        return self.handicaps.together(steady_now())
+        return self.handicaps.together(self.work_time())
 
     def note(self, source: str, handicap: Handicap) -> None:
         """Somebody in this process says what keeps the body below its best."""
-        self.handicaps.note(source, handicap, steady_now())
+        self.handicaps.note(source, handicap, self.work_time())
 
     def look(self, looks: bool) -> None:
         """Whether pictures are to be looked at from now on: detectors work for those alone who
@@ -209,7 +211,7 @@ class Body:
         What health says is lost counts for work to come alone: a robot that limps ends what it is
         at.
         """
-        bodily = self.handicaps.together(steady_now(), without=names.HEALTH)
+        bodily = self.handicaps.together(self.work_time(), without=names.HEALTH)
         return BodyView(
             now_s=now_s,
             pose=self._pose,
@@ -223,7 +225,7 @@ class Body:
             is_sitting=self._is_sitting,
             sensed_age_s=self.sensed_age(),
             lost_capabilities=bodily.lost_capabilities,
-            senses_others=steady_now() - self._neighbours_at < NEIGHBOURS_S,
+            senses_others=self.work_time() - self._neighbours_at < NEIGHBOURS_S,
             pose_sigma_m=self.locator.sigma_m,
             pose_time_s=self._track[-1][0] if self._track else None,
             fault=self.lost,
@@ -326,7 +328,7 @@ class Body:
         with suppress(TransformError):
             frame = message.header.frame_id
             poses = [self.localisation.in_map(one, frame) for one in message.poses]
-            self._neighbours_at = -math.inf if None in poses else steady_now()
+            self._neighbours_at = -math.inf if None in poses else self.work_time()
         self._neighbours = tuple(pose for pose in poses if pose is not None)
 
     def _on_objects(self, message: SensedObjects) -> None:

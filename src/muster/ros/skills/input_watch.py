@@ -17,7 +17,6 @@ from muster.core.types import ConfigurationError
 from muster.models.serving.ladder_file import LadderFile
 from muster.ros.base import names
 from muster.ros.base.publisher_check import PublisherCheck
-from muster.ros.base.steady import steady_now
 from muster.ros.skills.body import Body
 from muster.ros.skills.range_sensors import RangeSensors
 from muster.runtime.files.share import find_config
@@ -73,7 +72,7 @@ class InputWatch:
         ----------
         waits_unseeing : only a remembered obstacle stops the body.
         """
-        body, now = self._body, steady_now()
+        body, now = self._body, self._body.work_time()
         self._started_at = min(self._started_at, now)
         has_started, at, battery = now - self._started_at > STARTS_S, body.pose, body.battery
         has_lost_charge = battery.was_known and not battery.is_known(body.time())

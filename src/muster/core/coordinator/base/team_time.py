@@ -50,12 +50,12 @@ class TeamTime:
 
     def of(self, own: Instant) -> Instant:
         """A moment on the robot's own clocks, in the team's time. Any thread."""
-        return Instant(own.steady, own.node + self._ahead_s)
+        return Instant(own.steady, own.node + self._ahead_s, own.lag_s)
 
     def read(self, own: Instant) -> Instant:
         """The same, of the present moment."""
         if own is not self._own:
-            self._own, self.now = own, Instant(own.steady, own.node + self._ahead_s)
+            self._own, self.now = own, Instant(own.steady, own.node + self._ahead_s, own.lag_s)
         return self.now
 
     @property

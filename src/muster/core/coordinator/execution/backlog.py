@@ -104,9 +104,7 @@ class Backlog:
         """Why the running task must stop for other work; empty when it goes on."""
         task = self._replica.ledger.tasks.get(running.task_id)
         if running.blocker is not None and task is not None:
-            self._state.returns.found_blocked(
-                task.id, running.blocker.robot, self._time.now.steady
-            )
+            self._state.returns.found_blocked(task.id, running.blocker.robot, self._time.now.work)
             return refusal_for(running.blocker)
         if chosen is None or task is None or running.is_alone or task.sets_out_together:
             return ''
@@ -131,8 +129,8 @@ class Backlog:
         self._stood_by_for &= urgent
         if self._state.has_lease and urgent - self._stood_by_for:
             if self._standby_until is None:
-                self._standby_until = now.steady + STANDBY_S
-            if now.steady < self._standby_until:
+                self._standby_until = now.work + STANDBY_S
+            if now.work < self._standby_until:
                 return True
         self._standby_until, self._stood_by_for = None, urgent
         return False
@@ -201,7 +199,7 @@ class Backlog:
         for task in [one for one in schedule if self._sound.get(one.id) is not one]:
             reason = task.trouble or self._reason_to_drop(task, retires, now.node)
             if self._config.obstructions.all and not (reason or task.has_set_out):
-                reason = self._state.reason_if_blocked(task.id, now.steady)
+                reason = self._state.reason_if_blocked(task.id, now.work)
             reason = reason or self._reason_to_hand_on(task)
             if reason:
                 self.give_back(task, Outcome.STOPPED, reason, now)
@@ -253,6 +251,6 @@ class Backlog:
 
     def give_back(self, task: Task, outcome: Outcome, reason: str, now: Instant) -> None:
         if not task.trouble:
-            self._state.returns.gave_back(task.id, task.attempt, now.steady)
+            self._state.returns.gave_back(task.id, task.attempt, now.work)
             self._heartbeats.hurry()
         self._state.claims.make(EndTask(task.id, task.attempt, self._config.me, outcome, reason))

@@ -75,9 +75,9 @@ class Bidding:
 
     def _reason_to_refuse(self, task_id: TaskId, now: Instant) -> str:
         state = self._state
-        reason = state.reason_to_pass(task_id) or state.returns.reason(task_id, now.steady)
+        reason = state.reason_to_pass(task_id) or state.returns.reason(task_id, now.work)
         if self._config.obstructions.all:
-            return state.reason_if_blocked(task_id, now.steady) or reason
+            return state.reason_if_blocked(task_id, now.work) or reason
         return reason
 
     def _answer_asks(self, now: Instant) -> None:

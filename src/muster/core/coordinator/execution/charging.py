@@ -214,7 +214,7 @@ class Charging:
             self._is_hungry = True
         elif report.battery >= FULL:
             self._is_hungry = False
-        self._see_to_docks(report, now.steady)
+        self._see_to_docks(report, now.work)
         if self._stay is not None and self.is_stuck and not self.is_docked(report):
             left = self._left_at_docks(report, report.pose, report.battery)
             self._stay.is_blocked = any(left[x] > 0 for x in left if x != self._stay.dock)
@@ -319,7 +319,7 @@ class Charging:
         if not (has_asked or self._over or self._is_hungry or self._looked_at):
             return
         self._queued_at = {
-            turn.number: self._queued_at.get(turn.number, now.steady) for turn in turns.values()
+            turn.number: self._queued_at.get(turn.number, now.work) for turn in turns.values()
         }
         self._over &= self._queued_at.keys()
         for dock, turn in list(turns.items()):
@@ -372,7 +372,7 @@ class Charging:
         pose = self._team.roadmap.places[wish.dock]
         self._stay = _Stay(wish.dock, pose, turn.number, wish.until, is_for_work)
         self._looked_at = None
-        waited_s = round(now.steady - self._queued_at.get(turn.number, now.steady), 2)
+        waited_s = round(now.work - self._queued_at.get(turn.number, now.work), 2)
         data = _about(self._stay, battery=report.battery, waited_s=waited_s)
         self._outbox.report('charging_began', subject=self._me, data=data)
         spec = TaskSpec(
@@ -416,7 +416,7 @@ class Charging:
         return ''
 
     def next_tick(self) -> float:
-        """Steady time at which a dock that has failed may be tried again."""
+        """Work time at which a dock that has failed may be tried again."""
         return self._wake
 
     # The wish

@@ -109,7 +109,7 @@ class Heartbeats:
     def _is_predictable(self, now: Instant) -> bool:
         """The leader can work out this robot's bids."""
         has_all_docks = self._state.planner.docks == self._state.planner.team.docks
-        has_reasons = self._state.unwilling(now) or self._state.returns.is_waiting(now.steady)
+        has_reasons = self._state.unwilling(now) or self._state.returns.is_waiting(now.work)
         is_hindered = self._state.hold_up.is_any or bool(self._config.obstructions.all)
         has_reasons = has_reasons or is_hindered
         has_own_view = self._config.costs or self._state.planner.has_declined()

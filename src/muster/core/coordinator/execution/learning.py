@@ -113,7 +113,7 @@ class OwnLearning:
         is_read = done.first.is_battery_known and done.gauge_steps >= GAUGE_STEPS
         joules = joules - running.spec.energy_j if is_read else 0.0
         self._learner.add(Record(job, now.node - done.began_at, joules))
-        self._learned_at = now.steady
+        self._learned_at = now.work
         self._refresh()
 
     def tick(
@@ -203,7 +203,7 @@ class OwnLearning:
             self._told, self._repeats = news, REPEATS
         if self._repeats and self._config.me in sampled(self._roster, self._round):
             self._repeats -= 1
-            freshness = 0.5 ** (max(now.steady - self._learned_at, 0.0) / HALF_LIFE_S)
+            freshness = 0.5 ** (max(now.work - self._learned_at, 0.0) / HALF_LIFE_S)
             update = self._learner.update(freshness)
             if own := self.training.results():
                 empty = Update(

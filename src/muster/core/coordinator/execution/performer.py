@@ -97,6 +97,7 @@ class Performer:
         self._config = config
         self._replica = replica
         self._outbox = outbox
+        self._time = time
         self._backlog = Backlog(config, replica, self.state, self.alone, self.heartbeats, time)
         self._tools = Tools(config, replica.ledger, self.state.claims)
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
@@ -171,7 +172,7 @@ class Performer:
         return False
 
     def ended(self, event: SkillEnded, now: float) -> None:
-        """The body has stopped working on an attempt."""
+        """The body has stopped working on an attempt; `now` is work time."""
         running = self.state.matching(event.task_id, event.attempt)
         if running is None:
             return
@@ -249,7 +250,7 @@ class Performer:
         if outcome is not Outcome.SUCCEEDED:
             self._unloading.ended_early(event.task_id, now)
         if running.is_alone:
-            self.alone.ended(event.task_id, outcome, detail, now)
+            self.alone.ended(event.task_id, outcome, detail, self._time.now.steady)
         else:
             me, is_impossible = self._config.me, event.is_impossible
             end = EndTask(
@@ -301,13 +302,13 @@ class Performer:
         self._note_lease(now)
         self.state.evacuation.tick(self.state.has_lease, now.steady)
         self.alone.tick(now, is_willing=not leader and self._would_work_alone(now))
-        self._note_hold_up(now.steady)
-        self._unloading.tick(self.state.report.is_fit, now.steady)
+        self._note_hold_up(now.work)
+        self._unloading.tick(self.state.report.is_fit, now.work)
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
-            self._see_to_help(self.state.running, now.steady)
-        if self._mission is not None and (end := self._mission.tick(now.steady)) is not None:
-            self._end_mission(self._mission, end, now.steady)
+            self._see_to_help(self.state.running, now.work)
+        if self._mission is not None and (end := self._mission.tick(now.work)) is not None:
+            self._end_mission(self._mission, end, now.work)
         self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease)
         self.waiting.tick(self._way.standstill, now)
         self.bidding.tick(now)
@@ -329,7 +330,7 @@ class Performer:
         return (
             now < self._look_due
             and now < self.lease.expires_at()
-            and now < state.charging.next_tick()
+            and self._time.now.work < state.charging.next_tick()
             and state.has_lease
             and bool(self._leader)
             and now < self._backlog.waits_until
@@ -350,7 +351,8 @@ class Performer:
             state.claims.next_tick() if self._leader else math.inf,
             self.lease.expires_at() if state.has_lease else math.inf,
             self.alone.next_tick(),
-            state.charging.next_tick(),
+            # Nobody knows when a slow simulator gets there, so the regular ticks look for it.
+            math.inf if self._time.now.lag_s else state.charging.next_tick(),
             self._backlog.waits_until,
         )
 
@@ -386,7 +388,7 @@ class Performer:
             self.state.schedule = tuple([task for task in mine if (task.id, task.attempt) != key])
         self.state.charging.consider(self.state.report, running, self.state.schedule, now)
         chosen, prospect = self._choose(running, now)
-        if self.departure.yields(chosen, now.steady) or self.state.evacuation.is_on:
+        if self.departure.yields(chosen, now.work) or self.state.evacuation.is_on:
             chosen, prospect = None, NO_WORK
         if running is not None and not running.stopping_because:
             if running.errand is Errand.MAKE_ROOM and chosen is not None and chosen.awaits_others:
@@ -399,14 +401,14 @@ class Performer:
                 running.activity = f'stopping: {reason}'
                 self._outbox.stop(StopTask(running.task_id, running.attempt, reason))
         if self.state.evacuation.is_on:
-            self._evacuate(now.steady)
+            self._evacuate(now.work)
             return
         if self.state.evacuation.evacuee is not None:
             self.state.evacuation.reset()
         if self.state.is_holding() or self.state.is_paused() or self.state.evacuation.must_stand:
             return
         if self._unloading.is_busy:
-            self._carry_clear(now.steady)
+            self._carry_clear(now.work)
             return
         self._see_to_charging(prospect, now)
         if self.state.running is not None:
@@ -414,7 +416,7 @@ class Performer:
         can_begin = chosen is not None and not chosen.awaits_others
         if self._way.should_step_out(chosen, can_begin):
             if self.state.report.is_fit and self.state.has_lease:
-                self._set_out(self._way.step_out(self.state.report.pose, now.steady))
+                self._set_out(self._way.step_out(self.state.report.pose, now.work))
             return
         if self.state.report.is_fit and chosen is not None:
             if not self._tools.has_any_for(chosen) and self._backlog.stands_by(chosen, now):
@@ -425,16 +427,16 @@ class Performer:
         if self.state.running is None and self.state.report.is_fit and not self._leader:
             self._start_alone(now)
         if self.state.running is None and self.state.report.is_fit:
-            self._set_out(self.state.way_home.set_out(self.state.report.pose, now.steady))
+            self._set_out(self.state.way_home.set_out(self.state.report.pose, now.work))
         if self.state.running is None and self.state.schedule and self._may_go_ahead():
             later = (
                 task
                 for task in self.state.schedule
                 if not self.state.charging.reason_to_wait(task)
             )
-            self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, now.steady))
+            self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, now.work))
         if self.state.running is None and self._may_go_ahead():
-            self._set_out(self.room.set_out(now.steady))
+            self._set_out(self.room.set_out(now.work))
 
     def _carry_clear(self, now: float) -> None:
         """Take a load out of a zone or a lift, and then to where it is not in the way."""

@@ -28,7 +28,7 @@ class Rest:
 
     @property
     def until(self) -> float:
-        """Steady time at which the newest rest is over; -inf if there was none."""
+        """Work time at which the newest rest is over; -inf if there was none."""
         return self._until
 
     @property
@@ -45,7 +45,7 @@ class Rest:
             self.forget()
 
     def extend(self, until: float) -> None:
-        """Count a failure that is sure to last, and rest until a steady time."""
+        """Count a failure that is sure to last, and rest until a work time."""
         self._until, self._failures = until, max(2, self._failures)
 
     def forget(self) -> None:

@@ -54,12 +54,12 @@ class Waiting:
             self._headway.since = math.inf
             wait = standstill or self._while_idle()
         else:
-            stalled_s = self._measure(running, now.steady)
-            wait = standstill or self._while_busy(running, stalled_s, now.steady)
+            stalled_s = self._measure(running, now.work)
+            wait = standstill or self._while_busy(running, stalled_s, now.work)
         self.wait = wait.after(self.wait, now.node) if wait is not None else None
         self._waited_s = now.node - self.wait.since if self.wait is not None else 0.0
 
-    def heed(self, grant: FloorGrant) -> bool:
+    def heed(self, grant: FloorGrant, now: Instant) -> bool:
         """Take the monitor's verdict from a grant; returns whether it is news."""
         state, known = self._state, self._config.obstructions
         before = known.all, state.is_barred
@@ -68,7 +68,7 @@ class Waiting:
         state.is_barred = grant.is_barred
         if (running := state.running) is not None:
             # A verdict on an earlier report may be about the task before.
-            is_current = grant.heard_at > self._headway.aimed_at + PERIOD_S
+            is_current = grant.heard_at - now.lag_s > self._headway.aimed_at + PERIOD_S
             blocker = known.named(grant.waits_for) if grant.is_barred and is_current else None
             if blocker is not None and blocker.barrier and self._will_ask_for_help(running):
                 blocker = None
@@ -78,7 +78,7 @@ class Waiting:
         return before != (known.all, state.is_barred)
 
     def stall(self, can_make_room: bool, now: float) -> Stall | None:
-        """What the monitor is to know at a steady time; None while all is well."""
+        """What the monitor is to know at a work time; None while all is well."""
         state, running = self._state, self._state.running
         cause = self._immobility(can_make_room)
         self._immobile_since = min(self._immobile_since, now) if cause else math.inf

@@ -57,7 +57,7 @@ class WayAhead:
         Parameters
         ----------
         schedule : what the robot has before it, and could do, in its order.
-        node_now, now : [s] of the node's and of the steady clock.
+        node_now, now : [s] of the node's and of the work clock.
         """
         if now < self._rest.until:
             return None

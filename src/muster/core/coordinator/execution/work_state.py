@@ -170,4 +170,4 @@ class WorkState:
             return 'an operator has paused it' if wait.kind is WaitKind.PAUSE else wait.activity
         if not self.report.is_fit:
             return self.report.unfit_reason
-        return self.rest.reason(now.steady)
+        return self.rest.reason(now.work)

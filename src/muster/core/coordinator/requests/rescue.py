@@ -59,7 +59,7 @@ class Rescue:
 
     def _is_alone(self, robot: RobotId, now: Instant) -> bool:
         """It has lain for a while, and nobody is asked to come, or has just been there."""
-        if now.steady - self._fallen_since.setdefault(robot, now.steady) < LIES_S:
+        if now.work - self._fallen_since.setdefault(robot, now.work) < LIES_S:
             return False
         return not any(
             _is_about(task.spec, (robot,))

@@ -9,6 +9,7 @@ until that is committed. All that a later leader needs is in that record.
 
 from __future__ import annotations
 
+import dataclasses
 import math
 from typing import Any
 
@@ -19,7 +20,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import vehicle_needs
 from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
 from muster.core.coordinator.vehicles.driver import Aim, Driver
-from muster.core.coordinator.vehicles.link import Link
+from muster.core.coordinator.vehicles.link import Heard, Link
 from muster.core.coordinator.vehicles.sender import Sender
 from muster.core.coordinator.vehicles.supervisor import Supervisor
 from muster.core.coordinator.vehicles.tasks import VehicleTasks
@@ -79,6 +80,8 @@ class Guest:
         self._sender = Sender(vehicle, link, top)
         self.supervisor = Supervisor(vehicle)
         self._state_at = self._rests_until = -math.inf
+        self._arrival = -math.inf, -math.inf
+        """When the newest state came, in steady time and in work time."""
         self._counts_from = now if vehicle.is_commanded else -math.inf
         """An earlier state does not count. One from before this term may be outdated in ways that
         the record does not show, and a commanded vehicle can be asked for a new one."""
@@ -111,21 +114,21 @@ class Guest:
             return
         self.plans.follow_areas(now.node)
         name, record = self._name, self._ledger.vehicles.get(self._name)
-        heard, needs = self._link.news_of(name), vehicle_needs(self._config)
+        heard, needs = self._news(now), vehicle_needs(self._config)
         load_m = self.state.load_radius_m if self.state and self.trouble != SILENT else None
         wanted = described(record, self.vehicle, heard.factsheet, needs, self._epoch, load_m)
         if record is None or wanted != record:
             self._commit(replace(wanted, revision=record.revision if record else 0), now)
             return
-        state = self._fresh_state(record, now.steady)
+        state = self._fresh_state(record, heard, now.work)
         pose = state.pose if state is not None else None
         if state is not None and pose is not None:
             self.driver.locate(record, state, pose, self.plans.lanes(), self._state_at)
         elif self.has_floor or self._is_new:
             base = heard.state.base if heard.state and not self.vehicle.is_commanded else ()
-            self.driver.presume(record, base, self.plans.lanes(), now.steady)
+            self.driver.presume(record, base, self.plans.lanes(), now.work)
         self._is_new &= not self.has_floor
-        self.supervisor.follow(record, state, self._state_at, now.steady)
+        self.supervisor.follow(record, state, self._state_at, now.work)
         self.trouble, self.activity = self._trouble(record, state), ''
         before, self.wait = self.wait, None
         change: dict[str, Any] = {}
@@ -138,21 +141,27 @@ class Guest:
             self._commit(replace(record, **change), now)
         elif may_publish and self.vehicle.is_commanded:
             must_unplug = bool(state and state.is_charging and self.driver.must_unplug)
-            self._sender.send(record, heard, state, must_unplug, now.steady)
+            self._sender.send(record, heard, state, must_unplug, now.work)
         if pose is not None:
-            self.driver.report(self._ledger.floor.get(name), now.steady)
+            self.driver.report(self._ledger.floor.get(name), now.work)
 
     def _commit(self, record: VehicleRecord, now: Instant) -> None:
         record = replace(record, revision=record.revision + 1)
         self._top.propose(self._key, SetVehicle(self._name, record, now.node))
 
-    def _fresh_state(self, record: VehicleRecord, now: float) -> VehicleState | None:
+    def _news(self, now: Instant) -> Heard:
+        """What the link has heard, in work time."""
+        heard = self._link.news_of(self._name)
+        if heard.state_at != self._arrival[0]:
+            self._arrival = heard.state_at, heard.state_at - now.lag_s
+        return dataclasses.replace(heard, state_at=self._arrival[1]) if now.lag_s else heard
+
+    def _fresh_state(self, record: VehicleRecord, heard: Heard, now: float) -> VehicleState | None:
         """None while the vehicle is silent."""
         had_floor, self.has_floor = self.has_floor, self._name in self._ledger.floor
         if had_floor and not self.has_floor:  # an operator has taken it away
             self._counts_from, self.state = now, None
             self.driver.forget()
-        heard = self._link.news_of(self._name)
         is_current = heard.state_at >= self._counts_from
         is_heard = now - heard.state_at < self.vehicle.silent_s and not heard.is_offline
         if heard.state is None or not (self._link.speaker and is_current and is_heard):
@@ -221,7 +230,7 @@ class Guest:
         self, record: VehicleRecord, state: VehicleState | None, now: Instant
     ) -> dict[str, Any]:
         work, task = record.work, self.tasks.task_of(record.work)
-        is_lost = now.steady - self.heard_at >= GIVES_BACK_S
+        is_lost = now.work - self.heard_at >= GIVES_BACK_S
         unable = f'{self._name} {self.trouble}' if is_lost or (state and self.trouble) else ''
         self.tasks.give_back(work, unable, self.is_low, now.node)
         if change := self._halt(record, state):
@@ -240,12 +249,12 @@ class Guest:
             waited_s = self._sender.waited_s(order, self._state_at)
             standing = orders.standing_of(order, state, self._shown == order.id, waited_s)
             if standing is Standing.UNSEEN:
-                self._sender.note_unseen(order, now.steady)
-            if now.steady < self._sender.late_copies_until:
+                self._sender.note_unseen(order, now.work)
+            if now.work < self._sender.late_copies_until:
                 standing = Standing.UNSEEN
             self._shown = order.id if state.order_id == order.id else self._shown
-            must_cancel = self._supervise(order, state, standing, now.steady) or stops
-            if change := self._settle(record, order, state, standing, must_cancel, now.steady):
+            must_cancel = self._supervise(order, state, standing, now.work) or stops
+            if change := self._settle(record, order, state, standing, must_cancel, now.work):
                 return change
         elif work is not None and (task is None or stops or work.failure):
             self._end(task, work, state, now.node)
@@ -260,15 +269,15 @@ class Guest:
         if change:
             return change
         if order is None:
-            may_extend = now.steady >= self._rests_until or bool(aim and aim.is_for_work)
+            may_extend = now.work >= self._rests_until or bool(aim and aim.is_for_work)
         else:
             may_extend = standing is Standing.UNDER_WAY and self.vehicle.takes_updates
             may_extend &= state.update == order.update and not orders.has_begun(
                 state, order.action
             )
-        self.driver.unplugs_itself = self._sender.has_tried_to_unplug(state, now.steady)
+        self.driver.unplugs_itself = self._sender.has_tried_to_unplug(state, now.work)
         hold = self._ledger.floor.get(self._name)
-        release = self.driver.drive(record, state, aim, hold, may_extend, is_busy, now.steady)
+        release = self.driver.drive(record, state, aim, hold, may_extend, is_busy, now.work)
         if self.driver.waits_for and not state.is_driving:
             self.wait = Wait(WaitKind.FLOOR, self.driver.waits_for)
         elif self.driver.lacks_route:
@@ -402,9 +411,9 @@ class Guest:
             return None, True, {'work': replace(work, leg=work.leg + 1)}
         if not self.tasks.is_cleared(task, leg, now.node):
             may_leave = leg.kind == MEET and work.leg > 0 and may_leave_meeting(self._ledger, task)
-            leaves = may_leave and self.driver.must_leave(now.steady)
+            leaves = may_leave and self.driver.must_leave(now.work)
             return None, True, {'work': replace(work, leg=work.leg - 1)} if leaves else {}
-        if self.driver.stays_away(lacks_partner(self._ledger, task), now.steady):
+        if self.driver.stays_away(lacks_partner(self._ledger, task), now.work):
             self.activity = 'making room'
             return None, False, {}
         done = {'work': replace(work, leg=work.leg + 1)} if is_idle else {}

@@ -79,7 +79,7 @@ class VehicleService:
             self._controller, self._guests = None, {}
             return due
         if controller is not self._controller:
-            self._begin(config, top, controller, now.steady)
+            self._begin(config, top, controller, now)
         raft, watch = top.raft, self._watch_above() if top.ledger.is_of_units else watch
         self.link.choose_speaker(raft.term, now.steady)
         self._spoke_at = now.steady if self.link.speaker else self._spoke_at
@@ -94,9 +94,9 @@ class VehicleService:
         return min(due, now.steady + (BUSY_S if is_busy else ROUND_S))
 
     def _begin(
-        self, config: CoordinatorConfig, top: Replica, controller: TrafficController, now: float
+        self, config: CoordinatorConfig, top: Replica, controller: TrafficController, now: Instant
     ) -> None:
-        self._controller, self._spoke_at, planner = controller, now, RoutePlanner()
+        self._controller, self._spoke_at, planner = controller, now.steady, RoutePlanner()
         self._guests = {
             name: Guest(
                 config,
@@ -105,14 +105,14 @@ class VehicleService:
                 self.link,
                 Driver(vehicle, controller, planner),
                 self._rng.getrandbits(32),
-                now,
+                now.work,
             )
             for name, vehicle in config.vehicles.items()
         }
 
-    def alerts(self, now: float) -> Iterator[Warn]:
+    def alerts(self, now: Instant) -> Iterator[Warn]:
         """The state of each alert; none is active unless this member leads."""
-        return vehicle_alerts(self._guests, now - self._spoke_at, now)
+        return vehicle_alerts(self._guests, now.steady - self._spoke_at, now.work)
 
     def views(self, top: Replica) -> tuple[VehicleView, ...]:
         """The vehicles as operators see them; none unless this member leads."""

@@ -22,6 +22,7 @@ from rclpy.node import Node
 from muster.core.types import Outcome
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
+from muster.ros.base.work_time import WorkTime
 from muster.ros.skills.calls.goals import GoalWatch, as_uuid, new_goal_id
 from muster.ros.skills.calls.mapping import CallMapping
 from muster.runtime.files.call_entry import SERVICE_TIMEOUT_S
@@ -41,7 +42,7 @@ class End:
 class Call:
     """One goal or request that has been sent."""
 
-    def __init__(self, name: str, mapping: CallMapping) -> None:
+    def __init__(self, name: str, mapping: CallMapping, time: WorkTime) -> None:
         self.name = name
         self.end: End | None = None
         self.is_running = True
@@ -52,6 +53,7 @@ class Call:
         self.goal_id = b''
         self._mapping = mapping
         self._sent_at = self._checked_at = steady_now()
+        self._time, self._began_at = time, time.now()
 
     def cancel(self) -> None:
         self.cancelled_at = min(self.cancelled_at, steady_now())
@@ -83,7 +85,7 @@ class ActionCall(Call):
     """One goal."""
 
     def __init__(self, server: ActionServerLink, goal: Any) -> None:
-        super().__init__(server.name, server.mapping)
+        super().__init__(server.name, server.mapping, server.time)
         self.goal_id = new_goal_id(server.prefix)
         self._server = server
         self._handle: Any = None
@@ -98,7 +100,7 @@ class ActionCall(Call):
         if not self.is_running:
             return
         now, timeout_s = steady_now(), self._mapping.entry.timeout_s
-        if timeout_s and now - self._sent_at > timeout_s and self.end is None:
+        if timeout_s and self._time.now() - self._began_at > timeout_s and self.end is None:
             self.end = End(Outcome.TASK_FAILED, f'{self.name} took more than {timeout_s:g} s')
             self.cancelled_at = min(self.cancelled_at, now)
         watch = self._server.watch
@@ -159,7 +161,7 @@ class ServiceCall(Call):
     """One request. ROS cannot cancel it, so it runs until its response or its timeout."""
 
     def __init__(self, server: ServiceLink, request: Any) -> None:
-        super().__init__(server.name, server.mapping)
+        super().__init__(server.name, server.mapping, server.time)
         self._client = server.client
         self._answer = self._client.call_async(request)
         self._answer.add_done_callback(server.fuse.guard(self._on_response))
@@ -168,7 +170,7 @@ class ServiceCall(Call):
         if not self.is_running or self._answer.done():
             return
         timeout_s = self._mapping.entry.timeout_s or SERVICE_TIMEOUT_S
-        if steady_now() - self._sent_at > timeout_s:
+        if self._time.now() - self._began_at > timeout_s:
             self._finish(Outcome.TASK_FAILED, f'{self.name} took more than {timeout_s:g} s')
         elif self._is_check_due() and not self._client.service_is_ready():
             self._finish(Outcome.ROBOT_FAILED, f'the server of {self.name} is gone')
@@ -194,6 +196,7 @@ class ActionServerLink:
     ) -> None:
         self.fuse, self.name, self.mapping = fuse, name, mapping
         self.watch, self.prefix = watch, prefix
+        self.time = WorkTime(node)
         self.client: Any = ActionClient(node, mapping.type, name)
 
     def is_ready(self) -> bool:
@@ -208,6 +211,7 @@ class ServiceLink:
 
     def __init__(self, node: Node, fuse: Fuse, name: str, mapping: CallMapping) -> None:
         self.fuse, self.name, self.mapping = fuse, name, mapping
+        self.time = WorkTime(node)
         self.client: Any = node.create_client(mapping.type, name)
 
     def is_ready(self) -> bool:
