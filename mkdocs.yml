@@ -54,16 +54,20 @@ nav:
       - Sizing a team with campaigns: campaigns.md
       - Guarantees and limits: guarantees.md
       - What was tried: support.md
-      - Benchmarks: benchmarks.md
   - Deploy:
       - Installing: installing.md
       - Deploying: deploying.md
       - Real bodies: bodies.md
       - Unitree G1 and Booster T1: humanoids.md
       - Two G1s in a lab: lab.md
-      - Sites: sites.md
       - Security: security.md
       - Health monitoring: health.md
+  - Describe a site:
+      - Sites: sites.md
+      - Import a map: importing.md
+      - Areas, zones and closed lanes: rules.md
+      - Doors and lifts: doors-and-lifts.md
+      - Changing a site: site-changes.md
   - Run a shift:
       - Daily work: operations.md
       - Dashboard and recordings: dashboard.md
@@ -115,4 +119,5 @@ nav:
       - Parameters: reference/parameters.md
       - Skills, failures and scenarios: reference/simulation.md
       - Allocation constants: reference/allocation.md
+      - Benchmarks: benchmarks.md
       - Mutants: reference/mutants.md
