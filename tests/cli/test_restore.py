@@ -3,6 +3,8 @@
 
 """What `muster restore` makes of a backup file, and what it refuses."""
 
+import tracemalloc
+
 import msgspec
 import pytest
 from tests.core.ledger.stage import Stage, spec
@@ -112,6 +114,19 @@ def test_no_damage_changes_what_is_read(tmp_path):
         assert read() is None
         file.write_bytes(whole[:at] + bytes([whole[at] ^ 0x41]) + whole[at + 1 :])
         assert read() in (None, content)
+
+
+def test_a_large_damaged_member_is_refused_without_being_held_in_memory(tmp_path):
+    with writing(tmp_path / 'file') as backup:
+        backup.add(LEDGER, bytes(30_000_000))
+        backup.manifest.sha256[LEDGER] = '0' * 64
+    tracemalloc.start()
+    try:
+        with pytest.raises(ConfigurationError, match='checksum'), reading(tmp_path / 'file'):
+            pass
+        assert tracemalloc.get_traced_memory()[1] < 10_000_000
+    finally:
+        tracemalloc.stop()
 
 
 def test_a_full_disk_leaves_the_earlier_backup_and_no_half_restored_robot(tmp_path, monkeypatch):

@@ -113,6 +113,21 @@ def walker(tmp_path_factory):
     return folder / 'walker.yaml'
 
 
+@pytest.mark.parametrize(('depth', 'fingers', 'limit'), [(2000, 0, '500'), (0, 126, '127')])
+def test_a_description_beyond_a_limit_is_refused_by_name(stick, tmp_path, depth, fingers, limit):
+    packages = (('stick_parts', stick.parent / 'parts'),)
+    robot = Urdf('stick.xacro', stick.parent, packages).read()
+    parts = robot.find("link[@name='port']"), robot.find("joint[@name='port_joint']")
+    finger = ''.join(Xml.tostring(one, 'unicode') for one in parts)
+    added = ''.join(finger.replace('"port', f'"finger{n}') for n in range(fingers))
+    added += '<a>' * depth + '</a>' * depth
+    path = tmp_path / 'large.urdf'
+    path.write_text(Xml.tostring(robot, 'unicode').replace('</robot>', f'{added}</robot>'))
+    result = CliRunner().invoke(cli, ['sim', 'robot', 'draft', str(path)])
+    assert result.exit_code == 2
+    assert f' {limit}' in result.stderr
+
+
 def test_a_draft_has_the_measures_of_its_robot(stick, walker):
     drafted = yaml.safe_load(stick.read_text())
     assert (drafted['feet']['left'], drafted['feet']['right']) == ('port', 'starboard')

@@ -36,6 +36,9 @@ from muster_sim.walking.policy_file import PolicyFile
 
 Array = NDArray[np.float64]
 
+MOST_JOINTS = 127
+"""Bullet loads a body with more, but cannot report its state."""
+
 
 class Humanoids:
     """All robots. Joints are in the order of each robot's `joint_names`. A robot with fewer
@@ -337,4 +340,9 @@ def load_body(
                 f'PyBullet cannot load {model.description.locate()}; correct what it has printed '
                 'above, and give meshes as STL, OBJ or DAE'
             ) from error
+    if (joints := pybullet.getNumJoints(body, physicsClientId=client)) > MOST_JOINTS:
+        raise ConfigurationError(
+            f'{model.description.locate()} has {joints} moving joints, but the limit of PyBullet '
+            f'is {MOST_JOINTS}; make some of them fixed, such as those of the fingers'
+        )
     return int(body)

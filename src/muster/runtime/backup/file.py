@@ -30,6 +30,7 @@ from muster.runtime.backup.whole_file import replacing
 
 MANIFEST, LEDGER, ARCHIVE = 'manifest.json', 'ledger', 'archive.json'
 SITES, RESULTS = 'sites', 'results'
+PIECE_BYTES = 2**20
 _DAMAGE = (zipfile.BadZipFile, zlib.error, lzma.LZMAError, EOFError, KeyError, RuntimeError)
 
 
@@ -62,11 +63,22 @@ class Backup:
 
     def read(self, name: str) -> bytes:
         """Return a member. Like the next methods, it raises ConfigurationError on damage."""
-        with _errors(self.path):
-            data = self._members.read(name)
-            if hashlib.sha256(data).hexdigest() != self.manifest.sha256[name]:
+        return b''.join(self._pieces(name))
+
+    def check(self) -> None:
+        """Compare every member with its checksum, without holding one in memory."""
+        for name in self.manifest.sha256:
+            for _ in self._pieces(name):
+                pass
+
+    def _pieces(self, name: str) -> Iterator[bytes]:
+        digest = hashlib.sha256()
+        with _errors(self.path), self._members.open(name) as member:
+            while piece := member.read(PIECE_BYTES):
+                digest.update(piece)
+                yield piece
+            if digest.hexdigest() != self.manifest.sha256[name]:
                 raise zipfile.BadZipFile(f'{name} has a wrong checksum')
-        return data
 
     def ledger(self) -> Ledger:
         """Return the ledger as it was saved."""
@@ -130,8 +142,7 @@ def reading(path: Path) -> Iterator[Backup]:
         BACKUP.check(version_of(data), path)
         with _errors(path):
             backup = Backup(path, members, msgspec.json.decode(data, type=Manifest))
-        for name in backup.manifest.sha256:
-            backup.read(name)
+        backup.check()
         yield backup
 
 

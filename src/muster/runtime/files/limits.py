@@ -9,6 +9,8 @@ MAX_BYTES = 64_000_000
 MAX_ENTRIES = 2_000_000
 """Lines and commas of a YAML file. They bound its values, and are counted without parsing."""
 MAX_DEPTH = 64
+MAX_URDF_DEPTH = 500
+"""Of XML elements. PyBullet refuses a description well before that."""
 MAX_ITEMS = {'places': 60_000, 'tasks': 100_000}
 """By the name of a top-level field."""
 MAX_EXTENT_M = 20_000.0

@@ -20,6 +20,7 @@ from defusedxml import DefusedXmlException
 from defusedxml.ElementTree import fromstring
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.limits import MAX_URDF_DEPTH
 from muster.runtime.files.robots.assets import Asset
 from muster.runtime.files.robots.xml_file import with_blank_comments
 
@@ -64,6 +65,11 @@ class Urdf:
         if robot.tag != 'robot':
             raise ConfigurationError(
                 f'{path} begins with <{robot.tag}> instead of <robot>; name a URDF or xacro file'
+            )
+        if _depth(robot) > MAX_URDF_DEPTH:
+            raise ConfigurationError(
+                f'{path} is nested deeper than the limit of {MAX_URDF_DEPTH} levels; correct the '
+                'description'
             )
         _detach_from_world(robot)
         if problem := next(_tree_problems(robot), ''):
@@ -196,6 +202,13 @@ def _roots(robot: Xml.Element) -> list[str]:
     return [x.get('name', '') for x in robot.findall('link') if x.get('name') not in children]
 
 
+def _depth(root: Xml.Element) -> int:
+    depth, level = 0, [root]
+    while level:
+        depth, level = depth + 1, [child for one in level for child in one]
+    return depth
+
+
 def _detach_from_world(robot: Xml.Element) -> None:
     for joint in robot.findall('joint'):
         parent = end_of(joint, 'parent')
@@ -207,7 +220,7 @@ def _detach_from_world(robot: Xml.Element) -> None:
 
 
 def _tree_problems(robot: Xml.Element) -> Iterator[str]:
-    links = {link.get('name', '') for link in robot.findall('link')}
+    links = {one.get('name', '') for one in robot.findall('link')}
     joints = robot.findall('joint')
     for joint in joints:
         for which in ('parent', 'child'):
@@ -215,9 +228,13 @@ def _tree_problems(robot: Xml.Element) -> Iterator[str]:
                 yield f'the {which} of the joint {joint.get("name")} is {name!r}, which is no link'
     if len(roots := _roots(robot)) != 1:
         yield f'it must have one base link, but has {", ".join(roots) or "none"}'
-    reached = set(roots)
-    for _ in joints:
-        reached |= {end_of(x, 'child') for x in joints if end_of(x, 'parent') in reached}
+    children: dict[str, list[str]] = {}
+    for joint in joints:
+        children.setdefault(end_of(joint, 'parent'), []).append(end_of(joint, 'child'))
+    reached, ahead = set(), list(roots)
+    while ahead:
+        reached.add(link := ahead.pop())
+        ahead += children.pop(link, ())
     if reached != links or len(joints) != len(links) - 1:
         yield 'its joints form a loop, or two links have one name'
 
