@@ -149,8 +149,14 @@ def test_a_demo_answers_the_confirmation_of_a_mission(muster, tmp_path):
     assert at['confirmation_needed'] + 2.5 < at['task_confirmed'] < at['task_done']
     assert at.keys() >= {'site_changed', 'robot_located', 'lane_closed'}
     assert [one['problem'] for one in json.loads(result.stdout)['requests']] == [''] * 3
+    folder = tmp_path / json.loads(result.stdout)['folder']
+    assert all((folder / name).exists() for name in ('summary.json', 'timeline.png', 'paths.png'))
+    again = json.loads(muster('report', '--json', str(folder)).stdout)
+    assert again['passed'] is True
+    assert again['verdicts'][0]['evidence'].endswith('by the commands that reached the bodies')
 
 
+@pytest.mark.soak  # CI runs `make demo` itself
 def test_a_demo_passes_and_leaves_its_record(muster, tmp_path):
     (tmp_path / 'short.yaml').write_text(SHORT)
     result = muster('demo', 'short.yaml', '--json')

@@ -121,6 +121,7 @@ def test_make_lists_every_target_with_what_it_is_for(repository: Path) -> None:
         ('tools', 1, 'tools'),
         ('setup', 1, 'setup'),
         ('lint', 1, 'lint'),
+        ('demo', 1, 'demo'),
         ('test-slow', 1, 'test-slow'),
     ],
 )
