@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 import pytest
+from msgspec.structs import replace
 
 from muster.core.types import ConfigurationError
 from muster.invariants.progress import ProgressBounds, check_progress
@@ -128,3 +129,12 @@ def test_old_news_of_a_later_leader_changes_nothing():
 def test_bounds_must_be_positive():
     with pytest.raises(ConfigurationError, match='award_s is 0'):
         ProgressBounds(ROBOTS, 1, 8.0, 0)
+
+
+@pytest.mark.parametrize(
+    ('rate', 'waits_s', 'holds'), [(0.2, 2, True), (0.2, 4, False), (5, 10, True), (5, 20, False)]
+)
+def test_a_wait_is_timed_by_the_slower_clock(rate, waits_s, holds):
+    story = team().submitted(1, 't1', 'r1').awarded(1 + waits_s, 't1', 'a').done(30, 't1')
+    history = [replace(one, steady=one.at / rate) for one in finish(story)]
+    assert check_progress(history, BOUNDS).holds == holds

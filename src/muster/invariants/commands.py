@@ -39,7 +39,7 @@ class Commands(msgspec.Struct, frozen=True):
         A process that wakes up tells its body to stand, which is no work. After a silence, such
         commands therefore count only if the robot has `admitted` to have worked until then.
         """
-        spans = [
+        spans: list[Span] = [
             *(one for one in self.received[robot] if one[0] <= max(admitted, begin) + GAP_S),
             *self.moving.get(robot, ()),
         ]

@@ -6,16 +6,18 @@
 The clock of a waiting task runs only while the team could award it: a majority of the robots
 lives, and a capable one that is fit and not sent home has room in its schedule. It also stands
 while a lane is closed, and once the site has changed: whether a way leads to the task is then
-more than a history tells. It is the recorder's steady clock, because leases and elections are, so
-the bounds hold however fast a simulation runs.
+more than a history tells. It runs in work time, the slower of the recorder's steady clock and
+simulated time: leases and elections go by the one, and faults and busy bodies by the other.
 """
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from muster.core.types import ConfigurationError, RobotId, TaskId
+from muster.core.work_clock import WorkClock
 from muster.invariants.record import (
     PROCESS_EXITED,
     PROCESS_STARTED,
@@ -86,9 +88,13 @@ def check_progress(history: History, bounds: ProgressBounds) -> Verdict:
     """Check I4 over a whole run."""
     replay = _Replay(bounds, ledger_of(history))
     before: Record | None = None
+    clock, lag_s, newest_at = WorkClock(), 0.0, -math.inf
     for record in history:
+        newest_at = max(newest_at, record.at)  # robots' events arrive in any order
+        lost_s = clock.lag_s(record.steady, newest_at) - lag_s
+        lag_s += lost_s
         if before is not None:
-            replay.elapse(before.at, max(0.0, record.steady - before.steady))
+            replay.elapse(before.at, max(0.0, record.steady - before.steady - lost_s))
         replay.apply(record)
         before = record
     replay.close()
@@ -131,14 +137,14 @@ class _Replay:
             PROCESS_STARTED: self._started,
         }
 
-    def elapse(self, node_time: float, steady_s: float) -> None:
+    def elapse(self, node_time: float, seconds: float) -> None:
         """Time passes between two records; it counts for those tasks that the team could award."""
         alive = self._team.alive.intersection(self._bounds.robots)
         if 2 * len(alive) <= len(self._bounds.robots) or self._team.closed_lanes:
             return
         for wait in self._waits.values():
             if self._is_awardable(wait.task_id, node_time):
-                wait.lasted_s += steady_s
+                wait.lasted_s += seconds
 
     def apply(self, record: Record) -> None:
         step = self._steps.get(record.kind)
