@@ -161,18 +161,20 @@ def test_a_rehearsal_fails_with_its_cost_although_all_tasks_are_done(tmp_path):
     assert 'a plug-in failed' in result.stderr
 
 
-def test_a_virtual_team_warns_of_the_fallbacks_that_its_test_has_not_read(tmp_path):
+def test_a_virtual_team_warns_of_the_fallbacks_that_its_test_has_not_read(tmp_path, caplog):
     def program():
         with VirtualTeam(write_team(tmp_path, costs=['raises'])) as team:
             team.client.submit('go_to', [PLACE]).wait(timeout=60)
             assert [(x.kind, x.name, x.robots) for x in team.fallbacks] == [
                 ('cost', 'raises', ('r1',))
             ]
+            team.client.submit('flaky', [PLACE]).wait(timeout=60)
             team.client.submit('wave', [PLACE]).wait(timeout=60)
 
-    with pytest.warns(FallbackWarning, match="'wave' was replaced") as caught:
+    with pytest.warns(FallbackWarning, match='only once') as caught:
         program()
     assert len(caught) == 1
+    assert "'wave' was replaced" in caplog.text
 
 
 def test_nothing_runs_with_a_plug_in_that_does_not_load(tmp_path):

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import logging
 import math
 import os
 import warnings
@@ -40,7 +41,7 @@ File = str | os.PathLike[str]
 
 
 class FallbackWarning(UserWarning):
-    """A cost or a skill failed or was replaced, and the test did not read `fallbacks`."""
+    """A cost or a skill was defective, and the test did not read `fallbacks`."""
 
 
 class VirtualTeam:
@@ -102,12 +103,15 @@ class VirtualTeam:
                 self.run(0.0)
                 self.simulation.check_ledger()
                 for fallback in self._rehearsal.fallbacks[self._fallbacks_read :]:
-                    warnings.warn(str(fallback), FallbackWarning, stacklevel=2)
+                    if fallback.is_defect:
+                        warnings.warn(str(fallback), FallbackWarning, stacklevel=2)
+                    else:  # tests rely on stand-ins, also where warnings are errors
+                        logging.getLogger(__name__).warning('Fallback: %s', fallback)
 
     @property
     def fallbacks(self) -> tuple[Fallback, ...]:
         """The costs and skills that have failed or were replaced so far. Those that the test has
-        not read here give a `FallbackWarning` when the context is left."""
+        not read here are logged when the context is left; a defect gives a `FallbackWarning`."""
         with self._link.lock:
             found = self._rehearsal.fallbacks
         self._fallbacks_read = len(found)
