@@ -16,7 +16,7 @@ import numpy as np
 import pytest
 from cli.test_split import write_model
 
-from .pages import ROOT, shown_commands
+from .pages import DOCS, ROOT, blocks, conversation, shown_commands
 
 NOT_RUN = {
     r'muster (up|demo|dashboard|record|open-rmf)\b': 'starts robots, or goes on until Ctrl-C',
@@ -27,7 +27,7 @@ NOT_RUN = {
     r'muster doctor --(robot|network|broker)\b': 'asks a team',
     r'muster (replay|report|sim render)\b': 'reads what was recorded of a team',
     r'muster model ladder\b': "needs the user's model and samples; tests/cli makes its own",
-    r'muster (sim robot|check h1)\b': "needs the user's robot; tests/sim makes its own",
+    r'muster (sim robot|check t1)\b|cp .* t1\b': 'is a step of a guide, which is run as a whole',
     r'muster keys distribute\b': 'logs in on other computers',
     r'muster (simulate|rehearse|campaign)\b': 'takes minutes; tests/cli makes shorter runs',
     r'dask (scheduler|worker)\b': 'goes on until Ctrl-C; tests/cli starts its own',
@@ -89,6 +89,18 @@ def test_what_needs_no_robots_runs(line: str, folder: Path) -> None:
         check=False,
     )
     assert (done.returncode, done.stderr) == (0, '')
+
+
+@pytest.mark.soak
+def test_the_guide_to_robot_models_leads_to_a_finished_task(folder: Path) -> None:
+    (folder / '.venv').symlink_to(sys.prefix)
+    environment = {**os.environ, 'PATH': f'{Path(sys.executable).parent}:{os.environ["PATH"]}'}
+    for block in blocks(DOCS / 'robot-models.md'):
+        if block.title:
+            (folder / block.title).write_text(block.code)
+        for line, _ in conversation(block) if block.language in ('sh', 'console') else ():
+            virtual = line.replace('muster demo', 'muster rehearse --seeds 0')
+            subprocess.run(['bash', '-c', virtual], cwd=folder, env=environment, check=True)
 
 
 def test_reasons_are_those_of_commands_that_are_shown() -> None:
