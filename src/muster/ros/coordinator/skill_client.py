@@ -37,6 +37,9 @@ DISCOVERY_S = 5.0
 """How long a start waits for the skill server to appear."""
 SILENCE_S = 10.0
 """The server tells of its progress at least every second."""
+FROZEN_S = 1.0
+"""[s] between two ticks beyond which the process was frozen, and with it the skill server. That
+time does not count as silence."""
 STORING_S, STOPPING_S = 30.0, 1.0
 """How long an end waits for the files of its result to be stored, and how long after a stop."""
 
@@ -80,6 +83,7 @@ class SkillClient:
         self._handle: ClientGoalHandle | None = None
         self._stop_reason = ''
         self._deadline = 0.0
+        self._ticked_at = steady_now()
         self._ended: SkillEnded | None = None
 
     def start(self, effect: StartTask) -> None:
@@ -109,7 +113,11 @@ class SkillClient:
         SkillServerSilentError
             nothing is known about the body.
         """
-        is_late = steady_now() > self._deadline
+        now = steady_now()
+        frozen_s, self._ticked_at = now - self._ticked_at - FROZEN_S, now
+        if frozen_s > 0.0 and self._phase in (Phase.OFFERED, Phase.ACCEPTED):
+            self._deadline = min(self._deadline + frozen_s, now + SILENCE_S)
+        is_late = now > self._deadline
         if self._phase is Phase.UNSENT:
             if self._stop_reason:
                 self._end(Outcome.STOPPED, self._stop_reason)
