@@ -32,6 +32,7 @@ def holds(story, received, moving, until_s=60, rate=1.0):
 
 def test_a_frozen_robot_that_reports_its_end_late_has_not_worked():
     assert holds(handed_over(35.01, 28.96), FROZEN, [(20, 29)])
+    assert holds(handed_over(29.1, 28.96).began(35.2, 'next', 'a'), FROZEN, [(20, 29), (35.3, 50)])
 
 
 @pytest.mark.parametrize(
@@ -40,6 +41,7 @@ def test_a_frozen_robot_that_reports_its_end_late_has_not_worked():
         pytest.param(35, 29, AWAKE, [(20, 35)], id='walks on and denies it'),
         pytest.param(35, 29, AWAKE, [], id='works on the spot and denies it'),
         pytest.param(35.1, 29, FROZEN, [(20, 29), (35, 35)], id='one step on waking'),
+        pytest.param(29.1, 29, FROZEN, [(20, 29), (35, 35)], id='the same, with a stale stamp'),
         pytest.param(37, 37, FROZEN, [(20, 29)], id='works on the spot after waking'),
         pytest.param(29, 29, AWAKE, [(20, 34)], id='reports an early end and walks on'),
         pytest.param(35, 32.4, [(0, 32.4)], [(20, 32.4)], id='the last command still acts'),

@@ -49,9 +49,13 @@ class Commands(msgspec.Struct, frozen=True):
         """Until when a body was told to move on after the reported end of an execution.
 
         None if it was stopped in time, or if the robot's next execution explains the commands.
+        A process that wakes up may stamp its report with the time at which it was frozen, so the
+        first commands after such a silence count too.
         """
+        heard_at = next((first for first, last in self.received[robot] if last > end + GAP_S), end)
+        latest_first = min(max(end, heard_at) + GAP_S, next_begin - GAP_S)
         for first, last in self.moving.get(robot, ()):
-            if first <= end + GAP_S < min(last, next_begin - GAP_S):
+            if first <= latest_first and end + GAP_S < min(last, next_begin - GAP_S):
                 return min(last, next_begin)
         return None
 
