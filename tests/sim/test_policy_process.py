@@ -7,15 +7,18 @@ from __future__ import annotations
 
 import fcntl
 import os
+import socket
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
+import msgspec
 import numpy as np
 import psutil
 import pytest
 
+from muster.models.selection.governor import Change
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
@@ -149,3 +152,15 @@ def test_without_its_process_it_falls_and_faults_that_cannot_act_are_refused() -
         assert [verdict.accepted for _, verdict in world.verdicts()] == [False] * 4
         walk(world, 3.0)
         assert world.is_down.tolist() == [True, False]
+
+
+def test_the_changes_of_a_reply_that_came_too_late_are_kept(monkeypatch):
+    monkeypatch.setattr('muster_sim.walking.policy_link.REPLY_S', 0.0)
+    link, change = PolicyLink('g1_1', ''), Change('best', 'small', 'it died')
+    link._socket, process = socket.socketpair(type=socket.SOCK_SEQPACKET)
+    with link._socket, process:
+        assert link.exchange(np.zeros(1, np.float32)) is None
+        for reply in (PolicyReply(0.0, changes=(change,)), PolicyReply(0.0)):
+            process.send(msgspec.msgpack.encode(reply))
+        assert link.exchange(np.zeros(1, np.float32)) is not None
+    assert link.changes == [change]

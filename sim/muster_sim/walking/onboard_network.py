@@ -114,4 +114,5 @@ class OnboardNetwork:
         self._coming = np.array(reply.actions) if fits else np.zeros(self._joints)
         self._steps_left = round(latency_s / PHYSICS_STEP_S)
         self.speed_factor[0], self._reason = reply.speed_factor, f'it walks by {reply.rung!r}'
-        self.changes += [(self._robot, change) for change in reply.changes]
+        self.changes += [(self._robot, change) for change in self._link.changes]
+        self._link.changes.clear()

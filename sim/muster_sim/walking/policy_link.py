@@ -16,6 +16,7 @@ import numpy as np
 import psutil
 from numpy.typing import NDArray
 
+from muster.models.selection.governor import Change
 from muster_sim.simulation_setup import RobotStart
 from muster_sim.walking.policy_messages import PACKET_BYTES, PolicyReply, PolicyRequest, peer_of
 from muster_sim.walking.starvation import Starvation
@@ -32,6 +33,8 @@ class PolicyLink:
         self.robot = robot
         self.replies = 0
         self.latest = PolicyReply(0.0)
+        self.changes: list[Change] = []
+        """Of all replies, also those whose actions were not used. The reader clears them."""
         self.latencies: deque[float] = deque(maxlen=KEPT_LATENCIES)
         """[s] from sending an observation until its reply was sent, the newest last."""
         self.killed: list[psutil.Process] = []
@@ -54,11 +57,11 @@ class PolicyLink:
             connection = self._socket or self._connect()
             if self._is_overdue:
                 connection.settimeout(0.0)
-                connection.recv(PACKET_BYTES)  # the reply to an observation that is long past
+                self._receive(connection)  # the reply to an observation that is long past
             connection.settimeout(REPLY_S)
             began_at, self._is_overdue = time.monotonic(), True
             connection.send(request)
-            reply = msgspec.msgpack.decode(connection.recv(PACKET_BYTES), type=PolicyReply)
+            reply = self._receive(connection)
         except (TimeoutError, BlockingIOError):
             return None
         except (OSError, msgspec.DecodeError, psutil.Error):
@@ -96,6 +99,11 @@ class PolicyLink:
         if self.starvation is not None:
             self.starvation.end()
             self.starvation = None
+
+    def _receive(self, connection: socket.socket) -> PolicyReply:
+        reply = msgspec.msgpack.decode(connection.recv(PACKET_BYTES), type=PolicyReply)
+        self.changes += reply.changes
+        return reply
 
     def _connect(self) -> socket.socket:
         self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
