@@ -138,3 +138,21 @@ def test_a_wait_is_timed_by_the_slower_clock(rate, waits_s, holds):
     story = team().submitted(1, 't1', 'r1').awarded(1 + waits_s, 't1', 'a').done(30, 't1')
     history = [replace(one, steady=one.at / rate) for one in finish(story)]
     assert check_progress(history, BOUNDS).holds == holds
+
+
+@pytest.mark.parametrize(
+    ('seen', 'blocker', 'awarded_at', 'holds'),
+    [
+        ('fell', 'c', 31, True),
+        ('fell', 'c', 35, False),
+        ('fell', 'b', 31, False),
+        ('kept its feet', 'c', 31, False),
+    ],
+)
+def test_a_task_may_wait_while_a_robot_truly_lies_in_its_way(seen, blocker, awarded_at, holds):
+    story = team().submitted(1, 't1', 'r1').awarded(1, 't1', 'a')
+    story.note(2, 'fault_injected', subject='c', detail=f'dv 4.61 m/s, {seen}')
+    why = f'{blocker} blocks the way to it: it has fallen'
+    story.event(9, 'task_released', 'a', task_id='t1', attempt=1, detail=why)
+    story.event(30, 'robot_fit', 'c').awarded(awarded_at, 't1', 'c', attempt=2).done(40, 't1')
+    assert check_progress(finish(story), BOUNDS).holds == holds

@@ -8,6 +8,9 @@ lives, and a capable one that is fit and not sent home has room in its schedule.
 while a lane is closed, and once the site has changed: whether a way leads to the task is then
 more than a history tells. It runs in work time, the slower of the recorder's steady clock and
 simulated time: leases and elections go by the one, and faults and busy bodies by the other.
+
+A task that was given back because a fallen robot blocks it waits until that one is fit again. This
+counts only if the simulator has seen the fall.
 """
 
 from __future__ import annotations
@@ -19,6 +22,7 @@ from dataclasses import dataclass, field
 from muster.core.types import ConfigurationError, RobotId, TaskId
 from muster.core.work_clock import WorkClock
 from muster.invariants.record import (
+    FAULT_INJECTED,
     PROCESS_EXITED,
     PROCESS_STARTED,
     History,
@@ -59,6 +63,8 @@ class _Wait:
     """It was the work of a robot that died."""
     lasted_s: float = 0.0
     """[s] of that time in which the team could have awarded it."""
+    blocker: RobotId = ''
+    """The fallen robot that was in its way."""
 
 
 @dataclass
@@ -69,6 +75,8 @@ class _Team:
     dead: set[RobotId] = field(default_factory=set)
     """Robots whose process has exited and not been started again."""
     unfit: set[RobotId] = field(default_factory=set)
+    fallen: set[RobotId] = field(default_factory=set)
+    """Robots that an injected fault has knocked down."""
     at_home: set[RobotId] = field(default_factory=set)
     """Robots that an operator has sent there."""
     paused: set[RobotId] = field(default_factory=set)
@@ -133,6 +141,7 @@ class _Replay:
             'evacuation_started': lambda record: self._team.halts.add('evacuation'),
             'evacuation_ended': lambda record: self._team.halts.discard('evacuation'),
             'site_changed': lambda record: self._team.halts.add('site'),
+            FAULT_INJECTED: self._hit,
             PROCESS_EXITED: self._died,
             PROCESS_STARTED: self._started,
         }
@@ -143,7 +152,9 @@ class _Replay:
         if 2 * len(alive) <= len(self._bounds.robots) or self._team.closed_lanes:
             return
         for wait in self._waits.values():
-            if self._is_awardable(wait.task_id, node_time):
+            if wait.blocker not in self._team.fallen and self._is_awardable(
+                wait.task_id, node_time
+            ):
                 wait.lasted_s += seconds
 
     def apply(self, record: Record) -> None:
@@ -169,6 +180,8 @@ class _Replay:
                     f'; longest {name} {worst.lasted_s:.2f} s ({worst.task_id}, '
                     f'bound {bound:.2f} s)'
                 )
+        if blocked := sum(bool(wait.blocker) for wait in self._awards):
+            evidence += f'; {blocked} not timed while a fallen robot was in the way'
         return Verdict(
             invariant='I4',
             promise='progress',
@@ -217,6 +230,13 @@ class _Replay:
             return
         if self._team.holds.pop(record.task_id, None) is not None:
             self._wait(record.task_id, record, is_orphan=False)
+        for robot in self._team.fallen if record.task_id in self._waits else ():
+            if record.detail.startswith(f'{robot} blocks the way'):
+                self._waits[record.task_id].blocker = robot
+
+    def _hit(self, record: Record) -> None:
+        if record.detail.endswith(', fell'):
+            self._team.fallen.add(record.subject)
 
     def _over(self, record: Record) -> None:
         self._team.over.add(record.task_id)
@@ -228,6 +248,7 @@ class _Replay:
 
     def _fit(self, record: Record) -> None:
         self._team.unfit.discard(record.subject or record.robot)
+        self._team.fallen.discard(record.subject or record.robot)
 
     def _unfit(self, record: Record) -> None:
         self._team.unfit.add(record.subject or record.robot)
