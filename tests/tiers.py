@@ -20,6 +20,7 @@ BACKGROUND = (
     'core/',
     'dashboard/test_spool',
     'docs/test_shell',
+    'execution/',
     'formats/',
     'fuzzing/',
     'installation/test_first_run',

@@ -31,7 +31,6 @@ def served(run, until):
     return done()
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ('squads', 'claim'), [(1, {'priority': 150}), (2, {'deadline_s': 4e9}), (1, {})]
 )

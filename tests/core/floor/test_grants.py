@@ -10,6 +10,7 @@ import random
 import numpy as np
 import pytest
 
+from muster.core import kernel
 from muster.core.floor import geometry
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.controller import TrafficController
@@ -94,7 +95,11 @@ class Rover:
 
 
 @pytest.mark.parametrize('seed', range(6))
-def test_held_floor_never_overlaps_under_loss_delay_and_changes_of_leader(seed):
+@pytest.mark.parametrize(
+    'is_compiled', [True, pytest.param(False, marks=(pytest.mark.slow, pytest.mark.sweep))]
+)
+def test_held_floor_never_overlaps_under_loss_delay_and_changes_of_leader(seed, is_compiled):
+    kernel.use_compiled(is_compiled)
     rng, graph = random.Random(seed), floor_graph_of(WORLD, CONFIG)
     rovers = {f'r{x}{y}': Rover(2.5 * complex(x, y), rng) for x, y in rng.sample(CELLS, 5)}
     ledger, controller, terms, newest = {}, TrafficController(graph, {}, 0.0), 0, {}

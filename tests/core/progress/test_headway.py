@@ -1,0 +1,91 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What counts as one robot's progress, and when its failures are reported."""
+
+import math
+
+import pytest
+from tests.plane import pose
+
+from muster.core.floor.messages import FailingTask
+from muster.core.progress.failures import RepeatedFailures
+from muster.core.progress.headway import Headway
+
+
+def stalled_s(states):
+    """The time without progress after each aim, pose and share. They come a second apart."""
+    headway = Headway()
+    return [
+        headway.note(*state, now) or headway.seconds(now) for now, state in enumerate(states, 10)
+    ]
+
+
+@pytest.mark.parametrize('heading', [1, 1j])
+def test_each_metre_of_new_floor_is_progress(heading):
+    assert stalled_s(('a', pose(5 + 0.5 * n * heading), 0) for n in range(20)) == [0, 1] * 10
+
+
+def test_pacing_is_no_progress_after_the_second_visit():
+    assert stalled_s(('a', pose(2 * (n % 2)), 0) for n in range(9)) == [0, 0, 0, 0, 0, 1, 2, 3, 4]
+
+
+def test_walking_back_out_of_a_dead_end_is_progress():
+    assert not any(stalled_s(('a', pose(x), 0) for x in (*range(9), *range(9, 0, -1))))
+
+
+@pytest.mark.parametrize(('aim', 'level'), [('b', ''), ('a', 'up')])
+def test_floor_counts_anew_for_another_aim_or_level(aim, level):
+    states = [
+        (x, pose(2 * (n % 2), level=on), 0)
+        for x, on in (('a', ''), (aim, level))
+        for n in range(8)
+    ]
+    assert stalled_s(states)[7:12] == [3, 0, 0, 0, 0]
+
+
+def test_work_on_the_spot_must_exceed_its_best():
+    assert stalled_s(('a', pose(0), x) for x in (0.2, 0.2, 0.5, 0.1, 0.5, 0.6)) == [
+        0,
+        1,
+        0,
+        1,
+        2,
+        0,
+    ]
+
+
+@pytest.mark.parametrize(('moved', 'last'), [(0.29, 3), (0.31, 0)])
+def test_turning_between_the_same_aims_on_the_spot_is_no_progress(moved, last):
+    assert stalled_s([*((x, pose(5), 0) for x in 'abab'), ('a', pose(5 + moved), 0)]) == [
+        0,
+        0,
+        1,
+        2,
+        last,
+    ]
+
+
+def test_a_pose_that_is_no_number_is_no_progress():
+    assert stalled_s(('a', pose(x), 0) for x in (0, math.nan, math.inf)) == [0, 1, 2]
+
+
+def test_idle_time_does_not_count():
+    headway = Headway()
+    headway.note('a', pose(0), 0, 10)
+    headway.since = math.inf
+    assert headway.seconds(50) == 0
+    headway.note('a', pose(0), 0, 60)
+    assert (headway.seconds(65), headway.aimed_at) == (5, 60)
+
+
+def test_the_third_failure_on_a_task_is_reported_for_ten_minutes():
+    failures = RepeatedFailures()
+    for task, now in (('a', 0), ('a', 600), ('b', 601), ('a', 1199)):
+        failures.note(task, 'fell', now)
+        assert failures.reported(now) is None
+    failures.note('a', 'x' * 999, 1200)
+    assert (failures.reported(1799), failures.reported(1800)) == (
+        FailingTask('a', 'x' * 160),
+        None,
+    )
