@@ -51,6 +51,12 @@ class CampaignResult(msgspec.Struct, frozen=True, kw_only=True):
     bites: dict[str, int]
     worst_wait_s: float
     passages: int = 0
+    exemptions: dict[str, int] = {}
+    """How often a referee left each kind of case unjudged."""
+    situations: dict[str, int] = {}
+    """Of shifts: the number of runs that reached each declared situation."""
+    missed: tuple[str, ...] = ()
+    """The situations that a sweep had to reach, and did not."""
 
 
 def is_crowded(seed: int) -> bool:
@@ -111,6 +117,8 @@ def sum_up(
     total: Counter[str] = Counter()
     tasks: Counter[str] = Counter()
     bites: Counter[str] = Counter()
+    exemptions: Counter[str] = Counter()
+    situations: Counter[str] = Counter()
     worst = 0.0
     failure: RunResult | None = None
     done = 0
@@ -120,6 +128,8 @@ def sum_up(
             total[name] += getattr(result, name)
         tasks.update(result.tasks)
         bites.update(result.bites)
+        exemptions.update(result.exemptions)
+        situations.update(result.situations)
         worst = max(worst, result.worst_wait_s)
         on_progress(done, result)
         if result.violation:
@@ -138,6 +148,8 @@ def sum_up(
         bites=dict(bites),
         worst_wait_s=worst,
         passages=total['passages'],
+        exemptions=dict(exemptions),
+        situations=dict(situations),
     )
 
 

@@ -98,6 +98,8 @@ class GivenTeamRun(TeamRun):
         """Of a team with vehicles."""
         self.on_ended: Callable[[StartTask, SkillStep], None] = lambda start, last: None
         """Called with the last step of every attempt."""
+        self.has_crew = False
+        """People carry bodies off the floor, so none vanishes when its robot leaves the team."""
         self.is_over: Callable[[], bool] = lambda: False
         first = next(iter(team.configs.values()))
         super().__init__(
@@ -109,8 +111,8 @@ class GivenTeamRun(TeamRun):
             has_operators=False,
             has_zones=bool(first.zones),
         )
-        for referee in self.progress if team.has_clients else ():
-            referee.bound_s = math.inf
+        self._bounds_s = [referee.bound_s for referee in self.progress]
+        self.limit_waits(not team.has_clients)
         self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)
         self._mission_referee.vehicles = first.vehicles
         self.referee.on_began = self._mission_referee.began
@@ -130,6 +132,15 @@ class GivenTeamRun(TeamRun):
     def ledger(self) -> Ledger:
         """The newest of the whole team."""
         return self._newest()
+
+    def limit_waits(self, is_on: bool) -> None:
+        """Switch the checks of I4 and I10 on or off. Without a crew, stalls are still timed."""
+        for referee, bound_s in zip(self.progress, self._bounds_s, strict=True):
+            referee.bound_s = bound_s if is_on else math.inf
+            referee.is_suspended = self.has_crew and not is_on
+        for body in self.terrain.bodies.values():
+            if isinstance(body, KinematicBody):
+                body.may_wait_for_ever = not is_on
 
     def draw_computers(self) -> None:
         """Give some robots a slow computer, on which planning takes several times as long."""
@@ -175,7 +186,7 @@ class GivenTeamRun(TeamRun):
         self.agenda.after(RELEASE_S, partial(self._release_vehicle, vehicle, is_repeat=True))
 
     def _is_there(self, name: RobotId) -> bool:
-        return name not in self.robots or super()._is_there(name)
+        return self.has_crew or name not in self.robots or super()._is_there(name)
 
     def _play(self) -> None:
         while self.agenda.now < self.seconds and not self.is_over():
@@ -226,7 +237,6 @@ class GivenTeamRun(TeamRun):
                 flaws = team.pose_error_m, team.pose_lag_s
                 odometry = Odometry(self._stream(f'pose {name}'), *flaws) if any(flaws) else None
                 body = KinematicBody(*parts, team.skills, truth, team.legs.get(name), odometry)
-                body.may_wait_for_ever = team.has_clients
             # Wall clocks are set, as on one computer: a jump of the team's time after a restart
             # would count as missed deadlines.
             clock = replace(

@@ -57,7 +57,7 @@ from muster.core.hierarchy.host import Host
 from muster.core.ledger.history import Archive
 from muster.core.rollout.agent import LadderStatus
 from muster.core.trust.keyring import Cover, Keyring
-from muster.core.types import GroupId, Instant, Request, Response, RobotId, StrangerError
+from muster.core.types import GroupId, Instant, Leave, Request, Response, RobotId, StrangerError
 from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import ProcessLink, SimulatedBody
@@ -94,6 +94,8 @@ class Surroundings:
     """Of a team with vehicles."""
     on_published: Callable[[RobotId, Effect], None] = lambda robot, effect: None
     """Called with the events, alerts and archived records that clients can read."""
+    dismissed: set[RobotId] = field(default_factory=set)
+    """The robots that an operator has asked to leave the team."""
 
     def replicas(self, group: GroupId) -> list[Replica]:
         """The copies of one group's ledger, on all robots that are up."""
@@ -234,6 +236,18 @@ class SimulatedRobot:
             self.shared.broker.detach(self.name)
         self.shared.referee.crashed(self.name)
 
+    def join_again(self) -> None:
+        """Start the process with an empty data folder and `--join`."""
+        self.crash()
+        for disk in self.disks.values():
+            disk.records.clear()
+        self.groups = tuple(  # It has no seat from the team file.
+            replace(group, seats=tuple(one for one in group.seats if one != self.name))
+            for group in self.groups
+        )
+        self.contacts = tuple(name for name in self.shared.robots if name != self.name)
+        self.boot()
+
     def stall(self) -> None:
         """Freeze the process."""
         if self.host is not None and not self.is_stalled:
@@ -278,6 +292,8 @@ class SimulatedRobot:
         return False
 
     def request(self, request: Request) -> None:
+        if isinstance(request, Leave):
+            self.shared.dismissed.add(request.robot)
         self._step(RequestReceived(request))
 
     def stop_vehicle(self, vehicle: RobotId, is_stopped: bool) -> None:

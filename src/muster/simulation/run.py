@@ -99,6 +99,7 @@ from muster.simulation.operators.workload import PLACES, Operators
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.jobs import JobReferee
+from muster.simulation.referees.links import TrueLinks
 from muster.simulation.referees.progress import ProgressReferee
 from muster.simulation.referees.referee import InvariantViolationError, Referee
 from muster.simulation.referees.route_referee import RouteReferee
@@ -197,6 +198,10 @@ class RunResult(msgspec.Struct, frozen=True, kw_only=True):
     """Ways through, or into, parts of the roadmap with room for one robot."""
     has_jobs: bool = False
     """It had missions and a schedule."""
+    exemptions: dict[str, int] = {}
+    """How often each `Exemption` applied."""
+    situations: dict[str, int] = {}
+    """Of a shift: 1 for each `Situation` that it reached."""
 
 
 class TeamRun:
@@ -297,6 +302,7 @@ class TeamRun:
             self._tell(violation)
         ends = self._newest().count_tasks()
         states = Counter({state.name: count for state, count in ends.items()})
+        exemptions = self.traffic.crowd.exemptions if self.traffic.crowd else Counter()
         return RunResult(
             seed=self.seed,
             robots=len(self._founders),
@@ -317,6 +323,7 @@ class TeamRun:
             worst_wait_s=round(max(one.worst_s for one in self.progress), 3),
             passages=self.traffic.passages,
             has_jobs=self._jobs is not None,
+            exemptions={one.value: count for one, count in exemptions.items() if count},
         )
 
     def _run(self) -> None:
@@ -492,15 +499,20 @@ class TeamRun:
 
     def _watch_crowd(self) -> None:
         """Check bodies that take up room for contacts and standstills."""
-        self.traffic.crowd = Crowd(self.agenda, self._is_there)
+        self.links = TrueLinks(self.shared)
+        self.traffic.crowd = Crowd(self.agenda, self._is_there, self.links.linked_s)
         self.referee.on_committed = self.traffic.committed
 
     def _is_there(self, name: RobotId) -> bool:
-        """A body is on the floor from when its robot comes until it has left the team."""
-        host = self.robots[name].host
-        if name in self._repairs.missing and (host is None or name not in self._newest().members):
+        """A body is on the floor from when its robot joins until an operator takes it away. They
+        do that once a robot that they have dismissed, or given up as lost, has left the team."""
+        robot, is_lost = self.robots[name], name in self._repairs.missing
+        if is_lost and (robot.host is None or name not in self._newest().members):
             return False
-        return name in self._founders if host is None else not host.coordinator.replica.has_left
+        if robot.host is None:
+            return name in self._founders or bool(robot.disks[''].records)
+        is_given_up = is_lost or name in self.shared.dismissed
+        return not (is_given_up and robot.host.coordinator.replica.has_left)
 
     def _add(self, config: CoordinatorConfig, clock: Clock, body: SimulatedBody) -> None:
         """One more robot, with disks of its own."""

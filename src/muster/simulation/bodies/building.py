@@ -61,6 +61,15 @@ class Building:
         if world.lifts or self.automatic:
             agenda.after(TICK_S, self._tick)
 
+    @property
+    def opening_doors(self) -> frozenset[str]:
+        return frozenset(self._opening)
+
+    @property
+    def moving_lifts(self) -> frozenset[str]:
+        levels = zip(self._lift_names, self._lifts.open_at(), strict=True)
+        return frozenset(name for name, level in levels if not level)
+
     def show(self, status: BuildingStatus, now: float) -> None:
         """Tell a robot the states of the automatic doors and the lifts; `now` is on its clock."""
         if self.is_silent:

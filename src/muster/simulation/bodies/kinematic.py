@@ -101,6 +101,11 @@ class KinematicBody(ExecutorBody):
             return reason
         return self.executor.pose_check.problem if self.executor is not None else ''
 
+    @property
+    def bumped_at(self) -> float:
+        """When something solid last stopped a step."""
+        return self._outline.bumped_at
+
     def adopt(self, physique: Physique, pacing: Pacing | None = None) -> None:
         """Move like another kind of body, and at a learned pace. Call it before the run starts."""
         self._physique, self._pacing = physique, pacing
@@ -178,7 +183,7 @@ class KinematicBody(ExecutorBody):
         super()._watch_zone()
         permit = self._authority.floor if self._silent_since is None else None
         answered_s = -math.inf if permit is None else permit.until - self._link.steady()
-        self._outline.update(self.pose, self.has_fallen, answered_s)
+        self._outline.update(self.pose, self.has_fallen, answered_s, self._is_commanded_to_walk())
 
     def _catch_up(self) -> None:
         now = self._agenda.now
@@ -186,6 +191,8 @@ class KinematicBody(ExecutorBody):
         if seconds and (pose := self.legs.advance(self.pose, seconds)) is not self.pose:
             self.pose = pose
             self._terrain.parcels.follow(self.robot, pose)
+            if isinstance(self.legs, KinematicLegs) and self.legs.is_blocked:
+                self._outline.note_bump()
 
     def _sensed_pose(self) -> Pose2D:
         odometry = self.odometry

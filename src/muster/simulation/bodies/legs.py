@@ -46,6 +46,8 @@ class KinematicLegs:
         """The velocity that the gait adds to every command, also to that to stand."""
         self.radius_m = ROOM_M
         """[m] that the body's centre keeps from anything solid."""
+        self.is_blocked = False
+        """Something solid has stopped the last step."""
         self._terrain = terrain
         self.top_speed = top_speed
         self._physique = physique
@@ -83,7 +85,8 @@ class KinematicLegs:
         yaw = math.remainder(pose.yaw + turn, math.tau)
         x, y = pose.x + ahead * cos - aside * sin, pose.y + ahead * sin + aside * cos
         there = Pose2D(x, y, yaw, pose.level)
-        if self._is_blocked(pose, there):
+        self.is_blocked = self._is_blocked(pose, there)
+        if self.is_blocked:
             self.velocity = Twist2D(0.0, 0.0, after.wz)
             return Pose2D(pose.x, pose.y, yaw, pose.level)
         return there

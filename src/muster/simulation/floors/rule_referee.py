@@ -16,12 +16,12 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
 
-from muster.core.segments import to_segment
 from muster.core.types import Pose2D, RobotId
 from muster.runtime.files.site_entries import Area, Restriction
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
+from muster.simulation.referees.geometry import to_segment
 from muster.simulation.referees.referee import InvariantViolationError
 
 LOOK_S = 0.2
@@ -64,7 +64,7 @@ class RuleReferee:
     def _look(self) -> None:
         poses, now = self._poses(), self._team_time()
         for name, area in self._world.areas.items():
-            is_binding = _is_on(area, now - GRACE_S) and _is_on(area, now + GRACE_S)
+            is_binding = is_in_force(area, now - GRACE_S) and is_in_force(area, now + GRACE_S)
             for robot, at in poses.items():
                 is_on_level = at.level == self._world.level_of(area.level)
                 point = complex(at.x, at.y)
@@ -158,7 +158,8 @@ class RuleReferee:
         raise InvariantViolationError('rules', self._agenda.now, f'{robot} {text} at {where}')
 
 
-def _is_on(area: Area, now: float) -> bool:
+def is_in_force(area: Area, now: float) -> bool:
+    """Whether an area applies at a team time [s]."""
     if area.until and now >= datetime.fromisoformat(area.until).timestamp():
         return False
     if area.duration_s is None:

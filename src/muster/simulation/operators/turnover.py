@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable
-from dataclasses import replace
 from functools import partial
 
 from muster.core.ledger.ledger import Ledger
@@ -61,15 +60,7 @@ class Turnover:
             if self.is_in_a_path(robot):
                 self._agenda.after(REPEAT_S, send_successor)
                 return
-            robot.crash()
-            for disk in robot.disks.values():
-                disk.records.clear()
-            robot.groups = tuple(  # as with --join, it has no seat from the team file
-                replace(group, seats=tuple(one for one in group.seats if one != robot.name))
-                for group in robot.groups
-            )
-            robot.contacts = tuple(name for name in self._robots if name != robot.name)
-            robot.boot()
+            robot.join_again()
 
         self._dismiss(
             replacement.robot, partial(self._agenda.after, replacement.lasts_s, send_successor)

@@ -10,13 +10,16 @@ meanwhile.
 
 from __future__ import annotations
 
+import itertools
 import math
+from collections import Counter
 from collections.abc import Callable, Sequence
 
-from muster.core.floor.geometry import length, to_line
 from muster.core.types import Pose2D, RobotId, separation
 from muster.invariants.separation import TOUCH_M as TOUCH_M
 from muster.simulation.agenda import Agenda
+from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.referees.geometry import point_of, to_path
 from muster.simulation.referees.outlines import Outlines
 from muster.simulation.referees.referee import InvariantViolationError
 
@@ -51,7 +54,7 @@ class _Walk:
         self._marks.append(at)
         if path[-1] != self._destination:
             self._destination, self._marks, self._least_m = path[-1], [at], math.inf
-        metres = length([complex(one.x, one.y) for one in (at, *path)])
+        metres = sum(abs(b - a) for a, b in itertools.pairwise(map(point_of, (at, *path))))
         is_nearer = metres < self._least_m - STILL_M
         if is_nearer:
             self._least_m = metres
@@ -64,13 +67,17 @@ class Crowd:
     Parameters
     ----------
     is_there : whether a robot's body is on the floor.
+    linked_s : for how long [s] a robot has truly been able to reach a majority.
     """
 
     def __init__(
         self,
         agenda: Agenda,
         is_there: Callable[[RobotId], bool] = lambda robot: True,
+        linked_s: Callable[[RobotId], float] = lambda robot: 0.0,
     ) -> None:
+        self.linked_s = linked_s
+        self.exemptions: Counter[Exemption] = Counter()
         self.longest_standstill_s = 0.0
         self.contacts = 0
         self.least_gap_m = math.inf
@@ -99,6 +106,7 @@ class Crowd:
         self._poses[robot] = at
         for other in self._poses:
             if other != robot and self._between(robot, other) < TOUCH_M:
+                self.exemptions[Exemption.OVERLAP_AT_START] += 1
                 self._touching.add(frozenset((robot, other)))
 
     def measures(self, robot: RobotId, radius_m: float) -> None:
@@ -108,7 +116,7 @@ class Crowd:
             self._wider_m[robot] = radius_m - TOUCH_M / 2
 
     def is_guided(self, robot: RobotId, wall: str) -> None:
-        """A robot has moved on floor that it holds.
+        """A robot has moved while the team could control its floor.
 
         Parameters
         ----------
@@ -144,6 +152,7 @@ class Crowd:
             if metres > APART_M:
                 self._touching.discard(pair)
             elif metres < TOUCH_M and not self._is_there(other):
+                self.exemptions[Exemption.TAKEN_AWAY] += pair not in self._touching
                 self._touching.add(pair)  # it may appear there
             elif metres < TOUCH_M and pair not in self._touching:
                 self._touching.add(pair)
@@ -181,10 +190,8 @@ class Crowd:
         return separation(self._poses[one], self._poses[other]) - wider_m
 
     def _is_behind_work(self, at: Pose2D, path: Sequence[Pose2D]) -> bool:
-        line = [complex(one.x, one.y) for one in (at, *path) if one.level in ('', at.level)]
         workers = (self._poses[robot] for robot in self._working)
-        near = (complex(one.x, one.y) for one in workers if one.level == at.level)
-        return any(to_line(point, line) < WORK_M for point in near)
+        return any(to_path(x, (at, *path)) < WORK_M for x in workers if x.level == at.level)
 
     def _found(self, invariant: str, text: str) -> None:
         if not self.only_counts:

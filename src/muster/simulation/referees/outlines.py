@@ -5,12 +5,11 @@
 
 from __future__ import annotations
 
-import cmath
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from muster.core.floor.geometry import between, to_segment
 from muster.core.types import Pose2D, RobotId
+from muster.simulation.referees.geometry import between, point_of, to_segment
 
 LIMB_M = 0.15
 """[m] from the axis of a body that lies on the floor to its sides."""
@@ -41,7 +40,7 @@ class Outlines:
 
     def __init__(self, poses: Mapping[RobotId, Pose2D], radii: Mapping[RobotId, float]) -> None:
         self._poses, self._radii = poses, radii
-        self._lying: dict[RobotId, Outline] = {}
+        self._lying: dict[RobotId, list[Outline]] = {}
         self._loads: dict[RobotId, Outline] = {}
         self._caught: dict[RobotId, tuple[set[RobotId], float]] = {}
         """By fallen robot, those that were within its height [m], and have not left it since."""
@@ -49,17 +48,20 @@ class Outlines:
     def __bool__(self) -> bool:
         return bool(self._lying or self._loads)
 
-    def lies(self, robot: RobotId, reach_m: float, height_m: float) -> None:
-        """A fallen robot reaches so far ahead of its pose. With 0, it has got up or is gone."""
+    def lies(self, robot: RobotId, heads: Sequence[complex], height_m: float) -> int:
+        """Note where the head of a fallen robot may be. With no head, it has got up or is gone.
+
+        Returns the number of other robots that are within its height.
+        """
         self._lying.pop(robot, None)
-        if reach_m:
-            pose = self._poses[robot]
-            head = _point(pose) + cmath.rect(max(0.0, reach_m - LIMB_M), pose.yaw)
-            words = f'the fallen {robot}'
-            self._lying[robot] = Outline(words, (robot,), pose.level, _point(pose), head, LIMB_M)
-            self._caught[robot] = set(self._poses), height_m
-            for other in self._poses:
-                self._is_caught(other, robot)
+        if not heads:
+            return 0
+        pose, words = self._poses[robot], f'the fallen {robot}'
+        self._lying[robot] = [
+            Outline(words, (robot,), pose.level, point_of(pose), head, LIMB_M) for head in heads
+        ]
+        self._caught[robot] = set(self._poses), height_m
+        return sum(self._is_caught(other, robot) for other in self._poses if other != robot)
 
     def carries(self, robot: RobotId, load: Outline | None) -> None:
         """A robot has a load with its partner, or neither of them has it any more."""
@@ -71,7 +73,8 @@ class Outlines:
     def contacts(self, robot: RobotId) -> Iterator[tuple[RobotId, str]]:
         """Whom a robot or its load touches other than body to body, each with words for it."""
         own = self._loads.get(robot)
-        for outline in dict.fromkeys((*self._lying.values(), *self._loads.values())):
+        lying = (one for outlines in self._lying.values() for one in outlines)
+        for outline in dict.fromkeys((*lying, *self._loads.values())):
             first = outline.owners[0]
             if robot in outline.owners or (first in self._lying and self._is_caught(robot, first)):
                 continue
@@ -85,18 +88,14 @@ class Outlines:
 
     def _touches(self, robot: RobotId, outline: Outline) -> bool:
         pose = self._poses[robot]
-        metres = to_segment(_point(pose), outline.a, outline.b)
+        metres = to_segment(point_of(pose), outline.a, outline.b)
         return pose.level == outline.level and metres < self._radii[robot] + outline.half_m
 
     def _is_caught(self, robot: RobotId, fallen: RobotId) -> bool:
         """A robot cannot be blamed if the other has fallen against it, or its load."""
         caught, height_m = self._caught[fallen]
-        at, load = _point(self._poses[robot]), self._loads.get(robot)
+        at, load = point_of(self._poses[robot]), self._loads.get(robot)
         ends = (at, at) if load is None else (load.a, load.b)
-        if to_segment(self._lying[fallen].a, *ends) > height_m + self._radii.get(robot, 0.0):
+        if to_segment(self._lying[fallen][0].a, *ends) > height_m + self._radii.get(robot, 0.0):
             caught.discard(robot)
         return robot in caught
-
-
-def _point(pose: Pose2D) -> complex:
-    return complex(pose.x, pose.y)

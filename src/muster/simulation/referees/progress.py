@@ -43,6 +43,7 @@ class ProgressReferee:
             + 1.0
         )
         """Lease, a few elections and an auction."""
+        self.is_suspended = False
         self.worst_s = 0.0
         """Longest that anything stood still while it should have moved."""
         self._shared = shared
@@ -60,7 +61,7 @@ class ProgressReferee:
         now = self._shared.agenda.now
         running = [robot for robot in self._shared.robots.values() if robot.is_up]
         self._is_time_lost |= not running or any(map(_has_brought_its_clock, running))
-        able = self._who_is_able()
+        able = None if self.is_suspended else self._who_is_able()
         if able is None or able != self._able:
             self._stuck_since.clear()
         self._able = able

@@ -1,0 +1,46 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The cases that a referee does not judge. Every run counts how often each one applies."""
+
+from __future__ import annotations
+
+import enum
+
+
+class Exemption(enum.Enum):
+    """The value is the name in a summary, and ends with the unit of its count."""
+
+    DISTURBED = 'I4, I10: a fault or an order was in force, so I15 and I16 applied (s)'
+
+    OVERLAP_AT_START = 'I9: bodies overlapped when they were put down (pairs)'
+    TAKEN_AWAY = 'I9: a body passed the spot of one that had been taken away (passes)'
+    UNGUIDED = 'I9: walls and outlines, for a body that was cut off or not commanded (steps)'
+    UNREPORTED_FALL = 'I9: the length of a fallen body, before the team could know of it (falls)'
+    UNDER_A_FALL = 'I9: a robot stood within the height of one that fell (robots)'
+    BRUSHED_WALL = 'I9: a body of the usual size came up against something solid (steps)'
+    CAREFUL_CREW = 'I9: the crew waited for a clear spot to put a robot down (s)'
+    RESTARTED_AFTER_MOVE = 'I9: the crew started a silent robot that it had moved (robots)'
+
+    ROBOT_DOWN = 'I15: the robot was down, cut off or held by an order (robot s)'
+    ROBOT_WAITS = 'I15: the idle robot had a true cause to wait (robot s)'
+    LOW_BATTERY = 'I15: the free robot had half its charge or less (task s)'
+    NOT_FOR_ONE_ROBOT = 'I15: the task needed several robots (task s)'
+    TASK_NOT_DUE = 'I15: the task was interrupted, not due, or behind a predecessor (task s)'
+    TASK_QUEUED = 'I15: a robot that was not free had the task (task s)'
+    TOOL_TAKEN = 'I15: another robot had a tool that the task needed (task s)'
+    BODY_ON_ROUTE = 'I15: a vehicle or a stalled robot was near every route (task s)'
+    CRATES_ON_ROUTE = 'I15: crates lay, or had lately lain, near every route (task s)'
+    BUILDING_ON_ROUTE = 'I15: every route had a door or lift that had lately failed (task s)'
+    RULE_ON_ROUTE = 'I15: closed lanes, areas or restrictions barred every route (task s)'
+    NO_DOCK = 'I15: no free route led from the task to a dock (task s)'
+
+    WORK_ON_THE_SPOT = 'I16: a skill worked on the spot, within its ordered duration (robot s)'
+    OLD_NEWS = 'I16: a robot that was cut off stated a cause that had ended (robot s)'
+    TEAM_UNSETTLED = 'I16: no alert named a robot that was down, as links had changed (robot s)'
+    BEHIND_PROGRESS = 'I16: a task waited for work that got on, or for a set time (task s)'
+    BEHIND_ALERT = 'I16: a task waited for something that a true alert named (task s)'
+    TEAM_SILENT = 'I16: no robot ran, so only an API server could raise an alert (s)'
+    UNSEEN_REPAIR = 'I16: crates or a building fault were named after their end (statements)'
+    GIVEN_UP = 'I16: an operator cancelled a task or gave it up (tasks)'
+    NO_ROUTE_FOR_LOAD = 'I16: a load for two failed, and had no wide, straight route (tasks)'
