@@ -82,6 +82,8 @@ from muster.runtime.routes import Routes, adopt, roadmap_of, routes_of
 IDLE = SkillStep()
 STILL_M, STILL_RAD, STILL_S = 0.2, 0.5, 3.0
 """A body that moves and turns less than this for so long does not get on."""
+NEAR_M = 1.5
+"""[m] within which a sensed or remembered thing may be why a skill stands."""
 FRESH_S = 0.4
 """[s] age of the odometry up to which a body keeps its place by it."""
 
@@ -143,6 +145,7 @@ class SkillExecutor:
         self.wait: Wait | None = None
         """What the attempt waited for in the last step."""
         self._headway = Pose2D(0.0, 0.0), math.inf
+        self._walk_wanted_at, self._most_progress = -math.inf, 0.0
         self._take_world(world)
         self._skills = skills
         self._authority = authority
@@ -327,13 +330,36 @@ class SkillExecutor:
         has_turned = abs(math.remainder(here.yaw - at.yaw, math.tau)) > STILL_RAD
         if step.wait or not step.path or has_turned or separation(at, here) > STILL_M:
             self._headway, since = (here, now), now
+        if self._is_working_on_the_spot(now):
+            self._headway, since = (here, now), now
         if self.execution is None or (self._access.is_riding and step.wait is None):
             return None
         if self.wait_at is not None and (step.wait is None or step.wait.kind is WaitKind.FLOOR):
             return Wait(WaitKind.ZONE, self._gate.whereabouts.zone)
-        if now - since > STILL_S:
-            return Wait(WaitKind.FLOOR) if self.guard and self.guard.is_waiting else OBSTACLE
-        return step.wait
+        if now - since <= STILL_S:
+            return step.wait
+        if self.guard is not None and self.guard.is_waiting:
+            return Wait(WaitKind.FLOOR)
+        return OBSTACLE if self._has_met_obstacle(step, view, now) else None
+
+    def _has_met_obstacle(self, step: SkillStep, view: BodyView, now: float) -> bool:
+        """Whether something resists the walk of a body that stands, or is reported or sensed next
+        to it. Otherwise its skill stands for a reason of its own."""
+        if step.obstacle is not None or now - self._walk_wanted_at < STILL_S:
+            return True
+        near = (*view.neighbours, *self.obstacles)
+        return self._piloting is not None or any(separation(view.pose, x) < NEAR_M for x in near)
+
+    def _is_working_on_the_spot(self, now: float) -> bool:
+        """Whether the skill commands no walk, and reports more progress than ever before."""
+        if self.execution is None:
+            self._most_progress = 0.0
+            return False
+        wish, before = self.execution.last, self._most_progress
+        self._most_progress = max(before, wish.progress)
+        if wish.command.vx or wish.command.vy:
+            self._walk_wanted_at = now
+        return wish.progress > before and now - self._walk_wanted_at > STILL_S / 2
 
     def _keep_place(self, step: SkillStep, view: BodyView, now: float) -> SkillStep:
         """Add a correction to a step that lets the body stand."""

@@ -47,7 +47,7 @@ class Headway:
         ----------
         aim : identifies the attempt and its next goal. Another one counts as progress, unless the
             body has had it before and has not moved since.
-        share : [0..1] of the work on the spot that is done; 0 while the body is on its way.
+        share : [0..1] of the work on the spot that is done; 0 while the body is held up.
         """
         if self.since == math.inf or not separation(self._stands_at, pose) < STANDS_M:
             self._aims_here, self._stands_at = {self._aim}, pose

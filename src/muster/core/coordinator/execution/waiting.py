@@ -117,7 +117,7 @@ class Waiting:
         goals = request.goals if request is not None else None
         aim = running.task_id, running.attempt, goals and goals.centimetres[-2:]
         share = running.progress + (report.battery if running.is_charging else 0.0)
-        self._headway.note(aim, report.pose, 0.0 if goals else share, now)
+        self._headway.note(aim, report.pose, 0.0 if goals and self.of_body else share, now)
         running.worked_s = 0.0 if goals else now - self._headway.aimed_at
         stalled_s = now - self._headway.since
         if running.is_charging:
@@ -138,8 +138,10 @@ class Waiting:
         if self.request is not None and self.request.path is not None:
             if self.request.load is not None and not self.request.load.leads:
                 return Wait(WaitKind.PARTNER)  # It follows, and the one that leads knows why.
-            is_in_lift = self._config.floor and self._config.floor.is_lift_zone(self.request.zone)
-            return Wait(WaitKind.LIFT if is_in_lift else WaitKind.OBSTACLE)
+            if self._config.floor and self._config.floor.is_lift_zone(self.request.zone):
+                return Wait(WaitKind.LIFT, self.request.zone)
+            if now - self._obstructed_at < stalled_s or self.request.obstacles is not None:
+                return Wait(WaitKind.OBSTACLE)
         return Wait(WaitKind.SKILL, running.spec.kind)
 
     def _while_idle(self) -> Wait | None:
