@@ -540,6 +540,9 @@ class Coordinator:
         is_awarded = task is not None and task.state is TaskState.AWARDED
         if task is not None and is_awarded and (errand := self._errand_of(task.robot)):
             of_route = (*of_route, Wait(WaitKind.QUEUE, task.robot, errand))
+        is_mine = task is not None and is_awarded and task.robot == self.config.me
+        if is_mine and (standby := self._performer.standby(self.time.now)):
+            of_route = (*of_route, standby)
         found = explain(self.ledger, task_id, now, unplaced, missing, barred, of_route)
         if found is None or task is None or not self.config.learning:
             return found

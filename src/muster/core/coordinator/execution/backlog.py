@@ -36,6 +36,7 @@ from muster.core.types import (
     TaskId,
     TaskState,
 )
+from muster.core.waits import Wait, WaitKind
 
 STANDBY_S = 10.0
 """[s] for which they do so at most, before each of their own tasks."""
@@ -54,6 +55,7 @@ class Backlog:
         time: TeamTime,
     ) -> None:
         self._time = time
+        self._awaited = ''
         self.waits_until = math.inf
         """Steady time until which the next task is put off for the plan of a batch."""
         self._config = config
@@ -128,12 +130,19 @@ class Backlog:
         urgent = {task.id for task in high if self._needs(task, now)}
         self._stood_by_for &= urgent
         if self._state.has_lease and urgent - self._stood_by_for:
+            self._awaited = min(urgent - self._stood_by_for)
             if self._standby_until is None:
                 self._standby_until = now.work + STANDBY_S
             if now.work < self._standby_until:
                 return True
         self._standby_until, self._stood_by_for = None, urgent
         return False
+
+    def standby(self, now: Instant) -> Wait | None:
+        """The wait of the robot's tasks while it stays free for an urgent one."""
+        if self._standby_until is None or now.work >= self._standby_until:
+            return None
+        return Wait(WaitKind.QUEUE, self._config.me, f'a standby for the urgent {self._awaited}')
 
     def _needs(self, task: Task, now: Instant) -> bool:
         """Whether a task waits only for a robot, and could be done by this one."""

@@ -99,6 +99,7 @@ class Performer:
         self._outbox = outbox
         self._time = time
         self._backlog = Backlog(config, replica, self.state, self.alone, self.heartbeats, time)
+        self.standby = self._backlog.standby
         self._tools = Tools(config, replica.ledger, self.state.claims)
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
         self._way_ahead = WayAhead(config, replica.incarnation, replica.ledger)
