@@ -96,6 +96,7 @@ nav:
       - Shared resources: resources.md
       - Traffic: traffic.md
       - Progress: progress.md
+      - Simulated shifts: shifts.md
       - Membership and squads: membership.md
   - Reference:
       - Command line:

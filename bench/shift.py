@@ -241,6 +241,7 @@ def main() -> int:
         'contacts': troubled.contacts + calm.contacts,
         'tasks_lost': troubled.lost + calm.lost,
         'silent_stalls': both['silent stalls'],
+        'false_causes': both['false causes'],
         'false_alerts': both['false alerts'] + calm.visits,
         'throughput_vs_calm': troubled.done / max(calm.done, 1),
         'last_hour_cost_vs_first': troubled.cost_ratio,

@@ -71,6 +71,23 @@ class CopiesPath:
         return SkillStep(step.command, outcome=step.outcome, path=step.path)
 
 
+class Measures(Waypoints):
+    """Stands for a minute 2 m before its goal, and still shows its path, as 0.3.0 allowed."""
+
+    reports_progress, since = True, math.inf
+
+    def step(self, body):
+        if self.ahead and separation(body.pose, self.ahead[-1]) < 2.0:
+            self.since = min(self.since, body.now_s)
+        if 0.0 <= (share := (body.now_s - self.since) / 60.0) < 1.0:
+            return SkillStep(path=tuple(self.shown), progress=share * self.reports_progress)
+        return super().step(body)
+
+
+class MeasuresInSilence(Measures):
+    reports_progress = False
+
+
 def team(folder, skill, starts=((0, 4), (-1.3, 0))):
     world = hall(3, 3)
     world['places']['bench'] = {'x': -1.3, 'y': 0}
@@ -100,6 +117,15 @@ def test_two_such_skills_pass_each_other(tmp_path):
     site.submit('p1_1', 'p2_1', 'p2_2', kind='own', robot='r0')
     site.submit('p1_1', 'p0_1', 'p0_0', kind='own', robot='r1')
     site.until_all_done(90)
+
+
+@pytest.mark.parametrize('skill', [Measures, MeasuresInSilence])
+def test_a_skill_that_stands_on_its_way_keeps_its_task(tmp_path, skill):
+    site = team(tmp_path, skill, [(0, 4)])
+    site.submit('p0_0', kind='own', robot='r0', duration_s=90)
+    site.until_all_done(90)
+    assert site.run.agenda.now > 60
+    assert [task.attempt for task in site.run.ledger.tasks.values()] == [1]
 
 
 def documented(release, name):

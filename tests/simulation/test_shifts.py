@@ -1,52 +1,64 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Simulated shifts: a slice of the seeds, the shrunk failures, and bugs that must be noticed."""
+"""Simulated shifts: a slice of the seeds, the shrunk failures, and the rules of a sweep."""
 
+import json
 import random
 from pathlib import Path
 
 import msgspec
 import pytest
-from tests.simulation.test_progress import ROOMS
+from click.testing import CliRunner
+from msgspec.structs import replace
+from tests.simulation.small_shifts import fall, in_the_rooms, order, request
 
+from muster.cli.commands.simulate import simulate
 from muster.core.coordinator.execution.waiting import Waiting
-from muster.core.coordinator.planning.site_rules import AreasInForce
-from muster.core.coordinator.progress_service import ProgressService
 from muster.core.operations.table import OPERATIONS
-from muster.core.progress.monitor import ProgressMonitor
-from muster.core.types import Stop, TaskSpec
+from muster.core.types import MISSION, ConfigurationError, Step, Stop, TaskSpec
+from muster.core.waits import Wait, WaitKind
+from muster.scenarios.shifts import generator, sweep
 from muster.scenarios.shifts.generator import FEATURES, draw_shift
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.scenarios.shifts.run import run_shift
-from muster.scenarios.shifts.shift import Event, Happening, Shift
+from muster.scenarios.shifts.shift import Event, Happening, Moment, Situation
+from muster.scenarios.shifts.shift_file import read_shift, shift_text
+from muster.simulation.referees.exemptions import Exemption
 
-FAILURES = sorted(Path(__file__).with_name('shifts').glob('*.json'))
-SHORT_EVENTS = 6
+STORED = Path(__file__).with_name('shifts')
 
 
-def stored_failures():
-    """Short shifts always run. Of the others, a third runs unless the run is a soak."""
-    long = [
-        x for x in FAILURES if len(msgspec.json.decode(x.read_bytes())['events']) > SHORT_EVENTS
-    ]
-    for file in FAILURES:
-        marks = [pytest.mark.sweep(f'shifts {long.index(file) // 3}')] if file in long else []
-        yield pytest.param(file, id=file.stem, marks=marks)
+def command(*arguments):
+    return CliRunner().invoke(simulate, ['--group', 'shifts', '--jobs', '1', *map(str, arguments)])
 
 
 def test_a_slice_of_the_seeds_keeps_every_invariant(breadth):
-    for seed in range(breadth(4, soak=200)):
-        result = run_shift(draw_shift(seed, None, 60.0))
-        assert not result.violation, seed
-        assert result.tasks['DONE']
+    result = sweep.run_shifts(range(breadth(4, soak=sweep.FULL_SWEEP)), None, 60.0)
+    assert result.failure is None, (result.failure.seed, result.failure.violation)
+    assert not result.missed
+    assert result.tasks['DONE'] > result.runs
 
 
-@pytest.mark.parametrize('file', list(stored_failures()))
-def test_a_shift_that_once_failed_keeps_every_invariant(file):
-    result = run_shift(msgspec.json.decode(file.read_bytes(), type=Shift))
+@pytest.mark.parametrize('file', sorted(STORED.glob('*.json')), ids=lambda file: file.stem)
+def test_a_shift_that_once_failed_reaches_its_situations_and_passes(file):
+    shift = read_shift(file)
+    assert shift.situations
+    result = run_shift(shift)
     assert not result.violation
     assert result.tasks['DONE']
+
+
+@pytest.mark.parametrize(
+    'file', sorted(STORED.glob('expected/*.json')), ids=lambda file: file.stem
+)
+def test_a_known_fault_still_fails_in_the_same_way(file):
+    shift = read_shift(file)
+    result = run_shift(shift)
+    assert result.violation, 'it passes now: move it out of expected/, and out of docs/progress.md'
+    assert sweep.symptom_of(result.violation) == sweep.symptom_of(shift.violation)
+    assert {one.value for one in shift.situations} <= result.situations.keys()
+    pytest.xfail(result.violation)
 
 
 def test_the_seeds_draw_every_feature():
@@ -64,70 +76,74 @@ def test_arguments_are_drawn_for_every_row_of_the_table(operation):
     assert isinstance(row.build('id', **arguments), row.request)
 
 
-def order(at, place, robot=''):
-    spec = TaskSpec(kind='go_to', stops=(Stop(place=place),), robot=robot)
-    return Event(at, Happening.ORDER, {'spec': msgspec.to_builtins(spec)})
-
-
-def fall_in_the_door(operator_s):
-    """r2 falls in the only door, r1 has a task behind it, and then one on free floor."""
-    robots = [
-        {'name': 'r1', 'squad': 'a', 'start': [-2, -2, 0]},
-        {'name': 'r2', 'squad': 'a', 'start': [4, 0, 0]},
-    ]
-    world = ROOMS | {'name': 'rooms'}
-    world['places'] = world['places'] | {'c': {'x': 0, 'y': 3, 'kind': 'dock'}}
-    return Shift(
-        seed=0,
-        seconds=30.0,
-        world=world,
-        team={'team': 't', 'world': 'w.yaml', 'robots': robots, 'skills': {'go_to': {}}},
-        events=(
-            Event(1.0, Happening.FAILURE, {'robot': 'r2', 'failure': 'torque_loss'}),
-            order(2.0, 'east', 'r1'),
-            order(20.0, 'west'),
-        ),
-        sensors={'only_odometry': True},
-        operator_s=(operator_s,),
-    )
-
-
-def test_without_a_bug_the_fall_in_the_door_passes():
-    result = run_shift(fall_in_the_door(150.0))
+def test_a_fault_waits_for_its_moment_and_finds_its_robot():
+    steps = tuple(Step(kind='go_to', stops=(Stop(place=one),)) for one in ('west', 'c'))
+    mission = {'spec': msgspec.to_builtins(TaskSpec(kind=MISSION, steps=steps))}
+    events = fall(1.0, 'r2', Moment.IS_IN_LATER_STEP), Event(2.0, Happening.ORDER, mission)
+    shift = in_the_rooms(*events, situations=(Situation.MISSION_TAKEN_OVER,))
+    result = run_shift(shift)
     assert not result.violation
-    assert result.tasks['DONE'] == 2
-    assert result.bites['falls'] == result.bites['visits: floor_blocked'] == 1
+    assert result.bites['falls'] == 1
+    assert run_shift(replace(shift, events=events[1:])).violation.startswith('not reached')
 
 
-def test_a_robot_that_keeps_its_blocked_task_breaks_i15(monkeypatch):
-    monkeypatch.setattr(Waiting, 'heed', lambda self, grant: False)
-    assert run_shift(fall_in_the_door(300.0)).violation.startswith('I15')
+def test_the_backlog_lasts_through_the_faults_and_is_repeated_as_events():
+    backlog = tuple(
+        order(0.0, one).arguments['spec'] for one in ('west', 'a', 'east', 'desk') * 50
+    )
+    shift = in_the_rooms(fall(30.0, 'r1', Moment.WALKS), backlog=backlog, operator_s=5.0)
+    result = run_shift(shift)
+    assert not result.violation
+    assert Situation.DOWN_WHILE_WALKING.value in result.situations
+    assert result.faults[-1].at > 31.0
+    assert run_shift(sweep.as_played(shift, result)).trace == result.trace
 
 
-def test_a_leader_that_raises_no_alert_breaks_i16(monkeypatch):
-    tick = ProgressService.tick
-    monkeypatch.setattr(ProgressService, 'tick', lambda *given: tick(*given)[:0])
-    assert run_shift(fall_in_the_door(5.0)).violation.startswith('I16')
+@pytest.mark.parametrize(
+    ('runs', 'lacks_one', 'is_ok'), [(200, True, False), (199, True, True), (200, False, True)]
+)
+def test_a_full_sweep_fails_if_it_misses_a_situation(monkeypatch, runs, lacks_one, is_ok):
+    empty, situations = run_shift(in_the_rooms(seconds=1.0)), list(Situation)[lacks_one:]
+
+    def reach_one(job):
+        return replace(empty, situations={situations[job[0] % len(situations)].value: 1})
+
+    monkeypatch.setattr(sweep, '_run_one', reach_one)
+    result = command('--seeds', f'0:{runs}', '--json')
+    document = json.loads(result.stdout)
+    assert (result.exit_code == 0) == document['ok'] == is_ok
+    assert document['missed'] == ([] if is_ok else [Situation.TASK_TAKEN_OVER.value])
+    printed = command('--seeds', f'0:{runs}').stdout
+    assert all(one.value in printed for one in (*Exemption, *Situation))
 
 
-def test_a_robot_that_states_no_cause_breaks_i16(monkeypatch):
-    monkeypatch.setattr(Waiting, 'heed', lambda self, grant: False)
-    monkeypatch.setattr(Waiting, '_while_busy', lambda *_: None)
-    assert run_shift(fall_in_the_door(300.0)).violation.startswith('I16')
+def test_a_failure_is_saved_shrunk_and_can_be_replayed(monkeypatch, tmp_path):
+    needed, file = order(2.0, 'east', 'r1'), tmp_path / 'failure.json'
+    for module in (sweep, generator):
+        shift = in_the_rooms(request(1.0, 'freeze_learning'), needed, seconds=10.0)
+        monkeypatch.setattr(module, 'draw_shift', lambda *_, shift=shift: shift)
+    with monkeypatch.context() as bug:
+        bug.setattr(Waiting, '_while_busy', lambda *_: Wait(WaitKind.DOOR, 'gate'))
+        assert command('--seeds', '0', '--save', file).exit_code == 1
+        assert command('--replay', file).exit_code == 1
+    assert command('--replay', file).exit_code == 0
+    assert command('--seeds', '0', '--save', file).exit_code == 2  # It is not overwritten.
+    assert [one.at for one in read_shift(file).events] == [needed.at]
 
 
-def test_a_robot_that_ignores_an_area_breaks_the_rules(monkeypatch):
-    monkeypatch.setattr(AreasInForce, 'names', frozenset())
-    events = (Event(1.0, Happening.SPILL, {'place': 'a'}), order(20.0, 'c', 'r2'))
-    shift = msgspec.structs.replace(fall_in_the_door(300.0), events=events)
-    assert run_shift(shift).violation.startswith('rules')
-
-
-def test_an_alert_that_outlasts_its_cause_breaks_i16(monkeypatch):
-    immobility = ProgressMonitor._immobility
-
-    def never_recovers(self, walker, *more):
-        return self._immobile.get(walker.name) or immobility(self, walker, *more)
-
-    monkeypatch.setattr(ProgressMonitor, '_immobility', never_recovers)
-    assert run_shift(fall_in_the_door(5.0)).violation.startswith('I16')
+@pytest.mark.parametrize(
+    ('right', 'wrong', 'named'),
+    [
+        ('"seconds"', '"second"', 'second'),
+        ('"robot":"r2"', '"robot":"r9"', 'r9'),
+        ('torque_loss', 'torque', 'torque'),
+        ('"spec"', '"task"', 'spec'),
+        ('"lanes"', '"roads"', 'roads'),
+    ],
+)
+def test_a_mistake_in_a_stored_shift_is_named(tmp_path, right, wrong, named):
+    text = shift_text(in_the_rooms(fall(1.0, 'r2'), order(2.0, 'east')))
+    (file := tmp_path / 'shift.json').write_text(text.replace(right, wrong))
+    with pytest.raises(ConfigurationError) as raised:
+        read_shift(file)
+    assert named in str(raised.value).removeprefix(str(file))

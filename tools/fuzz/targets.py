@@ -82,6 +82,8 @@ from muster.runtime.storage.wal_format import (
     frames_behind,
     read_header,
 )
+from muster.scenarios.shifts.generator import draw_shift
+from muster.scenarios.shifts.shift_file import read_shift, shift_text
 from muster.simulation.consensus.key_values import KeyValues
 from muster.sites import load_site
 from muster.sites.checking import check_file
@@ -136,6 +138,10 @@ def written(*kinds: Any) -> Callable[[], Iterable[bytes]]:
 
 def file_messages() -> Iterable[bytes]:
     return map(msgspec.msgpack.encode, (Fetch('a' * 64, 0, 9), Data('a' * 64, 0, 9, 1.0, b'x')))
+
+
+def shifts() -> Iterable[bytes]:
+    yield shift_text(msgspec.structs.replace(draw_shift(0, 2, 60.0), backlog=())).encode()
 
 
 def weights() -> Iterable[bytes]:
@@ -334,6 +340,7 @@ TARGETS = (
     Target('command', decode_command, (MusterError,), packed(Command), MSGPACK),
     Target('snapshot', Ledger().restore, (MusterError,), packed(LedgerContents), MSGPACK),
     Target('file_message', decode_file_message, (MusterError,), file_messages, MSGPACK),
+    Target('shift', file(read_shift, 'shift.json'), (MusterError,), shifts),
     Target('weights', file(read_weights, 'weights.npz'), (MusterError,), weights),
     Target('membership', decode_membership, (MusterError,), packed(Membership), MSGPACK),
     Target('account', decode_account, (MusterError,), packed(Account), MSGPACK),

@@ -14,6 +14,7 @@ import time
 from collections.abc import Iterable, Iterator
 from contextlib import nullcontext
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
@@ -27,6 +28,7 @@ from muster.cli.terminal.simulation_report import (
     failure_text,
     group_summary,
     headline,
+    missed_text,
     team_summary,
 )
 from muster.client.exits import ExitCode
@@ -117,6 +119,16 @@ class _Runs:
     is_flag=True,
     help='For --group floors: the site also has keep-out areas, slow areas and restrictions.',
 )
+@click.option(
+    '--save',
+    type=click.Path(dir_okay=False, path_type=Path),
+    help='For --group shifts: write a failure to this new file, shrunk and with its situations.',
+)
+@click.option(
+    '--replay',
+    type=click.Path(dir_okay=False, path_type=Path),
+    help='For --group shifts: play a saved shift instead of seeds.',
+)
 @scheduler_option
 @click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
 @json_option
@@ -133,6 +145,8 @@ def simulate(
     scheduler: str = '',
     neighbours: bool = False,
     rules: bool = False,
+    save: Path | None = None,
+    replay: Path | None = None,
 ) -> None:
     """Test coordinators or Raft groups under random faults, in virtual time.
 
@@ -156,11 +170,26 @@ def simulate(
 
     In a shift, each seed draws a site, a team, a subset of all features, and requests of any kind.
     Some faults last until a modelled operator, who acts only on alerts, repairs them. A run also
-    fails if trouble spreads, a stall is silent, or an alert is false.
+    fails if trouble spreads, a stall is silent, or a cause or an alert is false. A sweep of 200
+    seeds or more fails if it misses one of the declared situations, unless --robots is given.
 
     A seed that fails is printed with a minimal list of faults that violate the same invariant, and
     with its trace. The same seed always repeats the same run.
     """
+    if (save or replay) and group != 'shifts':
+        raise click.UsageError(f'--{"save" if save else "replay"} is for --group shifts')
+    if save and (trace or replay):
+        raise click.UsageError('--save stores what a search finds: leave out --trace and --replay')
+    if save and (save.exists() or not os.access(save.parent, os.W_OK)):
+        raise click.UsageError(
+            f'--save cannot create {save}: name a new file in a writable folder'
+        )
+    if replay and (seeds or forever or robots or seconds):
+        raise click.UsageError(
+            'a saved shift is complete: leave out --seeds, --forever, --robots and --seconds'
+        )
+    if replay:
+        sys.exit(_replay(replay, trace, as_json))
     if trace and (forever or len(seeds or DEFAULT_SEEDS) > 1):
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
     is_team = group != 'consensus'
@@ -187,7 +216,7 @@ def simulate(
         result = _search(runs, wanted, jobs, shown, scheduler)
     shown.close()
     took_s = time.monotonic() - began
-    failure = result.failure
+    failure, missed = result.failure, _missed(result)
     if as_json:
         echo(json.dumps(_as_json(result, group, robots, seconds, took_s)))
     else:
@@ -195,7 +224,47 @@ def simulate(
         echo(_summary(result))
         if failure is not None:
             echo(_failure(failure, runs), err=True)
-    sys.exit(ExitCode.OK if failure is None else ExitCode.FAILED)
+        if missed:
+            echo(missed_text(missed), err=True)
+    if save and failure is not None:
+        _save(save, failure, runs)
+    sys.exit(ExitCode.FAILED if failure or missed else ExitCode.OK)
+
+
+def _missed(result: CampaignResult | GroupCampaignResult) -> tuple[str, ...]:
+    from muster.simulation.campaign import CampaignResult
+
+    return result.missed if isinstance(result, CampaignResult) else ()
+
+
+def _save(file: Path, failure: RunResult | GroupResult, runs: _Runs) -> None:
+    from muster.scenarios.shifts.generator import draw_shift
+    from muster.scenarios.shifts.shift_file import shift_text
+    from muster.scenarios.shifts.sweep import as_played
+    from muster.simulation.run import RunResult
+
+    assert isinstance(failure, RunResult)
+    shift = as_played(draw_shift(failure.seed, runs.robots, runs.seconds), failure)
+    file.write_text(shift_text(shift), encoding='utf-8')
+    echo(f'repeat the shrunk run: muster simulate --group shifts --replay {file}', err=True)
+
+
+def _replay(file: Path, trace: bool, as_json: bool) -> ExitCode:
+    from muster.scenarios.shifts.run import run_shift
+    from muster.scenarios.shifts.shift_file import read_shift
+    from muster.simulation.campaign import sum_up
+
+    shift, began = read_shift(file), time.monotonic()
+    prepare_kernels()
+    run = run_shift(shift)
+    result, took_s = sum_up([run]), time.monotonic() - began
+    if trace:
+        echo('\n'.join(run.trace))
+    elif as_json:
+        echo(json.dumps(_as_json(result, 'shifts', run.robots, run.seconds, took_s)))
+    else:
+        echo(f'{file}: {run.violation or "all invariants held"}\n{team_summary(result)}')
+    return ExitCode.FAILED if run.violation else ExitCode.OK
 
 
 def _endless(seeds: range | None, stop: StopSignals) -> Iterator[int]:
@@ -232,7 +301,7 @@ def _trace(runs: _Runs, seed: int) -> ExitCode:
 def _search(
     runs: _Runs, seeds: Iterable[int], jobs: int | None, shown: RunProgress, scheduler: str
 ) -> CampaignResult | GroupCampaignResult:
-    from muster.scenarios.shifts.run import run_shifts
+    from muster.scenarios.shifts.sweep import run_shifts
     from muster.simulation.campaign import run_campaign
     from muster.simulation.consensus.campaign import run_group_campaign
     from muster.simulation.floors.run import run_floors
@@ -294,7 +363,7 @@ def _as_json(
 
     document: dict[str, object] = msgspec.to_builtins(result)
     return document | {
-        'ok': result.failure is None,
+        'ok': result.failure is None and not _missed(result),
         'group': group,
         'robots': robots,
         'seconds': seconds,

@@ -25,6 +25,16 @@ def team_summary(result: CampaignResult) -> str:
         f'{_wrapped("tasks", result.tasks)}\n'
         f'{_wrapped("faults", result.bites)}\n'
         f'  longest stall of work that the team could have done: {result.worst_wait_s} s'
+        f'{_listed("cases that the referees left unjudged", result.exemptions)}'
+        f'{_listed("runs that reached each situation", result.situations)}'
+    )
+
+
+def missed_text(situations: Sequence[str]) -> str:
+    """Why a sweep fails although every invariant held."""
+    return (
+        f'\nFAILED: no run reached these situations: {"; ".join(situations)}\n'
+        'The sweep proves nothing about them. Run more seeds, or have the generator draw them.'
     )
 
 
@@ -61,6 +71,11 @@ def failure_text(
         f'end of the trace ({len(trace)} lines in all):\n{ending}\n'
         f'repeat the whole run: {repeat}'
     )
+
+
+def _listed(title: str, counts: Mapping[str, int]) -> str:
+    lines = ''.join(f'\n{count:10} {what}' for what, count in sorted(counts.items()))
+    return lines and f'\n  {title}:{lines}'
 
 
 def _wrapped(title: str, counts: Mapping[str, int]) -> str:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Awaitable, Callable, Collection
+from collections.abc import Awaitable, Callable, Collection, Mapping
 from functools import partial
 from typing import Any
 
@@ -18,9 +18,11 @@ from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.scenarios.play.rehearsal_faults import middle
+from muster.scenarios.shifts.orders import Orders
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.floors.rule_referee import polygon_distance
+from muster.simulation.referees.exemptions import Exemption
 from muster.sites.writing import world_text
 
 PATIENCE_S = 60.0
@@ -46,6 +48,9 @@ class Crew:
         self.in_workshop: set[RobotId] = set()
         self.vehicle_repairs: list[tuple[RobotId, Callable[[], None]]] = []
         """What ends each lasting trouble of a vehicle."""
+        self.orders = Orders()
+        self.taken_from: dict[RobotId, list[Pose2D]] = {}
+        """Where they have picked each robot up, until they have told the team where it is."""
         self.busy = 0
         """Requests that are under way."""
         self._rehearsal, self._link, self._stage = rehearsal, rehearsal.link, stage
@@ -55,18 +60,25 @@ class Crew:
         self._numbers = itertools.count(1)
         self._site_changes = 0
         self._removed: set[str] = set()
+        self.outlines = self.keep_outs
+        """Of every keep-out area that the site has ever had."""
+        self.possible_keep_outs = set(self.outlines)
+        """Those that are drawn, or whose removal the team has not accepted yet."""
+        self._run.has_crew = True
 
     def ask(
         self,
         what: str,
         call: Callable[[str], Awaitable[object]],
         if_refused: Callable[[], object] = lambda: None,
+        arguments: Mapping[str, Any] | None = None,
     ) -> None:
         """Make a request, which gets its id, and count whether it was accepted."""
 
         async def make() -> None:
             try:
                 await call(f'crew_{next(self._numbers)}')
+                self.orders.note(what, arguments or {}, is_accepted=True)
                 self._run.bites[f'requests: {what}'] += 1
                 self._run.note(f'request: {what}: accepted')
             except MusterError as error:
@@ -76,12 +88,51 @@ class Crew:
             self.busy -= 1
 
         self.busy += 1
+        self.orders.note(what, arguments or {}, is_accepted=False)
         self._link.start(make().__await__()).add_done_callback(lambda done: done.result())
 
     def apply(self, remedy: Remedy, **more: str) -> None:
         """Press the button of an alert."""
         call = partial(self.client.apply_remedy, remedy, **more)
-        self.ask(remedy.operation, lambda request_id: call(request_id=request_id))
+        self.ask(
+            remedy.operation,
+            lambda request_id: call(request_id=request_id),
+            arguments=remedy.arguments,
+        )
+
+    def locate(self, robot: RobotId) -> None:
+        """Tell a robot where it stands."""
+        at, known = self._run.robots[robot].body.pose, self.taken_from.get(robot)
+
+        def forget() -> None:
+            if self.taken_from.get(robot) is known:
+                self.taken_from.pop(robot, None)
+
+        async def tell(request_id: str) -> None:
+            await self.client.locate(robot, Stop(pose=at))
+            self._run.agenda.after(PATIENCE_S, forget)
+
+        self.ask('locate', tell)
+
+    def is_dismissed(self, robot: RobotId) -> bool:
+        """Whether the team has accepted that a robot leaves, and it has not joined again."""
+        ledger = self._run.ledger
+        is_gone = not ledger.is_of_units and bool(ledger.members) and robot not in ledger.members
+        return is_gone or robot in {*ledger.leaving, *ledger.duty.leaving, *ledger.duty.left}
+
+    def rejoin(self, robot: RobotId) -> None:
+        """Put a robot that has left the team on a start, and start it with `--join`."""
+        one = self._run.robots[robot]
+
+        def start() -> None:
+            self._run.bites['robots that joined again'] += 1
+            self.in_workshop.discard(robot)
+            one.is_away = False
+            one.join_again()
+
+        one.crash()
+        one.is_away = True
+        self.carry_to_a_start(robot, start)
 
     def repair(self, robot: RobotId) -> None:
         """End a robot's failures, and start it if it is off."""
@@ -137,13 +188,39 @@ class Crew:
         one.is_away = True
         self._run.terrain.parcels.release(robot)
         bench = Pose2D(WORKSHOP_M * (1 + list(self._run.robots).index(robot)), WORKSHOP_M)
-        self._rehearsal.injector.move(robot, Stop(pose=bench))
+        self._move(robot, bench)
+        self._run.agenda.after(back_after_s, partial(self._bring_back, robot))
 
-        def back() -> None:
+    def _bring_back(self, robot: RobotId) -> None:
+        """A robot that has left holds no floor, so a dismissed one is started in the workshop.
+        There it gives the team its vote for the dismissal, and raises `left_team`."""
+        one = self._run.robots[robot]
+
+        def put_down() -> None:
             self.in_workshop.discard(robot)
             self.repair(robot)
 
-        self._run.agenda.after(back_after_s, partial(self.carry_to_a_start, robot, back))
+        def return_member() -> None:
+            if robot in self.in_workshop and not (one.is_away or self.is_dismissed(robot)):
+                one.crash()
+                one.is_away = True
+                self.carry_to_a_start(robot, put_down)
+
+        if self.orders.has('leave', robot):
+            put_down()
+            self.in_workshop.add(robot)
+            self._run.agenda.after(PATIENCE_S, return_member)
+        else:
+            self.carry_to_a_start(robot, put_down)
+
+    def _move(self, robot: RobotId, to: Pose2D) -> None:
+        here = self._run.robots[robot].body.pose
+        self.taken_from[robot] = [*self.taken_from.get(robot, ()), here]
+        self._rehearsal.injector.move(robot, Stop(pose=to))
+
+    def _count(self, exemption: Exemption) -> None:
+        assert self._run.traffic.crowd is not None
+        self._run.traffic.crowd.exemptions[exemption] += 1
 
     def move_by_hand(self, robot: RobotId) -> None:
         """Carry a robot elsewhere. If nobody could learn where it is, start it as I9 assumes."""
@@ -151,6 +228,7 @@ class Crew:
         def put_down() -> None:
             one = self._run.robots[robot]
             if self._stage.scenario.sensors.only_odometry and (one.is_stalled or not one.is_up):
+                self._count(Exemption.RESTARTED_AFTER_MOVE)
                 self.repair(robot)
 
         self.carry_to_a_start(robot, put_down)
@@ -168,9 +246,10 @@ class Crew:
         for start in starts:
             at = run.robots[robot].config.roadmap.on_level(start)
             if _is_clear(at, others):
-                self._rehearsal.injector.move(robot, Stop(pose=at))
+                self._move(robot, at)
                 then()
                 return
+        self._count(Exemption.CAREFUL_CREW)
         run.agenda.after(1.0, partial(self.carry_to_a_start, robot, then, waited_s + 1.0))
 
     def leave_crates(self, a: str, b: str) -> None:
@@ -224,6 +303,10 @@ class Crew:
         self._apply_site()
 
     @property
+    def has_changed_site(self) -> bool:
+        return self._site_changes > 0
+
+    @property
     def areas(self) -> set[str]:
         """The names of all areas of the site as it is now."""
         return {*self._stage.world.areas, *self.spills} - self._removed
@@ -251,12 +334,17 @@ class Crew:
         fields = self._stage.world.model_dump(exclude_defaults=True)
         kept = {k: x for k, x in fields.get('areas', {}).items() if k not in self._removed}
         world = World.model_validate(fields | {'areas': kept | self.spills})
-        again = partial(self._apply_site, self._site_changes)
-        self.ask(
-            'apply_site',
-            lambda _: self.client.apply_site(world_text(world)),
-            partial(self._run.agenda.after, PATIENCE_S / 4, again),
-        )
+        change, drawn = self._site_changes, self.keep_outs
+        self.outlines |= drawn
+        self.possible_keep_outs.update(drawn)
+
+        async def apply(request_id: str) -> None:
+            await self.client.apply_site(world_text(world))
+            if change == self._site_changes:
+                self.possible_keep_outs = set(drawn)
+
+        again = partial(self._apply_site, change)
+        self.ask('apply_site', apply, partial(self._run.agenda.after, PATIENCE_S / 4, again))
 
 
 def _is_clear(at: Pose2D, bodies: Collection[Any]) -> bool:

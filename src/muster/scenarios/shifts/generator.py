@@ -18,8 +18,9 @@ from muster.core.types import CONFIRM, MISSION, Pose2D, Step, Stop, TaskSpec, se
 from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.world_file import DOCK, EVACUATION
 from muster.scenarios.play.rehearsal_faults import middle
+from muster.scenarios.shifts.measuring import MEASURE
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
-from muster.scenarios.shifts.shift import Event, Happening, Shift
+from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
 from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.floors.generator import Site
 from muster.simulation.floors.rule_generator import equipment, with_rules
@@ -32,10 +33,23 @@ FEATURES = (
     *('rules', 'evacuation places', 'vehicles', 'help', 'tools'),
     *('parcels', 'missions', 'coalitions', 'pairs', 'priorities', 'named robots'),
     *('falls', 'kills', 'defects', 'network', 'spill', 'power cut', 'carried', 'drill', 'stops'),
-    *('crates', 'door', 'building faults'),
+    *('crates', 'door', 'building faults', 'slow lift', 'measuring', 'dismissal', 'wifi', 'fast'),
 )
 SHARE = 0.3
 """Of the runs that have each feature."""
+SHARES = {
+    'parcels': 0.5,
+    'missions': 0.5,
+    'falls': 0.5,
+    'kills': 0.5,
+    'dismissal': 0.1,
+    'wifi': 0.8,
+    'fast': 0.8,
+}
+"""Features with another share. The last two also give more tasks for a run's processor time."""
+FAST_M_S = 1.0
+BACKLOG = 200
+SLOW_LIFT_S = (30.0, 60.0)
 TEAM_SIZES = (2, 2, 3, 3, 3, 3, 4, 4, 4, 5, 5, 6)
 SITE_DRAWS = (1, 4, 4)
 """The smallest of so many sites is taken, because long walks make a run costly."""
@@ -52,6 +66,16 @@ FAILURES = {
     'defects': ('sensor_dropout', 'camera_blackout'),
     'network': ('partition', 'message_loss'),
 }
+STRIKES = (Happening.FAILURE, Happening.POWER_CUT, Happening.CARRIED)
+STOPS = ('estop', 'evacuate')
+MOMENTS = {
+    'parcels': Moment.CARRIES,
+    'missions': Moment.IS_IN_LATER_STEP,
+    'pairs': Moment.CARRIES_IN_PAIR,
+    'charging': Moment.CHARGES,
+    'lift': Moment.IS_IN_LIFT,
+}
+"""The moments at which faults strike in a shift that has each feature."""
 
 
 def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
@@ -60,7 +84,7 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
     def stream(name: str) -> random.Random:
         return random.Random(f'{seed}/shift/{name}')
 
-    features = tuple(name for name in FEATURES if stream(name).random() < SHARE)
+    features = tuple(x for x in FEATURES if stream(x).random() < SHARES.get(x, SHARE))
     count = robots or stream('robots').choice(TEAM_SIZES)
     homes, spare = [home_of(CART)] * ('vehicles' in features), 'evacuation places' in features
     draws = range(stream('extent').choice(SITE_DRAWS))
@@ -77,10 +101,12 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
     if 'door' in features and (corridors := _corridors(site)):
         door = {'name': 'gate', 'lane': stream('gate').choice(corridors), 'width': DOOR_M}
         world['doors'] = [{**door, 'automatic': True, 'has_controller': True}]
+    for lift in world.get('lifts', {}).values() if 'slow lift' in features else ():
+        lift['wait_s'] = stream('lift').choice(SLOW_LIFT_S)
     has_squads = count >= LEAST_FOR_SQUADS and stream('squads').random() < SHARE
     team = _team(stream('team'), seed, site, count, features, 1 + has_squads)
     work = _Work(stream('work'), site, team, features)
-    events = [*work.orders(seconds), *_troubles(stream('trouble'), work, seconds)]
+    events = [*work.first_orders(), *_troubles(stream('trouble'), work, seconds)]
     vehicles = {}
     if 'vehicles' in features:
         vehicles[CART], dialect = with_habits(stream('habits'), VehicleSetup())
@@ -102,6 +128,7 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
         switched_off=tuple(stream('off').sample(names, int(is_one_off))),
         vehicles=vehicles,
         operator_s=stream('operator').choice(OPERATOR_S),
+        backlog=tuple(msgspec.to_builtins(work.task()) for _ in range(BACKLOG)),
     )
 
 
@@ -168,6 +195,7 @@ def _team(
             'go_to': {'stops': [1, 2]},
             'inspect': {'requires': ['camera'], 'tools': [TOOL] * ('tools' in features)},
             'hold': {},
+            MEASURE: {'stops': [1, 1]},
             'charge': {},
             'carry_parcel': {**arms, 'stops': [2, 2]},
             'carry_together': {'stops': [2, 2]},
@@ -177,6 +205,10 @@ def _team(
         'tools': [TOOL] * ('tools' in features),
         'motion': {'battery_j': 5e5, 'charge_w': 1.5e4, 'charge_below': 0.25},
     }
+    if 'wifi' in features:
+        team['coordination'] = {'timing': 'wifi'}
+    if 'fast' in features:
+        team['motion']['speed'] = FAST_M_S
     if 'witness' in features:
         team['witnesses'] = [{'name': 'witness_1', 'squad': 'squad_1'}]
     if 'help' in features:
@@ -199,7 +231,7 @@ class _Work:
         self.squads = sorted({one['squad'] for one in team['robots']})
         self._rng = rng
 
-    def orders(self, seconds: float) -> Iterator[Event]:
+    def first_orders(self) -> Iterator[Event]:
         if 'pairs' in self.features:
             beam = TaskSpec(
                 kind='carry_together',
@@ -208,9 +240,6 @@ class _Work:
                 parameters=json.dumps({'parcel': BEAM}),
             )
             yield Event(1.0, Happening.ORDER, {'spec': msgspec.to_builtins(beam)})
-        for _ in range(len(self.robots) + 1):
-            at, spec = round(self._rng.uniform(0.0, 0.6 * seconds), 1), self.task()
-            yield Event(at, Happening.ORDER, {'spec': msgspec.to_builtins(spec)})
 
     def task(self) -> TaskSpec:
         rng, has = self._rng, self.features.__contains__
@@ -221,6 +250,8 @@ class _Work:
             ),
             TaskSpec(kind='inspect', stops=(a,), duration_s=rng.choice((3.0, 20.0))),
         ]
+        if has('measuring'):
+            kinds.append(TaskSpec(kind=MEASURE, stops=(a,), duration_s=rng.choice((10.0, 60.0))))
         if has('parcels'):
             kinds.append(TaskSpec(kind='carry_parcel', stops=(a, b)))
         if has('missions'):
@@ -263,9 +294,12 @@ def _vehicle_faults(rng: random.Random, seconds: float) -> Iterator[Event]:
 
 def _troubles(rng: random.Random, work: _Work, seconds: float) -> Iterator[Event]:
     def event(kind: Happening, operation: str = '', **arguments: Any) -> Event:
-        return Event(round(rng.uniform(2.0, seconds), 1), kind, arguments, operation)
+        at, is_fault = round(rng.uniform(2.0, seconds), 1), kind in STRIKES or operation in STOPS
+        return Event(at, kind, arguments, operation, rng.choice(moments) if is_fault else None)
 
     features, robots = work.features, work.robots
+    special = [x for name, x in MOMENTS.items() if name in (*features, *work.site.features)]
+    moments = [Moment.WALKS, Moment.LEADS, *special, *special]
     for feature in filter(FAILURES.__contains__, features):
         failure = rng.choice(FAILURES[feature])
         heals = feature == 'network' or rng.random() < 0.3
@@ -283,6 +317,8 @@ def _troubles(rng: random.Random, work: _Work, seconds: float) -> Iterator[Event
         yield event(Happening.REQUEST, 'evacuate')
     if 'stops' in features:
         yield event(Happening.REQUEST, 'estop', robot=rng.choice(robots))
+    if 'dismissal' in features:
+        yield event(Happening.REQUEST, 'leave', robot=rng.choice(robots))
     lanes = [(a, b) for a, b in work.site.world.lanes]
     subjects = Subjects(robots, work.squads, lanes, work.task, NODE_TIME_S + seconds)
     for name in rng.choices(sorted(OPERATIONS), k=rng.randint(0, MOST_REQUESTS)):

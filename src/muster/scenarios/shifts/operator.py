@@ -12,7 +12,7 @@ from functools import partial
 
 from muster.core.progress.alerts import KEEPS_FAILING
 from muster.core.remedies import Remedy
-from muster.core.types import RobotId, Stop
+from muster.core.types import RobotId
 from muster.scenarios.shifts.crew import Crew
 from muster.scenarios.virtual.link import VirtualLink
 
@@ -64,6 +64,9 @@ class Operator:
             self.visits += 1
             self._run.bites[f'visits: {code}'] += 1
             self._run.note(f'the operator reads {code} of {robot}: {alert.detail}')
+            if code == 'left_team' and self._crew.is_dismissed(robot):
+                self._crew.rejoin(robot)
+                continue
             words = set(re.findall(r'\w+', alert.detail))
             remedies = observer.remedies(robot, code)
             carried = {x.arguments['robot'] for x in remedies if x.operation == 'clear_floor'}
@@ -93,8 +96,7 @@ class Operator:
                 crew.take_away(robot, WORKSHOP_S)
                 crew.apply(remedy)
         elif remedy.operation == 'locate':
-            at = self._run.robots[robot].body.pose
-            crew.ask('locate', lambda _: crew.client.locate(robot, Stop(pose=at)))
+            crew.locate(robot)
         elif remedy.operation == 'help_take':
             crew.apply(Remedy('', 'help_retry', remedy.arguments))
         elif remedy.operation != 'get_up' or self._run.robots[robot].body.has_fallen:

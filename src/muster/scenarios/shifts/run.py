@@ -1,48 +1,52 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Plays a shift to its verdict, and shrinks one that fails.
+"""Plays a shift to its verdict.
 
 A run fails if an invariant is broken, or if a task has not ended as it should some time after the
-last event, although the operator has done all that the alerts asked for.
+last event, although the operator has done all that the alerts asked for. It also fails if it does
+not reach the situations that its shift names.
 """
 
 from __future__ import annotations
 
+import math
 import random
 import tempfile
-from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 import msgspec
 
-from muster.core.ledger.task import Task
 from muster.core.operations.table import OPERATIONS
-from muster.core.types import RemoveSchedule, RobotId, Submit, TaskSpec, TaskState
+from muster.core.types import RemoveSchedule, RobotId, Submit, TaskSpec
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.scenario_file import Scenario, Sensors, Stage
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
+from muster.scenarios.shifts.checks.endings import has_ended_well
 from muster.scenarios.shifts.crew import Crew
-from muster.scenarios.shifts.generator import draw_shift
 from muster.scenarios.shifts.keep_out import KeepOutReferee
+from muster.scenarios.shifts.measuring import MEASURE, Measure
 from muster.scenarios.shifts.operator import WORKSHOP_S, Operator
 from muster.scenarios.shifts.referee import PERIOD_S, ShiftReferee
-from muster.scenarios.shifts.shift import Event, Happening, Shift
-from muster.simulation.campaign import CampaignResult, sum_up
+from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
+from muster.scenarios.shifts.situations import SituationWatch
 from muster.simulation.clock import NODE_TIME_S
-from muster.simulation.crew import results_of
 from muster.simulation.run import RunResult
-from muster.simulation.shrink import promise_of, shrink_schedule
 from muster.simulation.vehicles.faults import FleetFault, VehicleTrouble
 from muster.sites.writing import world_text
 
 DRAIN_S = 1200.0
 """[s] after the last event within which all tasks must have ended."""
-FAIR_FAILURES = (' gave up: ', 'fits through no route', 'its end is barred')
+MOMENT_S = 45.0
+"""[s] for which an event waits for its moment."""
+BUSY_S = 30.0
+"""[s] after the last event for which the backlog keeps the team at work."""
+SPARE_TASKS = 1
+"""Open tasks beyond one for each body, so that a robot finds the next when it has ended one."""
 OFF_THE_FLOOR = ('clear_floor', 'leave')
 """Operations by which an operator states that a robot has been taken away."""
 
@@ -61,6 +65,7 @@ class ShiftRun:
             switched_off=shift.switched_off,
         )
         with tempfile.TemporaryDirectory() as folder:
+            team = team.model_copy(update={'world': 'world.yaml'})
             Path(folder, team.world).write_text(world_text(world), encoding='utf-8')
             file = Path(folder, 'team.yaml')
             stage = Stage(scenario, file, team, file, world)
@@ -69,6 +74,7 @@ class ShiftRun:
                 shift.seed,
                 supplies_parcels=True,
                 has_clients=True,
+                skills={MEASURE: Measure},
                 start_s=NODE_TIME_S,
                 vehicles=shift.vehicles,
             )
@@ -78,11 +84,16 @@ class ShiftRun:
         self.team.is_over = self._is_over
         self.team.draw_computers()
         self.crew = Crew(self._rehearsal, stage)
-        self.referee = ShiftReferee(link)
+        self.referee = ShiftReferee(link, self.crew)
+        self._watch = SituationWatch(self.referee.truth, self.referee.waits)
         self._keep_out = KeepOutReferee(self.team, self.crew)
         rng = random.Random(f'{shift.seed}/operator')
         self.operator = Operator(link, self.crew, rng, shift.operator_s)
-        self._events = list(reversed(shift.events))
+        self._events = list(shift.events)
+        self._backlog = list(reversed(shift.backlog))
+        self._fed: list[Event] = []
+        """The orders that came from the backlog."""
+        self._busy_until = shift.seconds
         self.orders = 0
         """Tasks that it has submitted."""
         self._alerts: dict[tuple[RobotId, str], str] = {}
@@ -99,18 +110,24 @@ class ShiftRun:
         team.agenda.after(PERIOD_S, self._tick)
         result = self._rehearsal.play()
         violation = result.violation
-        undone = (task for task in team.ledger.tasks.values() if not _has_ended_well(task))
+        truth, reached = self.referee.truth, self._watch.reached
+        undone = (task for task in team.ledger.tasks.values() if not has_ended_well(task, truth))
         if not violation and (task := next(undone, None)):
             violation = f'not done at {team.agenda.now:.3f} s: {task.id} is {task.state.name}'
             team.note(violation := violation + f': {task.detail}' * bool(task.detail))
         if not (violation or self._is_over()):
             team.note(violation := f'not over at {team.agenda.now:.3f} s: requests are unanswered')
+        missed = [one.value for one in self._shift.situations if one not in reached]
+        if missed and not violation:
+            team.note(violation := f'not reached at {team.agenda.now:.3f} s: {"; ".join(missed)}')
         return msgspec.structs.replace(
             result,
             violation=violation,
             trace=tuple(team.trace),
             seconds=self._shift.seconds,
-            faults=self._shift.events,
+            faults=tuple(sorted((*self._shift.events, *self._fed), key=lambda one: one.at)),
+            exemptions={one.value: count for one, count in truth.exemptions.items() if count},
+            situations=dict.fromkeys(sorted(one.value for one in reached), 1),
         )
 
     def order(self, spec: TaskSpec) -> None:
@@ -124,9 +141,10 @@ class ShiftRun:
     def _tick(self) -> None:
         team, observer = self.team, self._link.observer
         team.agenda.after(PERIOD_S, self._tick)
-        while self._events and 0 < self.elapsed_s >= self._events[-1].at:
-            self._happen(self._events.pop())
-        if not self._events and self.elapsed_s > self._shift.seconds:
+        if self.elapsed_s > 0:
+            self._play_due_events()
+            self._feed()
+        if self.elapsed_s > self._shift.seconds:
             for name in team.ledger.schedules if team.agenda.now % 10 < PERIOD_S else ():
                 team.operators.ask(RemoveSchedule(f'end_{name}_{team.agenda.now:.0f}', name))
         observer.end_orphaned_alerts()
@@ -135,8 +153,41 @@ class ShiftRun:
             team.note(f'{robot} alert {code}: {text}')
         self._alerts = alerts
         self.referee.check()
+        self._watch.look()
         self._keep_out.check()
         self.operator.look()
+
+    def _play_due_events(self) -> None:
+        for event in [one for one in self._events if one.at <= self.elapsed_s]:
+            if (aimed := self._aim(event)) is not None:
+                self._events.remove(event)
+                self._busy_until = max(self._busy_until, self.elapsed_s + BUSY_S)
+                self._happen(aimed)
+
+    def _aim(self, event: Event) -> Event | None:
+        """An event with the robot that it is to strike; None while it waits for its moment."""
+        if event.when is None:
+            return event
+        is_late, drawn = self.elapsed_s > event.at + MOMENT_S, event.arguments.get('robot')
+        wanted = Moment.WORKS if is_late else event.when
+        robots = [name for name, moments in self._watch.moments.items() if wanted in moments]
+        if not robots:
+            return event if is_late else None
+        if drawn is None or drawn in robots:
+            return event
+        return msgspec.structs.replace(event, arguments=event.arguments | {'robot': robots[0]})
+
+    def _feed(self) -> None:
+        """Order a task from the backlog if there are few, or if those leave a robot idle."""
+        if not self._backlog or not (self._events or self.elapsed_s < self._busy_until):
+            return
+        truth = self.referee.truth
+        is_any_idle = any(not (x.work or truth.is_immobile(k)) for k, x in truth.bodies.items())
+        wanted = len(truth.tracks) + SPARE_TASKS + is_any_idle * math.ceil(len(truth.bodies) / 2)
+        is_answered = not self.orders or f'order_{self.orders}' in self.team.operators.answers
+        if is_answered and len(truth.tasks) < wanted:
+            self._fed.append(Event(self.elapsed_s, Happening.ORDER, {'spec': self._backlog.pop()}))
+            self._happen(self._fed[-1])
 
     def _happen(self, event: Event) -> None:
         team, arguments = self.team, event.arguments
@@ -184,7 +235,9 @@ class ShiftRun:
             self.crew.ask(operation, lambda _: getattr(client, operation)(arguments['robot']))
         else:
             perform = partial(client.perform, operation, **arguments)
-            self.crew.ask(operation, lambda request_id: perform(request_id=request_id))
+            self.crew.ask(
+                operation, lambda request_id: perform(request_id=request_id), arguments=arguments
+            )
 
     def _is_over(self) -> bool:
         team, answers = self.team, self.team.operators.answers
@@ -199,49 +252,6 @@ class ShiftRun:
         )
 
 
-def _has_ended_well(task: Task) -> bool:
-    """Operators may cancel a task or give it up, and a site may leave no way for a beam."""
-    if task.state is TaskState.FAILED:
-        return any(reason in task.detail for reason in FAIR_FAILURES)
-    return task.state.is_final
-
-
 def run_shift(shift: Shift) -> RunResult:
     """Play one shift."""
     return ShiftRun(shift).run()
-
-
-def shrink_shift(shift: Shift, result: RunResult) -> tuple[Shift, RunResult]:
-    """The same kind of failure with as few events as possible."""
-    promise = promise_of(result)
-
-    def still_fails(events: tuple[Event, ...]) -> bool:
-        nonlocal shift, result
-        smaller = msgspec.structs.replace(shift, events=events)
-        if promise_of(again := run_shift(smaller)) == promise:
-            shift, result = smaller, again
-        return result is again
-
-    shrink_schedule(shift.events, still_fails)
-    return shift, result
-
-
-def run_shifts(
-    seeds: Iterable[int],
-    robots: int | None,
-    seconds: float,
-    jobs: int = 1,
-    on_progress: Callable[[int, RunResult], None] = lambda done, result: None,
-    scheduler: str = '',
-) -> CampaignResult:
-    """Run one shift for each seed, up to the first that fails, and shrink that one."""
-    wanted = ((seed, robots, seconds) for seed in seeds)
-    result = sum_up(results_of(_run_one, wanted, jobs, scheduler), on_progress)
-    if result.failure is None:
-        return result
-    _, shrunk = shrink_shift(draw_shift(result.failure.seed, robots, seconds), result.failure)
-    return msgspec.structs.replace(result, failure=shrunk)
-
-
-def _run_one(job: tuple[int, int | None, float]) -> RunResult:
-    return run_shift(draw_shift(*job))

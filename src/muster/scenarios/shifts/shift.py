@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import enum
-from typing import Any
+from typing import Annotated, Any
 
 import msgspec
 
@@ -36,7 +36,61 @@ class Happening(str, enum.Enum):
     """`lane`, across whose middle somebody leaves crates and tells nobody."""
 
 
-class Event(msgspec.Struct, frozen=True, omit_defaults=True):
+class Moment(str, enum.Enum):
+    """What a robot is in the middle of when a fault is to strike it."""
+
+    WORKS = 'works'
+    WALKS = 'walks'
+    LEADS = 'leads'
+    CARRIES = 'carries'
+    CARRIES_IN_PAIR = 'carries in a pair'
+    IS_IN_LATER_STEP = 'is in a later step'
+    IS_IN_LIFT = 'is in a lift'
+    CHARGES = 'charges'
+
+
+class Situation(str, enum.Enum):
+    """What a full sweep must reach. Stored shifts contain the values."""
+
+    TASK_TAKEN_OVER = 'a task is taken over'
+    MISSION_TAKEN_OVER = 'a mission is taken over after its first step'
+    LOAD_TAKEN_OVER = 'a load is picked up by a second robot'
+    TAKEN_OVER_BY_SQUAD = 'a task is taken over by another squad'
+    DOWN_WHILE_WALKING = 'a robot goes down while it walks'
+    DOWN_WITH_LOAD = 'a robot goes down with a load'
+    DOWN_IN_PAIR = 'a robot goes down while it carries with a partner'
+    DOWN_IN_LIFT = 'a robot goes down in a lift'
+    DOWN_WHILE_CHARGING = 'a robot goes down at a dock'
+    LEADER_DOWN = 'the leader goes down at work'
+    TEAM_SILENT = 'the whole team falls silent'
+    CUT_OFF_AT_WORK = 'a robot loses the majority at work'
+    STOPPED_AT_WORK = 'a robot is stopped at work'
+    MOVED_AT_WORK = 'a robot is moved by hand at work'
+    EVACUATION_AT_WORK = 'an evacuation interrupts work'
+    WORK_AFTER_REJOINING = 'a dismissed robot joins and works again'
+    BEHIND_TEAMMATE = 'a robot waits behind a healthy teammate'
+    BEHIND_ROBOT_DOWN = 'a robot waits behind one that cannot move'
+    BEHIND_VEHICLE = 'a robot waits behind a vehicle'
+    BEHIND_CRATES = 'a robot waits before crates'
+    BEHIND_BUILDING_FAULT = 'a robot waits for a broken door or lift'
+    NEAR_CRATES = 'a robot at work comes up to crates'
+    LOAD_CARRIED = 'a robot carries a load'
+    LIFT_USED = 'a robot enters a lift'
+    SKILL_STANDS = 'a skill stands on its way to work'
+    PAIR_CARRIES = 'a pair carries a load'
+    PARTNER_AWAITED = 'a robot waits for its partner'
+    QUEUE_FOR_LIFT = 'a robot queues for a lift'
+    QUEUE_FOR_TOOL = 'a robot queues for a tool'
+    QUEUE_FOR_DOCK = 'a robot queues for a dock'
+    HELP_NEEDED = 'a robot waits for help'
+    CONFIRMATION_NEEDED = 'a robot waits for a confirmation'
+    TASK_BEHIND_AREA = 'a task waits for a keep-out area'
+    SENT_HOME = 'a robot is sent home'
+    VEHICLE_DOWN = 'a vehicle goes down at work'
+    VEHICLE_HELD_UP = 'a vehicle is held up'
+
+
+class Event(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):
     """One thing that happens to the team."""
 
     at: float
@@ -45,17 +99,23 @@ class Event(msgspec.Struct, frozen=True, omit_defaults=True):
     arguments: dict[str, Any]
     operation: str = ''
     """Of a request: a row of the table of operations, or `estop`."""
+    when: Moment | None = None
+    """The event waits for a robot that is at this moment, and is then about that robot. If none
+    comes to it in time, any robot at work will do."""
 
     def __str__(self) -> str:
-        return f'{self.at:g} s: {self.operation or self.kind.value} {self.arguments}'
+        when = f', when a robot {self.when.value}' if self.when else ''
+        return f'{self.at:g} s{when}: {self.operation or self.kind.value} {self.arguments}'
 
 
-class Shift(msgspec.Struct, frozen=True, kw_only=True):
+class Shift(
+    msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unknown_fields=True
+):
     """One run."""
 
     seed: int
     seconds: float
-    """[s] in which the events happen. The run goes on until all work has ended."""
+    """[s] in which the events are due. The run goes on until all work has ended."""
     world: dict[str, Any]
     team: dict[str, Any]
     """The contents of the two files."""
@@ -66,5 +126,12 @@ class Shift(msgspec.Struct, frozen=True, kw_only=True):
     switched_off: tuple[str, ...] = ()
     vehicles: dict[str, VehicleSetup] = {}
     """Those that are not as the team file describes them."""
-    operator_s: tuple[float, ...] = (10.0,)
+    operator_s: Annotated[tuple[float, ...], msgspec.Meta(min_length=1)] = (10.0,)
     """[s] that the operator takes to come after an alert; each visit draws one of these."""
+    backlog: tuple[dict[str, Any], ...] = ()
+    """Tasks that are ordered in turn whenever the team is short of work, until a while after the
+    last event."""
+    situations: tuple[Situation, ...] = ()
+    """The run fails unless it reaches all of these."""
+    violation: str = ''
+    """How it failed when it was stored. This changes nothing in a run."""

@@ -1,0 +1,251 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What is really the case in a shift: on the floor, in the network and by the crew's orders.
+
+The ledger says who has which task or reservation, since that is a decision and no observation. A
+pause, a closure or a dismissal in it counts only if the crew has ordered it.
+"""
+
+from __future__ import annotations
+
+import enum
+import math
+from collections import Counter
+from collections.abc import Iterator
+
+from muster.core.coordinator.base.effects import StartTask
+from muster.core.ledger.task import Task
+from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, TaskId, separation
+from muster.execution.skills import SkillStep
+from muster.scenarios.shifts.checks.track import Track
+from muster.scenarios.shifts.crew import Crew
+from muster.scenarios.shifts.orders import lane_name
+from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.floors.rule_referee import is_in_force
+from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.referees.exemptions import Exemption
+
+PERIOD_S = 1.0
+STALE_S = 20.0
+"""[s] for which a statement may outlast its cause."""
+UNSEEN_S = 240.0
+"""The same for crates and for faults of doors and lifts, which nobody sees go away."""
+STALLS_S = 5.0
+HANDLING_S = 10.0
+"""[s] that work on the spot may take beyond its ordered duration."""
+
+
+class Fact(enum.Enum):
+    """Each is about a robot or a vehicle, unless its comment names another subject."""
+
+    SILENT = enum.auto()
+    """Its process is off or frozen; a vehicle has no link to the broker."""
+    CUT_OFF = enum.auto()
+    """It cannot reach a majority, or the links have only just changed."""
+    FALLEN = enum.auto()
+    STOPPED = enum.auto()
+    DEFECTIVE = enum.auto()
+    DISPLACED = enum.auto()
+    """It was moved by hand, and nobody has told it where it is."""
+    OFF_THE_FLOOR = enum.auto()
+    PAUSED = enum.auto()
+    SENT_HOME = enum.auto()
+    DISMISSED = enum.auto()
+    AT_WORK = enum.auto()
+    STALLED = enum.auto()
+    """It has work that does not get on."""
+    STANDING = enum.auto()
+    LOADED = enum.auto()
+    TEAM_PAUSED = enum.auto()
+    EVACUATING = enum.auto()
+    BROKER_DISTURBED = enum.auto()
+    """These three have no subject."""
+    CLOSED = enum.auto()
+    """A lane."""
+    KEEP_OUT = enum.auto()
+    """An area."""
+    BROKEN = enum.auto()
+    """A door or a lift."""
+    INTERRUPTED = enum.auto()
+    """A task."""
+    UNCONFIRMED = enum.auto()
+    """A mission that is at a step which a person must confirm."""
+
+
+DOWN = (Fact.SILENT, Fact.FALLEN, Fact.DEFECTIVE)
+IMMOBILE = (*DOWN, Fact.CUT_OFF, Fact.STOPPED, Fact.DISPLACED, Fact.PAUSED)
+ROUTINE = (Fact.AT_WORK, Fact.STALLED, Fact.STANDING, Fact.LOADED)
+
+
+class Truth:
+    """Call `update` every `PERIOD_S`."""
+
+    def __init__(self, run: GivenTeamRun, crew: Crew) -> None:
+        assert run.traffic.crowd is not None
+        self.run, self.crew, self.world = run, crew, run.terrain.world
+        self.exemptions: Counter[Exemption] = run.traffic.crowd.exemptions
+        self.bodies = {k: x for k, x in run.terrain.bodies.items() if isinstance(x, KinematicBody)}
+        self.vehicles = run.fleet.vehicles if run.fleet else {}
+        self.tracks = {name: Track(one.pose) for name, one in run.terrain.bodies.items()}
+        self.now, self.ledger = 0.0, run.ledger
+        self.tasks: dict[TaskId, Task] = {}
+        """The open ones."""
+        self.advanced_at: dict[TaskId, float] = {}
+        """When a body last got on with each open task, or else when it was first seen."""
+        self.crates: dict[Pose2D, float] = {}
+        """When crates last lay at each spot."""
+        self.disturbed_at = -math.inf
+        """When any fault or order was last in force."""
+        self.failures: Counter[TaskId] = Counter()
+        """The attempts at each task that have failed on a body."""
+        self._seen: dict[tuple[Fact, str], float] = {}
+        run.on_ended = self._note_end
+
+    def update(self) -> None:
+        run = self.run
+        self.now, self.ledger = run.agenda.now, run.ledger
+        self.tasks = {task.id: task for task in self.ledger.open_tasks()}
+        self.advanced_at = {one: self.advanced_at.get(one, self.now) for one in self.tasks}
+        self.crates |= dict.fromkeys(run.terrain.obstacles, self.now)
+        facts = [*self._of_site(), *self._of_orders()]
+        for name, track in self.tracks.items():
+            states = self._of_robot(name) if name in self.bodies else self._of_vehicle(name)
+            states[Fact.STALLED] = states[Fact.AT_WORK] and track.stalled_s > STALLS_S
+            states[Fact.STANDING] = self.now - track.moved_at > STALLS_S
+            facts += ((fact, name) for fact, holds in states.items() if holds)
+            if track.advanced_at == self.now and (task_id := self.task_of(name)) in self.tasks:
+                self.advanced_at[task_id] = self.now
+        for name in run.robots:
+            facts += [(Fact.CUT_OFF, name)] * (run.links.linked_s(name) <= PERIOD_S)
+        self._seen |= dict.fromkeys(facts, self.now)
+        is_starting = run.links.changed_at <= PERIOD_S and self.now < STALLS_S
+        if not is_starting and (run.terrain.obstacles or any(x not in ROUTINE for x, _ in facts)):
+            self.disturbed_at = self.now
+
+    def holds(self, subject: str, *facts: Fact) -> bool:
+        """Whether one of some facts is true now."""
+        return self.held(subject, *facts, within_s=0.0)
+
+    def held(self, subject: str, *facts: Fact, within_s: float = STALE_S) -> bool:
+        """Whether one of some facts has been true lately."""
+        since = self.now - within_s
+        return any(self._seen.get((fact, subject), -math.inf) >= since for fact in facts)
+
+    def subjects(self, *facts: Fact, within_s: float = STALE_S) -> set[str]:
+        """Everything of which one of some facts has been true lately."""
+        since = self.now - within_s
+        return {name for (fact, name), at in self._seen.items() if at >= since and fact in facts}
+
+    def is_immobile(self, name: RobotId, within_s: float = 0.0) -> bool:
+        """Whether a body could not walk even on empty floor."""
+        is_team_held = self.held('', Fact.TEAM_PAUSED, Fact.EVACUATING, within_s=within_s)
+        return is_team_held or self.held(name, *IMMOBILE, within_s=within_s)
+
+    def crates_near(self, pose: Pose2D, metres: float, within_s: float = STALE_S) -> list[Pose2D]:
+        """The crates that have lately lain near a pose."""
+        recent = (at for at, seen in self.crates.items() if self.now - seen <= within_s)
+        return [at for at in recent if separation(at, pose) < metres]
+
+    def spots_of(self, name: RobotId) -> list[Pose2D]:
+        """Where a body is, and where it was taken from without the team being told."""
+        return [self.tracks[name].pose, *self.crew.taken_from.get(name, ())]
+
+    def task_of(self, name: RobotId) -> TaskId:
+        """The task or the errand that a body is carrying out; empty for none."""
+        if name in self.bodies:
+            return self.bodies[name].doing[0]
+        return next((task.id for task in self.ledger.held_by(name)), '')
+
+    def crew_of(self, task: Task) -> set[RobotId]:
+        """The robots to which the team, or its squad, has awarded a task."""
+        if not self.ledger.is_of_units or task.robot in self.vehicles:
+            return set(task.crew) if task.is_held else set()
+        ledgers = (x.coordinator.ledger for x in self.run.robots.values() if x.coordinator)
+        copies = (ledger.tasks.get(task.id) for ledger in ledgers)
+        return {name for one in copies if one and one.is_held for name in one.crew}
+
+    def users_of(self, resource: str) -> set[RobotId]:
+        """The robots that have been granted a dock, a tool or a zone."""
+        granted = (one for one in self.ledger.reservations.values() if one.is_granted)
+        return {one.robot for one in granted if resource in one.names}
+
+    def _note_end(self, start: StartTask, last: SkillStep) -> None:
+        if last.outcome is Outcome.ROBOT_FAILED:
+            self.failures[start.task_id] += 1
+
+    def _of_robot(self, name: RobotId) -> dict[Fact, bool]:
+        body, robot, track = self.bodies[name], self.run.robots[name], self.tracks[name]
+        work = None if robot.is_stalled else body.work
+        track.note(work and (work.task_id, work.spec.stops), body.pose, self.now, PERIOD_S)
+        if work != track.attempt:
+            track.attempt, track.share, track.worked_s = work, 0.0, 0.0
+        if work is not None and body.battery.level > track.battery:
+            track.advance(self.now)
+        elif work is not None and track.moved_at < self.now and body.last.progress > track.share:
+            skill = robot.config.skills.get(work.spec.kind)
+            ordered_s = work.spec.duration_s or (skill.duration_s if skill else 0.0)
+            track.worked_s += PERIOD_S
+            if track.worked_s <= ordered_s + HANDLING_S:
+                self.exemptions[Exemption.WORK_ON_THE_SPOT] += 1
+                track.advance(self.now)
+        track.share, track.battery = max(track.share, body.last.progress), body.battery.level
+        check = body.executor.pose_check if body.executor else None
+        return {
+            Fact.SILENT: not robot.is_up or robot.is_stalled,
+            Fact.FALLEN: body.has_fallen,
+            Fact.STOPPED: body.is_stopped,
+            Fact.DEFECTIVE: bool(body.defects) or not body.battery.level,
+            Fact.DISPLACED: name in self.crew.taken_from and (not check or bool(check.problem)),
+            Fact.OFF_THE_FLOOR: name in self.crew.in_workshop,
+            Fact.AT_WORK: work is not None,
+            Fact.LOADED: bool(self.run.terrain.parcels.held_by(name)),
+        }
+
+    def _of_vehicle(self, name: RobotId) -> dict[Fact, bool]:
+        assert self.run.fleet is not None
+        vehicle, work = self.vehicles[name], self.task_of(name)
+        work = work or ('errand' if vehicle.route else '')
+        self.tracks[name].note(work or None, vehicle.pose, self.now, PERIOD_S)
+        if vehicle.running is not None and not vehicle.is_held:
+            self.tracks[name].advance(self.now)
+        is_broken = vehicle.fault is not None or vehicle.is_blocked or vehicle.is_deaf
+        return {
+            Fact.SILENT: not self.run.fleet.broker.is_linked(name),
+            Fact.STOPPED: vehicle.is_estopped or vehicle.is_paused,
+            Fact.DEFECTIVE: is_broken or not vehicle.is_automatic or vehicle.battery <= 0.0,
+            Fact.AT_WORK: bool(work),
+            Fact.LOADED: bool(vehicle.loads),
+        }
+
+    def _of_site(self) -> Iterator[tuple[Fact, str]]:
+        run, building = self.run, self.run.terrain.building
+        silent = (*building.automatic, *self.world.lifts) if building.is_silent else ()
+        yield from ((Fact.BROKEN, name) for name in (*building.recalled, *silent))
+        for name in self.crew.possible_keep_outs:
+            if name not in self.world.areas or is_in_force(self.world.areas[name], run.node_time):
+                yield Fact.KEEP_OUT, name
+        if run.fleet is not None and not run.fleet.broker.is_calm:
+            yield Fact.BROKER_DISTURBED, ''
+
+    def _of_orders(self) -> Iterator[tuple[Fact, str]]:
+        ledger, duty = self.ledger, self.ledger.duty
+        for task in self.tasks.values():
+            if task.progress and task.spec.steps[task.progress.step].kind == CONFIRM:
+                yield Fact.UNCONFIRMED, task.id
+        recorded = (
+            (Fact.TEAM_PAUSED, 'pause', [''] * bool(duty.pause)),
+            (Fact.TEAM_PAUSED, 'hold', [''] * bool(duty.pause)),
+            (Fact.EVACUATING, 'evacuate', [''] * duty.is_evacuating),
+            (Fact.PAUSED, 'pause_robot', duty.paused),
+            (Fact.SENT_HOME, 'send_home', duty.at_home),
+            (Fact.DISMISSED, 'leave', [*filter(self.crew.is_dismissed, self.bodies)]),
+            (Fact.CLOSED, 'close_lane', [lane_name(*ends) for ends in ledger.closed_lanes]),
+            (
+                Fact.INTERRUPTED,
+                'interrupt',
+                [k for k, x in self.tasks.items() if x.is_interrupted],
+            ),
+        )
+        for fact, operation, subjects in recorded:
+            yield from ((fact, one) for one in subjects if self.crew.orders.has(operation, one))

@@ -1,0 +1,166 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The situations that a sweep of shifts must reach, and the watch that notices them.
+
+A sweep that passes proves nothing about a situation that it never met. As with the code probes of
+FoundationDB's simulation, each one is therefore declared, and a full sweep fails if it misses one.
+A stored shift names its situations too, and fails once it no longer reaches them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from muster.core.types import RobotId, TaskId, separation
+from muster.core.waits import WaitKind
+from muster.scenarios.shifts.checks.causes import CRATES
+from muster.scenarios.shifts.checks.routes import AROUND_M
+from muster.scenarios.shifts.checks.truth import DOWN, Fact, Truth
+from muster.scenarios.shifts.checks.waits import StatedWaits
+from muster.scenarios.shifts.shift import Moment, Situation
+from muster.simulation.bodies.base import is_charge
+from muster.simulation.floors.rule_referee import IN_CABIN_M
+
+STRUCK = {
+    Moment.WALKS: Situation.DOWN_WHILE_WALKING,
+    Moment.CARRIES: Situation.DOWN_WITH_LOAD,
+    Moment.CARRIES_IN_PAIR: Situation.DOWN_IN_PAIR,
+    Moment.IS_IN_LIFT: Situation.DOWN_IN_LIFT,
+    Moment.CHARGES: Situation.DOWN_WHILE_CHARGING,
+    Moment.LEADS: Situation.LEADER_DOWN,
+}
+"""What it means that a robot goes down at each moment."""
+ACTIVITIES = {
+    Moment.CARRIES: Situation.LOAD_CARRIED,
+    Moment.CARRIES_IN_PAIR: Situation.PAIR_CARRIES,
+    Moment.IS_IN_LIFT: Situation.LIFT_USED,
+}
+AT_WORK = {
+    Fact.STOPPED: Situation.STOPPED_AT_WORK,
+    Fact.DISPLACED: Situation.MOVED_AT_WORK,
+    Fact.EVACUATING: Situation.EVACUATION_AT_WORK,
+}
+WAITS = {
+    WaitKind.ZONE: Situation.QUEUE_FOR_LIFT,
+    WaitKind.TOOL: Situation.QUEUE_FOR_TOOL,
+    WaitKind.DOCK: Situation.QUEUE_FOR_DOCK,
+    WaitKind.HELP: Situation.HELP_NEEDED,
+    WaitKind.CONFIRMATION: Situation.CONFIRMATION_NEEDED,
+    WaitKind.PARTNER: Situation.PARTNER_AWAITED,
+}
+
+
+def moments_of(robot: RobotId, truth: Truth) -> set[Moment]:
+    """What a robot is truly in the middle of."""
+    run, body = truth.run, truth.bodies[robot]
+    if body.work is None or body.has_fallen or run.robots[robot].is_stalled:
+        return set()
+    is_walking = truth.tracks[robot].moved_at == truth.now
+    cabins = (truth.world.pose_of(x) for one in truth.world.lifts.values() for x in one.places)
+    moments = {
+        Moment.WORKS: True,
+        Moment.WALKS: is_walking,
+        Moment.LEADS: run.leader == robot,
+        Moment.CARRIES: is_walking and truth.holds(robot, Fact.LOADED),
+        Moment.CARRIES_IN_PAIR: bool(run.terrain.parcels.carriers_of(robot)),
+        Moment.IS_IN_LATER_STEP: is_walking and body.work.spec.first_step > 0,
+        Moment.IS_IN_LIFT: any(separation(body.pose, at) < IN_CABIN_M for at in cabins),
+        Moment.CHARGES: is_charge(body.work) and not is_walking and not body.path,
+    }
+    return {moment for moment, holds in moments.items() if holds}
+
+
+class SituationWatch:
+    """Call `look` after each check of the referee."""
+
+    def __init__(self, truth: Truth, waits: StatedWaits) -> None:
+        self.reached: set[Situation] = set()
+        self.moments: dict[RobotId, set[Moment]] = {name: set() for name in truth.bodies}
+        """Those of each robot at the last look."""
+        self._truth, self._waits = truth, waits
+        self._workers: dict[TaskId, tuple[RobotId, bool]] = {}
+        """The last robot of each open task, and whether it had got past a mission's first step."""
+        self._carriers: dict[TaskId, RobotId] = {}
+
+    def look(self) -> None:
+        truth = self._truth
+        for name in truth.bodies:
+            self.reached.update(self._faults(name), self._takeovers(name), self._blockers(name))
+            self.moments[name] = moments_of(name, truth)
+            self.reached.update(self._work(name))
+        self.reached.update(self._of_team())
+
+    def _faults(self, name: RobotId) -> Iterator[Situation]:
+        truth, before = self._truth, self.moments[name]
+        if truth.holds(name, *DOWN):
+            yield from (STRUCK[one] for one in before & STRUCK.keys())
+        elif before:
+            yield from (
+                x for k, x in AT_WORK.items() if truth.holds(name, k) or truth.holds('', k)
+            )
+            if not truth.run.links.is_linked(name):
+                yield Situation.CUT_OFF_AT_WORK
+
+    def _work(self, name: RobotId) -> Iterator[Situation]:
+        truth, body, moments = self._truth, self._truth.bodies[name], self.moments[name]
+        yield from (ACTIVITIES[one] for one in moments & ACTIVITIES.keys())
+        if moments and truth.run.robots[name].contacts:
+            yield Situation.WORK_AFTER_REJOINING
+        if moments and truth.crates_near(body.pose, AROUND_M, within_s=0.0):
+            yield Situation.NEAR_CRATES
+        is_working = truth.tracks[name].advanced_at == truth.now
+        if is_working and body.path and truth.holds(name, Fact.STANDING):
+            yield Situation.SKILL_STANDS
+        if truth.holds(name, Fact.SENT_HOME):
+            yield Situation.SENT_HOME
+
+    def _takeovers(self, name: RobotId) -> Iterator[Situation]:
+        truth, work = self._truth, self._truth.bodies[name].work
+        if work is None or work.task_id not in truth.tasks or work.spec.robots_needed > 1:
+            return
+        if not truth.holds(name, Fact.AT_WORK):
+            return
+        former, was_past_first = self._workers.get(work.task_id, (name, False))
+        self._workers[work.task_id] = name, work.spec.first_step > 0
+        if former != name:
+            yield Situation.TASK_TAKEN_OVER
+            if was_past_first:
+                yield Situation.MISSION_TAKEN_OVER
+            if truth.run.robots[former].squad != truth.run.robots[name].squad:
+                yield Situation.TAKEN_OVER_BY_SQUAD
+        if (
+            truth.holds(name, Fact.LOADED)
+            and self._carriers.setdefault(work.task_id, name) != name
+        ):
+            yield Situation.LOAD_TAKEN_OVER
+
+    def _blockers(self, name: RobotId) -> Iterator[Situation]:
+        truth, wait = self._truth, self._waits.stated.get(name)
+        if wait is None or not truth.holds(name, Fact.STALLED, Fact.STANDING):
+            return
+        if wait.kind in WAITS:
+            yield WAITS[wait.kind]
+        for blocker in self._waits.blockers[name] - {name}:
+            if blocker.startswith(CRATES):
+                yield Situation.BEHIND_CRATES
+            elif truth.holds(blocker, Fact.BROKEN):
+                yield Situation.BEHIND_BUILDING_FAULT
+            elif wait.kind is WaitKind.FLOOR and blocker in truth.vehicles:
+                yield Situation.BEHIND_VEHICLE
+            elif wait.kind is WaitKind.FLOOR and blocker in truth.bodies:
+                is_down = truth.holds(blocker, *DOWN, Fact.STOPPED, Fact.DISPLACED)
+                yield Situation.BEHIND_ROBOT_DOWN if is_down else Situation.BEHIND_TEAMMATE
+
+    def _of_team(self) -> Iterator[Situation]:
+        truth = self._truth
+        awaited = {one for task in truth.tasks for one in self._waits.blockers.get(task, ())}
+        if any(truth.holds(one, Fact.KEEP_OUT) for one in awaited):
+            yield Situation.TASK_BEHIND_AREA
+        if self._workers and all(truth.holds(name, Fact.SILENT) for name in truth.bodies):
+            yield Situation.TEAM_SILENT
+        for name in (one for one in truth.vehicles if truth.holds(one, Fact.AT_WORK)):
+            if truth.holds(name, *DOWN):
+                yield Situation.VEHICLE_DOWN
+            elif truth.holds(name, Fact.STALLED):
+                yield Situation.VEHICLE_HELD_UP

@@ -1,0 +1,80 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Plays the shifts of many seeds, and shrinks one that fails to a shift that can be stored."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable
+
+from msgspec.structs import replace
+
+from muster.scenarios.shifts.generator import draw_shift
+from muster.scenarios.shifts.run import run_shift
+from muster.scenarios.shifts.shift import Event, Shift, Situation
+from muster.simulation.campaign import CampaignResult, sum_up
+from muster.simulation.crew import results_of
+from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.run import RunResult
+from muster.simulation.shrink import shrink_schedule
+
+FULL_SWEEP = 200
+"""Runs from which a sweep must reach every `Situation`."""
+
+
+def run_shifts(
+    seeds: Iterable[int],
+    robots: int | None,
+    seconds: float,
+    jobs: int = 1,
+    on_progress: Callable[[int, RunResult], None] = lambda done, result: None,
+    scheduler: str = '',
+) -> CampaignResult:
+    """Run one shift for each seed, up to the first that fails, and shrink that one.
+
+    A fixed number of `robots` rules some situations out, so such a sweep need not reach all.
+    """
+    wanted = ((seed, robots, seconds) for seed in seeds)
+    result = sum_up(results_of(_run_one, wanted, jobs, scheduler), on_progress)
+    reached = {one.value: result.situations.get(one.value, 0) for one in Situation}
+    applied = {one.value: result.exemptions.get(one.value, 0) for one in Exemption}
+    result = replace(result, situations=reached, exemptions=applied)
+    if (failure := result.failure) is not None:
+        _, shrunk = shrink_shift(draw_shift(failure.seed, robots, seconds), failure)
+        return replace(result, failure=shrunk)
+    if result.runs < FULL_SWEEP or robots is not None:
+        return result
+    return replace(result, missed=tuple(name for name, runs in reached.items() if not runs))
+
+
+def as_played(shift: Shift, result: RunResult) -> Shift:
+    """The shift that repeats a run without a backlog, and asserts the situations that it met."""
+    situations = tuple(one for one in Situation if one.value in result.situations)
+    return replace(
+        shift, events=result.faults, backlog=(), situations=situations, violation=result.violation
+    )
+
+
+def shrink_shift(shift: Shift, result: RunResult) -> tuple[Shift, RunResult]:
+    """The same kind of failure with as few events as possible."""
+    symptom = symptom_of(result.violation)
+
+    def still_fails(events: tuple[Event, ...]) -> bool:
+        nonlocal result
+        again = run_shift(replace(shift, events=events, backlog=(), situations=()))
+        if symptom_of(again.violation) == symptom:
+            result = again
+        return result is again
+
+    shrink_schedule(as_played(shift, result).events, still_fails)
+    return as_played(shift, result), result
+
+
+def symptom_of(violation: str) -> str:
+    """The invariant and the first clause of a violation, without its times and numbers."""
+    return re.sub(r'(?<![I\d])-?\d[\d.]*', '#', ': '.join(violation.split(': ')[:2]))
+
+
+def _run_one(job: tuple[int, int | None, float]) -> RunResult:
+    return run_shift(draw_shift(*job))

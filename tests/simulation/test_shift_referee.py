@@ -1,0 +1,183 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The referee of shifts notices planted bugs, and believes nothing that the team says."""
+
+import pytest
+from msgspec.structs import replace
+from tests.simulation.small_shifts import fall, fall_in_the_door, in_the_rooms, order, request
+
+from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.execution.waiting import Waiting
+from muster.core.coordinator.machine import Coordinator
+from muster.core.coordinator.planning.site_rules import AreasInForce
+from muster.core.coordinator.progress_service import ProgressService
+from muster.core.coordinator.status.stuck_tasks import StuckTasks
+from muster.core.operations.table import OPERATIONS
+from muster.core.progress.monitor import ProgressMonitor
+from muster.core.types import Outcome
+from muster.core.waits import Wait, WaitKind
+from muster.execution.skills import SkillStep
+from muster.scenarios.shifts.checks import finding
+from muster.scenarios.shifts.checks.causes import Causes
+from muster.scenarios.shifts.run import ShiftRun, run_shift
+from muster.scenarios.shifts.shift import Event, Happening
+from muster.simulation.bodies.base import SimulatedBody
+from muster.simulation.referees.exemptions import Exemption
+from muster.skills.go_to import GoTo
+
+QUEUE = in_the_rooms(order(1.0, 'east', 'r2', 'hold', duration_s=70.0), order(5.0, 'east', 'r1'))
+"""r1 waits for the place at which r2 works."""
+
+
+def findings(shift):
+    run = ShiftRun(shift)
+    assert run.run().violation
+    return set(run.referee.found)
+
+
+@pytest.fixture(scope='module')
+def queue():
+    """The healthy queue, halted while r1 waits."""
+    run = ShiftRun(QUEUE)
+    run.team.seconds = 60.0
+    run.run()
+    assert not run.referee.found
+    assert run.referee.waits.blockers['r1'] == {'r2'}
+    run.referee.only_counts = True
+    return run
+
+
+def test_without_a_bug_the_fall_in_the_door_passes():
+    result = run_shift(fall_in_the_door(150.0))
+    assert not result.violation
+    assert result.tasks['DONE'] == 2
+    assert result.bites['falls'] == result.bites['visits: floor_blocked'] == 1
+    assert result.exemptions[Exemption.UNREPORTED_FALL.value] == 1
+    assert 100 < result.exemptions[Exemption.BEHIND_ALERT.value] <= 151
+    assert result.exemptions[Exemption.BODY_ON_ROUTE.value]
+
+
+@pytest.mark.parametrize('kind', WaitKind)
+def test_only_the_true_cause_of_a_queue_is_accepted(queue, kind):
+    causes = Causes(queue.referee.truth)
+    names = ('', 'r1', 'r2', 'nowhere')
+    accepted = {name for name in names if causes.of_robot('r1', Wait(kind, name))}
+    assert accepted == ({'', 'r2'} if kind is WaitKind.FLOOR else set())
+
+
+@pytest.mark.parametrize(
+    ('code', 'text'),
+    [
+        ('robot_down', 'r2, near east, has fallen; help it'),
+        ('robot_down', 'r1, near door, is silent; restart it'),
+        ('robot_stuck', 'r1, near door, waits for an obstacle to move; take it away'),
+        ('robot_stuck', 'r2, near west, is stuck; look at it'),
+        ('floor_blocked', 'an obstacle near door blocks the way; take it away'),
+        ('floor_blocked', 'door gate near door blocks the way; check it'),
+        ('floor_blocked', 'lift east near door blocks the way; check it'),
+        ('tasks_blocked', 'tasks wait because the team is paused; resume it'),
+        ('tasks_blocked', 'tasks wait for the closed lane a to door; open it'),
+        ('tasks_blocked', 'tasks wait for the keep-out area spill; remove it'),
+        ('tasks_blocked', 'tasks wait for r2, which is sent home; call it back'),
+        ('task_keeps_failing', 'task_0002 keeps failing on r1'),
+        ('pose_doubted', 'r1: its position is in doubt'),
+        ('no_leader', 'no leader'),
+        ('left_team', 'r1 has left the team'),
+        ('a_new_alert', 'anything'),
+    ],
+)
+def test_an_alert_without_a_cause_is_false(queue, code, text):
+    before = queue.referee.found[finding.FALSE_ALERT]
+    for is_active in (True, False):
+        queue.team.shared.on_published('r1', Warn(code, is_active, text))
+        queue.referee.check()
+    assert queue.referee.found[finding.FALSE_ALERT] == before + 1
+
+
+def test_a_robot_that_waits_for_a_lift_on_a_site_without_one_breaks_i16(monkeypatch):
+    monkeypatch.setattr(Waiting, '_while_busy', lambda *_: Wait(WaitKind.LIFT, 'east'))
+    assert findings(QUEUE) == {finding.FALSE_CAUSE}
+
+
+def test_a_task_with_an_invented_cause_breaks_i16(monkeypatch):
+    explain, waits = Coordinator.explain, (Wait(WaitKind.START_TIME),)
+    monkeypatch.setattr(Coordinator, 'explain', lambda *x: replace(explain(*x), waits=waits))
+    assert findings(fall_in_the_door(300.0)) == {finding.FALSE_CAUSE}
+
+
+def test_an_alert_about_something_else_excuses_no_silence(monkeypatch):
+    monkeypatch.setattr(StuckTasks, 'lines', lambda *_: [])
+    closure = request(1.0, 'close_lane', a='a', b='c')
+    run = ShiftRun(in_the_rooms(fall(1.0, 'r2'), closure, order(3.0, 'c', 'r1')))
+    assert any('alert robot_down' in line for line in run.run().trace)
+    assert set(run.referee.found) == {finding.SILENT_STALL}
+
+
+def test_a_healthy_robot_that_calls_itself_unfit_is_not_believed(monkeypatch):
+    state = SimulatedBody._state
+
+    def unfit(body, *more):
+        report = state(body, *more)
+        return (
+            replace(report, is_fit=False, unfit_reason='tired') if body.robot == 'r1' else report
+        )
+
+    monkeypatch.setattr(SimulatedBody, '_state', unfit)
+    assert findings(in_the_rooms(order(1.0, 'west', 'r2', 'hold', duration_s=60.0))) == {
+        finding.FALSE_ALERT
+    }
+
+
+def test_a_pause_that_nobody_has_ordered_is_no_cause():
+    run = ShiftRun(QUEUE)
+    run.team.agenda.at(3.0, lambda: run.team.operators.ask(OPERATIONS['pause'].build('stray')))
+    run.run()
+    assert set(run.referee.found) == {finding.FALSE_CAUSE}
+
+
+def test_a_skill_cannot_report_progress_for_ever(monkeypatch):
+    monkeypatch.setattr(GoTo, 'step', lambda _, body: SkillStep(progress=body.now_s / 1e4))
+    assert findings(in_the_rooms(order(1.0, 'west'))) == {finding.SILENT_STALL}
+
+
+def test_the_text_of_a_failure_does_not_excuse_it(monkeypatch):
+    failure = SkillStep(outcome=Outcome.TASK_FAILED, detail='somebody gave up: its end is barred')
+    monkeypatch.setattr(GoTo, 'step', lambda *_: failure)
+    result = run_shift(in_the_rooms(order(1.0, 'west')))
+    assert result.tasks == {'FAILED': 1}
+    assert result.violation.startswith('not done')
+
+
+def test_a_robot_that_keeps_its_blocked_task_breaks_i15(monkeypatch):
+    monkeypatch.setattr(Waiting, 'heed', lambda *_: False)
+    assert run_shift(fall_in_the_door(300.0)).violation.startswith('I15')
+
+
+def test_a_leader_that_raises_no_alert_breaks_i16(monkeypatch):
+    tick = ProgressService.tick
+    monkeypatch.setattr(ProgressService, 'tick', lambda *given: tick(*given)[:0])
+    assert run_shift(fall_in_the_door(5.0)).violation.startswith('I16')
+
+
+def test_a_robot_that_states_no_cause_breaks_i16(monkeypatch):
+    monkeypatch.setattr(Waiting, 'heed', lambda *_: False)
+    monkeypatch.setattr(Waiting, '_while_busy', lambda *_: None)
+    assert run_shift(fall_in_the_door(300.0)).violation.startswith('I16')
+
+
+def test_a_robot_that_ignores_an_area_breaks_the_rules(monkeypatch):
+    monkeypatch.setattr(AreasInForce, 'names', frozenset())
+    events = (Event(1.0, Happening.SPILL, {'place': 'a'}), order(20.0, 'c', 'r2'))
+    shift = in_the_rooms(*events)
+    assert run_shift(shift).violation.startswith('rules')
+
+
+def test_an_alert_that_outlasts_its_cause_breaks_i16(monkeypatch):
+    immobility = ProgressMonitor._immobility
+
+    def never_recovers(self, walker, *more):
+        return self._immobile.get(walker.name) or immobility(self, walker, *more)
+
+    monkeypatch.setattr(ProgressMonitor, '_immobility', never_recovers)
+    assert run_shift(fall_in_the_door(5.0)).violation.startswith('I16')
