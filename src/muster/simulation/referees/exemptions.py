@@ -41,6 +41,6 @@ class Exemption(enum.Enum):
     BEHIND_PROGRESS = 'I16: a task waited for work that got on, or for a set time (task s)'
     BEHIND_ALERT = 'I16: a task waited for something that a true alert named (task s)'
     TEAM_SILENT = 'I16: no robot ran, so only an API server could raise an alert (s)'
-    UNSEEN_REPAIR = 'I16: crates or a building fault were named after their end (statements)'
+    UNSEEN_REPAIR = 'I16: a fault was named after a repair that no robot could see (statements)'
     GIVEN_UP = 'I16: an operator cancelled a task or gave it up (tasks)'
     NO_ROUTE_FOR_LOAD = 'I16: a load for two failed, and had no wide, straight route (tasks)'

@@ -29,13 +29,14 @@ from muster.scenarios.shifts.checks.truth import IMMOBILE, Fact, Truth
 from muster.scenarios.shifts.checks.waits import StatedWaits
 from muster.scenarios.shifts.orders import lane_name
 from muster.scenarios.virtual.observer import VirtualObserver
+from muster.simulation.referees.exemptions import Exemption
 
 LISTS = ('floor_blocked', 'robot_down', 'robot_stuck', 'tasks_blocked', 'evacuation_incomplete')
 """The alerts that have one sentence for each subject."""
 NAMED_BODIES = {
     'pose_doubted': (Fact.DISPLACED,),
     'member_unheard': (Fact.SILENT, Fact.CUT_OFF),
-    'vehicle_unfit': (*IMMOBILE, Fact.STALLED),
+    'vehicle_unfit': (*IMMOBILE, Fact.STALLED, Fact.UNTRIED),
     'vehicle_not_stopped': IMMOBILE,
     'vehicle_loaded': (Fact.LOADED,),
 }
@@ -81,6 +82,10 @@ class Alerts:
         truth, names = self._truth, words_of(line)
         if code in NAMED_BODIES:
             bodies = names & truth.tracks.keys()
+            repaired = (x for x in bodies if not truth.held(x, *IMMOBILE))
+            truth.exemptions[Exemption.UNSEEN_REPAIR] += any(
+                truth.holds(x, Fact.UNTRIED) for x in repaired
+            )
             return only_if(all(truth.held(x, *NAMED_BODIES[code]) for x in bodies), *bodies)
         if code in ABOUT_THE_SENDER:
             return only_if(truth.held(sender, *ABOUT_THE_SENDER[code]), sender)

@@ -48,6 +48,8 @@ class Fact(enum.Enum):
     DEFECTIVE = enum.auto()
     DISPLACED = enum.auto()
     """It was moved by hand, and nobody has told it where it is."""
+    UNTRIED = enum.auto()
+    """A vehicle has not driven since it was defective, so nobody can know that it is repaired."""
     OFF_THE_FLOOR = enum.auto()
     PAUSED = enum.auto()
     SENT_HOME = enum.auto()
@@ -209,11 +211,13 @@ class Truth:
         self.tracks[name].note(work or None, vehicle.pose, self.now, PERIOD_S)
         if vehicle.running is not None and not vehicle.is_held:
             self.tracks[name].advance(self.now)
+        stood_s = self.now - self.tracks[name].moved_at
         is_broken = vehicle.fault is not None or vehicle.is_blocked or vehicle.is_deaf
         return {
             Fact.SILENT: not self.run.fleet.broker.is_linked(name),
             Fact.STOPPED: vehicle.is_estopped or vehicle.is_paused,
             Fact.DEFECTIVE: is_broken or not vehicle.is_automatic or vehicle.battery <= 0.0,
+            Fact.UNTRIED: self.held(name, Fact.DEFECTIVE, within_s=stood_s + PERIOD_S),
             Fact.AT_WORK: bool(work),
             Fact.LOADED: bool(vehicle.loads),
         }
