@@ -9,6 +9,7 @@ MUTANT_ARGS ?=
 FUZZ_ARGS ?=
 BIN := .venv/bin
 SOLVERS := build/bench/solvers
+OPERATORS := build/mutants/operators
 FLEET := build/bench/fleet
 GAZEBO := gz-sim9 gz-transport14-python gz-msgs11-python python=3.11
 BENCHMARKS := api campaign consensus allocation awards recovery inference learning simulation operators rollout trust talk scale sites startup traffic planner hand_over vda5050 shift
@@ -21,10 +22,10 @@ unexport AMENT_PREFIX_PATH CMAKE_PREFIX_PATH COLCON_PREFIX_PATH LD_LIBRARY_PATH
 unexport PYTHONHOME PYTHONPATH RMW_IMPLEMENTATION _ROS_WHEELS_BOOTSTRAP_COMPLETE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup ready demo sim test test-slow soak scenarios coverage mutants fuzz lint fmt type bench docs lock clean distclean
+.PHONY: help setup ready demo sim test test-slow soak scenarios coverage mutants mutants-drawn fuzz lint fmt type bench docs lock clean distclean
 
 help: ## List what can be made
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' Makefile
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
 
 setup: ready ## Make .venv with everything in it
 	@echo 'Ready. `source .venv/bin/activate` opens the environment; `make demo` shows a team at work.'
@@ -63,13 +64,19 @@ scenarios: ready ## Play and judge every scenario in PyBullet, one after the oth
 		$(BIN)/muster demo $$file --no-view $(DEMO_ARGS) || failed="$$failed $$file"; \
 	done; test -z "$$failed" || { echo "Failed:$$failed" >&2; exit 1; }
 
-coverage: ready ## Lines and branches of consensus, ledger, membership and keys that tests reach
+coverage: ready ## Lines and branches of the safety code that its own tests do not reach (TEST_ARGS)
 	@$(BIN)/python -W 'ignore:Unable to activate pytest branch coverage' -m slipcover \
 		-m pytest -W 'ignore:Module already imported:pytest.PytestAssertRewriteWarning' -m 'not slow and not soak' \
-		$(patsubst %,tests/core/%,ledger membership raft trust) $(TEST_ARGS)
+		$(patsubst %,tests/core/%,ledger membership raft trust floor progress vehicles test_queues.py) \
+		tests/execution tests/runtime/backup $(TEST_ARGS)
 
-mutants: ready ## Break consensus in many ways; the tests must notice each (MUTANT_ARGS)
+mutants: ready ## Plant known bugs in the safety code; the quick tests must notice each (MUTANT_ARGS)
 	@cd tools && ../$(BIN)/python -m mutants $(MUTANT_ARGS)
+
+mutants-drawn: ready ## The share of 100 random mutants that the quick tests catch (MUTANT_ARGS)
+	@$(BIN)/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps \
+		--upgrade --target $(OPERATORS) -r requirements/mutants.txt
+	@PYTHONPATH="$$PWD/tools:$$PWD/$(OPERATORS)" $(BIN)/python -m mutants.drawn $(MUTANT_ARGS)
 
 fuzz: ready ## Search for input that readers of messages and files do not withstand (FUZZ_ARGS)
 	@$(BIN)/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps \
@@ -124,7 +131,9 @@ lock: ready ## Bring the locked packages up to date
 		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \
 			--python-version 3.10 fleet.in -o fleet.txt && \
 		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \
-			--python-version 3.10 fuzz.in -o fuzz.txt
+			--python-version 3.10 fuzz.in -o fuzz.txt && \
+		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \
+			--no-deps --python-version 3.10 mutants.in -o mutants.txt
 
 clean: ## Remove what was built, but not .venv
 	rm -rf build ros2_ws/build ros2_ws/install ros2_ws/log

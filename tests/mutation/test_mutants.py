@@ -17,7 +17,8 @@ PAGE = ROOT / 'docs' / 'reference' / 'mutants.md'
 sys.path.insert(0, str(ROOT / 'tools'))
 
 from mutants.catalogue import MUTANTS, Mutant  # noqa: E402
-from mutants.trial import Fate, flaw_in, try_out  # noqa: E402
+from mutants.table import rows_in, write  # noqa: E402
+from mutants.trial import Fate, Verdict, flaw_in, try_out  # noqa: E402
 
 
 @pytest.mark.parametrize('mutant', MUTANTS, ids=lambda mutant: mutant.name)
@@ -30,9 +31,15 @@ def test_names_tell_mutants_apart() -> None:
 
 
 def test_the_page_tells_of_each() -> None:
-    rows = [line for line in PAGE.read_text(encoding='utf-8').splitlines() if line[:3] != '|--']
-    told = [line.split(' | ')[0].removeprefix('| ') for line in rows if line.startswith('| ')]
-    assert told[1:] == [mutant.name for mutant in MUTANTS]
+    assert list(rows_in(PAGE.read_text(encoding='utf-8'))) == [mutant.name for mutant in MUTANTS]
+
+
+def test_writing_one_row_keeps_the_rest_of_the_page(tmp_path: Path) -> None:
+    page, before = tmp_path / 'page', PAGE.read_text(encoding='utf-8')
+    page.write_text(before, encoding='utf-8')
+    write([Verdict(MUTANTS[0], Fate.KILLED, ('tests/new.py::test',), 0.0)], page)
+    lines = zip(before.splitlines(), page.read_text(encoding='utf-8').splitlines(), strict=True)
+    assert ['new.py::test' in new for old, new in lines if old != new] == [True]
 
 
 def test_a_fault_that_cannot_be_planted_is_no_success() -> None:

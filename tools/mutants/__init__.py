@@ -1,9 +1,9 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Breaks consensus on purpose, one fault at a time, and demands that the tests notice each.
+"""Plants bugs in a copy of the source, to find out whether the tests notice them.
 
-A test suite that passes says little unless it is known to fail. `catalogue` lists the faults, each
-a replacement of a few words of the source; `trial` plants one in a copy of the source and runs the
-tests against it; `table` publishes what came of each.
+Curated mutants must all be noticed: `catalogue` lists them, `trial` runs each, and `table` writes
+the results into the manual. Drawn mutants measure the tests: `operators` draws them, `survey`
+finds the tests that reach each, `screening` runs those, and `drawn` is the command.
 """

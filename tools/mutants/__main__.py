@@ -18,15 +18,17 @@ from .trial import Verdict, control, try_out
 def main() -> int:
     options = argparse.ArgumentParser(prog='mutants', description=__doc__)
     options.add_argument('--jobs', type=int, default=len(os.sched_getaffinity(0)))
-    options.add_argument('--only', default='', help='mutants whose name holds this text')
-    options.add_argument('--write', action='store_true', help="write the documentation's page")
+    options.add_argument(
+        '--only',
+        nargs='+',
+        default=[''],
+        help='mutants whose name or file holds one of these texts',
+    )
+    options.add_argument('--write', action='store_true', help='update their rows in the manual')
     given = options.parse_args()
-    chosen = [mutant for mutant in MUTANTS if given.only in mutant.name]
+    chosen = [one for one in MUTANTS if any(x in one.name or x in one.file for x in given.only)]
     if not chosen:
-        print(f'no mutant is called {given.only!r}', file=sys.stderr)
-        return 2
-    if given.write and given.only:
-        print('--write needs all mutants: leave --only out', file=sys.stderr)
+        print(f'no mutant matches {", ".join(given.only)}', file=sys.stderr)
         return 2
     flaw = control({mutant.suite for mutant in chosen})
     if flaw:

@@ -2,12 +2,15 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """The faults: mistakes that implementations of Raft have made, or that this one invites; and
-those of the work that it agrees on."""
+those of the other areas, which have a module each."""
 
 from __future__ import annotations
 
 from .awards import AWARDS
+from .execution import EXECUTION
+from .floor import FLOOR
 from .mutant import RAFT, Mutant
+from .supervision import SUPERVISION
 
 STORAGE = tuple(
     f'tests/runtime/test_{name}.py'
@@ -424,4 +427,7 @@ MUTANTS = (
         STORAGE,
     ),
     *AWARDS,
+    *FLOOR,
+    *EXECUTION,
+    *SUPERVISION,
 )

@@ -28,3 +28,17 @@ class Mutant:
     old: str
     new: str
     suite: tuple[str, ...] = CORE
+
+
+@dataclass(frozen=True)
+class Edit:
+    """A drawn mutant: `new` replaces the characters from `start` to `end` of a source file."""
+
+    file: str
+    line: int
+    start: int
+    end: int
+    new: str
+
+    def applied_to(self, text: str) -> str:
+        return text[: self.start] + self.new + text[self.end :]

@@ -1,37 +1,33 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The page that says which mutants there are, and what noticed each."""
+"""The table at the end of the manual's page: each curated mutant, and the test that noticed it."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from pathlib import Path
 
+from .catalogue import MUTANTS
 from .trial import ROOT, Verdict
 
 PAGE = ROOT / 'docs' / 'reference' / 'mutants.md'
-_HEAD = """\
-# Mutants
-
-Each row is a fault that `make mutants` plants in a copy of the source, and the first test that
-fails because of it. The command ends with status 1 if one is not noticed. `make mutants
-MUTANT_ARGS=--write` writes this page anew.
-
-| the broken code | in | noticed by |
-|---|---|---|
-"""
+HEADER = '| the broken code | in | noticed by |\n|---|---|---|\n'
 
 
-def draw(verdicts: Sequence[Verdict]) -> str:
-    """The page, in Markdown."""
-    rows = []
-    for verdict in verdicts:
-        noticed = verdict.killers[0] if verdict.killers else verdict.fate.value
-        short = noticed.removeprefix('tests/').replace('|', '\\|')
-        rows.append(f'| {verdict.mutant.name} | `{verdict.mutant.file}` | `{short}` |\n')
-    return _HEAD + ''.join(rows)
+def rows_in(page: str) -> dict[str, str]:
+    """By the names of their mutants."""
+    lines = page.partition(HEADER)[2].splitlines(keepends=True)
+    return {line.split(' | ')[0].removeprefix('| '): line for line in lines}
 
 
 def write(verdicts: Sequence[Verdict], page: Path = PAGE) -> None:
-    page.write_text(draw(verdicts), encoding='utf-8')
+    """Update the rows of some mutants, and keep the rest of the page."""
+    text = page.read_text(encoding='utf-8')
+    rows = rows_in(text)
+    for verdict in verdicts:
+        noticed = verdict.killers[0] if verdict.killers else verdict.fate.value
+        mutant, short = verdict.mutant, noticed.removeprefix('tests/').replace('|', '\\|')
+        rows[mutant.name] = f'| {mutant.name} | `{mutant.file}` | `{short}` |\n'
+    table = ''.join(rows.get(mutant.name, '') for mutant in MUTANTS)
+    page.write_text(text.partition(HEADER)[0] + HEADER + table, encoding='utf-8')

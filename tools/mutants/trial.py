@@ -1,7 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Planting a fault in a copy of the source, and running the tests against it."""
+"""Planting a fault in a copy of the source, and running the tests against it.
+
+Only quick tests that run on every commit count: see `selection`.
+"""
 
 from __future__ import annotations
 
@@ -65,13 +68,11 @@ def flaw_in(mutant: Mutant) -> str:
 def control(suites: set[tuple[str, ...]]) -> str:
     """Why the verdicts would mean nothing: the tests fail on the code as it is. Empty when they
     pass."""
-    for suite in sorted(suites):
-        with tempfile.TemporaryDirectory() as folder:
-            shutil.copytree(SOURCE, Path(folder) / 'muster')
-            fate, output = _run_tests(suite, Path(folder))
-        if fate is not Fate.SURVIVED:
-            return f'{" ".join(suite)}: the tests fail without any fault\n{output}'
-    return ''
+    paths = tuple(sorted({path for suite in suites for path in suite}))
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(SOURCE, Path(folder) / 'muster')
+        fate, output = _run_tests(paths, Path(folder), PATIENCE_S * len(suites))
+    return '' if fate is Fate.SURVIVED else f'the tests fail without any fault\n{output}'
 
 
 def try_out(mutant: Mutant) -> Verdict:
@@ -96,22 +97,24 @@ def try_out(mutant: Mutant) -> Verdict:
     return Verdict(mutant, fate, killers, time.monotonic() - began, remark)
 
 
-def _run_tests(suite: tuple[str, ...], folder: Path) -> tuple[Fate, str]:
+def _run_tests(
+    suite: tuple[str, ...], folder: Path, patience_s: float = PATIENCE_S
+) -> tuple[Fate, str]:
     command = [sys.executable, '-m', 'pytest', '-x', '-q', '--tb=no', '-p', 'no:cacheprovider']
     environment = dict(
         os.environ,
-        PYTHONPATH=str(folder),
+        PYTHONPATH=os.pathsep.join((str(folder), str(ROOT / 'tools'))),
         PYTHONDONTWRITEBYTECODE='1',
         HYPOTHESIS_STORAGE_DIRECTORY=str(folder / 'hypothesis'),
     )
     try:
         done = subprocess.run(
-            [*command, '-m', 'not slow and not soak', *suite],
+            [*command, '-p', 'mutants.selection', '-m', 'not slow and not soak', *suite],
             cwd=ROOT,
             env=environment,
             capture_output=True,
             text=True,
-            timeout=PATIENCE_S,
+            timeout=patience_s,
             check=False,
         )
     except subprocess.TimeoutExpired:

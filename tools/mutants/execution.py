@@ -1,0 +1,81 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Faults in what the executor lets a body do."""
+
+from __future__ import annotations
+
+from .mutant import Mutant
+
+EXECUTION = (
+    Mutant(
+        'keeps a zone after the lease has ended',
+        'execution/authority.py',
+        'if now < self._word.exclusive_until:',
+        'if True:',
+        ('tests/execution/test_authority.py',),
+    ),
+    Mutant(
+        'admits the same attempt twice',
+        'execution/fencing.py',
+        'repeat) <= self',
+        'repeat) < self',
+        ('tests/execution/test_authority.py',),
+    ),
+    Mutant(
+        'walks on floor that was recalled',
+        'execution/floor_guard.py',
+        'must_stand = self._has_lapsed or self._is_recalled',
+        'must_stand = self._has_lapsed',
+        ('tests/execution/test_floor_guard.py',),
+    ),
+    Mutant(
+        'takes a grant that has lapsed',
+        'execution/floor_guard.py',
+        'grant.strip is not None and not self._has_lapsed',
+        'grant.strip is not None',
+        ('tests/execution/test_floor_guard.py',),
+    ),
+    Mutant(
+        'returns floor before the body has stopped',
+        'execution/floor_guard.py',
+        ' and now - self._walked_at > STOPS_S',
+        '',
+        ('tests/execution/test_floor_guard.py',),
+    ),
+    Mutant(
+        'takes a grant on which it cannot stop',
+        'execution/held_floor.py',
+        'in (at, stops_at)',
+        'in (at,)',
+        ('tests/execution/test_held_floor.py',),
+    ),
+    Mutant(
+        'reports half of its pose margin',
+        'execution/safeguards/pose_check.py',
+        '200 * excess_m',
+        '100 * excess_m',
+        ('tests/execution/test_pose_check.py',),
+    ),
+    Mutant(
+        'ignores the age of a range reading',
+        'execution/safeguards/obstacle_stop.py',
+        ' + ranges.age_s',
+        '',
+        ('tests/execution/test_range_safeguards.py',),
+    ),
+    Mutant(
+        'obeys a repeated driving command',
+        'execution/safeguards/dead_man.py',
+        ' and ticket == expected',
+        '',
+        ('tests/execution/test_operator_control.py',),
+    ),
+    Mutant(
+        'enters a lift that a teammate may be in',
+        'execution/building_access.py',
+        'is_open and self._may_call(name, here)',
+        'is_open',
+        ('tests/execution/test_lifts.py',),
+    ),
+)

@@ -1,0 +1,79 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds a test that catches each drawn mutant, with little CPU time.
+
+Each mutant first meets the cheapest tests that reach it. The survivors are then planted together
+for all other tests that reach them, and a failure is traced to single mutants by bisection. A
+mutant counts as caught only if a test fails with it alone, and passes without it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from .mutant import Edit
+from .survey import Survey
+from .workspace import Workspace
+
+ALONE_S, FILE_S = 2.5, 0.3
+"""[s] of tests that each mutant meets alone, and what importing one test file adds to those."""
+START_S, COMPILE_S, SLOWDOWN = 12.0, 120.0, 5.0
+"""The CPU time of a run is limited to its start, compilation, and a multiple of its tests."""
+KERNELS = 'core/floor/kernels/'
+
+
+class Screening:
+    def __init__(self, workspace: Workspace, survey: Survey, edits: Sequence[Edit]) -> None:
+        self._workspace, self._survey = workspace, survey
+        self._untried = {edit: survey.reaching(edit) for edit in edits}
+        """For each mutant that has survived so far, the tests that it has yet to meet."""
+
+    def alone(self) -> Iterator[tuple[Edit, str]]:
+        """The mutants that a cheap test catches, each with that test."""
+        survey = self._survey
+        for edit, untried in list(self._untried.items()):
+            skipped = survey.compiling if edit.file.startswith(KERNELS) else set()
+            tests, spent_s = list[str](), 0.0
+            for own in survey.by_file(untried - skipped):
+                spent_s += FILE_S + survey.cost_s(own)
+                if spent_s <= ALONE_S:
+                    tests += own
+            untried.difference_update(tests)
+            if tests and (failed := self._first_failure([edit], tests)):
+                del self._untried[edit]
+                yield edit, failed
+
+    def together(self) -> Iterator[tuple[Edit, str]]:
+        """The same for the remaining tests."""
+        untried = self._untried
+        for tests in self._survey.by_file(set().union(*untried.values())):
+            while tests := [x for x in tests if any(x in own for own in untried.values())]:
+                if not (failed := self._first_failure(list(untried), tests)):
+                    break
+                suspects = [edit for edit in untried if failed in untried[edit]]
+                culprit = self._culprit(suspects, failed)
+                if culprit is not None:
+                    del untried[culprit]
+                    yield culprit, failed
+                tests = tests[tests.index(failed) + (culprit is None) :]
+
+    def passes(self, tests: list[str]) -> bool:
+        """Whether some tests pass without any mutant."""
+        return not self._first_failure([], tests)
+
+    def _culprit(self, suspects: list[Edit], test: str) -> Edit | None:
+        suspects = sorted(suspects, key=lambda edit: edit.file.startswith(KERNELS))
+        while len(suspects) > 1:
+            half = len(suspects) // 2
+            is_first = self._first_failure(suspects[:half], [test])
+            suspects = suspects[:half] if is_first else suspects[half:]
+        return suspects[0] if self._first_failure(suspects, [test]) else None
+
+    def _first_failure(self, edits: list[Edit], tests: list[str]) -> str:
+        survey = self._survey
+        cpu_s = START_S + SLOWDOWN * (
+            survey.cost_s(tests) + FILE_S * len(survey.by_file({*tests}))
+        )
+        cpu_s += 0.0 if survey.compiling.isdisjoint(tests) else COMPILE_S
+        return self._workspace.first_failure(edits, tests, cpu_s)
