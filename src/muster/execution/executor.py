@@ -345,7 +345,7 @@ class SkillExecutor:
     def _has_met_obstacle(self, step: SkillStep, view: BodyView, now: float) -> bool:
         """Whether something resists the walk of a body that stands, or is reported or sensed next
         to it. Otherwise its skill stands for a reason of its own."""
-        if step.obstacle is not None or now - self._walk_wanted_at < STILL_S:
+        if step.obstacle is not None or now - self._walk_wanted_at <= STILL_S / 2:
             return True
         near = (*view.neighbours, *self.obstacles)
         return self._piloting is not None or any(separation(view.pose, x) < NEAR_M for x in near)

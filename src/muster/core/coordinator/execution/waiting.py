@@ -140,7 +140,7 @@ class Waiting:
                 return Wait(WaitKind.PARTNER)  # It follows, and the one that leads knows why.
             if self._config.floor and self._config.floor.is_lift_zone(self.request.zone):
                 return Wait(WaitKind.LIFT, self.request.zone)
-            if now - self._obstructed_at < stalled_s or self.request.obstacles is not None:
+            if self._state.report.obstacles or self.request.obstacles is not None:
                 return Wait(WaitKind.OBSTACLE)
         return Wait(WaitKind.SKILL, running.spec.kind)
 
