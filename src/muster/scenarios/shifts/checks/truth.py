@@ -49,7 +49,7 @@ class Fact(enum.Enum):
     DISPLACED = enum.auto()
     """It was moved by hand, and nobody has told it where it is."""
     UNTRIED = enum.auto()
-    """A vehicle has not driven since it was defective, so nobody can know that it is repaired."""
+    """A vehicle has not driven since it was defective or stalled, so its state is not known."""
     OFF_THE_FLOOR = enum.auto()
     PAUSED = enum.auto()
     SENT_HOME = enum.auto()
@@ -77,7 +77,7 @@ class Fact(enum.Enum):
 
 DOWN = (Fact.SILENT, Fact.FALLEN, Fact.DEFECTIVE)
 IMMOBILE = (*DOWN, Fact.CUT_OFF, Fact.STOPPED, Fact.DISPLACED, Fact.PAUSED)
-ROUTINE = (Fact.AT_WORK, Fact.STALLED, Fact.STANDING, Fact.LOADED)
+ROUTINE = (Fact.AT_WORK, Fact.STALLED, Fact.STANDING, Fact.LOADED, Fact.UNTRIED)
 
 
 class Truth:
@@ -217,7 +217,9 @@ class Truth:
             Fact.SILENT: not self.run.fleet.broker.is_linked(name),
             Fact.STOPPED: vehicle.is_estopped or vehicle.is_paused,
             Fact.DEFECTIVE: is_broken or not vehicle.is_automatic or vehicle.battery <= 0.0,
-            Fact.UNTRIED: self.held(name, Fact.DEFECTIVE, within_s=stood_s + PERIOD_S),
+            Fact.UNTRIED: self.held(
+                name, Fact.DEFECTIVE, Fact.STALLED, within_s=stood_s + PERIOD_S
+            ),
             Fact.AT_WORK: bool(work),
             Fact.LOADED: bool(vehicle.loads),
         }
