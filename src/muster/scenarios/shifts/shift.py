@@ -85,6 +85,7 @@ class Situation(str, enum.Enum):
     HELP_NEEDED = 'a robot waits for help'
     CONFIRMATION_NEEDED = 'a robot waits for a confirmation'
     TASK_BEHIND_AREA = 'a task waits for a keep-out area'
+    SITE_CHANGES = 'the site changes while a robot is down'
     SENT_HOME = 'a robot is sent home'
     VEHICLE_DOWN = 'a vehicle goes down at work'
     VEHICLE_HELD_UP = 'a vehicle is held up'

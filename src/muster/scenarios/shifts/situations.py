@@ -14,6 +14,7 @@ from collections.abc import Iterator
 
 from muster.core.types import RobotId, TaskId, separation
 from muster.core.waits import WaitKind
+from muster.execution.pilot import STANDING
 from muster.scenarios.shifts.checks.causes import CRATES
 from muster.scenarios.shifts.checks.routes import AROUND_M
 from muster.scenarios.shifts.checks.truth import DOWN, Fact, Truth
@@ -81,6 +82,7 @@ class SituationWatch:
         self._truth, self._waits = truth, waits
         self._workers: dict[TaskId, tuple[RobotId, bool]] = {}
         """The last robot of each open task, and whether it had got past a mission's first step."""
+        self._areas = truth.crew.areas
         self._carriers: dict[TaskId, RobotId] = {}
 
     def look(self) -> None:
@@ -109,7 +111,7 @@ class SituationWatch:
             yield Situation.WORK_AFTER_REJOINING
         if moments and truth.crates_near(body.pose, AROUND_M, within_s=0.0):
             yield Situation.NEAR_CRATES
-        is_working = truth.tracks[name].advanced_at == truth.now
+        is_working = truth.tracks[name].advanced_at == truth.now and body.last.command == STANDING
         if is_working and body.path and truth.holds(name, Fact.STANDING):
             yield Situation.SKILL_STANDS
         if truth.holds(name, Fact.SENT_HOME):
@@ -157,7 +159,10 @@ class SituationWatch:
         awaited = {one for task in truth.tasks for one in self._waits.blockers.get(task, ())}
         if any(truth.holds(one, Fact.KEEP_OUT) for one in awaited):
             yield Situation.TASK_BEHIND_AREA
-        if self._workers and all(truth.holds(name, Fact.SILENT) for name in truth.bodies):
+        areas, self._areas = self._areas, truth.crew.areas
+        if areas != self._areas and any(truth.holds(name, *DOWN) for name in truth.bodies):
+            yield Situation.SITE_CHANGES
+        if all(truth.holds(name, Fact.SILENT) for name in truth.bodies):
             yield Situation.TEAM_SILENT
         for name in (one for one in truth.vehicles if truth.holds(one, Fact.AT_WORK)):
             if truth.holds(name, *DOWN):
