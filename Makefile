@@ -60,7 +60,8 @@ soak: ready ## What CI has no time for: all seeds, benchmarks, Jazzy, Gazebo, al
 	done; test -z "$$failed" || { echo "Failed:$$failed" >&2; exit 1; }
 
 scenarios: ready ## Play and judge every scenario in PyBullet, one after the other (DEMO_ARGS)
-	@failed=; for file in config/scenarios/*.yaml; do \
+	@tools/fetch_test_tools --broker || true
+	@PATH="$$PATH:$$PWD/build/test-tools/bin"; failed=; for file in config/scenarios/*.yaml; do \
 		$(BIN)/muster demo $$file --no-view $(DEMO_ARGS) || failed="$$failed $$file"; \
 	done; test -z "$$failed" || { echo "Failed:$$failed" >&2; exit 1; }
 

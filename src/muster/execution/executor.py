@@ -381,10 +381,8 @@ class SkillExecutor:
         here, permit = view.pose, self._authority.floor
         lag_s = self._work_clock.lag_s(now, site_now)
         work_now = now - lag_s
-        if lag_s and permit is not None:
-            permit = GrantFloor(
-                permit.grant, permit.until - lag_s
-            )  # It lapses at the same moment.
+        if lag_s and permit is not None:  # The permit must lapse at the same moment.
+            permit = GrantFloor(permit.grant, permit.until - lag_s)
         if level := self._access.arrival():
             here = Pose2D(here.x, here.y, here.yaw, level)
         if self._access or self._access.status.alert:
