@@ -132,3 +132,11 @@ def test_a_large_body_does_not_enter_a_gap_that_is_too_narrow():
         at += 0.1 * velocity(off_walls(walk(), pose(at), floor, FloorConfig(0.6)).command)
         assert floor.room_at(pose(at)) > 0.6
     assert at.real > 1
+
+
+def test_a_restriction_holds_on_a_site_without_areas():
+    keeper = RuleKeeper(
+        street(restrictions={'heavy': {'lanes': [('c', 'd')], 'requires': ['strong']}}), BODY
+    )
+    keeper.heed(RouteConditions(rules=InForce(frozenset({'heavy'}), 0.3)), pose(0), 0.0)
+    assert keeper.bars([0j, 10]) and not keeper.bars([0j, 7])

@@ -149,3 +149,20 @@ def test_a_body_that_gets_no_nearer_to_its_spot_tries_another(at, is_same):
 def test_a_load_is_set_down_in_a_lift_only_at_the_last_stop_of_its_task(at, grip):
     one = Carrier(TOWER, stops=(Stop('far_low'), Stop('lobby_low'), Stop('cabin_low')))
     assert one.grip(at, SkillStep(grip=False), one.task, is_in_lift=True, level='low') is grip
+
+
+@pytest.mark.parametrize(('is_holding', 'left_at'), [(True, None), (False, 1)])
+def test_a_failed_attempt_keeps_its_load_or_records_where_it_was_lost(is_holding, left_at):
+    one = Carrier()
+    assert (
+        one.grip(1, SkillStep(outcome=Outcome.TASK_FAILED), one.task, is_holding=is_holding)
+        is None
+    )
+    assert one.left_at == left_at
+
+
+def test_a_last_stop_in_a_lift_may_be_a_pose():
+    one = Carrier(TOWER, stops=(Stop('far_low'), Stop(pose=pose(10 + 3j))))
+    assert (
+        one.grip(10 + 3j, SkillStep(grip=False), one.task, is_in_lift=True, level='low') is False
+    )

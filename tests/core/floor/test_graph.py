@@ -228,3 +228,15 @@ def test_work_is_counted_by_round():
     work.add(5_001)
     with pytest.raises(SliceSpentError):
         work.stop_if_spent()
+
+
+def test_there_is_no_walk_without_a_start():
+    graph = graph_of(STREET)
+    assert len(graph.walk(graph.arc_lengths(), graph.to_waiting_m, [])) == 0
+
+
+def test_spots_lie_beside_a_slanting_lane_along_its_whole_length():
+    turn = 0.6 + 0.8j
+    spots = [at / turn for at in graph_of(site({'a': 0, 'b': 5 * turn})).spots]
+    for n, y in itertools.product(range(5), (1.15j, -1.15j, 2.3j, -2.3j)):
+        assert min(abs(at - (1.25 * n + y)) for at in spots) < 0.01

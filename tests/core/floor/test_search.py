@@ -107,7 +107,14 @@ def test_routes_round_a_standing_robot_are_as_short_as_those_of_networkx():
 
 @pytest.mark.parametrize(
     ('crossings', 'arrives'),
-    [((22.4,), 26), ((22.2,), 22.2 + 4.3 + 10), ((14,), 28.3), ((25, 14), 28.3), ((24, 14), 38.3)],
+    [
+        ((22.4,), 26),
+        ((22.2,), 22.2 + 4.3 + 10),
+        ((14,), 28.3),
+        ((25, 14), 28.3),
+        ((24, 14), 38.3),
+        ((14, 24), 38.3),
+    ],
 )
 def test_a_robot_takes_the_first_gap_that_is_long_enough(crossings, arrives):
     """Others block the three metres from x = 3 to 6, for 4 s each."""
@@ -207,3 +214,9 @@ def test_a_pair_walks_only_forwards_and_needs_a_gap_for_its_whole_length():
     plan(searches.table, 'other', 20, 4.2 - 2j, 4.2 + 2j)
     assert arrival(searches.run(2, 8)) == 22
     assert arrival(searches.run(2, 8, train=train)) == approx(24.3 + 10)
+
+
+def test_a_pair_that_makes_room_leaves_the_route_with_its_whole_length():
+    way = [Step('other', 2.5 - 3j, 2.5 + 3j)]
+    steps = Searches(TUBE).run(2, 3, train=Train((0, 2), 2), clears=way, ends_at_goal=False)
+    assert steps[-1].b.real - 2 > 2.5 + 1
