@@ -3,7 +3,7 @@
 
 """Finds a test that catches each drawn mutant, with little CPU time.
 
-Each mutant first meets the cheapest tests that reach it. The survivors are then planted together
+Each mutant first meets the nearest tests that reach it. The survivors are then planted together
 for all other tests that reach them, and a failure is traced to single mutants by bisection. A
 mutant counts as caught only if a test fails with it alone, and passes without it.
 """
@@ -11,13 +11,16 @@ mutant counts as caught only if a test fails with it alone, and passes without i
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 
 from .mutant import Edit
 from .survey import Survey
 from .workspace import Workspace
 
-ALONE_S, FILE_S = 2.5, 0.3
-"""[s] of tests that each mutant meets alone, and what importing one test file adds to those."""
+ROUNDS, ALONE_S = 3, 8.0
+"""The number of test files that each mutant meets alone, and the seconds that each may take."""
+FILE_S = 0.3
+"""[s] for importing one test file."""
 START_S, COMPILE_S, SLOWDOWN = 12.0, 120.0, 5.0
 """The CPU time of a run is limited to its start, compilation, and a multiple of its tests."""
 KERNELS = 'core/floor/kernels/'
@@ -29,16 +32,14 @@ class Screening:
         self._untried = {edit: survey.reaching(edit) for edit in edits}
         """For each mutant that has survived so far, the tests that it has yet to meet."""
 
-    def alone(self) -> Iterator[tuple[Edit, str]]:
-        """The mutants that a cheap test catches, each with that test."""
+    def alone(self, rounds: int = ROUNDS) -> Iterator[tuple[Edit, str]]:
+        """The mutants that their nearest test files catch, each with the test that fails."""
         survey = self._survey
-        for edit, untried in list(self._untried.items()):
+        for edit in list(self._untried) * rounds:
+            untried = self._untried.get(edit, set())
             skipped = survey.compiling if edit.file.startswith(KERNELS) else set()
-            tests, spent_s = list[str](), 0.0
-            for own in survey.by_file(untried - skipped):
-                spent_s += FILE_S + survey.cost_s(own)
-                if spent_s <= ALONE_S:
-                    tests += own
+            files = (x for x in survey.by_file(untried - skipped) if survey.cost_s(x) <= ALONE_S)
+            tests = max(files, key=partial(survey.nearness, edit.file), default=[])
             untried.difference_update(tests)
             if tests and (failed := self._first_failure([edit], tests)):
                 del self._untried[edit]

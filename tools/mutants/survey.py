@@ -58,5 +58,10 @@ class Survey:
             files[test.partition('::')[0]].append(test)
         return sorted(files.values(), key=self.cost_s)
 
+    def nearness(self, file: str, tests: list[str]) -> float:
+        """How many statements of a source file some tests reach, discounted for their cost."""
+        reached = sum(not self._tests[x.key].isdisjoint(tests) for x in self._statements[file])
+        return reached / (1.0 + self.cost_s(tests) / 5)
+
     def cost_s(self, tests: list[str]) -> float:
         return sum(map(self.seconds.__getitem__, tests))
