@@ -237,7 +237,8 @@ class Truth:
     def _of_orders(self) -> Iterator[tuple[Fact, str]]:
         ledger, duty = self.ledger, self.ledger.duty
         for task in self.tasks.values():
-            if task.progress and task.spec.steps[task.progress.step].kind == CONFIRM:
+            steps = task.spec.steps[task.progress.step :] if task.progress else ()
+            if steps and steps[0].kind == CONFIRM:
                 yield Fact.UNCONFIRMED, task.id
         recorded = (
             (Fact.TEAM_PAUSED, 'pause', [''] * bool(duty.pause)),
