@@ -303,13 +303,14 @@ class Performer:
         self._note_lease(now)
         self.state.evacuation.tick(self.state.has_lease, now.steady)
         self.alone.tick(now, is_willing=not leader and self._would_work_alone(now))
-        self._note_hold_up(now.work)
-        self._unloading.tick(self.state.report.is_fit, now.work)
+        work_now = now.work
+        self._note_hold_up(work_now)
+        self._unloading.tick(self.state.report.is_fit, work_now)
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
-            self._see_to_help(self.state.running, now.work)
-        if self._mission is not None and (end := self._mission.tick(now.work)) is not None:
-            self._end_mission(self._mission, end, now.work)
+            self._see_to_help(self.state.running, work_now)
+        if self._mission is not None and (end := self._mission.tick(work_now)) is not None:
+            self._end_mission(self._mission, end, work_now)
         self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease)
         self.waiting.tick(self._way.standstill, now)
         self.bidding.tick(now)
@@ -389,7 +390,8 @@ class Performer:
             self.state.schedule = tuple([task for task in mine if (task.id, task.attempt) != key])
         self.state.charging.consider(self.state.report, running, self.state.schedule, now)
         chosen, prospect = self._choose(running, now)
-        if self.departure.yields(chosen, now.work) or self.state.evacuation.is_on:
+        work_now = now.work
+        if self.departure.yields(chosen, work_now) or self.state.evacuation.is_on:
             chosen, prospect = None, NO_WORK
         if running is not None and not running.stopping_because:
             if running.errand is Errand.MAKE_ROOM and chosen is not None and chosen.awaits_others:
@@ -402,14 +404,14 @@ class Performer:
                 running.activity = f'stopping: {reason}'
                 self._outbox.stop(StopTask(running.task_id, running.attempt, reason))
         if self.state.evacuation.is_on:
-            self._evacuate(now.work)
+            self._evacuate(work_now)
             return
         if self.state.evacuation.evacuee is not None:
             self.state.evacuation.reset()
         if self.state.is_holding() or self.state.is_paused() or self.state.evacuation.must_stand:
             return
         if self._unloading.is_busy:
-            self._carry_clear(now.work)
+            self._carry_clear(work_now)
             return
         self._see_to_charging(prospect, now)
         if self.state.running is not None:
@@ -417,7 +419,7 @@ class Performer:
         can_begin = chosen is not None and not chosen.awaits_others
         if self._way.should_step_out(chosen, can_begin):
             if self.state.report.is_fit and self.state.has_lease:
-                self._set_out(self._way.step_out(self.state.report.pose, now.work))
+                self._set_out(self._way.step_out(self.state.report.pose, work_now))
             return
         if self.state.report.is_fit and chosen is not None:
             if not self._tools.has_any_for(chosen) and self._backlog.stands_by(chosen, now):
@@ -428,16 +430,16 @@ class Performer:
         if self.state.running is None and self.state.report.is_fit and not self._leader:
             self._start_alone(now)
         if self.state.running is None and self.state.report.is_fit:
-            self._set_out(self.state.way_home.set_out(self.state.report.pose, now.work))
+            self._set_out(self.state.way_home.set_out(self.state.report.pose, work_now))
         if self.state.running is None and self.state.schedule and self._may_go_ahead():
             later = (
                 task
                 for task in self.state.schedule
                 if not self.state.charging.reason_to_wait(task)
             )
-            self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, now.work))
+            self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, work_now))
         if self.state.running is None and self._may_go_ahead():
-            self._set_out(self.room.set_out(now.work))
+            self._set_out(self.room.set_out(work_now))
 
     def _carry_clear(self, now: float) -> None:
         """Take a load out of a zone or a lift, and then to where it is not in the way."""

@@ -54,7 +54,7 @@ class ResultCopies:
     def applied(self, result: Applied) -> None:
         """Note the files of the tasks that an entry or a snapshot has changed."""
         tasks = self._ledger.tasks
-        named = (tasks.get(change.task_id) for change in result.changes)
+        named = [tasks.get(change.task_id) for change in result.changes]
         for task in tasks.values() if result.command is None else named:
             if task is not None and task.result is not None and task.result.files:
                 self._files |= dict.fromkeys(task.result.files, task.id)
