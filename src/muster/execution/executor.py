@@ -351,15 +351,18 @@ class SkillExecutor:
         return self._piloting is not None or any(separation(view.pose, x) < NEAR_M for x in near)
 
     def _is_working_on_the_spot(self, now: float) -> bool:
-        """Whether the skill commands no walk, and reports more progress than ever before."""
+        """Whether the skill commands no walk, and reports more progress than ever before. The
+        first step after a pause of its own counts too, since no walk has been resisted yet."""
         if self.execution is None:
             self._most_progress = 0.0
             return False
         wish, before = self.execution.last, self._most_progress
         self._most_progress = max(before, wish.progress)
+        has_paused = now - self._walk_wanted_at > STILL_S / 2
         if wish.command.vx or wish.command.vy:
             self._walk_wanted_at = now
-        return wish.progress > before and now - self._walk_wanted_at > STILL_S / 2
+            return has_paused and self.wait is None and now - self._headway[1] > STILL_S
+        return has_paused and wish.progress > before
 
     def _keep_place(self, step: SkillStep, view: BodyView, now: float) -> SkillStep:
         """Add a correction to a step that lets the body stand."""
