@@ -32,6 +32,7 @@ def test_floor_is_recalled_once_both_robots_have_stood_for_long(stood_s, is_reca
             monitor.heard(name, report)
         controller.decide({}, lanes, now)
         monitor.tick(world.roadmap(), lanes, {}, now)
+        controller.note_stalls(monitor.stuck, monitor.deadlocked)
     grants = [controller.grant(name, 1, now, True) for name in robots]
     assert [one.waits_for for one in grants] == ['b', 'a']
     assert [one.is_recalled for one in grants] == [is_recalled] * 2

@@ -28,6 +28,7 @@ class Watch(Desk):
         for name, report in self.reports.items():
             self.monitor.heard(name, report)
         self.monitor.tick(self.roadmap, self.conditions, self.halts, self.now)
+        self.controller.note_stalls(self.monitor.stuck, self.monitor.deadlocked)
         self.lines = self._alerts.lines(
             self.monitor.findings, self.controller.walkers, self.roadmap, self.now
         )

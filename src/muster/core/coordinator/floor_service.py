@@ -18,6 +18,7 @@ from dataclasses import dataclass
 
 from msgspec.structs import replace
 
+from muster.core import kernel
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, GrantFloor, Warn
 from muster.core.coordinator.base.events import EnvelopeReceived
@@ -436,6 +437,7 @@ class FloorService:
                 controller.forget(robot)
                 self._clients.pop(robot, None)
             conditions = RouteConditions(ledger.closed_lanes, ledger.blockers)
+            controller.is_loading = kernel.is_loading()
             holds = controller.decide(ledger.floor, conditions, now - self._lag_s)
             self._unanswered.update(self._clients)
             if ledger.is_of_units and now >= self._queues_at:
@@ -449,8 +451,11 @@ class FloorService:
             if controller.dispatcher.is_behind:
                 self._round_at = now + ROUND_S
             assert self._progress is not None
+            monitor = self._progress.monitor
+            monitor.is_loading = controller.is_loading
             for alert in self._progress.tick(config, ledger, Instant(now, team_now, self._lag_s)):
                 self._warn(alert)
+            controller.note_stalls(monitor.stuck, monitor.deadlocked)
             if holds:
                 self._proposed = holds
                 top.propose(PROPOSAL, SetFloor(holds), concerns_followers=False)

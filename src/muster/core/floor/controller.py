@@ -98,6 +98,8 @@ class TrafficController:
         work: Work | None = None,
     ) -> None:
         self.walkers: dict[RobotId, Walker] = {}
+        self.is_loading = False
+        """The kernels are still being loaded, so no routes are planned."""
         self._graph, self._vehicles = graph, vehicles
         self._work = work = work or Work()
         self._table = Timetable(graph, work)
@@ -276,6 +278,11 @@ class TrafficController:
             elif now >= pair.leader.plans_at:
                 pair.leader.plans_at = now + 3 * OWN_GRANT_S
                 self.dispatcher.clear_way(pair.leader, pair.train.track)
+
+    def note_stalls(self, stuck: Collection[RobotId], deadlocked: Collection[RobotId]) -> None:
+        """Take the robots that will not move on soon, and those that wait in a circle."""
+        for name, walker in self.walkers.items():
+            walker.is_stuck, walker.is_deadlocked = name in stuck, name in deadlocked
 
     def forget(self, robot: RobotId) -> None:
         """Free the floor of a robot that the ledger no longer has on it."""

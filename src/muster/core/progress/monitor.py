@@ -19,7 +19,6 @@ from typing import TypeAlias
 
 from msgspec.structs import replace
 
-from muster.core import kernel
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.graph import FloorGraph
@@ -90,6 +89,12 @@ class ProgressMonitor:
         self.findings: list[Finding] = []
         self.idle: Collection[RobotId] = ()
         """The vehicles that have no task."""
+        self.is_loading = False
+        """The traffic controller plans no routes yet."""
+        self.stuck: set[RobotId] = set()
+        """The robots that are not expected to move on soon."""
+        self.deadlocked: set[RobotId] = set()
+        """The robots that have stood for a while in a circle in which each waits for the next."""
         self._graph, self.walkers = graph, walkers
         self.barriers = Barriers(graph, walkers)
         self._began_at = self._due = now
@@ -111,6 +116,7 @@ class ProgressMonitor:
         """Go on beside the controller of a new site, which knows of no silence yet."""
         self._unheard = {x.name: (self._heard_at(x), now) for x in self.walkers.values()}
         self._graph, self.walkers, self._began_at = graph, walkers, now
+        self.stuck, self.deadlocked = set(), set()
         self.barriers = Barriers(graph, walkers)
         self._reach = lru_cache(4)(partial(Reach, graph))
 
@@ -149,11 +155,13 @@ class ProgressMonitor:
         unbarred = {x.name: self._stall(x.name) for x in walking if x.name not in self._barred}
         self.barriers.tick(roadmap, lanes.blockers, unbarred, now)
         self._barred |= self.barriers.barred
+        self.stuck, self.deadlocked = {*self._immobile, *self._barred}, set()
         for name, one in walkers.items():
-            is_held = name in self._immobile or name in self._barred
-            one.is_stuck = is_held or self._stall(name).seconds >= JAM_S
+            if self._stall(name).seconds >= JAM_S:
+                self.stuck.add(name)
             standing = itertools.takewhile(lambda x: self.has_stood(x.name), self._chain(one))
-            one.is_deadlocked = self.has_stood(name) and any(x.waits_for == name for x in standing)
+            if self.has_stood(name) and any(x.waits_for == name for x in standing):
+                self.deadlocked.add(name)
         behind = (x.wait.blocked_by for x in self._immobile.values() if x.wait and _is_behind(x))
         for name in (*self._barred.values(), *behind):
             if name in self._immobile and self._immobile[name].seconds >= BLOCKS_S:
@@ -351,7 +359,7 @@ class ProgressMonitor:
 
     def _jammed(self, now: float) -> Iterator[Finding]:
         before, self._jams = self._jams, {}
-        if kernel.is_loading():  # Nobody has been given a route yet.
+        if self.is_loading:  # Nobody has been given a route yet.
             return
         for name, report in self._reports.items():
             stall, walker = report.stall, self.walkers[name]
