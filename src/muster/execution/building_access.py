@@ -181,8 +181,12 @@ class BuildingAccess:
         own_lift = self.needs.lift or self._lift_around(here, THRESHOLD_M)
         self._abandoned.update(self.status, permit, own_lift, now)
         self._alerted = {one for one in self._alerted if self._doubt(*one)}
-        doubts = '; '.join(f'{one[0]}: {self._doubt(*one)}' for one in sorted(self._alerted))
-        self.status.alert = doubts and f'{doubts}. {REMEDY}'
+        doubts = {
+            ('lift' if is_lift else 'door', name): f'{name}: {self._doubt(name, is_lift)}'
+            for name, is_lift in sorted(self._alerted)
+        }
+        self.status.doubts = {key: f'{text}. {REMEDY}' for key, text in doubts.items()}
+        self.status.alert = f'{"; ".join(doubts.values())}. {REMEDY}' if doubts else ''
 
     def shut(self, level: str) -> frozenset[str]:
         """The doors and lifts that a body on a level cannot walk into at present."""

@@ -110,6 +110,8 @@ class BuildingStatus:
     """What supervisors keep for this team. Controllers whose requests expire report none."""
     alert: str = field(default='', compare=False, init=False)
     """About the doors and lifts that have held the body up, for as long as they are in doubt."""
+    doubts: dict[tuple[str, str], str] = field(default_factory=dict, compare=False, init=False)
+    """The same for each of them, by its kind and name. Replaced as a whole."""
     _doors: dict[str, _Reports] = field(default_factory=dict, compare=False, init=False)
     _lifts: dict[str, _Reports] = field(default_factory=dict, compare=False, init=False)
     _out_at: dict[str, float] = field(default_factory=dict, compare=False, init=False)
