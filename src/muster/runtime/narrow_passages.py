@@ -1,10 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Finds the parts of a site's lanes that a large body does not fit through.
+"""Finds the parts of a site's lanes that are narrow for a body.
 
-They become a restriction for robots of that size, so bids, routes, planned moves, the executor and
-`muster check` all avoid them by the same rule.
+Those that it does not fit through become a restriction for robots of that size, so bids, routes,
+planned moves, the executor and `muster check` all avoid them by the same rule.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ import numpy as np
 
 from muster.core.site.local_rules import Rule
 from muster.core.site.regions import Floats, Points, Region
-from muster.core.site.sizes import WALL_GAP_M, too_wide
+from muster.core.site.sizes import LEAST_GAP_M, too_wide
 
 Clearance = Callable[[str, Points], Floats]
 """[m] from points of a level to the nearest solid thing."""
@@ -34,15 +34,16 @@ _found: dict[int, dict[int, Rule | None]] = {}
 
 
 class Passage(NamedTuple):
-    """Floor on which a body does not fit."""
+    """Floor on which a body has little room."""
 
     level: str
     middle: complex
     outline: list[complex]
+    width_m: float
 
     @property
     def where(self) -> str:
-        at = f'({self.middle.real:.1f}, {self.middle.imag:.1f})'
+        at = f'({self.middle.real:.1f}, {self.middle.imag:.1f})'.replace('-0.0', '0.0')
         return f'{at} on {self.level}' if self.level else at
 
 
@@ -74,21 +75,28 @@ def _rule(passages: list[Passage], radius_cm: int) -> Rule | None:
     )
 
 
-def _passages(world: Any, clearance: Clearance, radius_m: float) -> Iterator[Passage]:
+def openings(world: Any, clearance: Clearance, width_m: float) -> Iterator[Passage]:
+    """The doors and stretches of lanes in a `World` that are narrower than some width."""
     poses = {name: world.pose_of(name) for name in world.places}
     for ends in sorted(world.lanes):
         first, last = map(poses.__getitem__, ends)
         a, b = complex(first.x, first.y), complex(last.x, last.y)
         if first.level == last.level and 0 < abs(b - a) < math.inf:
-            yield from _on_lane(clearance, first.level, a, b, radius_m + WALL_GAP_M)
+            yield from _on_lane(clearance, first.level, a, b, width_m / 2)
     for door in world.doors:
-        if door.lane and door.posts and math.dist(*door.posts) < 2 * (radius_m + WALL_GAP_M):
+        if door.lane and door.posts and math.dist(*door.posts) < width_m - ACROSS_M:
             a, b = (complex(*post) for post in door.posts)
-            yield Passage(poses[door.lane[0]].level, (a + b) / 2, [a, b, b + STEP_M * 1j])
-    for at in (poses[name] for name, place in world.places.items() if place.kind != 'waypoint'):
+            outline = [a, b, b + STEP_M * 1j]
+            yield Passage(poses[door.lane[0]].level, (a + b) / 2, outline, abs(b - a))
+
+
+def _passages(world: Any, clearance: Clearance, radius_m: float) -> Iterator[Passage]:
+    yield from openings(world, clearance, 2 * (radius_m + LEAST_GAP_M))
+    for at in (world.pose_of(x) for x, place in world.places.items() if place.kind != 'waypoint'):
         middle = complex(at.x, at.y)
-        if clearance(at.level, np.array([middle]))[0] < radius_m:
-            yield Passage(at.level, middle, [middle + STEP_M * 1j**n for n in range(4)])
+        if (room_m := clearance(at.level, np.array([middle]))[0]) < radius_m:
+            outline = [middle + STEP_M * 1j**n for n in range(4)]
+            yield Passage(at.level, middle, outline, 2 * room_m)
 
 
 def _on_lane(
@@ -97,7 +105,7 @@ def _on_lane(
     """The stretches of a lane beside which no point has some clearance [m] either."""
     count = min(MOST_STEPS, math.ceil(abs(b - a) / STEP_M)) + 1
     points = np.linspace(a, b, count, dtype=np.complex128)
-    needed_m -= ACROSS_M  # The probes may miss the middle of an opening.
+    needed_m -= ACROSS_M / 2 + 1e-6  # The probes may miss the middle of an opening.
     tight = np.flatnonzero(clearance(level, points) < needed_m)
     if not len(tight):
         return
@@ -118,4 +126,5 @@ def _on_lane(
         )
         first, last = points[tight[own[0]]], points[tight[own[-1]]] + ACROSS_M * along
         outline = [first + left, last + left, last + right, first + right]
-        yield Passage(level, complex(first + last) / 2, list(map(complex, outline)))
+        width_m = 2 * float(most_m[own].min())
+        yield Passage(level, complex(first + last) / 2, list(map(complex, outline)), width_m)

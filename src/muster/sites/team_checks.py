@@ -13,15 +13,19 @@ import networkx as nx
 from msgspec.structs import replace
 
 from muster.core.allocation.mission_profile import missing_skill, skill_of
+from muster.core.floor.spots import as_xy
 from muster.core.ledger.hand_over.parts import SKILLS as HAND_OVER_SKILLS
 from muster.core.site.local_rules import in_words
+from muster.core.site.regions import Floats, Points
 from muster.core.site.roadmap import Roadmap
+from muster.core.site.sizes import LEAST_GAP_M, STEERING_M, WALL_GAP_M
 from muster.core.types import HAND_OVER, Pose2D, Step, Stop
 from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.floor import BODY_M, floor_of
 from muster.runtime.files.scenario_file import Arrival, Stage
 from muster.runtime.files.team_file import RobotEntry, Team
 from muster.runtime.files.world_file import WAYPOINT, World
+from muster.runtime.narrow_passages import ACROSS_M, openings
 from muster.sites.connectivity import under_rules
 from muster.sites.site import listed
 from muster.sites.waiting_room import check_waiting_room
@@ -81,6 +85,7 @@ def check_team(team: Team, world: World) -> Iterator[Finding]:
     capabilities = team_capabilities(team)
     yield from _against_rules(team, roadmap, capabilities, usable)
     yield from _against_walls(team, world, roadmap, usable)
+    yield from _tight_openings(world, radii, body.pose_error_m)
     for kind, skill in team.skills.items():
         if not _able(team.robots, capabilities, skill.requires, skill.needs):
             yield Finding(
@@ -129,19 +134,47 @@ def _against_walls(
     """The places that robots cannot reach from their starts because of their size."""
     book = roadmap.rules.local
     stops = {x: roadmap.places[x] for x, place in world.places.items() if place.kind != WAYPOINT}
-    barred: dict[tuple[str, tuple[str, ...]], list[str]] = {}
+    barred: dict[tuple[str, tuple[str, ...], float], list[str]] = {}
     for robot in team.robots:
         names, start = book.too_narrow(robot.amounts, team.body.radius_m), starts.get(robot.name)
         if names and start is not None:
             own = under_rules(roadmap, names, team.body_of(robot))
             if lost := tuple(x for x, at in stops.items() if own.rules_against((start, at))):
-                barred.setdefault((in_words(book.named(names)), lost), []).append(robot.name)
-    for (words, lost), robots in barred.items():
+                cause = in_words(book.named(names)), lost, team.body_of(robot).radius_m
+                barred.setdefault(cause, []).append(robot.name)
+    for (words, lost, radius_m), robots in barred.items():
         message = (
             f'robots: {listed(robots)} cannot reach {listed(lost)}, because of {words}, and will '
-            'get no task there; widen the way, or add a lane'
+            f'get no task there; widen the way to {2 * (radius_m + LEAST_GAP_M):.2f} m, or add '
+            'a lane'
         )
         yield Finding(Severity.WARNING, 'body_too_wide', message)
+
+
+def _tight_openings(world: World, radii: Mapping[str, float], error_m: float) -> Iterator[Finding]:
+    """The openings that robots fit, but only slowly or with a better pose than the team states."""
+
+    def clearance(level: str, points: Points) -> Floats:
+        return floor_of(world, level).clearance(as_xy(points))
+
+    for radius_m in sorted(set(radii.values())):
+        robots = listed([name for name in radii if radii[name] == radius_m])
+        least_m = 2 * max(BODY_M, radius_m + LEAST_GAP_M) - ACROSS_M
+        roomy_m = 2 * (radius_m + max(WALL_GAP_M, error_m + STEERING_M))
+        found = openings(world, clearance, roomy_m) if roomy_m > 2 * BODY_M else ()
+        for one in {x.where: x for x in found if x.width_m >= least_m}.values():
+            needed_m = round(one.width_m / 2 - radius_m - STEERING_M, 3)
+            verdict = (
+                f'but body.pose_error_m is {error_m:g}, so a body may touch its sides; localise '
+                f'better there, widen it to {roomy_m:.2f} m, or put a restriction on its lane'
+                if needed_m < error_m
+                else 'which body.pose_error_m meets; expect a slow walk there'
+            )
+            message = (
+                f'robots: for {robots}, the opening at {one.where} is {one.width_m:.2f} m wide '
+                f'and needs a pose within {needed_m:g} m, {verdict}'
+            )
+            yield Finding(Severity.WARNING, 'tight_opening', message)
 
 
 def check_tasks(stage: Stage) -> Iterator[Finding]:

@@ -19,6 +19,7 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.site.sizes import WALL_GAP_M
 from muster.core.types import Pose2D
 from muster.runtime.files.floor import BODY_M, Floor
 
@@ -158,6 +159,8 @@ class Avoidance:
         clearance = self._floor.clearance(ahead.reshape(-1, 2)).reshape(len(candidates), -1)
         least = clearance.min(axis=1) - self.excess_m
         # A doorway has no more room to offer, however long a body hesitates before it.
+        if self.excess_m:  # The executor centres a large body there.
+            least += np.clip(BODY_M - least[ONWARDS].max(), 0.0, WALL_GAP_M)
         comfort_m = min(comfort_m, max(BODY_M, float(least[ONWARDS].max())))
         cost = SCENERY_COST * np.maximum(0.0, comfort_m - least)
         return cost + SOLID_COST * np.maximum(0.0, SOLID_M - least)

@@ -95,6 +95,7 @@ class FloorGraph:
         self.rulebook = roadmap.rules.local
         self.spots: list[complex] = []
         self._moves = Moves.none()
+        self.is_lane_arc = np.zeros(0, np.bool_)
         self._lane_m: list[float] = []
         """From each spot to the nearest lane."""
         self._zone_moves: dict[str, list[int]] = {}
@@ -480,6 +481,8 @@ class FloorGraph:
         self.spots += (points + self._shift(level)).tolist()
         of_site = np.array(own, dtype=np.intp)[moves.lanes]
         self._moves = self._moves.joined(moves._replace(ends=moves.ends + first, lanes=of_site))
+        is_lane = np.arange(2 * len(moves.ends)) < 2 * len(pieces.ends)
+        self.is_lane_arc = np.append(self.is_lane_arc, is_lane)
         self._lane_m += lane_m.tolist()
 
 

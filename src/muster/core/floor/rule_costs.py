@@ -16,7 +16,7 @@ from muster.core.floor.messages import FloorRequest, Footprint
 from muster.core.floor.spots import Ints
 from muster.core.site.local_rules import Obeyed, Rule
 from muster.core.site.regions import TOLERANCE_M
-from muster.core.site.sizes import WALL_GAP_M, excess_m, whole_cm
+from muster.core.site.sizes import LEAST_GAP_M, WALL_GAP_M, excess_m, whole_cm
 
 LEAVES_M = 1.5
 """[m] from the floor of a restricted lane within which a robot may still follow that lane away."""
@@ -55,7 +55,9 @@ class RuleCosts:
         if self._room_m:
             least_m, start_m = self._graph.arc_room_m
             metres += TIGHT_FACTOR * np.clip(self._room_m + SWAY_M - least_m, 0.0, 2 * SWAY_M)
-            metres[least_m < np.minimum(self._room_m, start_m) - TOLERANCE_M] = np.inf
+            # On a lane, a rule bars what is too narrow, and the executor centres the body.
+            needed_m = self._room_m - SWAY_M * self._graph.is_lane_arc
+            metres[least_m < np.minimum(needed_m, start_m) - TOLERANCE_M] = np.inf
 
     def allows(self, request: FloorRequest, a: complex, b: complex) -> bool:
         """Whether a robot may walk from one point of the graph's plane to another."""
@@ -99,7 +101,7 @@ class RuleCosts:
         if not self._room_m:
             return True
         least_m, *ends_m = self._graph.room_along(level, np.array([a, a, b]), np.array([b, a, b]))
-        return bool(least_m >= min(self._room_m, *ends_m) - TOLERANCE_M)
+        return bool(least_m >= min(self._radius_cm / 100 + LEAST_GAP_M, *ends_m) - TOLERANCE_M)
 
     def _unpack(self, rules: bytes) -> Obeyed:
         return Obeyed(self._graph.rulebook.unpacked(rules, self._radius_cm), self._body_m, 0.0)

@@ -14,7 +14,11 @@ RADIUS = 'body_radius_m'
 """The quantity by which a robot tells the team that its radius is not the default."""
 MOST_RADIUS_M = 10.0
 WALL_GAP_M = 0.1
-"""[m] that a body needs between itself and anything solid, for its sway and its pose error."""
+"""[m] that a body keeps from anything solid where there is room, for its sway and pose error."""
+LEAST_GAP_M = 0.03
+"""[m] that a body needs on each side in an opening, which it then passes slowly and centred."""
+STEERING_M = 0.02
+"""[m] of that gap which steering takes up. The rest is left for the error of the pose."""
 FITS_ANY_SITE_M = 0.3
 """[m] the largest radius that fits wherever `muster check` accepts a lane."""
 TOO_WIDE = 'too wide: '
