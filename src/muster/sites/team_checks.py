@@ -133,13 +133,13 @@ def _against_walls(
 ) -> Iterator[Finding]:
     """The places that robots cannot reach from their starts because of their size."""
     book = roadmap.rules.local
-    stops = {x: roadmap.places[x] for x, place in world.places.items() if place.kind != WAYPOINT}
     barred: dict[tuple[str, tuple[str, ...], float], list[str]] = {}
     for robot in team.robots:
         names, start = book.too_narrow(robot.amounts, team.body.radius_m), starts.get(robot.name)
         if names and start is not None:
             own = under_rules(roadmap, names, team.body_of(robot))
-            if lost := tuple(x for x, at in stops.items() if own.rules_against((start, at))):
+            if lost := tuple(x for x in world.places if own.rules_against((start, own.places[x]))):
+                lost = tuple(x for x in lost if world.places[x].kind != WAYPOINT) or lost
                 cause = in_words(book.named(names)), lost, team.body_of(robot).radius_m
                 barred.setdefault(cause, []).append(robot.name)
     for (words, lost, radius_m), robots in barred.items():

@@ -209,13 +209,23 @@ def test_a_restricted_lane_is_closed_with_the_floor_beside_it():
 
 @pytest.mark.parametrize(
     ('radius_cm', 'is_fallen', 'cost'),
-    [(35, False, 4), (45, False, 4 + 4 * 3), (55, False, math.inf), (104, True, 4)],
+    [
+        (35, False, 4),
+        (45, False, 4 + 4 * 3),
+        (55, False, 4 + 4 * 6),
+        (70, False, math.inf),
+        (104, True, 4),
+    ],
 )
 def test_a_large_body_avoids_tight_moves_and_enters_none_that_it_does_not_fit(
     radius_cm, is_fallen, cost
 ):
     start = 0 if cost == math.inf else 8
     assert metres(CORRIDOR, start, 12, radius_cm=radius_cm, is_fallen=is_fallen) == approx(cost)
+
+
+def test_a_body_that_is_slightly_too_wide_for_a_lane_is_barred_by_its_rule():
+    assert metres(CORRIDOR, 0, 12, 'too wide: 58', radius_cm=58) == math.inf
 
 
 def test_work_is_counted_by_round():

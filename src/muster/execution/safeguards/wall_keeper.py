@@ -57,7 +57,8 @@ def _centred(at: complex, wanted: complex, floor: Floor, radius_m: float) -> com
     # Unlike a corner or a wall ahead, an opening stops getting narrower.
     if not ((fits & (widest < WALL_GAP_M))[:-1] & (np.diff(widest) > -0.005)).any():
         return 0j
-    offset = complex(points[AIM_ROW, gaps[AIM_ROW].argmax()]) - at
+    is_middle = gaps[AIM_ROW] > widest[AIM_ROW] - 1e-4  # On a map, it can be a cell wide.
+    offset = complex(points[AIM_ROW, is_middle].mean()) - at
     return offset / abs(offset) * min(abs(wanted), TIGHT_SPEED)
 
 
