@@ -30,6 +30,13 @@ class Sit:
 
 
 @dataclass(frozen=True)
+class GetUp:
+    """Have a fallen robot lifted upright now."""
+
+    robot: int
+
+
+@dataclass(frozen=True)
 class Obstruct:
     """Put an obstacle in the way, across the heading of a pose; None takes it away again."""
 
@@ -46,4 +53,4 @@ class Moment(enum.Enum):
     START = 'Put everything back to where it was at the start'
 
 
-Request: TypeAlias = Grip | Sit | Failure | Obstruct
+Request: TypeAlias = Grip | Sit | GetUp | Failure | Obstruct

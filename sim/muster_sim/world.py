@@ -42,7 +42,7 @@ from muster_sim.bodies.robot_model import FALLEN_TILT, STEPS_PER_TICK, TICK_S, m
 from muster_sim.events import Event
 from muster_sim.failures.injury import Motion
 from muster_sim.failures.registry import Failures
-from muster_sim.requests import Grip, Obstruct, Request, Sit
+from muster_sim.requests import GetUp, Grip, Obstruct, Request, Sit
 from muster_sim.scene.beams import Beams
 from muster_sim.scene.constraints import Constraints
 from muster_sim.scene.doors import Doors
@@ -250,6 +250,8 @@ class World:
             verdict = self.failures.begin(number, request, self.is_down)
         elif isinstance(request, Obstruct):
             verdict = self._obstruct(request)
+        elif isinstance(request, GetUp):
+            verdict = self._lift(request.robot)
         elif self.is_down[request.robot]:
             verdict = refusal('the robot lies on the floor')
         elif isinstance(request, Sit):
@@ -488,10 +490,17 @@ class World:
         if self.hoist_after_s <= 0.0 or not is_down.any():
             return
         for robot in np.flatnonzero(self.time_s - self._fallen_s >= self.hoist_after_s).tolist():
-            if self._hoist.is_lifting(robot) or not self._has_company(robot):
-                continue
-            if self._hoist.start(robot):
-                self._happen(robot, 'is_lifted')
+            if self._has_company(robot):
+                self._lift(robot)
+
+    def _lift(self, robot: int) -> Verdict:
+        if not self.is_down[robot]:
+            return refusal('the robot has not fallen')
+        if not self._hoist.is_lifting(robot):
+            if not self._hoist.start(robot):
+                return refusal('another robot is too close; send that one away first')
+            self._happen(robot, 'is_lifted')
+        return Verdict(True, True, 'the hoist lifts it')
 
     def _has_company(self, robot: int) -> bool:
         """Somebody stands by a robot that has fallen, if that is asked for."""

@@ -15,7 +15,7 @@ import pytest
 
 from muster.runtime.faults.failures import Failure
 from muster_sim.bodies.battery import PowerModel
-from muster_sim.requests import Grip, Request
+from muster_sim.requests import GetUp, Grip, Request
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.verdict import Verdict
 from muster_sim.world import COMMAND_TIMEOUT_S, World
@@ -125,12 +125,16 @@ def test_a_hard_push_topples_and_the_hoist_sets_the_robot_up_again() -> None:
     assert world.snapshot().position[0, 0] != before
 
 
-def test_without_a_hoist_the_fallen_stay_down() -> None:
+def test_without_a_hoist_the_fallen_stay_down_until_told_to_get_up() -> None:
     world = _world(hoist_after_s=0.0)
     _run(world, 1.0)
     _verdict(world, _push(150.0))
     _run(world, 15.0)
     assert world.snapshot().is_fallen[0]
+    assert _verdict(world, GetUp(0)).accepted
+    _run(world, 4.0)
+    assert not world.snapshot().is_fallen[0]
+    assert not _verdict(world, GetUp(0)).accepted
 
 
 def test_a_loss_of_torque_cuts_the_peaks_until_it_is_mended() -> None:

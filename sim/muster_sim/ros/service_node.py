@@ -18,7 +18,7 @@ from muster.runtime.faults.failures import MEND, Failure
 from muster_sim.failures.injury import WATCH_S
 from muster_sim.process.physics_link import PhysicsEndedError, PhysicsLink
 from muster_sim.process.physics_messages import Pause, Step
-from muster_sim.requests import Grip, Moment, Request, Sit
+from muster_sim.requests import GetUp, Grip, Moment, Request, Sit
 from muster_sim.ros.failure_port import MISSED_S, FailurePort, with_mended
 from muster_sim.ros.passage_port import PassagePort
 from muster_sim.ros.patience import await_effect
@@ -36,7 +36,7 @@ MOMENTS = {'save': Moment.SAVE, 'restore': Moment.SAVED, 'reset': Moment.START}
 
 
 class ServiceNode(Node):
-    """`/<robot>/grip` and `sit`; in `/sim`: `inject_failure`, `pause`, `step`, and `MOMENTS`."""
+    """`/<robot>/grip`, `sit`, `get_up`; `/sim`: `inject_failure`, `pause`, `step`, `MOMENTS`."""
 
     def __init__(self, link: PhysicsLink, setup: Setup) -> None:
         super().__init__('services', namespace='sim')
@@ -47,10 +47,12 @@ class ServiceNode(Node):
         self.create_service(SetBool, 'pause', self._on_pause, callback_group=at_once)
         for name, moment in MOMENTS.items():
             self.create_service(
-                Trigger, name, partial(self._on_moment, moment), callback_group=at_once
+                Trigger, name, partial(self._on_trigger, moment), callback_group=at_once
             )
         self.create_service(Trigger, 'step', self._on_step, callback_group=at_once)
         for index, name in enumerate(robots if len(robots) <= FLEET else ()):
+            get_up = partial(self._on_trigger, GetUp(index))
+            self.create_service(Trigger, f'/{name}/get_up', get_up, callback_group=at_once)
             for service, request in (('grip', Grip), ('sit', Sit)):
                 self.create_service(
                     SetBool,
@@ -91,10 +93,10 @@ class ServiceNode(Node):
         response.success = True
         return response
 
-    def _on_moment(
-        self, moment: Moment, request: Trigger.Request, response: Trigger.Response
+    def _on_trigger(
+        self, wanted: Moment | GetUp, request: Trigger.Request, response: Trigger.Response
     ) -> Trigger.Response:
-        verdict = self._ask(moment)
+        verdict = self._ask(wanted)
         response.success, response.message = verdict.accepted, verdict.detail
         return response
 
