@@ -10,6 +10,7 @@ from tests.virtual_hall import write_hall
 from muster import Client
 from muster.cli.main import cli
 from muster.client.ros.alerts import ActiveAlerts
+from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
 from muster.invariants.record import ALERT_RAISED, Record
@@ -71,6 +72,23 @@ def test_the_command_lists_remedies_and_needs_a_number_among_several(server):
     with Client(server.url, token=server.owner_token) as remote:
         assert remote.alerts()[0].remedies == (RELEASE, RESUME)
         assert not remote.status().paused
+
+
+def test_alerts_of_one_code_are_acknowledged_apart(server, call):
+    def seen():
+        alerts = call('GET', '/alerts').json()['alerts']
+        return {one['subject'] for one in alerts if one['is_acknowledged']}
+
+    def acknowledge(name):
+        words = ['alerts', 'acknowledge', name, 'held', '--url', server.url]
+        return CliRunner().invoke(cli, words, env={'MUSTER_TOKEN': server.owner_token}).exit_code
+
+    causes = (Cause(Subject('door', name), 'it is shut') for name in ('a b', 'c', 'd'))
+    server.team.simulation.shared.on_published('r1', Warn.about('held', causes))
+    assert (acknowledge('a b'), seen()) == (0, {'a b'})
+    call('POST', '/robots/r1/alerts/held:c/acknowledge')
+    assert seen() == {'a b', 'c'}
+    assert (acknowledge('r1'), seen()) == (0, {'a b', 'c', 'd'})
 
 
 def test_a_robot_that_is_off_the_roadmap_is_located_by_its_remedy(tmp_path):

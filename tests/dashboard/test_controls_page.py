@@ -21,6 +21,8 @@ import requests
 from msgspec.structs import replace
 from tests.waiting import wait_until
 
+from muster.client.jobs.alerts import alert_of
+from muster.core.alerts import Cause, OpenAlert, Subject
 from muster.core.coordinator.base.views import Controls
 from muster.core.remedies import Remedy
 from muster.core.types import (
@@ -31,10 +33,8 @@ from muster.core.types import (
     PauseRobot,
     SavedJob,
     SetEvacuation,
-    Severity,
     Submit,
 )
-from muster.invariants.record import ALERT_RAISED
 
 from .page_hands import playwright
 from .page_stage import KEY, PageStage
@@ -83,26 +83,31 @@ def test_a_robot_is_paused_and_resumed(page, stage):
     assert orders == [('g1_3', True), ('g1_3', False)]
 
 
+def show_down(show, names, at, seen=(), remedies=()):
+    causes = (Cause(Subject('robot', name), f'{name} has fallen', remedies) for name in names)
+    alerts = (OpenAlert('robot_down', one, 'g1_1', 1, at, at) for one in causes)
+    show.document.hear_alerts(tuple(alert_of(x, Controls(acknowledgements=seen)) for x in alerts))
+    show.go_on()
+
+
 @pytest.mark.browser
-def test_an_acknowledgement_covers_an_alert_until_it_is_raised_again(page, stage):
-    show = Show(stage)
-    show.team.say(ALERT_RAISED, Severity.WARNING, data={'code': 'drifted', 'level': 1})
-    show.go_on()
-    page.get_by_role('tab', name='Events').click()
-    button = page.locator('.alert button')
-    button.click()
+def test_alerts_lead_with_their_subjects_on_every_tab_and_are_acknowledged_apart(page, stage):
+    show, names = Show(stage), ['g1_3', 'g1_4']
+    show_down(show, names, at := show.team.now)
+    expect(page.locator('.alert .headline')).to_have_text([f'{x}: robot down' for x in names])
+    for tab in page.get_by_role('tab').all():
+        tab.click()
+        expect(page.locator('.alert').first).to_be_in_viewport()
+    buttons = page.get_by_role('button', name='Acknowledge')
+    buttons.first.click()
     expect(page.locator('.message')).to_have_count(1)
-    assert [(one.robot, one.code) for one in asked(stage, AcknowledgeAlert)] == [
-        ('g1_1', 'drifted')
-    ]
-    seen = Acknowledgement('g1_1', 'drifted', '<b>anna', show.team.now + 1.0)
-    show.document.hear_controls(Controls(acknowledgements=(seen,)))
-    show.go_on(2.0)
-    expect(page.locator('.alert')).to_contain_text('<b>anna')
-    expect(button).to_have_count(0)
-    show.team.say(ALERT_RAISED, Severity.WARNING, data={'code': 'drifted', 'level': 1})
-    show.go_on()
-    expect(button).to_have_count(1)
+    (request,) = asked(stage, AcknowledgeAlert)
+    seen = (Acknowledgement(request.robot, request.code, '<b>anna', at + 1.0),)
+    show_down(show, names, at, seen)
+    expect(page.locator('.alert', has_text='g1_3')).to_contain_text('<b>anna')
+    expect(buttons).to_have_count(1)
+    show_down(show, names, at + 2.0, seen)
+    expect(buttons).to_have_count(2)
 
 
 def test_whoever_may_stop_robots_may_start_an_evacuation_but_not_end_it(stage):
@@ -168,12 +173,10 @@ def test_the_page_works_behind_nginx_as_the_manual_configures_it(browser, tmp_pa
 @pytest.mark.browser
 def test_floor_is_freed_from_an_alert_and_from_a_lost_robot(page, stage):
     show = Show(stage)
-    show.team.say(ALERT_RAISED, Severity.WARNING, data={'code': 'floor_blocked', 'level': 1})
     show.team.silent.add('g1_3')
     show.go_on(7.0)
     remedy = Remedy('I have carried <b>g1_2 away', 'clear_floor', {'robot': 'g1_2'})
-    show.document.hear_remedies(lambda robot, code: (remedy,))
-    show.go_on()
+    show_down(show, ['g1_2'], show.team.now, remedies=(remedy,))
     page.get_by_role('tab', name='Events').click()
     page.get_by_role('button', name=remedy.label).click()
     page.locator('#confirm .primary').click()

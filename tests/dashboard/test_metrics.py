@@ -16,6 +16,7 @@ from diagnostic_msgs.msg import DiagnosticArray
 from msgspec.structs import replace
 from prometheus_client.parser import text_string_to_metric_families
 
+from muster.client.transport import Alert
 from muster.core.ledger.task import Task
 from muster.core.types import TaskSpec, TaskState
 from muster.dashboard.metrics.collector import TeamMetrics
@@ -161,7 +162,10 @@ def test_kinds_of_tasks_make_a_bounded_number_of_series(watched: Watched) -> Non
 
 
 def test_an_alert_has_a_series_while_it_is_active(watched: Watched) -> None:
-    watched.metrics.alerts = (('g1_1', 'no_leader'),)
+    watched.metrics.alerts = (
+        Alert(robot='g1_1', code='no_leader', text='', at=9.0, subject='g1_2', since=7.0),
+    )
+    assert watched.values('alert_start_time_seconds', subject='g1_2') == [7.0]
     assert watched.values('alert', robot='g1_1', code='no_leader') == [1]
     watched.metrics.alerts = ()
     assert watched.values('alert') == []

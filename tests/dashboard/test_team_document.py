@@ -11,11 +11,10 @@ from typing import Any
 
 import pytest
 
+from muster.client.transport import Alert
 from muster.core.types import Severity, TaskState
 from muster.dashboard.web.document import CHARGE_S, STEP_M, TeamDocument
 from muster.dashboard.web.floor import Floor
-from muster.invariants import Record
-from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 
@@ -101,20 +100,17 @@ def test_paths_and_batteries_are_remembered_as_far_as_can_be_seen(story: Story) 
 
 
 def test_an_alert_stays_until_it_has_ended(story: Story) -> None:
-    values: dict[str, Any] = {
-        'at': 7.0,
-        'steady': 7.0,
-        'robot': 'g1_2',
-        'detail': 'disk full',
-        'data': {'code': 'storage_failed', 'level': 2},
-    }
-    story.document.hear(Record(kind=ALERT_RAISED, **values))
+    told = Alert(
+        robot='g1_1', code='robot_down', text='disk full', at=7.0, level=2, subject='g1_2'
+    )
+    story.document.hear_alerts((told,))
     (alert,) = story.tell()['alerts'].values()
-    assert (alert['severity'], alert['kind']) == ('ERROR', 'storage_failed')
-    story.document.hear(Record(kind=ALERT_CLEARED, **values))
+    assert (alert['severity'], alert['kind']) == ('ERROR', 'robot_down')
+    story.document.hear_alerts(())
     shown = story.tell()
     assert not shown['alerts']
     assert [*shown['events'].values()][-1]['detail'] == 'ended: disk full'
+    assert [*shown['events'].values()][-1]['robot'] == 'g1_2'
 
 
 def test_events_say_who_and_what(story: Story) -> None:

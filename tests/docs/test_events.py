@@ -69,7 +69,10 @@ def test_every_kind_of_event_is_described_and_no_other() -> None:
 
 
 def test_every_alert_is_described_with_a_remedy() -> None:
-    codes = said({'Warn': 0, 'leave': 0}) | {*progress_service.ALERTS, *input_watch.REMEDIES}
+    codes = said({'Warn': 0, 'about': 0, 'leave': 0}) | {
+        *progress_service.ALERTS,
+        *input_watch.REMEDIES,
+    }
     assert 'storage_failed' in codes
     assert set(described('Alerts', 'code')) == codes
     remedies = table(DOCS / 'troubleshooting.md', 'Alerts and remedies')

@@ -13,9 +13,11 @@ from muster_msgs.msg import Alert, RobotStatus
 from wire import RobotProcesses, Wire
 
 from muster.client.errors import NoTeamError
+from muster.client.jobs.alerts import active_alerts
 from muster.client.ros import observer as observer_module
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.team_link import TeamLink
+from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
 from muster.dashboard.web.document import TeamDocument
@@ -43,8 +45,9 @@ class Client:
     def alerts(self) -> set[tuple[str, str]]:
         """The robot and code of each, which the page must agree with."""
         self.observer.check_alerts()
+        self._page.hear_alerts(active_alerts(self.observer))
         shown = self._page.write(self.observer, 0.0, self.now)['alerts']
-        assert set(shown) == {f'{robot}: {code}' for robot, code in self.observer.alerts}
+        assert {(x['robot'], x['kind']) for x in shown.values()} == set(self.observer.alerts)
         return set(self.observer.alerts)
 
     def publish(self, topic: str, message: Any) -> None:
@@ -133,6 +136,21 @@ def test_a_late_client_gets_the_remedies_of_every_robot(wire: Wire) -> None:
     wire.until(lambda: {x: late.remedies(x, 'drifted') for x in remedies} == remedies, 'both')
     logs[0].warn(Warn('drifted', True, 'it is otherwise'))
     wire.until(lambda: not late.remedies('r1', 'drifted'), 'their end')
+
+
+def test_a_door_that_two_robots_report_is_one_alert_with_its_first_start(wire: Wire) -> None:
+    gate, lift = Cause(Subject('door', 'gate'), 'silent'), Cause(Subject('lift', 'up'), 'silent')
+    first, second = EventLog(wire.node, 'r1'), EventLog(wire.node, 'r2')
+    for log, causes in ((first, [gate]), (second, [gate]), (first, [gate, lift])):
+        log.warn(Warn.about('building_unknown', causes))
+    late = TeamObserver(wire.node)
+
+    def shown() -> list[tuple[str, str]]:
+        return [(one.subject, one.robot) for one in active_alerts(late)]
+
+    wire.until(lambda: len(late.alerts) == 2 and shown() == [('gate', 'r1'), ('up', 'r1')], 'both')
+    first.warn(Warn.about('building_unknown', []))
+    wire.until(lambda: shown() == [('gate', 'r2')], 'the door alone')
 
 
 def follow(client: Client, seconds: int, **leaders: str) -> set[tuple[str, str]]:

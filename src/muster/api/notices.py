@@ -3,7 +3,7 @@
 
 """Turns what one server hears of alerts and stops into notices for its webhooks.
 
-These are not in the ledger, and matter most when the team has no leader, so nothing here needs
+These matter most when the team has no leader, so only the leader's own alerts wait for
 one. Servers that hear the same thing give its notice the same id.
 """
 
@@ -18,9 +18,10 @@ from typing import TypeAlias
 
 import msgspec
 
+from muster.client.jobs.alerts import active_alerts
 from muster.client.jobs.link import FIND_S, Job, Link
-from muster.client.jobs.queries import active_alerts
 from muster.client.transport import Alert
+from muster.core.alerts import OF_THE_LEADER, TEAM, alert_id
 from muster.core.ledger.history import Event
 from muster.core.types import Delivery, RobotId
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
@@ -32,7 +33,8 @@ STALE_S = 12.0
 """[s] after a stop or release for which a robot's newest status may be from before it."""
 STOP, LOSS, TEAM_SILENT = '#stop', '#loss', 'team_silent'
 Key: TypeAlias = tuple[RobotId, str]
-"""A robot, and the code of an alert, `STOP` or `LOSS`."""
+"""A subject, and the code of an alert, `STOP` or `LOSS`."""
+_POSTED = ('code', 'level', 'remedies', 'id', 'subject', 'subject_kind', 'since')
 _BEGINS = {'robot_stopped': STOP, 'robot_lost': LOSS}
 _ENDS = {STOP: 'robot_released', LOSS: 'robot_joined'}
 
@@ -59,6 +61,8 @@ class Look:
     """The link is old enough to have discovered every robot."""
     is_led: bool = False
     alerts: tuple[Alert, ...] = ()
+    has_team_alerts: bool = False
+    """The leader lists its alerts, whichever robot first raised them."""
     records: tuple[Record, ...] = ()
     """The stops, releases and losses since the last look."""
     heard: frozenset[RobotId] = frozenset()
@@ -95,6 +99,7 @@ class Listener:
             is_settled=link.monotonic() - self._since > FIND_S,
             is_led=observer.team is not None and link.silence < FIND_S,
             alerts=active_alerts(observer),
+            has_team_alerts=observer.controls.alerts is not None,
             records=tuple(x for x in records if x.kind != 'robot_lost' or x.subject in of_squads),
             heard=frozenset(observer.heard),
             alive=frozenset(one.robot for one in members if one.is_alive),
@@ -136,7 +141,7 @@ class Conditions:
         if look.now:
             self._clock_offset = look.now - time.monotonic()
         notices = [notice for record in look.records for notice in self._of_record(record)]
-        alerts = {(one.robot, one.code): one for one in look.alerts}
+        alerts = {_key(x): x for x in look.alerts if look.is_led or x.code not in OF_THE_LEADER}
         stopped = sorted(filter(self._is_status_fresh, look.stopped))
         changes: list[tuple[Key, object]] = [
             *((key, x.at) for key, x in alerts.items() if self._raised_at.get(key) != x.at),
@@ -148,7 +153,8 @@ class Conditions:
         self._looks = {change: self._looks.get(change, 0) + 1 for change in changes}
         for key, state in (one for one in changes if self._looks[one] >= STEADY_LOOKS):
             if state is None:
-                notices.append(self.end_of(key, self._close(key).id))
+                notices.append(self.end_of(key, self.active[key].id))
+                self._close(key)
             elif key in alerts:
                 notices.append(self._of_alert(alerts[key]))
             else:
@@ -162,24 +168,34 @@ class Conditions:
             return robot in look.fit and self._is_status_fresh(robot)
         if code == LOSS:
             return look.is_led and robot in look.alive & look.heard
-        if any((one.robot, one.code) == key for one in look.alerts):
+        if key in map(_key, look.alerts):
             return False
+        if code in OF_THE_LEADER and not look.is_led:
+            return False
+        if code in OF_THE_LEADER and look.has_team_alerts:
+            return look.is_settled
+        robot = self._raiser(key, robot)
         is_only_unheard_here = look.is_led and robot in look.alive - look.heard
         return look.is_settled and bool(look.heard) and not is_only_unheard_here
 
-    def end_of(self, key: Key, beginning: str) -> Notice:
+    def end_of(self, key: Key, beginning: str, raiser: RobotId = '') -> Notice:
         """The notice that ends a condition, given the id of the one that began it."""
         robot, code = key
         if code in _ENDS:
             event = Event(id='', kind=_ENDS[code], at=self.now, robot=robot)
         else:
-            is_heard = not robot or robot in self.look.heard
+            data = {'code': code, 'id': alert_id(code, robot or TEAM.name)}
+            robot = self._raiser(key, raiser or robot)
+            is_heard = not robot or robot in self.look.heard or code in OF_THE_LEADER
             detail = 'it has ended' if is_heard else 'its robot is no longer heard'
-            data = {'code': code}
             event = Event(
                 id='', kind=ALERT_CLEARED, at=self.now, robot=robot, detail=detail, data=data
             )
         return Notice(key, end_id(beginning), True, event)
+
+    def _raiser(self, key: Key, default: RobotId) -> RobotId:
+        """All notices of one alert name the same robot, by which receivers may pair them."""
+        return self.active[key].event.robot if key in self.active else default
 
     @property
     def _is_silent(self) -> bool:
@@ -204,11 +220,12 @@ class Conditions:
         return [Notice(key, ends, True, event)]
 
     def _of_alert(self, alert: Alert) -> Notice:
-        key, remedies = (alert.robot, alert.code), msgspec.to_builtins(alert.remedies)
+        key = _key(alert)
         self._raised_at[key] = alert.at
-        data = {'code': alert.code, 'level': alert.level, 'remedies': remedies}
+        data = {name: msgspec.to_builtins(getattr(alert, name)) for name in _POSTED}
+        robot = self._raiser(key, alert.robot)
         event = Event(
-            id='', kind=ALERT_RAISED, at=alert.at, robot=alert.robot, detail=alert.text, data=data
+            id='', kind=ALERT_RAISED, at=alert.at, robot=robot, detail=alert.text, data=data
         )
         return self._open(key, event, alert.at)
 
@@ -218,7 +235,15 @@ class Conditions:
             event = Event(id='', kind='robot_stopped', at=self.now, robot=key[0])
             return self._open(key, event, time.time())
         detail = 'this server hears no robot; check the power and the network of the site'
-        data = {'code': TEAM_SILENT, 'level': 2, 'remedies': []}
+        data = {
+            'code': TEAM_SILENT,
+            'level': 2,
+            'remedies': [],
+            'id': alert_id(TEAM_SILENT, TEAM.name),
+            'subject': TEAM.name,
+            'subject_kind': TEAM.kind,
+            'since': self.now,
+        }
         event = Event(id='', kind=ALERT_RAISED, at=self.now, detail=detail, data=data)
         return self._open(key, event, self._position or time.time())
 
@@ -233,6 +258,10 @@ class Conditions:
     def _close(self, key: Key) -> Notice:
         self._raised_at.pop(key, None)
         return self.active.pop(key)
+
+
+def _key(alert: Alert) -> Key:
+    return '' if alert.subject_kind == TEAM.kind else alert.subject or alert.robot, alert.code
 
 
 def end_id(beginning: str) -> str:

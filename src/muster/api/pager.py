@@ -32,8 +32,10 @@ class _Progress(msgspec.Struct):
     """The cursor of a webhook's record of notices."""
 
     open: dict[str, str] = {}
-    """The id of each beginning that was delivered without its end, by robot and code."""
+    """The id of each beginning that was delivered without its end, by subject and code."""
     sent: list[str] = []
+    raisers: dict[str, str] = {}
+    """The robot of each of `open` whose subject is another."""
 
     @classmethod
     def of(cls, record: Delivery | None) -> _Progress:
@@ -49,14 +51,18 @@ class _Progress(msgspec.Struct):
 
     def add(self, notice: Notice) -> None:
         self.open.pop(name := ' '.join(notice.key), None)
+        self.raisers.pop(name, None)
         if not notice.is_end:
             self.open[name] = notice.id
+            if notice.event.robot != notice.key[0]:
+                self.raisers[name] = notice.event.robot
         self.sent = [*self.sent, notice.id][-MOST_SENT:]
 
     def encode(self) -> str:
         """What does not fit is forgotten, and may be repeated."""
         while len(text := msgspec.json.encode(self)) > MAX_NOTICES_BYTES - 500 and self.open:
-            del self.open[next(iter(self.open))]
+            self.raisers.pop(oldest := next(iter(self.open)), None)
+            del self.open[oldest]
         return text.decode()
 
 
@@ -163,11 +169,12 @@ class Pager:
         now, conditions, orphans = time.monotonic(), self._conditions, {}
         known = conditions.active.keys() | {one.notice.key for one in self._pending}
         for name, beginning in progress.open.items():
-            robot, _, code = name.partition(' ')
-            if (key := (robot, code)) not in known and conditions.has_ended(key):
+            subject, _, code = name.rpartition(' ')
+            if (key := (subject, code)) not in known and conditions.has_ended(key):
                 since = orphans[key] = self._orphans.get(key, now)
                 if now - since > self._takeover_s and end_id(beginning) not in progress.sent:
-                    self.add(conditions.end_of(key, beginning), since)
+                    raiser = progress.raisers.get(name, '')
+                    self.add(conditions.end_of(key, beginning, raiser), since)
         self._orphans = orphans
 
     def _is_due(self, one: _Pending) -> bool:

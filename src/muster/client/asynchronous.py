@@ -411,7 +411,11 @@ class AsyncClient:
     async def acknowledge(
         self, robot: RobotId, code: str, *, request_id: str | None = None
     ) -> Response:
-        """Tell the other operators that an alert has been seen."""
+        """Tell the other operators that an alert has been seen.
+
+        Give its `robot`, and its `id` as `code`. A plain code covers every alert that the robot
+        has raised with it.
+        """
         return await self.request(types.AcknowledgeAlert(_id(request_id), robot, code))
 
     async def answer_help(

@@ -20,6 +20,7 @@ from muster.core.rollout.status import Models
 from muster.core.types import (
     Delivery,
     HelpRequest,
+    Pose2D,
     Request,
     Response,
     RobotId,
@@ -39,19 +40,30 @@ OnAnswer = Callable[[Response], object]
 
 
 class Alert(msgspec.Struct, frozen=True, kw_only=True):
-    """A condition of a robot that has not ended."""
+    """A condition of one subject that has not ended."""
 
     robot: RobotId
+    """Which raised it. For what it is about, see `subject`."""
     code: str
     text: str
     at: float
-    """[s] team time."""
+    """[s] team time at which it was raised, or its text last changed."""
     is_acknowledged: bool = False
     acknowledged_by: str = ''
     level: int = 1
     """0: information; 1: a warning; 2: critical."""
     remedies: tuple[Remedy, ...] = ()
     """The requests that can end its cause; none if only work on the robot or its files can."""
+    id: str = ''
+    """Made of the code and the subject, so it is the same under every leader."""
+    subject: str = ''
+    """The name of what it is about; empty if a leader of release 0.4 or older raised it."""
+    subject_kind: str = ''
+    """robot, vehicle, task, door, lift, obstacle, lane, area, webhook or team."""
+    since: float = 0.0
+    """[s] team time at which it was first raised."""
+    where: Pose2D | None = None
+    """Of an obstacle, a door or a lift that blocks the way."""
 
 
 class Closure(msgspec.Struct, frozen=True):

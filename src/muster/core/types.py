@@ -534,10 +534,11 @@ class AcknowledgeAlert(msgspec.Struct, frozen=True, tag='acknowledge_alert'):
     request_id: RequestId
     robot: RobotId
     code: str
+    """The id of one alert, or a code for all of the robot's alerts that have it."""
 
 
 class Acknowledgement(msgspec.Struct, frozen=True):
-    """It covers the alerts of this robot and code that were raised up to its time."""
+    """It covers the alerts of this robot and code, or of this id, raised up to its time."""
 
     robot: RobotId
     code: str

@@ -9,20 +9,20 @@ from collections.abc import Iterable
 
 from rich.text import Text
 
-from muster.invariants.record import Record
+from muster.client.transport import Alert
 
 CRITICAL = 2
 """As in muster_msgs/Alert, which a client over HTTP does not have."""
 
 
-def alert_lines(alerts: Iterable[Record]) -> list[Text]:
+def alert_lines(alerts: Iterable[Alert]) -> list[Text]:
     """One line each, critical ones first."""
-    worst_first = sorted(alerts, key=lambda one: (-one.data['level'], one.robot, one.at))
+    worst_first = sorted(alerts, key=lambda one: (-one.level, one.subject, one.at))
     return [_line(alert) for alert in worst_first]
 
 
-def _line(alert: Record) -> Text:
-    is_critical = alert.data['level'] >= CRITICAL
+def _line(alert: Alert) -> Text:
+    is_critical = alert.level >= CRITICAL
     style = 'bold red' if is_critical else 'yellow'
-    name = f'{alert.robot} {alert.data["code"]}'.lstrip()
-    return Text.assemble((name, style), f'  {alert.detail}')
+    name = f'{alert.subject or alert.robot} {alert.code}'.lstrip()
+    return Text.assemble((name, style), f'  {alert.text}')

@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 import msgspec
 
+from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.events import VehicleHeard
 from muster.core.types import RobotId
@@ -67,6 +68,7 @@ class Codec:
             for name, kind in (_OF_ALL if one.is_commanded else _OF_WATCHED).items()
         }
         self._headers: Counter[str] = Counter()
+        self._causes: dict[RobotId, Cause] = {}
         self._dropped = 0
         self._dropped_at = self._warned_at = -math.inf
 
@@ -142,7 +144,7 @@ class Codec:
         """End the alert about dropped messages once they have stopped."""
         if not self._dropped or now - self._dropped_at < QUIET_S:
             return None
-        self._dropped = 0
+        self._dropped, self._causes = 0, {}
         return Warn(
             'vehicle_message_dropped', False, f'no message has been dropped for {QUIET_S:g} s'
         )
@@ -181,4 +183,5 @@ class Codec:
         self._warned_at = now
         printable = ''.join(one if one.isprintable() else ' ' for one in reason[:MOST_CHARACTERS])
         text = f'{vehicle}: a message on {topic} was dropped ({self._dropped} so far): {printable}'
-        return Warn('vehicle_message_dropped', True, text)
+        self._causes[vehicle] = Cause(Subject('vehicle', vehicle), text)
+        return Warn('vehicle_message_dropped', True, text, causes=(*self._causes.values(),))

@@ -17,6 +17,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from muster.core import alerts
 from muster.core.floor.messages import Hold, Strip
 from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import (
@@ -74,6 +75,7 @@ from muster.core.ledger.commands import (
     RemoveSchedule,
     ReserveResources,
     ReturnTask,
+    SetAlerts,
     SetBlockers,
     SetEvacuation,
     SetFloor,
@@ -195,6 +197,9 @@ class Dice:
             PauseRobot: lambda: PauseRobot(request, robot, one((True, False)), at),
             SetEvacuation: lambda: SetEvacuation(request, one((True, False)), at),
             AcknowledgeAlert: lambda: AcknowledgeAlert(request, robot, why, at),
+            SetAlerts: lambda: SetAlerts(
+                (alerts.OpenAlert(why, alerts.Cause(alerts.TEAM, why), robot, 1, at, at),), ()
+            ),
             NoteDelivery: lambda: NoteDelivery(
                 f'note {request}', Delivery(one(DOCKS), number(1, 2), '7', robot), at
             ),

@@ -27,11 +27,12 @@ class PolledTeam:
         self.tasks = self._client.tasks(limit=MOST_TASKS, archived=False)
         self.heard_at = dict.fromkeys(self.robots, self._client.monotonic())
         self.alerts = {
-            (one.robot, one.code): self._record(
+            (one.subject or one.robot, one.code): self._record(
                 ALERT_RAISED,
                 one.at,
                 one.text,
                 robot=one.robot,
+                subject=one.subject,
                 data={'code': one.code, 'level': one.level},
             )
             for one in status.alerts

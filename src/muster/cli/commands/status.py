@@ -50,6 +50,7 @@ def status(is_about_talk: bool, as_json: bool) -> None:
     current task and role in consensus. Vehicles have a table of their own.
     """
     from muster.cli.terminal.listing import team_fields
+    from muster.client.jobs.alerts import active_alerts
     from muster.dashboard.alert_lines import alert_lines
     from muster.dashboard.consensus_table import consensus_table
     from muster.dashboard.tables import robots_table, team_line, vehicles_tables
@@ -58,12 +59,14 @@ def status(is_about_talk: bool, as_json: bool) -> None:
     observer: TeamObserver | PolledTeam
     if uses_ros():
         observer, rates = _listen(is_about_talk, as_json)
+        alerts = active_alerts(observer)
     else:
         from muster.cli.client.polled_team import PolledTeam
 
         with connect() as client:
             observer = PolledTeam(client)
             rates = _rates(observer, observer.follow) if is_about_talk else {}
+        alerts = observer.controls.alerts
     team, robots, controls = observer.team, dict(observer.robots), observer.controls
     assert team is not None
     if is_about_talk:
@@ -72,12 +75,12 @@ def status(is_about_talk: bool, as_json: bool) -> None:
         else:
             print_rich(*talk_tables(rates))
     elif as_json:
-        print_json(team_fields(team, robots, observer.alerts.values(), controls.vehicles))
+        print_json(team_fields(team, robots, alerts, controls.vehicles))
     else:
         print_rich(
             team_line(team),
             *_control_lines(controls),
-            *alert_lines(observer.alerts.values()),
+            *alert_lines(alerts),
             robots_table(team, robots, observer.tasks),
             *vehicles_tables(controls.vehicles),
             consensus_table(robots[name] for name in sorted(robots)),
@@ -86,6 +89,7 @@ def status(is_about_talk: bool, as_json: bool) -> None:
 
 def _listen(is_about_talk: bool, as_json: bool) -> tuple[TeamObserver, dict[RobotId, Rates]]:
     """Over ROS, alerts are shown even without a leader, and a second team is noticed."""
+    from muster.client.jobs.alerts import active_alerts
     from muster.client.ros.team_link import TeamLink, team_environment
     from muster.dashboard.alert_lines import alert_lines
 
@@ -95,7 +99,7 @@ def _listen(is_about_talk: bool, as_json: bool) -> tuple[TeamObserver, dict[Robo
             link.find_team()
         except NoTeamError:
             if not as_json:
-                print_rich(*alert_lines(observer.alerts.values()))
+                print_rich(*alert_lines(active_alerts(observer)))
             raise
         # Their own words come at 2 Hz; those of a robot that is gone never come.
         link.session.spin_until(lambda: link.has_heard_all, link.statuses_due_s)

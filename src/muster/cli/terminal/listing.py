@@ -10,13 +10,13 @@ from typing import Any
 
 import msgspec
 
+from muster.client.transport import Alert
 from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.task import Task
 from muster.core.rollout.status import RolloutSummary
 from muster.core.types import RobotId
 from muster.core.vehicles.messages import VehicleView
-from muster.invariants.record import Record
 
 UNTOLD = ('rank', 'group', 'ready', 'ended', 'failed_by', 'avoid', 'failed_on', 'account')
 """What the ledger holds of a task and muster_msgs/Task does not."""
@@ -45,15 +45,13 @@ def explanation_fields(
 def team_fields(
     team: TeamView,
     robots: dict[str, RobotView],
-    alerts: Iterable[Record],
+    alerts: Iterable[Alert],
     vehicles: Iterable[VehicleView] = (),
 ) -> dict[str, Any]:
     """The team as its leader sees it, each robot completed by its own word; what was not measured
     is null."""
     fields: dict[str, Any] = msgspec.to_builtins(team)
-    fields['alerts'] = [
-        {'robot': one.robot, 'at': one.at, **one.data, 'text': one.detail} for one in alerts
-    ]
+    fields['alerts'] = msgspec.to_builtins(list(alerts))
     fields['vehicles'] = [all_fields(one) for one in vehicles]
     for robot in fields['robots']:
         own = robots.get(robot['robot'])

@@ -14,6 +14,7 @@ from collections.abc import Callable, Generator
 from concurrent.futures import Future
 from typing import Any, Protocol, TypeAlias, TypeVar
 
+from muster.core.alerts import OpenAlert
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.coordinator.status.expected_ends import ExpectedEnds
 from muster.core.ledger.task import Task
@@ -65,6 +66,8 @@ class Observer(Protocol):
     def heard(self) -> list[RobotId]: ...
 
     def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]: ...
+
+    def by_subject(self, robot: RobotId, code: str) -> tuple[OpenAlert, ...]: ...
 
     def hear_records(self, listener: Callable[[Record], None]) -> None: ...
 

@@ -13,18 +13,19 @@ from muster.client.errors import (
     NoTeamError,
     NotFoundError,
 )
+from muster.client.jobs.alerts import active_alerts
 from muster.client.jobs.archive_reader import (
     has_left_ledger,
     read_actions,
     read_events,
     read_tasks,
 )
-from muster.client.jobs.link import FIND_S, Job, Link, Observer
-from muster.client.transport import Alert, Closure, EventPage, Status
+from muster.client.jobs.link import FIND_S, Job, Link
+from muster.client.transport import Closure, EventPage, Status
 from muster.core.ledger.history import Action, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
-from muster.core.types import RobotId, TaskId, TaskResult
+from muster.core.types import TaskId, TaskResult
 from muster.runtime.storage.archive import TaskFilter
 
 POLL_S = 1.0
@@ -53,26 +54,6 @@ def status(link: Link) -> Job[Status]:
         help=told.help,
         closed_lanes=tuple(Closure(*lane) for lane in told.closed_lanes),
         vehicles=told.vehicles,
-    )
-
-
-def active_alerts(observer: Observer) -> tuple[Alert, ...]:
-    """The alerts that have been heard, with or without a leader."""
-    return tuple(_alert(observer, *key) for key in observer.alerts)
-
-
-def _alert(observer: Observer, robot: RobotId, code: str) -> Alert:
-    record = observer.alerts[robot, code]
-    seen = observer.controls.acknowledgement(robot, code, record.at)
-    return Alert(
-        robot=robot,
-        code=code,
-        text=record.detail,
-        at=record.at,
-        level=record.data['level'],
-        is_acknowledged=seen is not None,
-        acknowledged_by=seen.by if seen is not None else '',
-        remedies=observer.remedies(robot, code),
     )
 
 

@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 
 from msgspec.structs import replace
 
+from muster.core.alerts import OpenAlert
 from muster.core.remedies import Remedy
 from muster.core.types import RobotId
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
@@ -96,6 +97,11 @@ class ActiveAlerts:
         alert, listed = self.active.get((robot, code)), self._remedy_lists.get(robot)
         entry = listed.alerts.get(code) if listed is not None else None
         return entry.remedies if alert and entry and entry.at == alert.at else ()
+
+    def by_subject(self, robot: RobotId, code: str) -> tuple[OpenAlert, ...]:
+        """The alerts for which an active message stands, if its robot has listed them."""
+        listed = self._remedy_lists.get(robot)
+        return listed.alerts[code].by_subject if listed and code in listed.alerts else ()
 
     def hear_status(self, robot: RobotId, process: object, at: float, steady: float) -> None:
         """Take in that a robot has reported; `process` tells its processes apart.

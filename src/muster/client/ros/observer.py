@@ -35,6 +35,7 @@ from muster.client.ros.readings import (
 from muster.client.ros.squads import squads_in, with_crews, with_robots
 from muster.client.ros.told_tasks import ToldTasks
 from muster.client.ros.two_teams import TwoTeams
+from muster.core.alerts import OpenAlert
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.remedies import Remedy
@@ -185,6 +186,10 @@ class TeamObserver:
     def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]:
         """What an operator can do about one of `alerts`."""
         return self._alerts.remedies(robot, code)
+
+    def by_subject(self, robot: RobotId, code: str) -> tuple[OpenAlert, ...]:
+        """One of `alerts` for each subject apart; nothing if that is not known."""
+        return self._alerts.by_subject(robot, code)
 
     def hear_records(self, listener: Callable[[Record], None]) -> None:
         """Have every event and alert handed on, in the order of arrival."""

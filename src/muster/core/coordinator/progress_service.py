@@ -7,10 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
-from muster.core import kernel
+from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.stuck_tasks import CODE as TASKS_BLOCKED
 from muster.core.coordinator.status.stuck_tasks import Robots, StuckTasks
 from muster.core.floor.evacuation import RollCall
 from muster.core.floor.graph import FloorGraph
@@ -18,7 +19,15 @@ from muster.core.floor.messages import Immobility
 from muster.core.floor.walker import Walker
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
-from muster.core.progress.alerts import CODES, RobotAlerts, about_barrier, about_failures, merged
+from muster.core.progress.alerts import (
+    BARRIER_KINDS,
+    CODES,
+    RobotAlerts,
+    about_barrier,
+    about_failures,
+    merged,
+    subject_of,
+)
 from muster.core.progress.monitor import ProgressMonitor
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, RobotId, TaskId
@@ -43,6 +52,8 @@ class ProgressService:
         now: float,
     ) -> None:
         self.monitor = ProgressMonitor(graph, walkers, now)
+        self.alerts: list[Warn] = []
+        """As of the last look."""
         self._robot_alerts = RobotAlerts()
         self._tasks = StuckTasks(explain)
         self._roll_call = RollCall()
@@ -66,24 +77,53 @@ class ProgressService:
             present=walkers.keys(),
             has_stood=monitor.has_stood,
             named={name for one in lines for name in one.robots},
-            is_any_at_work=any(map(_is_at_work, walkers.values())),
+            is_any_at_work=any(
+                _is_at_work(x) for k, x in walkers.items() if k not in monitor.stuck
+            ),
         )
         lines += self._tasks.lines(config, ledger, robots, now.work, now.node)
-        duty = ledger.duty
-        left = self._roll_call.missing(walkers, duty.is_evacuating, duty.paused, now.work)
-        alerts = {code: merged(lines, code) for code in CODES} | {EVACUATION: left}
-        is_awaited = kernel.is_loading() and any(
+        alerts, undecided = [], self._undecided(robots, ledger)
+        for code in CODES:
+            text, remedies = merged(lines, code)
+            causes = tuple(x for line in lines if line.code == code for x in line.causes)
+            unsure = self._tasks.undecided if code == TASKS_BLOCKED else undecided
+            alerts.append(Warn(code, bool(text), text, False, remedies, causes, unsure))
+        is_awaited = monitor.is_loading and any(
             one.path and monitor.has_stood(name) for name, one in walkers.items()
         )
-        alerts[NOT_READY] = COMPILING if is_awaited else '', ()
-        return [
-            Warn(code, bool(text), text, code == EVACUATION, remedies)
-            for code, (text, remedies) in alerts.items()
-        ]
+        not_ready = Warn(NOT_READY, is_awaited, COMPILING if is_awaited else '')
+        self.alerts = [*alerts, self._evacuation(ledger, now.work), not_ready]
+        return self.alerts
+
+    def _undecided(self, robots: Robots, ledger: Ledger) -> frozenset[Subject]:
+        """Bodies that stand and have no alert yet. A barrier is only found by walking up to it,
+        so one may be there for as long as the team has work."""
+        bodies = (
+            subject_of(one)
+            for name, one in self.monitor.walkers.items()
+            if name not in robots.named
+            and (one.is_silent or name in robots.hindered or robots.has_stood(name))
+        )
+        kinds = BARRIER_KINDS.values() if len(ledger.tasks) > ledger.count_ended else ()
+        return frozenset((*bodies, *(Subject(kind, '') for kind in kinds)))
+
+    def _evacuation(self, ledger: Ledger, now: float) -> Warn:
+        walkers, duty = self.monitor.walkers, ledger.duty
+        text, remedies = self._roll_call.missing(walkers, duty.is_evacuating, duty.paused, now)
+        causes = tuple(
+            Cause(
+                subject_of(walkers[name]),
+                f'not every robot can evacuate. {line}',
+                tuple(one for one in remedies if one.arguments['robot'] == name),
+            )
+            for line in text.split('. ')[1:]
+            if (name := line.partition(' ')[0]) in walkers
+        )
+        return Warn(EVACUATION, bool(text), text, True, remedies, causes)
 
 
 def _is_at_work(walker: Walker) -> bool:
-    is_heard = not (walker.is_vehicle or walker.is_silent or walker.is_stuck)
+    is_heard = not (walker.is_vehicle or walker.is_silent)
     return is_heard and bool(walker.goals or walker.request.is_working)
 
 

@@ -20,9 +20,10 @@ from itertools import starmap
 
 import msgspec
 
+from muster.core.alerts import OpenAlert
 from muster.core.allocation.messages import Offer, Prices
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.effects import Effect, Persist
+from muster.core.coordinator.base.effects import Effect, Persist, Warn
 from muster.core.coordinator.base.events import (
     BodySensed,
     BrokerLinked,
@@ -61,6 +62,7 @@ from muster.core.coordinator.status.outlook import FloorUse, draw_floor
 from muster.core.coordinator.status.portrait import draw_group
 from muster.core.coordinator.status.resources import draw_resources
 from muster.core.coordinator.status.result_copies import Keepers
+from muster.core.coordinator.status.team_alerts import TeamAlerts
 from muster.core.coordinator.status.webhook_alert import WebhookAlert
 from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.graph import FloorGraph
@@ -142,6 +144,7 @@ class Host:
         self.sites = SiteLibrary()
         self._rng = rng
         self._lives: dict[RobotId, int] = {}
+        self.alerts = TeamAlerts(config.me)
         self._webhook_alert = WebhookAlert()
         above = groups_above(config.me, groups)
         self._floors = tuple(_Floor(group, Outbox(config.me, group.name)) for group in above)
@@ -249,7 +252,24 @@ class Host:
         if now.steady >= self._webhook_alert.due:
             top = self.top_replica() if self.leads_team else None
             effects += self._webhook_alert.look(top.ledger.deliveries if top else (), now.steady)
+            effects += self._record_alerts(now)
         return effects
+
+    def _record_alerts(self, now: Instant) -> tuple[Effect, ...]:
+        top = self.top_replica()
+        if top is None or not (top.is_awake and top.is_settled):
+            self.alerts.forget()
+            return ()
+        self.alerts.hear([self._webhook_alert.state])
+        if (traffic := self.traffic) is not None:
+            self.alerts.hear(
+                traffic._progress.alerts if traffic._progress and traffic.controller else ()
+            )
+            self.alerts.hear(traffic.vehicles.alerts(now) if traffic.vehicles else ())
+        if not self.alerts.tick(top, self.time.of(now)):
+            return ()
+        self._floors_due = -math.inf
+        return self._tick(now)
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
@@ -268,6 +288,8 @@ class Host:
             self.time.read(now)
             config = self._top_machine.config
         effects += self.traffic.tick(self.coordinator, now, config)
+        if config is not None and Warn in map(type, effects):
+            effects += self._record_alerts(now)
         if (top := self.top_replica()) is not None and top.has_proposals:
             self._floors_due = -math.inf
             effects += self._tick(now)
@@ -463,7 +485,8 @@ class Host:
     def _board(self, group: GroupId, view: TeamView, replica: Replica) -> Board:
         service = self.traffic.vehicles if self.traffic is not None and not group else None
         vehicles = service.views(replica) if service is not None else ()
-        return _board(group, view, replica, self.config, vehicles)
+        alerts = () if group else self.alerts.shown(replica)
+        return _board(group, view, replica, self.config, vehicles, alerts)
 
     def floor_use(self) -> dict[RobotId, FloorUse] | None:
         """Who holds which floor and walks where; None unless this robot controls the floor."""
@@ -722,6 +745,7 @@ def _board(
     replica: Replica,
     config: CoordinatorConfig,
     vehicles: tuple[VehicleView, ...],
+    alerts: tuple[OpenAlert, ...],
 ) -> Board:
     tasks = tuple(replica.ledger.tasks.values())
     return Board(
@@ -740,5 +764,6 @@ def _board(
             deliveries=replica.ledger.deliveries,
             sites=replica.ledger.duty.sites,
             vehicles=vehicles,
+            alerts=alerts,
         ),
     )

@@ -10,6 +10,7 @@ from typing import Any, TypeAlias
 
 import msgspec
 
+from muster.core.alerts import OpenAlert
 from muster.core.floor.messages import Hold
 from muster.core.learning.model import TeamModel
 from muster.core.model_versions import ModelFile, RolloutAction, RolloutPlan, Rollouts, Stage
@@ -162,6 +163,13 @@ class AcknowledgeAlert(msgspec.Struct, frozen=True, tag='acknowledge'):
     robot: RobotId
     code: str
     at: float
+
+
+class SetAlerts(msgspec.Struct, frozen=True, tag='alerts'):
+    """Record the leader's new and changed alerts, and the ids of those that have ended."""
+
+    changed: tuple[OpenAlert, ...]
+    ended: tuple[str, ...]
 
 
 class NoteDelivery(msgspec.Struct, frozen=True, tag='delivery'):
@@ -788,6 +796,7 @@ Command: TypeAlias = (
     | PauseRobot
     | SetEvacuation
     | AcknowledgeAlert
+    | SetAlerts
     | NoteDelivery
     | NoteHelp
     | AnswerHelp

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Applies paused robots, evacuations, acknowledged alerts, the progress of webhooks, and requests
+"""Applies paused robots, evacuations, alerts, the progress of webhooks, and requests
 for help."""
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from muster.core.ledger.commands import (
     NoteDelivery,
     NoteHelp,
     PauseRobot,
+    SetAlerts,
     SetEvacuation,
 )
 from muster.core.ledger.requests import accept, reject, rule
@@ -71,13 +72,22 @@ def set_evacuation(state: LedgerState, command: SetEvacuation) -> Applied:
     return accepted
 
 
+def set_alerts(state: LedgerState, command: SetAlerts) -> Applied:
+    """Open, update and end alerts of the leader. Servers post them, so this makes no event."""
+    alerts = {one.id: one for one in (*state.alerts, *command.changed)}
+    state.alerts = tuple(one for key, one in alerts.items() if key not in command.ended)
+    return Applied()
+
+
 def acknowledge(state: LedgerState, command: AcknowledgeAlert) -> Applied:
-    """Record who has seen an alert. Alerts are not in the ledger, so any code is taken."""
+    """Record who has seen an alert. Not all are in the ledger, so any code or id is taken."""
     key = command.robot, command.code
     others = [one for one in state.acknowledgements if (one.robot, one.code) != key]
     new = Acknowledgement(*key, asked_by(command.request_id), command.at)
     state.acknowledgements = (*others, new)[-MOST_ACKNOWLEDGEMENTS:]
-    change = Change('alert_acknowledged', robot=command.robot, detail=command.code)
+    code, is_id, _ = command.code.partition(':')
+    data = {'id': command.code} if is_id else {}
+    change = Change('alert_acknowledged', robot=command.robot, detail=code, data=data)
     return accept(state, command.request_id, '', change)
 
 

@@ -56,6 +56,8 @@ class Feature(enum.IntFlag):
     """`ReserveResources.deadline_s` and `Cargo.at`."""
     LOADS = enum.auto()
     """`VehicleRecord.load`, which `PauseRobot` clears."""
+    ALERTS = enum.auto()
+    """The command `SetAlerts`."""
 
 
 _ALL = sum(Feature)

@@ -68,6 +68,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.PauseRobot: controls.pause_robot,
     commands.SetEvacuation: controls.set_evacuation,
     commands.AcknowledgeAlert: controls.acknowledge,
+    commands.SetAlerts: controls.set_alerts,
     commands.NoteDelivery: controls.note_delivery,
     commands.NoteHelp: controls.note_help,
     commands.AnswerHelp: controls.answer_help,

@@ -17,6 +17,7 @@ from typing import Any
 
 import msgspec
 
+from muster.core.alerts import OpenAlert
 from muster.core.floor.messages import Hold
 from muster.core.formats import SNAPSHOT
 from muster.core.learning.model import TeamModel
@@ -236,6 +237,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     vehicles: dict[RobotId, VehicleRecord] | msgspec.UnsetType = msgspec.UNSET
     stated: dict[TaskId, dict[str, Stated]] | msgspec.UnsetType = msgspec.UNSET
     jobs: tuple[SavedJob, ...] | msgspec.UnsetType = msgspec.UNSET
+    alerts: tuple[OpenAlert, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -309,6 +311,7 @@ class LedgerState:
         self.learned = TeamModel()
         self.duty = Duty()
         """Who is to work at present."""
+        self.alerts: tuple[OpenAlert, ...] = ()
         self.acknowledgements: tuple[Acknowledgement, ...] = ()
         self.deliveries: tuple[Delivery, ...] = ()
         self.awards_made = 0
@@ -364,6 +367,7 @@ class LedgerState:
             floor=dict(self.floor) or msgspec.UNSET,
             time_steps=self.time_steps or msgspec.UNSET,
             last_stamp=self.last_stamp or msgspec.UNSET,
+            alerts=self.alerts or msgspec.UNSET,
             acknowledgements=self.acknowledgements or msgspec.UNSET,
             deliveries=self.deliveries or msgspec.UNSET,
             vehicles=dict(self.vehicles) or msgspec.UNSET,
@@ -410,6 +414,7 @@ class LedgerState:
         self.homes = contents.homes or Homes()
         self.moving = dict(contents.moving or {})
         self.duty = contents.duty or Duty()
+        self.alerts = contents.alerts or ()
         self.acknowledgements = contents.acknowledgements or ()
         self.deliveries = contents.deliveries or ()
         self.overtaken = dict(contents.overtaken or {})

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from muster.core.alerts import MOST_NAMED, TEAM, Cause, Subject
 from muster.core.floor.messages import FailingTask, Immobility
 from muster.core.floor.walker import Walker
 from muster.core.progress.barriers import Barrier
@@ -20,7 +21,6 @@ from muster.core.waits import Wait, WaitKind
 
 UNHEARD_S = 10.0
 """[s] that a robot gets for its first report."""
-MOST_NAMED = 8
 KEEPS_FAILING = 'task_keeps_failing'
 CODES = (
     KEEPS_FAILING,
@@ -31,6 +31,7 @@ CODES = (
     'member_unheard',
     'pose_doubted',
 )
+BARRIER_KINDS = {WaitKind.OBSTACLE: 'obstacle', WaitKind.DOOR: 'door', WaitKind.LIFT: 'lift'}
 _CLEAR = 'take it off the floor and run `muster floor clear {robot}`'
 _STATES = {
     Immobility.SILENT: ('is silent', f'restart it, or {_CLEAR}'),
@@ -84,6 +85,19 @@ class Line:
     text: str
     remedies: tuple[Remedy, ...] = ()
     robots: tuple[RobotId, ...] = ()
+    subject: Subject = TEAM
+    where: Pose2D | None = None
+    parts: tuple[Cause, ...] = ()
+    """Of a line that names several subjects."""
+
+    @property
+    def causes(self) -> tuple[Cause, ...]:
+        return self.parts or (Cause(self.subject, self.text, self.remedies, self.where),)
+
+
+def subject_of(walker: Walker) -> Subject:
+    """A robot or a vehicle as the subject of an alert."""
+    return Subject('vehicle' if walker.is_vehicle else 'robot', walker.name)
 
 
 def merged(lines: Sequence[Line], code: str) -> tuple[str, tuple[Remedy, ...]]:
@@ -131,7 +145,10 @@ def about_barrier(barrier: Barrier) -> Line:
     """The line about something that is no teammate, and leaves no route."""
     advice = _AFTER_WAITS[barrier.wait.kind]
     why = f' ({barrier.wait.detail})' if barrier.wait.detail else ''
-    return Line('floor_blocked', f'{barrier.obstruction.robot} blocks the way{why}; {advice}')
+    name, blocker = barrier.obstruction.robot, barrier.obstruction.barrier
+    subject = Subject(BARRIER_KINDS[barrier.wait.kind], barrier.wait.blocked_by or name)
+    text, where = f'{name} blocks the way{why}; {advice}', blocker.at if blocker else None
+    return Line('floor_blocked', text, subject=subject, where=where)
 
 
 def about_failures(failing: Mapping[RobotId, FailingTask]) -> Iterator[Line]:
@@ -143,23 +160,23 @@ def about_failures(failing: Mapping[RobotId, FailingTask]) -> Iterator[Line]:
             f'{failing[robots[0]].detail}; remove the cause, or cancel the task'
         )
         cancel = Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id})
-        yield Line(KEEPS_FAILING, text, (cancel,))
+        yield Line(KEEPS_FAILING, text, (cancel,), subject=Subject('task', task_id))
 
 
 def _about_positions(walkers: Mapping[RobotId, Walker], now: float) -> Iterator[Line]:
-    doubted, unheard = list[RobotId](), list[RobotId]()
+    doubted, unheard = list[Cause](), list[Cause]()
     for name, one in sorted(walkers.items()):
         if one.doubt is not None and one.doubt.elsewhere and not one.is_vehicle:
-            doubted.append(name)
+            locate = Remedy(f'Tell {name} where it stands', 'locate', {'robot': name})
+            doubted.append(Cause(subject_of(one), f'{name}: {_DOUBTED}', (locate,)))
         elif now - one.heard_at > UNHEARD_S and (one.number < 0 or one.may_be_anywhere):
-            unheard.append(name)
-    if doubted:
-        remedies = (Remedy(f'Tell {x} where it stands', 'locate', {'robot': x}) for x in doubted)
-        yield Line('pose_doubted', f'{", ".join(doubted)}: {_DOUBTED}', (*remedies,), (*doubted,))
-    if unheard:
-        remedies = (x for name in unheard for x in advice_for(name, Immobility.SILENT)[2])
-        text = f'{", ".join(unheard)}: {_UNHEARD}'
-        yield Line('member_unheard', text, (*remedies,), (*unheard,))
+            clear = advice_for(name, Immobility.SILENT)[2]
+            unheard.append(Cause(subject_of(one), f'{name}: {_UNHEARD}', clear))
+    lists = ('pose_doubted', _DOUBTED, doubted), ('member_unheard', _UNHEARD, unheard)
+    for code, text, parts in lists:
+        if names := tuple(part.subject.name for part in parts):
+            remedies = tuple(x for part in parts for x in part.remedies)
+            yield Line(code, f'{", ".join(names)}: {text}', remedies, names, parts=(*parts,))
 
 
 def advice_for(
@@ -194,7 +211,8 @@ def _line(code: str, finding: Finding, place: str) -> Line:
         state = f'waits for {wait.words}' if stall.cause else 'gets no further'
         advice, remedies = _AFTER_WAITS.get(wait.kind, _JAMMED), _ends_of(wait, robot, stall.task)
     blocks = ', and blocks others' if finding.is_blocking else ''
-    return Line(code, f'{robot}, near {place}, {state}{blocks}; {advice}', remedies, (robot,))
+    text = f'{robot}, near {place}, {state}{blocks}; {advice}'
+    return Line(code, text, remedies, (robot,), subject_of(finding.walker))
 
 
 def _ends_of(wait: Wait, robot: RobotId, task: TaskId) -> tuple[Remedy, ...]:

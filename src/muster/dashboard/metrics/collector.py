@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from prometheus_client import CollectorRegistry, generate_latest
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
 
+from muster.client.transport import Alert
 from muster.core.coordinator.base.views import RobotView, Role, TeamView
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
@@ -53,8 +54,7 @@ class TeamMetrics:
     def begin(self) -> None:
         """With a new connection: its team may be another."""
         self.models = Models()
-        self.alerts: tuple[tuple[RobotId, str], ...] = ()
-        """The robot and the code of each active alert."""
+        self.alerts: tuple[Alert, ...] = ()
         self._histograms.begin()
         self._snapshot: _Snapshot | None = None
         self._ended = dict.fromkeys(('done', 'failed', 'cancelled'), 0)
@@ -118,7 +118,12 @@ class TeamMetrics:
         seen = self._snapshot
         is_led = seen is not None and seen.is_led
         yield _gauge('team_up', 'Whether a leader is heard.', '', [((), is_led)])
-        yield _gauge('alert', 'An active alert.', 'robot code', [(key, 1) for key in self.alerts])
+        raised = {(one.robot, one.code): 1 for one in self.alerts}
+        yield _gauge('alert', 'An active alert.', 'robot code', [*raised.items()])
+        starts = [((one.subject or one.robot, one.code), one.since) for one in self.alerts]
+        yield _gauge(
+            'alert_start_time_seconds', 'When an active alert began.', 'subject code', starts
+        )
         if seen is None:
             return
         yield _gauge('team_info', 'The name of the team.', 'team', [((seen.team.team,), 1)])

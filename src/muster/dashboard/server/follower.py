@@ -16,6 +16,7 @@ from typing import Any
 from visualization_msgs.msg import MarkerArray
 
 from muster.client.errors import FailedError, OutcomeUnknownError, RefusedError
+from muster.client.jobs.alerts import active_alerts
 from muster.client.ros.injector import Bite, Injector
 from muster.client.ros.team_link import Job, TeamLink, until
 from muster.client.ros.transport import RosTransport
@@ -157,7 +158,7 @@ class Follower:
         document.hear_schedules(heard.schedules)
         document.hear_jobs(heard.jobs)
         document.hear_controls(heard.controls)
-        document.hear_remedies(heard.remedies)
+        document.hear_alerts(alerts := active_alerts(heard))
         if heard.team is not None:
             sites = heard.controls.sites
             version = (link, heard.team.team, sites.current if sites is not None else None)
@@ -171,7 +172,7 @@ class Follower:
         shown = self._site_watch.add_to(shown, survey.resources)
         # A former leader's latched status would set the counters back.
         self._was_led |= heard.is_current
-        self._metrics.alerts = tuple(heard.alerts)
+        self._metrics.alerts = alerts
         if self._was_led:
             self._metrics.update(heard, link.now, steady, document.waited_s, document.capacities)
         self._parcels.listen_to(document.parcel_watchers() if self._audience.size else [])

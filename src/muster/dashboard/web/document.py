@@ -18,8 +18,8 @@
     schedules  by `#` and name
     jobs       saved, likewise
     parcels    by name: where each was last seen, or else where the world file puts it
-    controls   the evacuation, paused robots, acknowledgements, requests for help, site versions
-    alerts     that have not ended, by robot and code, with their remedies
+    controls   the evacuation, paused robots, requests for help, site versions
+    alerts     that have not ended, by id, with their subjects, remedies and acknowledgements
     events     the newest, by a number of the page's own; see `EventList`
     walked     where each robot has been lately
     charge     of each robot's battery, every CHARGE_S
@@ -39,11 +39,12 @@ from typing import Any, Protocol
 
 import msgspec
 
+from muster.client.transport import Alert
+from muster.core.alerts import OF_THE_LEADER
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
-from muster.core.remedies import Remedy
 from muster.core.rollout.agent import LadderStatus
 from muster.core.rollout.status import Models
 from muster.core.site.roadmap import lane
@@ -66,8 +67,8 @@ from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.parcels import Parcels, moves_parcel
 from muster.dashboard.web.rows import (
     UNHEARD_S,
+    alert_row,
     controls_row,
-    event_row,
     job_row,
     member_row,
     point_of,
@@ -157,7 +158,7 @@ class TeamDocument:
         self._cut_off: Document | None = None
         """None after a change of the tasks or the lanes."""
         self._alerts: Document = {}
-        self._alert_records: dict[str, Record] = {}
+        self._told_alerts: dict[str, Alert] = {}
         self._controls = Controls()
         self._walked: defaultdict[RobotId, Tail] = defaultdict(lambda: Tail(STEPS))
         self._charge: defaultdict[RobotId, Tail] = defaultdict(lambda: Tail(CHARGES))
@@ -202,12 +203,27 @@ class TeamDocument:
         """Take in what operators have set."""
         self._controls = controls
 
-    def hear_remedies(self, remedies_of: Callable[[RobotId, str], tuple[Remedy, ...]]) -> None:
-        """Take in the remedies of the active alerts, which are published apart from them."""
-        for name, record in self._alert_records.items():
-            remedies = [*msgspec.to_builtins(remedies_of(record.robot, record.data['code']))]
-            if remedies != self._alerts[name].get('remedies', []):
-                self._alerts = {**self._alerts, name: {**self._alerts[name], 'remedies': remedies}}
+    def hear_alerts(self, alerts: tuple[Alert, ...]) -> None:
+        """Take in the open alerts. Changes of the leader's become events, by subject."""
+        before, told = self._told_alerts, {one.id: one for one in alerts}
+        if told == before:
+            return
+        self._told_alerts, self._alerts = told, {key: alert_row(x) for key, x in told.items()}
+        for key, one in (before | told).items():
+            is_same = key in before and key in told and before[key].at == one.at
+            if one.code in OF_THE_LEADER and not is_same:
+                kind, at = (ALERT_RAISED, one.at) if key in told else (ALERT_CLEARED, self._now)
+                data = {'code': one.code, 'level': one.level}
+                self._events.add(
+                    Record(
+                        at=at,
+                        steady=0.0,
+                        kind=kind,
+                        subject=one.subject,
+                        detail=one.text,
+                        data=data,
+                    )
+                )
 
     def hear_world(self, team: str, world: World) -> None:
         """Take in the world that the team works with. It replaces that of the team file."""
@@ -253,10 +269,10 @@ class TeamDocument:
         if record.kind == ENDS_EXPECTED:
             self._ends.hear(record.robot, record.data)
             return
+        if record.kind in (ALERT_RAISED, ALERT_CLEARED) and record.data['code'] in OF_THE_LEADER:
+            return
         self._events.add(record)
-        if record.kind in (ALERT_RAISED, ALERT_CLEARED):
-            self._hear_alert(record)
-        elif record.kind in ('lane_closed', 'lane_opened'):
+        if record.kind in ('lane_closed', 'lane_opened'):
             self._hear_lane(record)
         elif record.kind in ('lane_blocked', 'lane_cleared'):
             self._hear_blocker(record)
@@ -320,7 +336,7 @@ class TeamDocument:
             'models': self._models,
             'parcels': self._parcels.shown,
             'alerts': self._alerts,
-            'controls': controls_row(self._controls, self._alert_records),
+            'controls': controls_row(self._controls),
             'events': self._events.shown(),
             'walked': {name: self._walked[name].shown() for name in robots},
             'charge': {name: self._charge[name].shown() for name in robots},
@@ -441,15 +457,6 @@ class TeamDocument:
         self._tasks = {task.id: task for task in tasks}
         self._held = [task for task in tasks if task.is_held]
         self._cut_off = None
-
-    def _hear_alert(self, record: Record) -> None:
-        name = f'{record.robot}: {record.data["code"]}'
-        others = {key: row for key, row in self._alerts.items() if key != name}
-        is_new = record.kind == ALERT_RAISED
-        self._alerts = {**others, name: event_row(record)} if is_new else others
-        self._alert_records[name] = record
-        if not is_new:
-            del self._alert_records[name]
 
     def _hear_lane(self, record: Record) -> None:
         a, _, b = record.detail.partition(' to ')

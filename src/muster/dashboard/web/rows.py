@@ -9,11 +9,11 @@ Numbers are rounded to what can be seen, so that a row changes only when the pag
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
 from typing import Any
 
 import msgspec
 
+from muster.client.transport import Alert
 from muster.core.coordinator.base.views import (
     Controls,
     GroupView,
@@ -64,12 +64,24 @@ def team_row(team: TeamView, silent_s: float) -> Document:
     }
 
 
-def controls_row(controls: Controls, alerts: Mapping[str, Record]) -> Document:
-    """What operators have set. `alerts` are the active ones, by their keys in the document."""
-    seen = {
-        key: controls.acknowledgement(alert.robot, alert.data['code'], alert.at)
-        for key, alert in alerts.items()
+def alert_row(alert: Alert) -> Document:
+    """An open alert."""
+    return {
+        'since': round(alert.since, 1),
+        'severity': _ALERT_SEVERITY[min(alert.level, 2)].name,
+        'kind': alert.code,
+        'robot': alert.robot,
+        'subject': alert.subject,
+        'subject_kind': alert.subject_kind,
+        'detail': alert.text,
+        'remedies': [*msgspec.to_builtins(alert.remedies)],
+        'seen_by': (alert.acknowledged_by or 'somebody') if alert.is_acknowledged else '',
+        **({'where': [alert.where.x, alert.where.y, alert.where.level]} if alert.where else {}),
     }
+
+
+def controls_row(controls: Controls) -> Document:
+    """What operators have set."""
     return {
         'is_evacuating': controls.is_evacuating,
         'paused': list(controls.paused),
@@ -78,7 +90,6 @@ def controls_row(controls: Controls, alerts: Mapping[str, Record]) -> Document:
             {'version': one.number, 'name': one.file.name, 'by': one.by, 'at': one.at}
             for one in (controls.sites.versions if controls.sites is not None else ())
         ],
-        'acknowledged': {key: one.by or 'somebody' for key, one in seen.items() if one},
     }
 
 

@@ -21,6 +21,7 @@ from muster_msgs.msg import Alert, Event
 from rclpy.node import Node
 from std_msgs.msg import String
 
+from muster.core.alerts import OF_THE_LEADER, renewed
 from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
 from muster.core.types import RobotId
@@ -112,10 +113,12 @@ class EventLog:
                 self.warn(Warn(code, False, why))
 
     def _list_remedies(self, warning: Warn, at: float) -> None:
-        had_some = self._remedies.pop(warning.code, None) is not None
-        if warning.is_active and warning.remedies:
-            self._remedies[warning.code] = AlertRemedies(at, warning.remedies)
-        elif not had_some:
+        before = self._remedies.pop(warning.code, None)
+        if warning.is_active:
+            found = [] if warning.code in OF_THE_LEADER else warning.alerts(self.robot, at)
+            alerts = renewed(before.by_subject if before else (), found)
+            self._remedies[warning.code] = AlertRemedies(at, warning.remedies, alerts)
+        elif before is None:
             return
         text = msgspec.json.encode(RemedyList(self.robot, self._remedies)).decode()
         qos.try_publish(self._remedy_lists, String(data=text))

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Carries the remedies of alerts beside muster_msgs/Alert, which has no field for them.
+"""Carries the subjects and remedies of alerts beside muster_msgs/Alert, which lacks those fields.
 
 Each robot publishes one latched list. An entry has the stamp of its alert, so that a remedy is
 never shown with an older or a newer text of that alert.
@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import msgspec
 
+from muster.core.alerts import OpenAlert
 from muster.core.remedies import Remedy
 from muster.core.types import RobotId
 
@@ -21,6 +22,8 @@ class AlertRemedies(msgspec.Struct, frozen=True):
     at: float
     """[s] the stamp of the alert."""
     remedies: tuple[Remedy, ...]
+    by_subject: tuple[OpenAlert, ...] = ()
+    """Empty from release 0.4 or older, and for the alerts that `Controls` carries."""
 
 
 class RemedyList(msgspec.Struct, frozen=True):

@@ -20,6 +20,7 @@ from typing import Any
 import msgspec
 from rclpy.lifecycle import LifecycleNode
 
+from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base import effects
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import (
@@ -422,24 +423,14 @@ class Driver:
 
     def _watch_restored_tasks(self, machine: Host) -> None:
         top = machine.top_replica() if machine.leads_team else None
-        tasks = top.ledger.open_tasks() if top is not None else ()
+        tasks = top.ledger.open_tasks() if top is not None and top.is_settled else ()
         waiting = [task.id for task in tasks if task.may_have_been_done]
         if len(waiting) != self._undecided:
             self._undecided = len(waiting)
-            text = 'none waits, or another robot leads'
-            if waiting:
-                more = f' and {len(waiting) - 5} more' if len(waiting) > 5 else ''
-                text = (
-                    f'{", ".join(waiting[:5])}{more} may have been done after the backup was '
-                    'made: check each, then `muster interrupt TASK --resume` or `muster cancel '
-                    'TASK`'
-                )
-            remedies = tuple(
-                Remedy(label.format(task), operation, {'task_id': task})
-                for task in waiting[:5]
-                for label, operation in (('Do {} again', 'resume_task'), ('Cancel {}', 'cancel'))
-            )
-            self._warn(effects.Warn('restored_tasks', bool(waiting), text, remedies=remedies))
+            over = 'none waits, or another robot leads'
+            warning = effects.Warn.about('restored_tasks', map(_restored, waiting), over)
+            machine.alerts.hear([warning])
+            self._warn(warning)
 
     def _is_leader(self) -> bool:
         return self.is_listening and self.machine is not None and self.machine.leads_team
@@ -463,3 +454,13 @@ class Driver:
         executor = self._node.executor
         if executor is not None:
             executor.create_task(self._fuse.guard(self.step), event)
+
+
+def _restored(task_id: str) -> Cause:
+    text = (
+        f'{task_id} may have been done after the backup was made: check it, then '
+        f'`muster interrupt {task_id} --resume` or `muster cancel {task_id}`'
+    )
+    again = Remedy(f'Do {task_id} again', 'resume_task', {'task_id': task_id})
+    cancel = Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id})
+    return Cause(Subject('task', task_id), text, (again, cancel))

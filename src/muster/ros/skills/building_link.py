@@ -17,6 +17,7 @@ from collections.abc import Callable
 from muster_msgs.msg import BuildingRequest, BuildingState
 from rclpy.lifecycle import LifecycleNode
 
+from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.execution.building_status import BuildingStatus, Needs
 from muster.ros.base import names, qos
@@ -66,7 +67,9 @@ class BuildingLink:
         """Tell what the robot needs, if that has changed or is due again."""
         if (text := self._status.alert) != self._alert:
             self._alert = text
-            self._warn(Warn('building_unknown', bool(text), text or 'doors and lifts are heard'))
+            causes = tuple(Cause(Subject(*key), x) for key, x in self._status.doubts.items())
+            said = text or 'doors and lifts are heard'
+            self._warn(Warn('building_unknown', bool(text), said, causes=causes))
         if needs != self._needs:
             self._needs, self._due, self._releases = needs, now, RELEASES
         if now < self._due or (needs == Needs() and not self._releases):

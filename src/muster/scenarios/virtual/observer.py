@@ -11,6 +11,7 @@ from collections.abc import Callable
 from msgspec.structs import asdict
 
 from muster.client.ros.squads import with_crews, with_robots
+from muster.core.alerts import OpenAlert, renewed
 from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.coordinator.base.views import Board, Controls, RobotView, TeamView
 from muster.core.coordinator.floor_service import OF_THE_FLOOR
@@ -39,6 +40,7 @@ class VirtualObserver:
         self._run = run
         self._raised_by: dict[tuple[RobotId, str], object] = {}
         self._remedies: dict[tuple[RobotId, str], tuple[Remedy, ...]] = {}
+        self._by_subject: dict[tuple[RobotId, str], tuple[OpenAlert, ...]] = {}
         self._listeners: list[Callable[[Record], None]] = []
 
     @property
@@ -58,6 +60,9 @@ class VirtualObserver:
     def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]:
         return self._remedies.get((robot, code), ())
 
+    def by_subject(self, robot: RobotId, code: str) -> tuple[OpenAlert, ...]:
+        return self._by_subject[robot, code] if (robot, code) in self.alerts else ()
+
     def hear_records(self, listener: Callable[[Record], None]) -> None:
         self._listeners.append(listener)
 
@@ -71,6 +76,8 @@ class VirtualObserver:
                 listener(Record(at=at, steady=steady, robot=robot, **asdict(told)))
         elif told.is_active:
             key, data = (robot, told.code), {'code': told.code, 'level': 1 + told.is_critical}
+            self.end_orphaned_alerts()
+            self._by_subject[key] = renewed(self.by_subject(*key), told.alerts(robot, at))
             self.alerts[key] = Record(
                 at=at, steady=steady, kind=ALERT_RAISED, detail=told.text, data=data
             )

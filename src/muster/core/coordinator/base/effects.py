@@ -10,12 +10,14 @@ thread while it goes on stepping.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any, TypeAlias
 
 import msgspec
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.alerts import MOST_NAMED, Cause, OpenAlert, Subject
 from muster.core.allocation.problem import Problem
 from muster.core.allocation.search import Plan
 from muster.core.coordinator.base.sites import SitePrepared
@@ -136,6 +138,33 @@ class Warn(msgspec.Struct, frozen=True):
     text: str
     is_critical: bool = False
     remedies: tuple[Remedy, ...] = ()
+    causes: tuple[Cause, ...] = ()
+    """The same for each subject apart; none if it is about the robot that raises it."""
+    undecided: frozenset[Subject] = frozenset()
+    """Subjects that may have this trouble, but have not been watched for long enough. A new leader
+    keeps their alerts open. One without a name stands for all of its kind."""
+
+    @classmethod
+    def about(
+        cls,
+        code: str,
+        causes: Iterable[Cause],
+        when_over: str = '',
+        is_critical: bool = False,
+        undecided: Iterable[Subject] = (),
+    ) -> Warn:
+        """The message that sums up some causes. It is active if there are any."""
+        found = tuple(causes)
+        more = [f'{len(found) - MOST_NAMED} more are not listed'] * (len(found) > MOST_NAMED)
+        text = '. '.join([*(one.text for one in found[:MOST_NAMED]), *more]) or when_over
+        remedies = tuple(x for one in found[:MOST_NAMED] for x in one.remedies)
+        return cls(code, bool(found), text, is_critical, remedies, found, frozenset(undecided))
+
+    def alerts(self, robot: RobotId, at: float) -> list[OpenAlert]:
+        """One for each subject, as if a robot raised them at a team time."""
+        causes = self.causes or (Cause(Subject('robot', robot), self.text, self.remedies),)
+        level = 1 + self.is_critical
+        return [OpenAlert(self.code, x, robot, level, at, at) for x in causes if self.is_active]
 
 
 class Note(msgspec.Struct, frozen=True):

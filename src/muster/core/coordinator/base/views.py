@@ -10,6 +10,7 @@ import math
 
 import msgspec
 
+from muster.core.alerts import OpenAlert
 from muster.core.ledger.task import Task
 from muster.core.site_versions import SiteHistory
 from muster.core.types import (
@@ -229,10 +230,18 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     """The open requests for help, oldest first."""
     sites: SiteHistory | None = None
     vehicles: tuple[VehicleView, ...] = ()
+    alerts: tuple[OpenAlert, ...] | None = None
+    """Those of the leader; None from a leader of release 0.4 or older."""
 
-    def acknowledgement(self, robot: RobotId, code: str, at: float) -> Acknowledgement | None:
-        """Find the acknowledgement of an alert that was raised at team time `at`."""
-        found = (one for one in self.acknowledgements if (one.robot, one.code) == (robot, code))
+    def acknowledgement(
+        self, robot: RobotId, code: str, at: float, alert_id: str | None = None
+    ) -> Acknowledgement | None:
+        """Find the acknowledgement of an alert whose text is from team time `at`."""
+        found = (
+            one
+            for one in self.acknowledgements
+            if one.code == alert_id or (one.robot, one.code) == (robot, code)
+        )
         return next((one for one in found if one.at >= at), None)
 
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.types import RobotId
@@ -32,7 +33,11 @@ class ReleaseAlert:
         if not self._refused:
             return
         self._refused = {robot: one for robot, one in self._refused.items() if now < one[1]}
-        text = '; '.join(f'{robot} is refused: {one[0]}' for robot, one in self._refused.items())
-        if text != self._text:
-            self._text = text
-            self._outbox.warn(Warn('other_release', bool(text), text or 'no robot is refused'))
+        causes = (
+            Cause(Subject('robot', robot), f'{robot} is refused: {reason}')
+            for robot, (reason, _) in self._refused.items()
+        )
+        warning = Warn.about('other_release', causes, 'no robot is refused')
+        if warning.text != self._text:
+            self._text = warning.text
+            self._outbox.warn(warning)

@@ -19,6 +19,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 import msgspec
 
+from muster.core.alerts import Cause, Subject
 from muster.core.allocation.config import SkillProfile
 from muster.core.allocation.mission_profile import kinds_of
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -115,10 +116,13 @@ class FileCheck:
         open_tasks = len(self._ledger.tasks) - self._ledger.count_ended
         self._due = now + self._config.poll_scale * max(PERIOD_S, PER_TASK_S * open_tasks)
         self._compare_with_peers()
-        if (text := _listed(self._task_differences())) != self._of_tasks:
+        needs = self._task_differences()
+        if (text := _listed([line for _, line in needs])) != self._of_tasks:
             self._of_tasks = text
-            text = f'{text}. Restore that and restart, or cancel the task' if text else ''
-            self._outbox.warn(Warn('unknown_work', bool(text), text or 'all open tasks are known'))
+            advice = 'Restore that and restart, or cancel the task'
+            causes = tuple(Cause(Subject('task', x), f'{line}. {advice}') for x, line in needs)
+            text = f'{text}. {advice}' if text else 'all open tasks are known'
+            self._outbox.warn(Warn('unknown_work', bool(needs), text, causes=causes))
 
     def _compare_with_peers(self) -> None:
         files = [(*one, self._ledger.is_present(one[0])) for one in self._ledger.files.items()]
@@ -155,7 +159,7 @@ class FileCheck:
                     peers.setdefault(difference, []).append(robot)
         return [f'{difference} {", ".join(robots)}' for difference, robots in peers.items()]
 
-    def _task_differences(self) -> list[str]:
+    def _task_differences(self) -> list[tuple[str, str]]:
         """One line for each missing thing, with the oldest task that needs it."""
         first: dict[str, str] = {}
         for ledger in (self._ledger, *self.ledgers_above):
@@ -170,7 +174,7 @@ class FileCheck:
             for task in sorted(kinds.values(), key=lambda task: task.id):
                 if missing := missing_capability(task.spec, self._config, self._ledger):
                     first.setdefault(f'{missing}, which no robot has', task.id)
-        return [f'{task_id} needs {missing}' for missing, task_id in first.items()]
+        return [(task_id, f'{task_id} needs {missing}') for missing, task_id in first.items()]
 
 
 def _part(files: Mapping[str, int], is_of_site: bool) -> dict[str, int]:

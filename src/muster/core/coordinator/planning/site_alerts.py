@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import math
 
+from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
@@ -16,7 +17,6 @@ from muster.core.remedies import Remedy
 
 PATIENCE_S = 10.0
 """[s] for which a robot may lack the ledger's version before it counts as unfit."""
-MOST_NAMED = 5
 
 
 class SiteAlerts:
@@ -66,18 +66,17 @@ class SiteAlerts:
 
     def _unknown_closures(self) -> Warn:
         unknown = sorted(self._ledger.closed_lanes - self._config.roadmap.lanes)
-        if not unknown:
-            return Warn('closure_unknown', True, '')
-        listed = ', '.join(f'{a} to {b}' for a, b in unknown[:MOST_NAMED])
-        text = (
-            f'a closed lane is not in its world file, so the closure has no effect: {listed}; if '
-            'a place was renamed, close the lane by its new name; then `muster lane open` the old'
+        causes = (
+            Cause(
+                Subject('lane', f'{a} to {b}'),
+                f'a closed lane is not in its world file, so the closure has no effect: {a} to '
+                f'{b}; if a place was renamed, close the lane by its new name; then `muster lane '
+                'open` the old',
+                (Remedy(f'Drop the closure of {a} to {b}', 'open_lane', {'a': a, 'b': b}),),
+            )
+            for a, b in unknown
         )
-        remedies = tuple(
-            Remedy(f'Drop the closure of {a} to {b}', 'open_lane', {'a': a, 'b': b})
-            for a, b in unknown[:MOST_NAMED]
-        )
-        return Warn('closure_unknown', True, text, remedies=remedies)
+        return Warn.about('closure_unknown', causes)
 
     def _set(self, alert: Warn, when_cleared: str) -> None:
         """Raise an alert, or clear it if it has no text, where that is news."""

@@ -14,6 +14,7 @@ import itertools
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass
 
+from muster.core.alerts import Subject
 from muster.core.allocation.capabilities import shortfall
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -31,6 +32,7 @@ from muster.core.types import Pause, RobotId, RobotProfile, TaskId, TaskState
 from muster.core.waits import Wait, WaitKind
 
 CODE = 'tasks_blocked'
+_KINDS = ('team', 'task', 'lane', 'area', 'robot', 'vehicle')
 PERIOD_S = 2.0
 TASKS_PER_LOOK = 8
 LINGERS_S = 5.0
@@ -68,6 +70,15 @@ class StuckTasks:
         self._causes: dict[str, _Cause] = {}
         self._queue: Iterator[TaskId] = iter(())
         self._due = 0.0
+        self._passes = 0
+        """Through the backlog, that have begun."""
+
+    @property
+    def undecided(self) -> frozenset[Subject]:
+        """The subjects of all causes, however new; any subject until each task was looked at."""
+        if self._passes < 2:
+            return frozenset(Subject(kind, '') for kind in _KINDS)
+        return frozenset(one.line.subject for one in self._causes.values())
 
     def lines(
         self, config: CoordinatorConfig, ledger: Ledger, robots: Robots, now: float, at: float
@@ -85,6 +96,7 @@ class StuckTasks:
     def _next(self, ledger: Ledger) -> list[TaskId]:
         some = list(itertools.islice(self._queue, TASKS_PER_LOOK))
         if len(some) < TASKS_PER_LOOK:
+            self._passes += 1
             self._queue = iter([task.id for task in ledger.open_tasks()])
             some += itertools.islice(self._queue, TASKS_PER_LOOK - len(some))
         return some
@@ -110,7 +122,7 @@ class StuckTasks:
             waits += (halt,) * (ledger.duty.team_pause is Pause.HOLDING)
             state = robots.hindered.get(task.robot)
             if state in (Immobility.STOPPED, Immobility.PAUSED) and task.robot not in robots.named:
-                found.append((_about_robot(task.robot, state, False), STUCK_S - IMMOBILE_S))
+                found.append((_about_robot(task.robot, state, ledger), STUCK_S - IMMOBILE_S))
         found += [(x, STUCK_S) for wait in waits for x in _of_wait(wait, task, config, ledger)]
         is_unexplained = not (found or any(map(_ends_by_itself, waits)))
         if task.state is TaskState.PENDING and is_unexplained and not _has_timed_area(config, at):
@@ -145,20 +157,20 @@ def _of_wait(wait: Wait, task: Task, config: CoordinatorConfig, ledger: Ledger) 
             yield Line(CODE, text, (Remedy('Resume the team', 'resume'),))
         case WaitKind.RESUMPTION if not task.may_have_been_done:
             text = f'{task.id} is interrupted; run `muster interrupt {task.id} --resume`'
-            yield Line(CODE, text, (Remedy(f'Resume {task.id}', 'resume_task', _about(task)),))
+            yield _about_task(task, text, 'Resume', 'resume_task')
         case WaitKind.ROUTE:
             for a, b in (x for x in ledger.closed_lanes if LANE_MARK.join(x) == wait.blocked_by):
                 text = f'tasks wait for the closed lane {a} to {b}; run `muster lane open {a} {b}`'
-                yield Line(
-                    CODE, text, (Remedy(f'Open {a} to {b}', 'open_lane', {'a': a, 'b': b}),)
-                )
+                remedy = Remedy(f'Open {a} to {b}', 'open_lane', {'a': a, 'b': b})
+                yield Line(CODE, text, (remedy,), subject=Subject('lane', f'{a} to {b}'))
         case WaitKind.AREA:
             for area in lasting_areas(task, config, ledger):
                 advice = 'remove it from the site when the floor is free again'
-                yield Line(CODE, f'tasks wait for {area.words}; {advice}')
+                text = f'tasks wait for {area.words}; {advice}'
+                yield Line(CODE, text, subject=Subject('area', area.name))
         case WaitKind.CONFIRMATION:
             text = f'{task.robot} waits for the confirmation of {task.id}; run `muster confirm`'
-            yield Line(CODE, text, (Remedy(f'Confirm {task.id}', 'confirm', _about(task)),))
+            yield _about_task(task, text, 'Confirm', 'confirm')
 
 
 def _of_robots(
@@ -185,11 +197,11 @@ def _of_robots(
         for name in (x for x in out if x not in robots.named):
             cause = robots.hindered.get(name)  # the monitor has taken some time to find it
             after_s = STUCK_S - IMMOBILE_S * (cause is not None)
-            yield _about_robot(name, cause, name in duty.at_home), after_s
+            yield _about_robot(name, cause, ledger), after_s
     elif is_untaken:
         whys = '; '.join(f'{x} {why}' for x, why in list(explanation.refusals.items())[:4])
         text = f'no robot takes {task.id}: {whys or "none of them bids"}; amend or cancel it'
-        yield Line(CODE, text, (Remedy(f'Cancel {task.id}', 'cancel', _about(task)),)), UNTAKEN_S
+        yield _about_task(task, text, 'Cancel', 'cancel'), UNTAKEN_S
 
 
 def _has_timed_area(config: CoordinatorConfig, at: float) -> bool:
@@ -199,15 +211,16 @@ def _has_timed_area(config: CoordinatorConfig, at: float) -> bool:
     return any(one.name in names and not one.speed for one in book.areas)
 
 
-def _about_robot(name: RobotId, cause: Immobility | None, is_at_home: bool) -> Line:
+def _about_robot(name: RobotId, cause: Immobility | None, ledger: Ledger) -> Line:
     if cause is not None:
         state, advice, remedies = advice_for(name, cause)
-    elif is_at_home:
+    elif name in ledger.duty.at_home:
         state, advice = 'is sent home', f'run `muster home {name} --release`'
         remedies = (Remedy(f'Call {name} back', 'call_back', {'robot': name}),)
     else:
         state, advice, remedies = 'is off the floor', 'start it, or amend its tasks', ()
-    return Line(CODE, f'tasks wait for {name}, which {state}; {advice}', remedies)
+    subject = Subject('vehicle' if name in ledger.vehicles else 'robot', name)
+    return Line(CODE, f'tasks wait for {name}, which {state}; {advice}', remedies, subject=subject)
 
 
 def _workers(config: CoordinatorConfig, ledger: Ledger) -> dict[RobotId, RobotProfile]:
@@ -226,5 +239,6 @@ def _can(task: Task, name: RobotId, has: RobotProfile, config: CoordinatorConfig
     return any(not shortfall(spec, skill, x, has.capabilities, has.quantities) for x in roles)
 
 
-def _about(task: Task) -> dict[str, str | bool]:
-    return {'task_id': task.id}
+def _about_task(task: Task, text: str, verb: str, operation: str) -> Line:
+    remedy = Remedy(f'{verb} {task.id}', operation, {'task_id': task.id})
+    return Line(CODE, text, (remedy,), subject=Subject('task', task.id))

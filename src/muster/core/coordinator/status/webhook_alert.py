@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 
+from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
 from muster.core.types import NOTICES, Delivery
@@ -15,6 +16,8 @@ from muster.core.types import NOTICES, Delivery
 STALLED_S = 15.0
 """[s] of failures without progress. Less, and every restart of a receiver raises the alert."""
 PERIOD_S = 1.0
+OVER = 'no webhook is stalled, or another robot leads'
+ADVICE = 'Repair the receiver, or run `muster webhook skip` with its name'
 
 
 class WebhookAlert:
@@ -24,7 +27,7 @@ class WebhookAlert:
         self.due = -math.inf
         """Steady time from which `look` is worth calling."""
         self._since: dict[tuple[str, str], float] = {}
-        self._text = ''
+        self.state = Warn('webhook_stalled', False, OVER)
 
     def look(self, deliveries: Iterable[Delivery], now: float) -> tuple[Warn, ...]:
         """The change of the alert, if any. A robot that does not lead passes no records."""
@@ -41,17 +44,15 @@ class WebhookAlert:
             for key in sorted(failing, reverse=True)
             if now - self._since[key] >= STALLED_S
         }
-        text = '; '.join(f'webhook {name} is stalled: {stalled[name]}' for name in sorted(stalled))
-        if text == self._text:
-            return ()
-        self._text = text
-        if not text:
-            return (
-                Warn('webhook_stalled', False, 'no webhook is stalled, or another robot leads'),
+        causes = (
+            Cause(
+                Subject('webhook', name),
+                f'webhook {name} is stalled: {error}. {ADVICE}',
+                (Remedy(f'Skip what {name} does not take', 'skip_delivery', {'name': name}),),
             )
-        remedies = tuple(
-            Remedy(f'Skip what {name} does not take', 'skip_delivery', {'name': name})
-            for name in sorted(stalled)
+            for name, error in sorted(stalled.items())
         )
-        advice = 'Repair the receiver, or run `muster webhook skip` with its name'
-        return (Warn('webhook_stalled', True, f'{text}. {advice}', remedies=remedies),)
+        undecided = (Subject('webhook', name.removesuffix(NOTICES)) for name, _ in failing)
+        before = self.state
+        self.state = Warn.about('webhook_stalled', causes, OVER, undecided=undecided)
+        return (self.state,) if self.state.text != before.text else ()

@@ -78,6 +78,11 @@ class Supervisor:
         """Why it takes no work for now; empty if it does."""
         return self.complaint if self._now < self._rests_until else ''
 
+    @property
+    def may_be_stuck(self) -> bool:
+        """It has an order, and stands, so a complaint may follow."""
+        return self._sent[0] is not None and self._now - self._still_since > POSE_LAG_S
+
     def follow(
         self, record: VehicleRecord, state: VehicleState | None, state_at: float, now: float
     ) -> None:

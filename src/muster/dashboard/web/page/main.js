@@ -9,6 +9,7 @@ import { keys } from './keys.js';
 import { connect } from './live/connection.js';
 import { Team } from './live/team.js';
 import { TeamMap } from './map/map.js';
+import { alertList } from './panel/alerts.js';
 import { consensusView } from './panel/consensus.js';
 import { eventsView } from './panel/events.js';
 import { helpView } from './panel/help.js';
@@ -46,7 +47,7 @@ const panel = new Panel(team, [
   tasks,
   robots,
   consensusView(team, choose),
-  eventsView(team, choose, steering),
+  eventsView(team, choose),
   trafficView(map),
   schedulesView(team, steering, choose),
   modelsView(team, steering),
@@ -72,6 +73,7 @@ bar(team, (view, kind) => {
   if (view === 'robots') robots.filterBy(kind);
   panel.show(view);
 });
+alertList(team, choose, steering);
 emergency(team, steering);
 pause(team, steering);
 evacuation(team, steering);

@@ -114,6 +114,18 @@
  *
  * @typedef {{label: string, operation: string, arguments: Record<string, string | boolean>}} Remedy
  *
+ * @typedef {object} Alert
+ * @property {number} since
+ * @property {Severity} severity
+ * @property {string} kind its code
+ * @property {string} robot which raised it
+ * @property {string} subject
+ * @property {string} subject_kind
+ * @property {string} detail
+ * @property {Remedy[]} remedies
+ * @property {string} seen_by
+ * @property {Point} [where]
+ *
  * @typedef {object} Event
  * @property {number} at
  * @property {Severity} severity
@@ -122,7 +134,6 @@
  * @property {string} [robot]
  * @property {number} [attempt]
  * @property {string} [detail]
- * @property {Remedy[]} [remedies] of an active alert
  * @property {boolean} [has_parts] it sums up a stop or a release
  * @property {string} [part_of] the number of the event that sums it up
  *
@@ -255,8 +266,8 @@
  * @property {Record<string, Job>} jobs likewise
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels
- * @property {Record<string, Event>} alerts
- * @property {{is_evacuating?: boolean, paused?: string[], acknowledged?: Record<string, string>, help?: HelpRequest[], sites?: SiteVersion[]}} controls
+ * @property {Record<string, Alert>} alerts by id
+ * @property {{is_evacuating?: boolean, paused?: string[], help?: HelpRequest[], sites?: SiteVersion[]}} controls
  * @property {Record<string, Event>} events
  * @property {Record<string, Record<string, Point>>} walked
  * @property {Record<string, Record<string, number>>} charge

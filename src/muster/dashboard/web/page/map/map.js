@@ -8,6 +8,7 @@
 
 import { byId, icon, say } from '../parts/elements.js';
 import { doing } from '../parts/words.js';
+import { drawAlerts } from './alerts.js';
 import { withStates } from './building.js';
 import { readColours } from './colours.js';
 import { drawFloor } from './floor.js';
@@ -223,7 +224,7 @@ export class TeamMap {
       if (!this.#site.bounds && this.#view.isFitted) this.fit();
     }
     if (!patch || patch.robots || patch.tasks || patch.floor || patch.closed || patch.team) this.#soon();
-    if (patch?.parcels || patch?.vehicles) this.#soon();
+    if (patch?.parcels || patch?.vehicles || patch?.alerts) this.#soon();
     if (patch?.traffic && this.#showsHeat) this.#soon();
   }
 
@@ -345,6 +346,7 @@ export class TeamMap {
     const waiting = this.#waiting.filter((one) => levels.has(one.at[2]));
     if (!this.#past) drawWaiting(ink, view, waiting, colours);
     drawWaits(canvas, [...robots, ...vehicles]);
+    if (!this.#past) drawAlerts(canvas, now, [...robots, ...vehicles]);
     drawNames(ink, view, [...robots, ...vehicles], colours);
     this.#drawMarks(ink);
     if (!this.#past && this.#motion.isUnderWay(time)) this.#soon();

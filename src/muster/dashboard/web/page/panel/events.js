@@ -1,13 +1,12 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
-/** What happened, the newest first, under what still calls for somebody. */
+/** What happened, the newest first. */
 
-import { dress, element, icon, prose, say, show } from '../parts/elements.js';
+import { dress, element, icon, say, show } from '../parts/elements.js';
 import { filter, fits } from '../parts/filter.js';
 import { Rows } from '../parts/rows.js';
 import { clock, plain } from '../parts/words.js';
-import { remedyButton } from '../steer/remedy.js';
 
 /** @typedef {import('../types.js').Event} Event */
 
@@ -17,17 +16,14 @@ const CHOICES = { INFO: 'Events', WARNING: 'Warnings', ERROR: 'Errors', DEBUG: '
 /**
  * @param {import('../live/team.js').Team} team
  * @param {(choice: import('../types.js').Choice) => void} choose
- * @param {import('../steer/steering.js').Steering} steering
  */
-export function eventsView(team, choose, steering) {
+export function eventsView(team, choose) {
   const search = filter({
     hint: 'Search by robot, task or word',
     choices: CHOICES,
     first: 'INFO',
     change: list,
   });
-  const alerts = element('div.alerts');
-  search.node.prepend(alerts);
   /** The stops and releases whose events are listed. @type {Set<string>} */
   const opened = new Set();
 
@@ -96,35 +92,6 @@ export function eventsView(team, choose, steering) {
     rows.list(listed, 'Nothing has happened yet.', true);
   }
 
-  /** Who has seen an alert, or the button that says so. @param {string} key its robot and its code */
-  function acknowledgement(key) {
-    const by = team.now.controls.acknowledged?.[key];
-    if (by) return element('p', {}, `Seen by ${by}`);
-    const [robot, code] = key.split(': ');
-    const onclick = () => steering.ask({ type: 'acknowledge_alert', robot, code }, () => 'The alert is acknowledged.');
-    return steering.mayNot ? '' : element('button.button', { type: 'button', onclick }, 'Acknowledge');
-  }
-
-  function listAlerts() {
-    alerts.replaceChildren(
-      ...Object.entries(team.now.alerts).map(([key, alert]) =>
-        element(
-          `div.alert.${alert.severity}`,
-          {},
-          icon(alert.severity),
-          element('p', {}, element('b', {}, `${alert.robot || 'team'}: ${plain(alert.kind)}. `), ...prose(alert.detail ?? '')),
-          element(
-            'div.choices',
-            {},
-            ...(steering.mayNot ? [] : (alert.remedies ?? [])).map((one) => remedyButton(steering, one, choose)),
-            acknowledgement(key),
-          ),
-        ),
-      ),
-    );
-    alerts.hidden = !alerts.childElementCount;
-  }
-
   return {
     name: 'events',
     title: 'Events',
@@ -133,7 +100,6 @@ export function eventsView(team, choose, steering) {
     /** @param {import('../live/team.js').Patch | null} patch */
     update(patch) {
       if (!patch || patch.events) list();
-      if (!patch || patch.alerts || patch.controls) listAlerts();
     },
     mark() {},
   };

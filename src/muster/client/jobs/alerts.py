@@ -1,0 +1,53 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Makes one list of alerts, with one for each code and subject, from all that a client hears."""
+
+from __future__ import annotations
+
+from muster.client.jobs.link import Observer
+from muster.client.transport import Alert
+from muster.core.alerts import OF_THE_LEADER, TEAM, Cause, OpenAlert, Subject
+from muster.core.coordinator.base.views import Controls
+from muster.core.types import RobotId
+
+
+def active_alerts(observer: Observer) -> tuple[Alert, ...]:
+    """Oldest first. The last leader's alerts stay until another leader tells its own."""
+    controls, alerts = observer.controls, dict[str, Alert]()
+    found = list(controls.alerts or ())
+    for robot, code in observer.alerts:
+        if controls.alerts is None or code not in OF_THE_LEADER:
+            found += observer.by_subject(robot, code) or [_undivided(observer, robot, code)]
+    for one in sorted(found, key=lambda one: (one.since, one.robot, one.id)):
+        alerts.setdefault(one.id, alert_of(one, controls))  # Several robots may report one door.
+    return tuple(alerts.values())
+
+
+def alert_of(alert: OpenAlert, controls: Controls) -> Alert:
+    """An alert with its acknowledgement."""
+    cause = alert.cause
+    seen = controls.acknowledgement(alert.robot, alert.code, alert.at, alert.id)
+    return Alert(
+        robot=alert.robot,
+        code=alert.code,
+        text=cause.text,
+        at=alert.at,
+        level=alert.level,
+        is_acknowledged=seen is not None,
+        acknowledged_by=seen.by if seen is not None else '',
+        remedies=cause.remedies,
+        id=alert.id,
+        subject=cause.subject.name,
+        subject_kind=cause.subject.kind,
+        since=alert.since,
+        where=cause.where,
+    )
+
+
+def _undivided(observer: Observer, robot: RobotId, code: str) -> OpenAlert:
+    """A message of an older release, or one that the client has raised itself."""
+    record, own = observer.alerts[robot, code], Subject('robot', robot) if robot else TEAM
+    subject = Subject('', '') if code in OF_THE_LEADER else own
+    cause = Cause(subject, record.detail, observer.remedies(robot, code))
+    return OpenAlert(code, cause, robot, record.data['level'], record.at, record.at)

@@ -1,0 +1,96 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""An alert is about one subject, and is identified by its code and that subject.
+
+A robot publishes one message for each code (`Warn`). Its causes become one alert each.
+"""
+
+from __future__ import annotations
+
+import re
+import zlib
+from collections.abc import Collection, Iterable
+
+import msgspec
+
+from muster.core.remedies import Remedy
+from muster.core.types import Pose2D, RobotId
+
+OF_THE_LEADER = frozenset(
+    {
+        *('floor_blocked', 'robot_down', 'robot_stuck', 'member_unheard', 'pose_doubted'),
+        *('tasks_blocked', 'task_keeps_failing', 'restored_tasks', 'evacuation_incomplete'),
+        *('vehicle_unfit', 'vehicle_not_stopped', 'vehicle_loaded', 'vehicle_size_unknown'),
+        *('broker_unreachable', 'webhook_stalled'),
+    }
+)
+"""The codes that the team's leader raises, and hands on to the next leader."""
+MOST_NAMED = 8
+"""Causes in the text of one message."""
+MOST_SUBJECTS = 32
+"""Alerts of one code. One more alert stands for the rest, so a backlog cannot flood a pager."""
+
+
+class Subject(msgspec.Struct, frozen=True):
+    """What an alert is about."""
+
+    kind: str
+    """robot, vehicle, task, door, lift, obstacle, lane, area, webhook or team."""
+    name: str
+
+
+TEAM = Subject('team', 'team')
+
+
+class Cause(msgspec.Struct, frozen=True):
+    """What is wrong with one subject, and what to do."""
+
+    subject: Subject
+    text: str
+    remedies: tuple[Remedy, ...] = ()
+    where: Pose2D | None = None
+    """Of a subject that reports no position itself."""
+
+
+_MORE = Cause(TEAM, f'more than {MOST_SUBJECTS} have this alert; the rest appear as those end')
+
+
+class OpenAlert(msgspec.Struct, frozen=True):
+    """An alert that has not ended."""
+
+    code: str
+    cause: Cause
+    robot: RobotId
+    """Which raised it first."""
+    level: int
+    since: float
+    """[s] team time at which it was raised."""
+    at: float
+    """[s] team time at which its text last changed."""
+
+    @property
+    def id(self) -> str:
+        return alert_id(self.code, self.cause.subject.name or self.robot)
+
+
+def alert_id(code: str, subject: str) -> str:
+    """An id that needs no quoting in a URL or a shell, and fits the keys of paging services."""
+    plain = re.sub(r'[^A-Za-z0-9_.-]', '_', subject)[:64]
+    suffix = '' if plain == subject else f'-{zlib.crc32(subject.encode()):08x}'
+    return f'{code}:{plain}{suffix}'
+
+
+def renewed(before: Iterable[OpenAlert], found: Collection[OpenAlert]) -> tuple[OpenAlert, ...]:
+    """The alerts of one code that are found now. Those that were open keep their start."""
+    known, alerts = {one.id: one for one in before}, dict[str, OpenAlert]()
+    kept = sorted(found, key=lambda one: one.id not in known)[: MOST_SUBJECTS + 1]
+    if len(found) > MOST_SUBJECTS:
+        kept[-1] = msgspec.structs.replace(kept[-1], cause=_MORE)
+    for new in kept:
+        old = known.get(new.id, new)
+        at = old.at if old.cause.text == new.cause.text else new.at
+        alerts.setdefault(
+            new.id, OpenAlert(new.code, new.cause, old.robot, new.level, old.since, at)
+        )
+    return tuple(alerts.values())

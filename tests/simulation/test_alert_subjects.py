@@ -1,0 +1,105 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""An alert is about one subject, and a pager rings once for it, whoever leads."""
+
+import pytest
+
+from muster.api.notices import Conditions, Listener
+from muster.core.alerts import MOST_SUBJECTS, Cause, Subject, alert_id, renewed
+from muster.core.coordinator.base.effects import Warn
+from muster.core.ledger import features
+
+from .test_progress import rooms
+
+
+class Pages:
+    """What a server would post while a team runs."""
+
+    def __init__(self, team):
+        self._team, self._listener, self._conditions = team, Listener(), Conditions()
+        self._events = []
+
+    def run(self, seconds):
+        link = self._team.transport()._link
+        for _ in range(seconds):
+            self._team.run(1)
+            link.observer.look()
+            with pytest.raises(StopIteration) as look:
+                next(self._listener.look(link))
+            self._events += (one.event for one in self._conditions.take(look.value.value))
+
+    def of(self, alert):
+        events = [one for one in self._events if one.data.get('id') == alert.id]
+        assert {one.robot for one in events} == {alert.robot}
+        return [one.kind.removeprefix('alert_') for one in events]
+
+
+def down(team):
+    return {one.subject: one for one in team.client.alerts() if one.code == 'robot_down'}
+
+
+@pytest.mark.parametrize(
+    ('squads', 'loss'), [('aaa', 'death'), ('aaa', 'partition'), ('aaabbb', 'death')]
+)
+def test_two_fallen_robots_are_two_alerts_that_outlast_the_leader(tmp_path, squads, loss):
+    with rooms(tmp_path, squads, senses=False) as team:
+        pages, leader = Pages(team), team.leader
+        stays, recovers, *_ = sorted({'r1', 'r2', 'r3'} - {leader})
+        for name in (stays, recovers):
+            team.inject('torque_loss', name)
+        pages.run(40)
+        team.client.acknowledge(leader, down(team)[stays].id)
+        before = down(team)
+        assert {k: x.is_acknowledged for k, x in before.items()} == {stays: True, recovers: False}
+        assert [one.arguments for one in before[stays].remedies] == [{'robot': stays}]
+        team.switch_off(leader) if loss == 'death' else team.inject(loss, leader, duration_s=25)
+        team.inject('mend', recovers)
+        pages.run(35)
+        assert team.leader != leader
+        assert down(team)[stays] == before[stays]
+        assert pages.of(before[recovers]) == ['raised', 'cleared']
+        team.inject('mend', stays)
+        pages.run(15)
+        assert pages.of(before[stays]) == ['raised', 'cleared']
+
+
+def test_an_alert_stays_while_the_new_leader_counts_anew(tmp_path):
+    with rooms(tmp_path, 'aaaaa', senses=False) as team:
+        pages, leader = Pages(team), team.leader
+        team.switch_off(min({'r1', 'r2'} - {leader}))
+        team.client.pause()
+        team.client.submit('go_to', ['east'])
+        pages.run(42)
+        before = team.client.alerts()
+        assert {one.code for one in before} == {'robot_down', 'tasks_blocked'}
+        team.inject('process_pause', leader, duration_s=4)
+        pages.run(50)
+        assert team.leader != leader
+        assert team.client.alerts() == before
+        assert [pages.of(one) for one in before] == [['raised']] * 2
+
+
+def test_beside_an_older_member_alerts_have_subjects_but_stay_out_of_the_ledger(
+    tmp_path, monkeypatch
+):
+    monkeypatch.setattr(features, '_ALL', features._ALL - features.Feature.ALERTS)
+    with rooms(tmp_path, senses=False) as team:
+        for name in ('r1', 'r2'):
+            team.inject('torque_loss', name)
+        team.run(36)
+        team.client.acknowledge(team.leader, 'robot_down')
+        assert {k: x.is_acknowledged for k, x in down(team).items()} == {'r1': True, 'r2': True}
+        assert not team.simulation.ledger.alerts
+
+
+def test_a_flood_is_limited_and_displaces_no_open_alert():
+    causes = [Cause(Subject('task', f't{n}'), 'it waits') for n in range(100)]
+    before = Warn.about('tasks_blocked', causes[-1:]).alerts('r1', 1.0)
+    after = renewed(before, Warn.about('tasks_blocked', causes).alerts('r1', 2.0))
+    assert len(after) == MOST_SUBJECTS + 1 and before[0] in after
+
+
+def test_odd_names_get_distinct_plain_ids():
+    ids = {alert_id('floor_blocked', name) for name in ('a b', 'a/b', 'a_b', 'ü' * 300)}
+    assert len(ids) == 4 and all(x.isascii() and len(x) < 255 and '/' not in x for x in ids)
