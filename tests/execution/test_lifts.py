@@ -98,20 +98,21 @@ def test_a_late_lift_is_reported_as_an_obstacle_and_at_last_fails_the_attempt(
     assert (
         first(lambda now: access.let(UP, before(2), 'lift', now).obstacle, ticks(50, 10)) == time
     )
-    assert point(access.let(UP, before(2), 'lift', 130).obstacle) == approx(CABIN - 0.4)
-    step = access.let(UP, before(2), 'lift', 130.25)
+    last = 130 if open_at else 140  # Only a working lift has an expected time, of 10 s.
+    assert point(access.let(UP, before(2), 'lift', last).obstacle) == approx(CABIN - 0.4)
+    step = access.let(UP, before(2), 'lift', last + 0.25)
     assert (step.outcome, step.trouble) == (Outcome.TASK_FAILED, Trouble.WAY_BLOCKED)
 
 
 @pytest.mark.parametrize(
-    ('between', 'time'), [(UP, 220.25), (SkillStep(outcome=Outcome.STOPPED), 320.25)]
+    ('between', 'time'), [(UP, 240.25), (SkillStep(outcome=Outcome.STOPPED), 330.25)]
 )
-def test_the_waits_of_one_attempt_add_up(between, time):
+def test_the_overdue_times_of_one_attempt_add_up(between, time):
     access = lift()
     access.let(UP, before(2), 'lift', 10)
     access.let(between, before(5), 'lift', 110)
     assert (
-        first(lambda now: access.let(UP, before(2), 'lift', now).outcome, ticks(330, 200)) == time
+        first(lambda now: access.let(UP, before(2), 'lift', now).outcome, ticks(340, 200)) == time
     )
 
 

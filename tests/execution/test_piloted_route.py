@@ -101,10 +101,10 @@ def test_a_pilot_is_sent_from_waypoint_to_waypoint():
 def test_a_forbidden_detour_is_refused_then_reported_and_at_last_fails_the_walk():
     route = PilotedRoute(pilot := Pilot(), street(one_way=[('a', 'b')]), pose(12))
     pilot.leg = plan(9, 0)
-    legs = {now: route.step(view(9, now_s=now)) for now in ticks(74, 10)}
+    legs = {now: route.step(view(9, now_s=now)) for now in ticks(89, 10)}
     assert legs[10].command == Twist2D(wz=0.1) and not any(x.command.vx for x in legs.values())
     assert {now: x.obstacle for now, x in legs.items() if x.obstacle} == {13: pose(10.5)}
-    assert first(lambda now: legs[now].getting is Getting.NOWHERE, legs) == 73.25
+    assert first(lambda now: legs[now].getting is Getting.NOWHERE, legs) == 88.25
 
 
 def test_a_body_that_is_held_or_waits_still_shows_its_path():

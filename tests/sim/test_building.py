@@ -10,8 +10,6 @@ import pytest
 from muster.core.types import Outcome, Pose2D
 from muster.execution.authority import Authority
 from muster.execution.building_access import (
-    DOOR_PATIENCE_S,
-    LIFT_PATIENCE_S,
     BuildingAccess,
     Needs,
 )
@@ -146,7 +144,7 @@ def test_a_ride_ends_on_its_level_although_the_attempt_was_stopped(access):
 def test_a_lift_that_never_comes_fails_the_attempt_by_name(access):
     before, step = Pose2D(6.2, 0, 0, 'ground'), SkillStep(WALK, path=UP)
     assert access.let(step, before, 'lift', 0.0).outcome is None
-    ended = access.let(step, before, 'lift', LIFT_PATIENCE_S + 1.0)
+    ended = access.let(step, before, 'lift', 121.0)
     assert (ended.outcome, ended.detail.split()[0]) == (Outcome.TASK_FAILED, 'lift')
 
 
@@ -155,7 +153,7 @@ def test_a_door_that_stays_shut_is_never_walked_into_and_becomes_an_obstacle(acc
     before, step = Pose2D(3, 0, 3.1, 'top'), SkillStep(WALK, path=UP[2:])
     assert access.let(step, before, '', 0.0).command == Twist2D()
     assert access.needs.doors == {'ward_door'}
-    late = access.let(step, before, '', DOOR_PATIENCE_S + 1.0)
+    late = access.let(step, before, '', 21.0)
     assert (late.command, late.obstacle.x, late.obstacle.level) == (Twist2D(), 2.0, 'top')
 
 

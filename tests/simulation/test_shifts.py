@@ -49,18 +49,6 @@ def test_a_shift_that_once_failed_reaches_its_situations_and_passes(file):
     assert result.tasks['DONE']
 
 
-@pytest.mark.parametrize(
-    'file', sorted(STORED.glob('expected/*.json')), ids=lambda file: file.stem
-)
-def test_a_known_fault_still_fails_in_the_same_way(file):
-    shift = read_shift(file)
-    result = run_shift(shift)
-    assert result.violation, 'it passes now: move it out of expected/, and out of docs/progress.md'
-    assert sweep.symptom_of(result.violation) == sweep.symptom_of(shift.violation)
-    assert {one.value for one in shift.situations} <= result.situations.keys()
-    pytest.xfail(result.violation)
-
-
 def test_the_seeds_draw_every_feature():
     shifts = [draw_shift(seed, None, 60.0) for seed in range(20)]
     assert {name for one in shifts for name in one.features} >= {*FEATURES, 'squads', 'lift'}

@@ -18,8 +18,8 @@ SUPERVISION = (
     Mutant(
         'reports a moving queue as a jam',
         'core/progress/monitor.py',
-        'is_explained or self._queues(walker)',
-        'is_explained',
+        ' or self._root(name))',
+        ')',
         ('tests/core/progress/test_monitor.py',),
     ),
     Mutant(

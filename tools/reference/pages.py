@@ -15,6 +15,7 @@ from reference.failures import describe_failures
 from reference.interfaces import describe_actions, describe_messages, describe_services
 from reference.operations import describe_operations
 from reference.python_api import describe_client, describe_skill_interface
+from reference.recovery import describe_recovery
 from reference.scenarios import describe_scenarios
 from reference.skills import describe_skills, describe_troubles
 from reference.task_life import describe_task_life
@@ -32,6 +33,7 @@ PARTS: dict[str, Callable[[], str]] = {
     'skill-interface': describe_skill_interface,
     'task-life': describe_task_life,
     'failures': describe_failures,
+    'recovery': describe_recovery,
     'scenarios': describe_scenarios,
     'skills': describe_skills,
     'troubles': describe_troubles,

@@ -13,6 +13,9 @@ import enum
 
 import msgspec
 
+LANE_MARK = '~'
+"""Stands between the two places of a lane in `Wait.blocked_by`."""
+
 
 class WaitKind(str, enum.Enum):
     """What is waited for. The values are stored and sent, so never change one."""

@@ -17,6 +17,9 @@ import math
 from dataclasses import dataclass
 
 from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute, SwitchSite
+from muster.core.progress.recovery import (
+    DEFAULT_TABLE,
+)
 from muster.core.site.rules import RouteConditions
 from muster.core.waits import Wait
 from muster.execution.results import ResultBox
@@ -38,6 +41,7 @@ class Authority:
         """Closed and blocked lanes, as the coordinator last told."""
         self.floor: GrantFloor | None = None
         """None unless the team controls its floor."""
+        self.recovery = DEFAULT_TABLE
         self.asks_for_help = False
         """The team has rules by which a failed step may be tried again."""
         self.site: SwitchSite | None = None

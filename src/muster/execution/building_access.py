@@ -20,6 +20,11 @@ from dataclasses import dataclass
 from muster.core.coordinator.base.effects import GrantFloor
 from muster.core.floor import geometry
 from muster.core.floor.messages import Strip
+from muster.core.progress.recovery import (
+    DEFAULT_TABLE,
+    RecoveryTable,
+    expected_s,
+)
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
@@ -29,6 +34,7 @@ from muster.execution.route_follower import steer
 from muster.execution.safeguards.dead_man import path_for_doors
 from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.runtime.files.world_file import World
+from muster.runtime.routes import roadmap_of
 
 ASKS_M = 2.5
 """[m] before a door at which it is asked to open."""
@@ -42,12 +48,6 @@ ABOARD_M = 0.4
 """[m] from the cabin's place within which a body may ride."""
 THERE_M = 0.35
 """[m] from the end of its way out of a lift at which a body is clear."""
-DOOR_PATIENCE_S = 20.0
-"""[s] after which a door that stays shut counts as an obstacle."""
-LIFT_LATE_S = 20.0
-"""[s] beyond the longest journey of a cabin, after which the team is told to avoid its lift."""
-LIFT_PATIENCE_S = 120.0
-"""[s] of waiting for lifts without a ride, after which the attempt fails."""
 ALERT_S = 5.0
 """[s] of waiting for a door or a lift whose state is not known, after which operators are told."""
 REMEDY = (
@@ -145,16 +145,13 @@ class BuildingAccess:
             for name, lift in world.lifts.items()
             for place in lift.places
         ]
-        self._late_s = {
-            name: lift.wait_s + lift.travel_s * (len(world.levels) - 1) + LIFT_LATE_S
-            for name, lift in world.lifts.items()
-        }
+        self._lifts = roadmap_of(world).rules.lifts if world.lifts else {}
         self._ride: tuple[str, str] | None = None
         """The lift that it is in, and where that is going. A ride outlasts its attempt."""
-        self._waits: tuple[object, float] | None = None
-        """For what, and since when."""
+        self._waits: tuple[object, float, float] | None = None
+        """For what, since when, and for how long that is expected."""
         self._lifts_s = 0.0
-        """[s] of earlier waits for lifts in this attempt, since its last ride."""
+        """[s] by which earlier lifts were overdue in this attempt, since its last ride."""
         self._exit: Pose2D | None = None
         """Where the body is being led to, out of a lift."""
         self._lifts_in_use: tuple[str, ...] = ()
@@ -169,6 +166,11 @@ class BuildingAccess:
     def is_riding(self) -> bool:
         """The body is in a cabin that has been sent to another level."""
         return self._ride is not None
+
+    @property
+    def ride(self) -> Wait | None:
+        """Why a body that rides stands."""
+        return Wait(WaitKind.LIFT, self._ride[0]) if self._ride else None
 
     def is_in_lift(self, here: Pose2D) -> bool:
         """Whether something that a body sets down here would lie in a cabin or its doorway."""
@@ -192,7 +194,7 @@ class BuildingAccess:
         """The doors and lifts that a body on a level cannot walk into at present."""
         status = self.status
         doors = (name for name, is_open in status.is_door_open.items() if not is_open)
-        lifts = (name for name in self._late_s if status.lift_open_at.get(name) != level)
+        lifts = (name for name in self._lifts if status.lift_open_at.get(name) != level)
         unheard = (door.name for door in self._doors if not self._is_open(door))
         return frozenset((*doors, *unheard, *lifts))
 
@@ -239,7 +241,14 @@ class BuildingAccess:
             activity='getting clear of the lift',
         )
 
-    def let(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:
+    def let(
+        self,
+        step: SkillStep,
+        here: Pose2D,
+        zone: str,
+        now: float,
+        table: RecoveryTable = DEFAULT_TABLE,
+    ) -> SkillStep:
         """What the body may do of a step; an idle body passes an empty one.
 
         Parameters
@@ -256,25 +265,27 @@ class BuildingAccess:
         self.is_held = awaited is not None and step.outcome is None
         if self._waits is not None and (not self.is_held or self._waits[0] != awaited):
             if isinstance(self._waits[0], tuple) and self._ride is None:
-                self._lifts_s += now - self._waits[1]  # it may turn from one dead lift to another
+                self._lifts_s += max(0.0, now - sum(self._waits[1:]))
             self._waits = None
         if step.outcome is not None or self._ride is not None:
             self._lifts_s = 0.0
         if not self.is_held:
             self.is_held = self._exit is not None
             return step
-        self._waits = self._waits or (awaited, now)
-        waited_s = now - self._waits[1]
         name = lift if must_wait or shut is None else shut.name
         is_out = must_wait and lift in self.status.out_of_service
         doubt = self._doubt(name, must_wait)
+        why = '; '.join(filter(None, ('it is out of service' if is_out else '', doubt)))
+        wait = Wait(WaitKind.LIFT if must_wait else WaitKind.DOOR, name, why)
+        _, since, due_s = self._waits or (awaited, now, 0.0)
+        due_s = max(due_s, expected_s(wait, self._lifts))
+        self._waits, waited_s = (awaited, since, due_s), now - since
         if doubt and waited_s > ALERT_S:
             self._alerted.add((name, must_wait))
         held = dataclasses.replace(step, command=Twist2D(), activity=f'riding {name} to {level}')
-        if is_out or doubt or not self._ride:
-            why = '; '.join(filter(None, ('it is out of service' if is_out else '', doubt)))
-            held = held.waiting(Wait(WaitKind.LIFT if must_wait else WaitKind.DOOR, name, why))
-        if must_wait and self._lifts_s + waited_s > LIFT_PATIENCE_S:
+        if why or not self._ride:
+            held = held.waiting(wait)
+        if must_wait and self._lifts_s + waited_s - due_s > table.lift.fail_s:
             self._waits, self._lifts_s = None, 0.0
             detail = f'{lift} has not opened at {level} in {waited_s:.0f} s: check its controller'
             if is_out:
@@ -284,10 +295,10 @@ class BuildingAccess:
             return dataclasses.replace(
                 held, outcome=Outcome.TASK_FAILED, detail=detail, trouble=Trouble.WAY_BLOCKED
             )
-        is_late = must_wait and waited_s > (LIFT_LATE_S if doubt else self._late_s[lift])
-        if self._ride is None and (is_out or is_late):
+        is_late = waited_s - expected_s(wait, self._lifts) > table.row(wait).reroute_s
+        if must_wait and self._ride is None and (is_out or is_late):
             return dataclasses.replace(held, obstacle=self._entrance(lift, here))
-        if not must_wait and shut is not None and waited_s > DOOR_PATIENCE_S:
+        if not must_wait and shut is not None and is_late:
             self.is_held = False
             return dataclasses.replace(held, obstacle=shut.at)
         return held

@@ -12,7 +12,7 @@ A driver has these duties:
 
 Each step applies, in this order: a stop, the lease, the body's fitness, the skill, collision
 monitoring, zones, doors and lifts, speed limits, areas and restrictions, the floor that the body
-holds, place keeping, and the range sensors.
+holds, place keeping, and the range sensors. A stage that stops the body gives its cause.
 """
 
 from __future__ import annotations
@@ -43,7 +43,6 @@ from muster.core.types import (
     RobotReport,
     TaskId,
     TaskSpec,
-    separation,
 )
 from muster.core.waits import Wait, WaitKind
 from muster.core.work_clock import WorkClock
@@ -74,16 +73,13 @@ from muster.execution.skills import (
     Trouble,
 )
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
-from muster.execution.values import replace
+from muster.execution.standstill import Standstill
+from muster.execution.values import Hindered, replace
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import Routes, adopt, roadmap_of, routes_of
 
 IDLE = SkillStep()
-STILL_M, STILL_RAD, STILL_S = 0.2, 0.5, 3.0
-"""A body that moves and turns less than this for so long does not get on."""
-NEAR_M = 1.5
-"""[m] within which a sensed or remembered thing may be why a skill stands."""
 FRESH_S = 0.4
 """[s] age of the odometry up to which a body keeps its place by it."""
 
@@ -144,8 +140,9 @@ class SkillExecutor:
         """Takes a person's commands while they may drive the body."""
         self.wait: Wait | None = None
         """What the attempt waited for in the last step."""
-        self._headway = Pose2D(0.0, 0.0), math.inf
-        self._walk_wanted_at, self._most_progress = -math.inf, 0.0
+        self._standstill = Standstill()
+        self._is_hindered = False
+        """Local avoidance, a wall or collision monitoring has held the body back in this step."""
         self._take_world(world)
         self._skills = skills
         self._authority = authority
@@ -214,7 +211,8 @@ class SkillExecutor:
 
     def sensed(self, report: RobotReport) -> BodySensed:
         """A report of the body, with what the coordinator needs to know of the executor."""
-        return BodySensed(report, self.whereabouts, self.cargo, self.floor_request, self.wait)
+        waits = self.wait, self._access.ride or self._standstill.cause
+        return BodySensed(report, self.whereabouts, self.cargo, self.floor_request, *waits)
 
     @property
     def floor_request(self) -> FloorRequest | None:
@@ -276,6 +274,7 @@ class SkillExecutor:
         self.dead_man = DeadMan(spec, DriveBounds(self.world, self._body)) if is_driven else None
         skill = self.dead_man or self._skill_for(spec)
         self.execution = Execution(task_id, attempt, spec, skill, self._authority, limits)
+        self._standstill = Standstill(spec.kind)
         return self.execution
 
     def stop(self, reason: str) -> None:
@@ -316,53 +315,22 @@ class SkillExecutor:
                 self.waits_unseeing = (
                     stop_before_obstacles(wish, in_view, self._body).wait is not OBSTACLE
                 )
-        self.wait = self._wait_in(step, view, site_now)
+        self.wait = self._stated_wait(output.step if is_keeping_place else step, view, site_now)
         if step.command != STANDING:
             self.pose_check.commanded_at = site_now
         if step is output.step:
             return output
         return replace(output, step=step, is_keeping_place=is_keeping_place)
 
-    def _wait_in(self, step: SkillStep, view: BodyView, now: float) -> Wait | None:
-        """Besides the waits that a step states, a body queues for a zone, or has a path and does
-        not get on."""
-        (at, since), here = self._headway, view.pose
-        has_turned = abs(math.remainder(here.yaw - at.yaw, math.tau)) > STILL_RAD
-        if step.wait or not step.path or has_turned or separation(at, here) > STILL_M:
-            self._headway, since = (here, now), now
-        if self._is_working_on_the_spot(now):
-            self._headway, since = (here, now), now
+    def _stated_wait(self, step: SkillStep, view: BodyView, now: float) -> Wait | None:
+        """The cause that the stages have given. A queue for a zone explains a lack of floor."""
         if self.execution is None or (self._access.is_riding and step.wait is None):
+            self._standstill.cause = None
             return None
-        if self.wait_at is not None and (step.wait is None or step.wait.kind is WaitKind.FLOOR):
-            return Wait(WaitKind.ZONE, self._gate.whereabouts.zone)
-        if now - since <= STILL_S:
-            return step.wait
-        if self.guard is not None and self.guard.is_waiting:
-            return Wait(WaitKind.FLOOR)
-        return OBSTACLE if self._has_met_obstacle(step, view, now) else None
-
-    def _has_met_obstacle(self, step: SkillStep, view: BodyView, now: float) -> bool:
-        """Whether something resists the walk of a body that stands, or is reported or sensed next
-        to it. Otherwise its skill stands for a reason of its own."""
-        if step.obstacle is not None or now - self._walk_wanted_at <= STILL_S / 2:
-            return True
-        near = (*view.neighbours, *self.obstacles)
-        return self._piloting is not None or any(separation(view.pose, x) < NEAR_M for x in near)
-
-    def _is_working_on_the_spot(self, now: float) -> bool:
-        """Whether the skill commands no walk, and reports more progress than ever before. The
-        first step after a pause of its own counts too, since no walk has been resisted yet."""
-        if self.execution is None:
-            self._most_progress = 0.0
-            return False
-        wish, before = self.execution.last, self._most_progress
-        self._most_progress = max(before, wish.progress)
-        has_paused = now - self._walk_wanted_at > STILL_S / 2
-        if wish.command.vx or wish.command.vy:
-            self._walk_wanted_at = now
-            return has_paused and self.wait is None and now - self._headway[1] > STILL_S
-        return has_paused and wish.progress > before
+        cause = self.guard.cause if self.guard is not None else None
+        cause = self._gate.queue or cause or (OBSTACLE if self._is_hindered else None)
+        wait = self._standstill.update(step, cause, view.pose, now)
+        return self._gate.queue or wait if wait is None or wait.kind is WaitKind.FLOOR else wait
 
     def _keep_place(self, step: SkillStep, view: BodyView, now: float) -> SkillStep:
         """Add a correction to a step that lets the body stand."""
@@ -398,7 +366,7 @@ class SkillExecutor:
         if execution is None:
             if math.isfinite(view.sensed_age_s):
                 self._gate.stand(here, cleared)
-                self._note_obstacle(here, None, site_now)
+                self._obstacles.update(here, None, site_now)
                 self._use_building(IDLE, here, cleared.zone, site_now)
             if guard is not None:
                 zones = (cleared.zone, self._gate.whereabouts.zone)
@@ -420,6 +388,7 @@ class SkillExecutor:
             shut_doors=self._access.shut(here.level) if self._access else frozenset(),
             top_speed=min(view.top_speed, self._max_speed),
             radius_m=self._body.radius_m,
+            patience_s=self._authority.recovery.obstacle.fail_s,
             carrying=guard.load.carrying if guard is not None else Carrying.UNMANAGED,
         )
         step = self._access.lead_out(self._step_attempt(execution, view, now), view)
@@ -434,7 +403,7 @@ class SkillExecutor:
         if guard is not None:
             zones = (cleared.zone, self._gate.whereabouts.zone)
             step = guard.limit(step, view, execution.spec, execution.task_id, zones, work_now)
-        self._note_obstacle(here, step.obstacle, site_now)
+        self._obstacles.update(here, step.obstacle, site_now)
         if step.outcome is not None:
             self.execution = self.dead_man = None
             step = replace(step, command=STANDING, joints=None)
@@ -460,12 +429,15 @@ class SkillExecutor:
         self, step: SkillStep, view: BodyView, cleared: ClearZone, now: float
     ) -> SkillStep:
         """Apply walls, collision monitoring, zones, doors, lifts and speed limits."""
-        here, path = view.pose, step.path
+        here, path, wish = view.pose, step.path, step.command
         route = self.guard.route() if self.guard and (self.zones or self._access) else ()
         if excess_m(self._body.radius_m):
             step = off_walls(step, here, floor_of(self.world, here.level), self._body)
         if self._piloting is not None:
             step = replace(step, command=self._piloting.pilot.screen(step.command))
+        self._is_hindered = isinstance(wish, Hindered) or (
+            math.hypot(step.command.vx, step.command.vy) < math.hypot(wish.vx, wish.vy) / 10
+        )
         if route and self.zones.ahead((here, *route), math.inf)[0]:
             step = replace(step, path=(*route, *path))
         step = self._pass_gate(step, view, cleared)
@@ -491,7 +463,8 @@ class SkillExecutor:
         return step
 
     def _use_building(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:
-        return self._access.let(step, here, zone, now) if self._access else step
+        table = self._authority.recovery
+        return self._access.let(step, here, zone, now, table) if self._access else step
 
     def _keep_load(self, step: SkillStep, view: BodyView) -> SkillStep:
         is_in_lift = view.is_holding and self._access.is_in_lift(view.pose)
@@ -499,10 +472,6 @@ class SkillExecutor:
             view = replace(view, conditions=self._authority.conditions)
         is_paused = self._authority.standstill is not None
         return self._loads.let(step, view, self.execution, is_in_lift, is_paused)
-
-    def _note_obstacle(self, here: Pose2D, met: Pose2D | None, now: float) -> None:
-        if met is not None or self._obstacles.points:
-            self._obstacles.update(here, met, now)
 
     def _skill_for(self, spec: TaskSpec) -> Skill:
         factory = self._skills.get(spec.kind)

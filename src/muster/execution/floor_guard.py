@@ -28,6 +28,7 @@ from muster.execution.pilot import STANDING
 from muster.execution.route_follower import steer
 from muster.execution.route_obstacles import RouteObstacles
 from muster.execution.safeguards.implied_stops import ImpliedStops
+from muster.execution.safeguards.obstacle_stop import OBSTACLE
 from muster.execution.safeguards.pair_role import PairRole
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
@@ -47,6 +48,7 @@ NARROW_M = (1.0, 0.45)
 second is only for a body that is slow."""
 RETURNED_M = 0.2
 """[m] of a planned route that a body returns at a time, while nobody waits for it."""
+FLOOR, PARTNER = Wait(WaitKind.FLOOR), Wait(WaitKind.PARTNER)
 
 
 class FloorGuard:
@@ -66,6 +68,8 @@ class FloorGuard:
         """The guard steers, and the skill's commands are ignored."""
         self.is_waiting = False
         """The body wants to walk, and has no floor to walk on."""
+        self.cause: Wait | None = None
+        """Why the guard holds the body back in this step, if it does."""
         self.held: HeldFloor | None = None
         self.load = PairRole()
         self._config = config
@@ -75,7 +79,8 @@ class FloorGuard:
         self._stops = ImpliedStops()
         self._reader = ItineraryReader(zones)
         self._permit = permit
-        self._number = permit.grant.number if permit and permit.grant else 0
+        self._grant = permit.grant if permit else None
+        self._number = self._grant.number if self._grant else 0
         self._itinerary = Itinerary([], [])
         self._is_enforced = self._has_lapsed = self._is_recalled = False
         self._command = STANDING
@@ -91,8 +96,7 @@ class FloorGuard:
     @property
     def holds_skill(self) -> bool:
         """The skill is not to expect that its commands are obeyed."""
-        grant = self._permit.grant if self._permit else None
-        awaits_floor = self.load.is_waiting and grant is not None and bool(grant.waits_for)
+        awaits_floor = self.load.is_waiting and bool(self._grant and self._grant.waits_for)
         return self.is_led or self._held_until > -math.inf or awaits_floor
 
     @property
@@ -104,8 +108,7 @@ class FloorGuard:
     @property
     def is_beside(self) -> bool:
         """The goal is taken by the crew, and the body has come as near as it can."""
-        grant = self._permit.grant if self._permit else None
-        return self.is_led and grant is not None and grant.is_beside
+        return self.is_led and self._grant is not None and self._grant.is_beside
 
     def take_zones(self, zones: Zones) -> None:
         """Go by the zones of another version of the site, and keep the floor that is held."""
@@ -125,7 +128,7 @@ class FloorGuard:
         walks_alone = self._has_lapsed and view.senses_others and not self.awaits_check
         self._is_enforced = permit is not None and not (walks_alone and not self.load.is_stated)
         held.follow(here, self._itinerary.next_stop)
-        grant = permit.grant if permit is not None else None
+        grant = self._grant = permit.grant if permit is not None else None
         self._is_recalled = grant is not None and grant.is_recalled
         if grant is not None and grant.number > self._number:
             self._number, self._held_until = grant.number, -math.inf
@@ -148,20 +151,21 @@ class FloorGuard:
         before, self._itinerary = self._itinerary.goals, self._reader.read(route, here, zone, now)
         if must_steer and not self._itinerary.waits:
             self._itinerary = replace(self._itinerary, goals=[])
-        goals, grant = self._itinerary.goals, self._permit.grant if self._permit else None
+        goals, grant = self._itinerary.goals, self._grant
         has_way = bool(goals) or load.is_towed
         may_lead = self._is_enforced and has_way and not self._obstacles.skill_steers
         view = load.without_mate(view)
         self.is_led = may_lead and grant is not None and grant.is_led
+        self.cause = None
         if load.is_turning:
-            return replace(step, command=STANDING)
+            return self._stop(step, PARTNER)
         if not self.is_led:
             met = self._obstacles.while_not_led(view, now)
             return step if met is None else replace(step, obstacle=step.obstacle or met)
         if before and goals != before[-len(goals) :] and not held.is_wide:
             held.shorten(self._config.stopping_m(view.top_speed))
         if self._cannot_follow(zone[0]):
-            return replace(step, command=STANDING)
+            return self._stop(step, FLOOR)
         if held.is_wide:
             tracks = (geometry.prefix(self._itinerary.path, metres) for metres in NARROW_M)
             stops_at = held.stops_at(here, self._command)
@@ -170,7 +174,7 @@ class FloorGuard:
                 geometry.is_within(stops_at, track, TRACK_M) and held.narrow_to(track)
                 for track in itertools.islice(tracks, None if is_slow else 1)
             ):
-                return replace(step, command=STANDING)
+                return self._stop(step, FLOOR)
         line, degrees = held.line, grant.onward_deg if grant is not None else None
         onward = 0j if degrees is None else cmath.rect(1.0, math.radians(degrees))
         if self._itinerary.next_stop in line[1:]:
@@ -184,8 +188,14 @@ class FloorGuard:
         if obstacle is not None or (self._obstacles.skill_steers and not load.is_stated):
             held.shrink(here)  # Otherwise every later route would begin through the obstacle.
         if obstacle is not None or self._obstacles.is_blocked:
-            command = STANDING
+            command, self.cause = STANDING, OBSTACLE
+        elif load.speed <= 0.0:
+            self.cause = PARTNER
         return replace(step, command=command, obstacle=obstacle)
+
+    def _stop(self, step: SkillStep, cause: Wait) -> SkillStep:
+        self.cause = cause
+        return replace(step, command=STANDING)
 
     def limit(
         self,
@@ -203,52 +213,71 @@ class FloorGuard:
         spec, task : the attempt under way; None for an idle body.
         zone : the one that the body may walk in, and the one that it is in or waits for.
         """
-        held, here, wish = self.held, view.pose, step.command
+        held, wish = self.held, step.command
         assert held is not None
-        spec, share = spec if step.outcome is None else None, 1.0
-        if spec is None:
+        if spec is None or step.outcome is not None:
+            spec = None
             self._stops.reset()
-        if self._is_enforced and (wish.vx or wish.vy):
+        share, path = self._slow_down(held, view.pose, wish, now), self._path(view, wish)
+        is_shut_in = zone[1] != zone[0] and bool(self._zones.at(view.pose))
+        if wish != STANDING or self.holds_skill or not path:
+            self._wished_at = now
+        is_walking = bool(path) and now - self._wished_at <= STOPS_S
+        self._return_floor(held, view, is_shut_in or not is_walking, zone[0], now)
+        self._note_refusal(held, share == 0.0, now)
+        needs_floor = is_walking and not self.is_led and (share < 0.5 or self._leaves(path))
+        self._ask(view, spec, task, zone, is_shut_in, path, needs_floor, now)
+        step = step if share == 1.0 else replace(step, command=self._command)
+        return self._state_wait(step, path, view) if self.is_waiting and spec else step
+
+    def _slow_down(self, held: HeldFloor, here: Pose2D, wish: Twist2D, now: float) -> float:
+        """Set the command that the floor allows, and return its share of the wanted speed."""
+        share, speed = 1.0, math.hypot(wish.vx, wish.vy)
+        if self._is_enforced and speed:
             must_stand = self._has_lapsed or self._is_recalled
             share = 0.0 if must_stand else held.allowed_share(here, wish)
         self._command = Twist2D(share * wish.vx, share * wish.vy, wish.wz)
-        if self._command.vx or self._command.vy:
+        if share * speed:
             self._walked_at = now
-            if self._config.stopping_m(share * math.hypot(wish.vx, wish.vy)) > TRACK_M:
+            if self._config.stopping_m(share * speed) > TRACK_M:
                 self._strode_at = now
-        path = self._path(view, wish)
-        is_shut_in = zone[1] != zone[0] and bool(self._zones.at(here))
-        must_narrow = self.is_led and (held.is_wide or self._cannot_follow(zone[0]))
-        if wish != STANDING or self.holds_skill or not path:
-            self._wished_at = now
-        is_pausing = now - self._wished_at > STOPS_S  # for a zone, a door or a reason of its own
-        is_idle = not path or is_pausing or is_shut_in or self._has_lapsed or self._is_recalled
-        may_ask = bool(path) and not (self.is_led or is_pausing)
-        if self.load.is_towed and not self._is_recalled:
-            is_idle = False  # Its floor is the track of its leader, which it could not find again.
-        must_narrow |= self.load.is_turning
+        return share
+
+    def _return_floor(
+        self, held: HeldFloor, view: BodyView, is_idle: bool, zone: str, now: float
+    ) -> None:
+        """A towed body keeps the track of its leader, which it could not find again."""
+        is_idle = self._is_recalled or ((is_idle or self._has_lapsed) and not self.load.is_towed)
+        must_narrow = self.is_led and (held.is_wide or self._cannot_follow(zone))
         if view.is_fallen:
-            held.lie(here)
-        elif (is_idle or must_narrow) and now - self._walked_at > STOPS_S:
-            held.shrink(here)
-        self._note_refusal(share == 0.0, now)
-        self.is_waiting = (
-            share == 0.0 or (self.is_led and len(held.line) == 1) or self._held_until > now
-        )
-        if self.load.is_waiting and self.holds_skill:
-            self.is_waiting, step = True, replace(step, wait=None)
+            held.lie(view.pose)
+        elif (is_idle or must_narrow or self.load.is_turning) and now - self._walked_at > STOPS_S:
+            held.shrink(view.pose)
+
+    def _ask(
+        self,
+        view: BodyView,
+        spec: TaskSpec | None,
+        task: str,
+        zone: tuple[str, str],
+        is_shut_in: bool,
+        path: list[complex],
+        needs_floor: bool,
+        now: float,
+    ) -> None:
+        assert self.held is not None
         is_coupled = spec is not None and spec.robots_needed > 1 and view.is_holding
         itinerary, check = self._itinerary, self._pose_check
         must_steer = not itinerary.goals or self._obstacles.skill_steers
         must_steer |= is_coupled and not self.load.leads
         goal = itinerary.goals[-1] if itinerary.goals else None
-        held_strip, goals, path_strip = self._strips(held, path)
+        held_strip, goals, path_strip = self._strips(self.held, path)
         self.request = FloorRequest(
             held_strip,
             self._number,
             goals,
             path_strip,
-            needs_floor=may_ask and (share < 0.5 or self._leaves(path)),
+            needs_floor=needs_floor,
             is_working=spec is not None and (is_shut_in or must_steer),
             waits=itinerary.waits,
             stay_s=min(spec.duration_s, 1e9) if spec is not None and itinerary.is_whole else 0.0,
@@ -261,21 +290,22 @@ class FloorGuard:
             shut_in=zone[1] if is_shut_in else '',
             rules=self._rules.packed if self._rules is not None else b'',
             doubt=check.doubt if check is not None else None,
-            unchecked=here if check is not None and not check.is_checked else None,
+            unchecked=view.pose if check is not None and not check.is_checked else None,
             is_fallen=view.is_fallen,
             load=self.load.stated,
             radius_cm=whole_cm(self._config.reach_m(view.is_fallen)),
         )
-        if not (self.is_waiting and spec is not None):
-            return step if share == 1.0 else replace(step, command=self._command)
-        grant = self._permit.grant if self._permit and not self._has_lapsed else None
-        step = replace(step, command=self._command)
-        if step.wait is not None or step.outcome is not None:
+
+    def _state_wait(self, step: SkillStep, path: list[complex], view: BodyView) -> SkillStep:
+        grant, self.cause = self._grant, FLOOR
+        if self.load.is_waiting and self.holds_skill:
+            step = replace(step, wait=None)
+        if step.wait is not None:
             return step
-        if grant is None:
+        if grant is None or self._has_lapsed:
             return step.waiting(Wait(WaitKind.LEADER))
         if self._obstacles.is_on(path, view):  # More floor would not get it past.
-            return step.waiting(Wait(WaitKind.OBSTACLE))
+            return step.waiting(OBSTACLE)
         return step.waiting(Wait(WaitKind.FLOOR, grant.waits_for)) if grant.waits_for else step
 
     def _strips(
@@ -283,8 +313,7 @@ class FloorGuard:
     ) -> tuple[Strip, Strip | None, Strip | None]:
         """The floor, the goals and the path to report. The last ones are reused after a short
         walk along the route. This is safe, because the older strip contains the present one."""
-        goals, last = self._itinerary.goals, self.request
-        grant = self._permit.grant if self._permit else None
+        goals, last, grant = self._itinerary.goals, self.request, self._grant
         ahead = self._number, held.room_m, held.line[1:], goals, path[1:]
         is_alone = self.is_led and grant is not None and not grant.is_followed
         is_near = len(held.line) > 1 and abs(held.line[0] - self._reported_at) < RETURNED_M
@@ -326,7 +355,9 @@ class FloorGuard:
             geometry.to_line(x, self.held.line) > room_m for x in geometry.prefix(path, NEEDS_M)
         )
 
-    def _note_refusal(self, is_refused: bool, now: float) -> None:
+    def _note_refusal(self, held: HeldFloor, is_refused: bool, now: float) -> None:
         self._refused_since = min(self._refused_since, now) if is_refused else math.inf
         if now - self._refused_since > HELD_S[0] and not self.is_led:
             self._held_until = now + HELD_S[1]
+        is_held = self._held_until > now or (self.load.is_waiting and self.holds_skill)
+        self.is_waiting = is_refused or is_held or (self.is_led and len(held.line) == 1)

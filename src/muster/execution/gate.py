@@ -18,6 +18,7 @@ import numpy as np
 
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
+from muster.core.progress.checker import ProgressChecker
 from muster.core.site.zones import Zones
 from muster.core.traffic.spots import Spots, ZoneSpot
 from muster.core.types import Pose2D, separation
@@ -53,8 +54,13 @@ class Gate:
         """Where the skill is to wait, by what it did last."""
         self._zones = zones
         self._spot = ZoneSpot(zones, spots)
-        self._stands = (Pose2D(0.0, 0.0), math.inf)
+        self._stands = ProgressChecker(STANDS_M)
         self._yields_until = -math.inf
+
+    @property
+    def queue(self) -> Wait | None:
+        """The wait of a body that is sent to a waiting spot."""
+        return None if self.wait_at is None else Wait(WaitKind.ZONE, self.whereabouts.zone)
 
     def stand(self, here: Pose2D, word: ClearZone) -> None:
         """The body has no work."""
@@ -138,10 +144,8 @@ class Gate:
     def _yields(self, holds_zone: bool, here: Pose2D, view: BodyView) -> bool:
         """A body that is led and stands before its zone returns it for a moment, because the
         robot that it waits for may need that zone in order to get out of the way."""
-        now, (at, since) = view.now_s, self._stands
-        if not (holds_zone and view.is_led) or separation(at, here) > STANDS_M:
-            self._stands = (here, now)
-        elif now - since > YIELDS_AFTER_S:
+        now = view.now_s
+        if self._stands.update(here, now, not (holds_zone and view.is_led)) > YIELDS_AFTER_S:
             self._yields_until = now + YIELDS_S
         return now < self._yields_until
 

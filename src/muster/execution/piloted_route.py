@@ -15,7 +15,7 @@ from muster.execution.lane_keeper import LaneKeeper
 from muster.execution.pilot import Getting, Journey, Leg, Pilot
 from muster.execution.skills import SHUT, BodyView
 from muster.execution.thresholds import Thresholds
-from muster.execution.values import Twist2D
+from muster.execution.values import Hindered, Twist2D
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import roadmap_of
 
@@ -23,9 +23,8 @@ PASSED_M = 0.7
 """[m] from a waypoint at which the pilot is given the next one."""
 LED_M = 1.0
 """[m] that a body is led before its route is planned again."""
-BLOCKED_S, PATIENCE_S = 3.0, 60.0
-"""[s] for which a pilot may want a forbidden detour before its lane counts as blocked, and before
-the walk fails."""
+BLOCKED_S = 3.0
+"""[s] for which a pilot may want a forbidden detour before its lane counts as blocked."""
 ANYWHERE_M = 1e6
 
 
@@ -86,7 +85,8 @@ class PilotedRoute:
         shown = self._show(leg, body)
         if is_there and not self._rides_next():
             self._pass_waypoint()
-        return replace(shown, command=leg.command)
+        is_stopped = leg.getting is Getting.UNDER_WAY and not (leg.command.vx or leg.command.vy)
+        return replace(shown, command=Hindered.of(leg.command) if is_stopped else leg.command)
 
     def _show(self, leg: Leg, body: BodyView) -> Leg:
         """The pilot's plan, continued by the waypoints that are left."""
@@ -99,10 +99,10 @@ class PilotedRoute:
     def _refuse(self, leg: Leg, body: BodyView, seconds: float) -> Leg:
         """Stand while the pilot wants a forbidden detour, and then route around its reason."""
         self._refused_s += seconds
-        if self._refused_s > PATIENCE_S:
+        if self._refused_s > body.patience_s:
             detail = 'the lane is blocked, and the way round uses a closed or a one-way lane'
             return Leg(Getting.NOWHERE, detail=detail)
-        shown = replace(self._show(Leg(), body), command=Twist2D(wz=leg.command.wz))
+        shown = replace(self._show(Leg(), body), command=Hindered(wz=leg.command.wz))
         start, waypoint = self._start, self._route[0]
         if self._refused_s < BLOCKED_S or waypoint in self._blockers:
             return shown

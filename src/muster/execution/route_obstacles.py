@@ -10,6 +10,8 @@ from collections.abc import Sequence
 
 from muster.core.floor import geometry
 from muster.core.floor.messages import Strip
+from muster.core.progress.checker import ProgressChecker
+from muster.core.site.obstacles import REMEMBERED_S, ObstacleMemory
 from muster.core.types import Pose2D
 from muster.execution.skills import SHUT, BodyView
 
@@ -17,8 +19,6 @@ AHEAD_M, BESIDE_M = 1.0, 0.6
 """[m] along and beside a route within which a sensed thing stops the body."""
 BLOCKED_S, STUCK_S, FORGET_S = 2.0, 5.0, 30.0
 """[s] until a sensed thing counts as an obstacle, until an unseen one does, and for how long."""
-SAME_GOAL_S = 120.0
-"""[s] for which it counts on the way to one goal. Otherwise a body turns back on a long detour."""
 SKILL_STEERS_S, PASSED_M = 15.0, 2.0
 """[s] and [m] for which the skill may then look for its own way round."""
 REPORTS_S = 5.0
@@ -31,11 +31,11 @@ class RouteObstacles:
     """Of one body. Times are work time."""
 
     def __init__(self) -> None:
-        self._seen: dict[complex, float] = {}
+        self._seen = ObstacleMemory(MOST_OBSTACLES, MOVED_M)
         self._goal: tuple[complex | None, float] = (None, math.inf)
         """The body's last goal, and since when it has had that."""
         self._blocked_since = math.inf
-        self._headway = (0j, math.inf)
+        self._headway = ProgressChecker(MOVED_M)
         self._met: tuple[complex, complex, float] | None = None
         """Where the body stopped, before which thing, and when its skill began to steer."""
 
@@ -67,19 +67,18 @@ class RouteObstacles:
         ]
         self._blocked_since = min(self._blocked_since, now) if things else math.inf
         if now - self._blocked_since > BLOCKED_S:
-            self._seen |= {_coarse(at): now for at in things}
+            for at in things:
+                self._seen.add(_coarse(at, view), now)
             self._met = (here, things[0], now)
-        if not is_pressing or abs(here - self._headway[0]) > MOVED_M:
-            self._headway = (here, now)
-        if now - self._headway[1] <= STUCK_S:
+        if self._headway.update(view.pose, now, not is_pressing) <= STUCK_S:
             return None
-        at, self._headway = geometry.prefix(line, BESIDE_M)[-1], (here, now)
-        self._seen[_coarse(at)] = now
+        at, self._headway.since = geometry.prefix(line, BESIDE_M)[-1], now
+        self._seen.add(_coarse(at, view), now)
         return Pose2D(at.real, at.imag, 0.0, view.pose.level)
 
     def while_not_led(self, view: BodyView, now: float) -> Pose2D | None:
         """Returns a thing that has stayed, and that the skill has not got past."""
-        self._blocked_since, self._headway = math.inf, (0j, math.inf)
+        self._blocked_since = self._headway.since = math.inf
         if self._met is None:
             return None
         stood_at, thing, since = self._met
@@ -93,10 +92,10 @@ class RouteObstacles:
 
     def is_on(self, path: Sequence[complex], view: BodyView) -> bool:
         """Whether a thing that has stopped the body is still sensed, just ahead on a path."""
-        return bool(path and self._seen) and any(
+        return bool(path and self._seen.points) and any(
             geometry.to_line(at, geometry.prefix(path, PASSED_M)) < BESIDE_M
             for at in _sensed(view)
-            if _coarse(at) in self._seen
+            if _coarse(at, view) in self._seen.points
         )
 
     def points(
@@ -105,20 +104,22 @@ class RouteObstacles:
         """What planned routes to a goal are to avoid, shut doors among it."""
         if goal != self._goal[0]:
             self._goal = goal, now
-        oldest = max(now - SAME_GOAL_S, min(now - FORGET_S, self._goal[1]))
-        self._seen = {at: when for at, when in self._seen.items() if when > oldest}
-        if not (is_led or self._seen):
+        # They count for longer on the way to one goal, or a body would turn back on a long detour.
+        self._seen.forget(max(now - REMEMBERED_S, min(now - FORGET_S, self._goal[1])))
+        if not (is_led or self._seen.points):
             return None
         doors = (at for name, at in view.objects.items() if name.startswith(SHUT))
-        shut = [complex(at.x, at.y) for at in doors if at.level in ('', view.pose.level)]
-        points = [*shut, *list(self._seen)[-MOST_OBSTACLES:]]
-        return Strip.of(view.pose.level, points) if points else None
+        level = view.pose.level
+        points = [
+            complex(x.x, x.y) for x in (*doors, *self._seen.points) if x.level in ('', level)
+        ]
+        return Strip.of(level, points) if points else None
 
 
 def _sensed(view: BodyView) -> list[complex]:
     return [complex(at.x, at.y) for at in view.neighbours]
 
 
-def _coarse(at: complex) -> complex:
+def _coarse(at: complex, view: BodyView) -> Pose2D:
     """A point on a grid of 0.2 m, so that a thing that sways stays the same obstacle."""
-    return complex(round(5 * at.real) / 5, round(5 * at.imag) / 5)
+    return Pose2D(round(5 * at.real) / 5, round(5 * at.imag) / 5, 0.0, view.pose.level)

@@ -22,6 +22,9 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.floor.messages import Carrying as Carrying
+from muster.core.progress.recovery import (
+    DEFAULT_TABLE,
+)
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.core.waits import Wait
@@ -169,6 +172,8 @@ class BodyView:
     carrying: Carrying = Carrying.UNMANAGED
     """The traffic controller's answer to `SkillStep.load`. Lift only if it names a role, or is
     `UNMANAGED`."""
+    patience_s: float = DEFAULT_TABLE.obstacle.fail_s
+    """[s] without getting nearer to a goal after which `Navigator` gives up."""
 
 
 @dataclass(frozen=True)

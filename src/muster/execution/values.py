@@ -69,6 +69,22 @@ class Twist2D:
     wz: float = 0.0
 
 
+class Hindered(Twist2D):
+    """A command that a navigator or a pilot has reduced because something is in the way. It
+    equals the plain command, and tells the executor the cause through any skill that uses it."""
+
+    def __eq__(self, other: object) -> bool:
+        return Twist2D(self.vx, self.vy, self.wz) == (
+            Twist2D(other.vx, other.vy, other.wz) if isinstance(other, Twist2D) else other
+        )
+
+    __hash__ = Twist2D.__hash__
+
+    @classmethod
+    def of(cls, command: Twist2D) -> Hindered:
+        return cls(command.vx, command.vy, command.wz)
+
+
 if TYPE_CHECKING:  # mypy checks the names and types of the changes only for this function
     from dataclasses import replace as replace
 else:

@@ -15,6 +15,9 @@ from muster.core.allocation.custom import Cost
 from muster.core.coordinator.base.config import CoordinatorConfig, HelpRules
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, plan_groups
 from muster.core.membership.config import MembershipConfig
+from muster.core.progress.recovery import (
+    DEFAULT_TABLE,
+)
 from muster.core.raft.config import RaftConfig
 from muster.core.squads.sizes import SizeLimits
 from muster.core.time_steps import DAY_S
@@ -82,6 +85,7 @@ def coordinator_config(
         own_areas=frozenset(world.areas),
         tools=team.tools,
         help=HelpRules(**team.help.model_dump()),
+        recovery=DEFAULT_TABLE.changed(team.progress),
         next_cron=next_cron,
         zones=world.one_at_a_time(),
         levels=len(groups_above(robot, upper_groups(team))),

@@ -14,11 +14,16 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.progress.checker import ApproachChecker
+from muster.core.progress.recovery import (
+    DEFAULT_TABLE,
+)
 from muster.core.site.rules import RouteConditions
 from muster.core.site.sizes import excess_m
 from muster.core.traffic.spots import ZoneSpot
 from muster.core.types import Blocker, Pose2D
 from muster.execution.skills import SHUT, TOP_SPEED, BodyView, Trouble, Twist2D
+from muster.execution.values import Hindered
 from muster.runtime.files.floor import BODY_M
 from muster.skills.avoidance import (
     COMFORT_M,
@@ -70,8 +75,8 @@ PATIENT_S = 2.0
 STUCK_S = 6.0
 """[s] without getting nearer by `HEADWAY_M` after which another way is tried."""
 HEADWAY_M = 0.3
-PATIENCE_S = 75.0
-"""[s] without getting nearer after which the goal counts as unreachable."""
+PATIENCE_S = float(DEFAULT_TABLE.obstacle.fail_s)
+"""[s] the default of `BodyView.patience_s`."""
 OBSTACLE_M = 0.6
 """[m] ahead of a robot that is stuck at which the obstacle is taken to be."""
 STILL_M_S = 0.15
@@ -139,8 +144,7 @@ class Navigator:
         """Where the route was last planned while the body was led."""
         self._planned_at: Pose2D | None = None
         """Where the first leg of that route begins."""
-        self._best_m = math.inf
-        self._headway_s = -math.inf
+        self._headway = ApproachChecker(HEADWAY_M)
         self._patience_s = -math.inf
         self._has_waited = False
         self._own_spot = ZoneSpot(router.zones, None)
@@ -171,7 +175,7 @@ class Navigator:
         if self._led_at is not None:
             self._led_at = self._planned_at = None
             self._route = self._find_way(replace(body, is_led=True))
-            self._best_m = self._remaining(body.pose)
+            self._headway.best_m = self._remaining(body.pose)
         others, velocities = self._neighbourhood.update(body.now_s, body.neighbours)
         is_close = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
         if (np.hypot(*velocities[is_close].T) > STILL_M_S).any():
@@ -191,21 +195,20 @@ class Navigator:
             self._keep_in_sight(here)
         remaining_m = self._remaining(here)
         if body.is_held or self._is_in_cabin(here):
-            self._headway_s = self._patience_s = body.now_s
+            self._headway.since = self._patience_s = body.now_s
         if self._is_in_cabin(here):
             return Leg(Getting.UNDER_WAY, STANDING, remaining_m, self._route)
         obstacle = None
-        if remaining_m < self._best_m - HEADWAY_M:
-            self._best_m = remaining_m
-            self._headway_s = self._patience_s = body.now_s
+        if self._headway.update(remaining_m, body.now_s):
+            self._patience_s = body.now_s
         if (command := self._manoeuvre(body, others, velocities)) is not None:
-            return Leg(Getting.UNDER_WAY, command, remaining_m, self._route)
+            return Leg(Getting.UNDER_WAY, Hindered.of(command), remaining_m, self._route)
         if self._is_second(body, others):
             return self._queue(body, Surroundings(others, velocities), remaining_m)
-        if body.now_s - self._headway_s > STUCK_S:
+        if body.now_s - self._headway.since > STUCK_S:
             if not self._must_arrive and self._is_occupied(others) and gap(here, goal) < BESIDE_M:
                 return Leg(Getting.THERE, detail='beside the goal, where somebody else stands')
-            if body.now_s - self._patience_s > PATIENCE_S:
+            if body.now_s - self._patience_s > body.patience_s:
                 where = f'({goal.x:.1f}, {goal.y:.1f})'
                 detail = f'the way to {where} stays blocked, {remaining_m:.1f} m before it'
                 return Leg(Getting.NOWHERE, detail=detail, trouble=Trouble.WAY_BLOCKED)
@@ -223,13 +226,10 @@ class Navigator:
             goal_comfort_m if is_near else COMFORT_M - hurry * (COMFORT_M - BODY_M),
         )
         velocity = self._avoidance.choose(_soon(body), wanted, around)
-        return Leg(
-            Getting.UNDER_WAY,
-            body_command(here.yaw, velocity, _nearest(here, others) < CROWDED_M),
-            remaining_m,
-            self._route,
-            obstacle=obstacle,
-        )
+        command = body_command(here.yaw, velocity, _nearest(here, others) < CROWDED_M)
+        if velocity @ wanted < wanted @ wanted / 2:
+            command = Hindered.of(command)
+        return Leg(Getting.UNDER_WAY, command, remaining_m, self._route, obstacle=obstacle)
 
     def _be_led(self, body: BodyView) -> Leg:
         """Only show the route from where the body is, while the executor steers."""
@@ -237,7 +237,7 @@ class Navigator:
         if gap(here, goal) <= ARRIVED_M:
             return Leg(Getting.THERE)
         self._heed_surroundings(body)
-        self._headway_s = self._patience_s = body.now_s
+        self._headway.since = self._patience_s = body.now_s
         if body.wait_at is None:
             self._looks_at_s = body.now_s + LOOKS_AROUND_S
         elif body.now_s >= self._looks_at_s:
@@ -268,7 +268,7 @@ class Navigator:
         target = standoff.target(body)
         if target is None:
             return None
-        self._headway_s = body.now_s
+        self._headway.since = body.now_s
         return self._step_to(body, target, Surroundings(others, velocities, PASSING_M, BODY_M))
 
     def _is_second(self, body: BodyView, others: Array) -> bool:
@@ -286,17 +286,17 @@ class Navigator:
     def _queue(self, body: BodyView, around: Surroundings, remaining_m: float) -> Leg:
         """Wait for the goal. Reporting who stays on it makes an idle teammate leave."""
         waited_s = body.now_s - max(self._queued_s, self._goal_free_s)
-        if waited_s > PATIENCE_S:
-            detail = f'somebody has stood there for {PATIENCE_S:.0f} s'
+        if waited_s > body.patience_s:
+            detail = f'somebody has stood there for {body.patience_s:.0f} s'
             return Leg(Getting.NOWHERE, detail=detail, trouble=Trouble.OCCUPIED)
-        self._headway_s = body.now_s
+        self._headway.since = body.now_s
         is_stuck = waited_s > STUCK_S and not self._is_in_traffic(body)
         here, command = body.pose, STANDING
         if gap(here, self.goal) < NEAR_GOAL_M:  # too near for the other to arrive, or to leave
             away = np.array((here.x - self.goal.x, here.y - self.goal.y)) / gap(here, self.goal)
             velocity = self._avoidance.choose(_soon(body), SIDESTEP_LIMIT * away, around)
             command = body_command(here.yaw, velocity, is_crowded=True)
-        obstacle = self.goal if is_stuck else None
+        obstacle, command = self.goal if is_stuck else None, Hindered.of(command)
         return Leg(Getting.UNDER_WAY, command, remaining_m, self._route, obstacle=obstacle)
 
     def _heed_surroundings(self, body: BodyView) -> None:
@@ -348,7 +348,7 @@ class Navigator:
             self._own_spot = ZoneSpot(self._router.zones, self._router.spots)
         if self._router.zones.is_refuge(spot):  # all who wait for that zone may be sent there
             spot = self._own_spot.near(spot, body.pose, body.neighbours)
-        self._headway_s = self._patience_s = body.now_s
+        self._headway.since = self._patience_s = body.now_s
         if body.now_s >= self._looks_at_s:
             self._look_around(body)
         command = self._step_to(body, spot, Surroundings(others, velocities))
@@ -386,8 +386,7 @@ class Navigator:
     def _plan(self, body: BodyView) -> bool:
         self._has_waited, self._planned_at = False, body.pose if body.is_led else None
         self._route = self._find_way(body)
-        self._best_m = self._remaining(body.pose)
-        self._headway_s = body.now_s
+        self._headway.update(self._remaining(body.pose), body.now_s, restart=True)
         if math.isinf(self._patience_s):
             self._patience_s = body.now_s
         return bool(self._route)
@@ -395,7 +394,7 @@ class Navigator:
     def _impatience(self, now_s: float) -> float:
         """[0..1] how far it makes do with less room, to others and to a door frame: more and more
         while there is no getting on."""
-        waited = (now_s - self._headway_s - PATIENT_S) / (STUCK_S - PATIENT_S)
+        waited = (now_s - self._headway.since - PATIENT_S) / (STUCK_S - PATIENT_S)
         return min(1.0, max(0.0, waited))
 
     def _pass_waypoints(self, here: Pose2D, near_m: float) -> None:

@@ -67,7 +67,7 @@ def test_silence_is_counted_through_a_change_of_the_site_and_a_restart(changes_s
         ),
         (WaitKind.HELP, 30, 'help_take'),
         (WaitKind.CONFIRMATION, 30, 'confirm'),
-        (WaitKind.LIFT, 120, 'take_back'),
+        (WaitKind.LIFT, 110, 'take_back'),
     ],
 )
 def test_a_wait_that_lasts_too_long_is_reported(kind, seconds, remedy):

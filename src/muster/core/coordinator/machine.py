@@ -568,7 +568,7 @@ class Coordinator:
         if self._learning is not None:
             self._learning.sensed(report)
             report = msgspec.structs.replace(report, pace=self._learning.pace)
-        self._performer.waiting.of_body, self._performer.waiting.request = event.wait, event.floor
+        self._performer.waiting.body = event
         is_news = self._performer.sensed(report, event.whereabouts)
         if event.cargo is not None:
             self._performer.carried(*event.cargo)

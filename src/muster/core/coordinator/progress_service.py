@@ -62,6 +62,7 @@ class ProgressService:
         """The state of all its alerts, or nothing if no look is due. The ledger is the team's."""
         monitor, walkers = self.monitor, self.monitor.walkers
         halts = {name: _halt_of(name, ledger) for name in ledger.vehicles}
+        monitor.table = config.recovery
         monitor.idle = [name for name in ledger.vehicles if not ledger.held_by(name)]
         lanes = RouteConditions(ledger.closed_lanes, ledger.blockers)
         if not monitor.tick(config.roadmap, lanes, halts, now.work):
@@ -73,7 +74,11 @@ class ProgressService:
             lines += about_failures({k: x for k, x in failing.items() if x.task_id in open_ids})
         robots = Robots(
             idle={name for name, one in walkers.items() if one.can_make_room},
-            hindered={x.walker.name: x.stall.cause for x in monitor.findings if x.stall.cause},
+            hindered={
+                x.walker.name: x.stall.cause
+                for x in monitor.findings
+                if x.stall.cause and not monitor.is_unhindered(x.walker.name)
+            },
             present=walkers.keys(),
             has_stood=monitor.has_stood,
             named={name for one in lines for name in one.robots},

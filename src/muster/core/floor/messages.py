@@ -15,7 +15,7 @@ import msgspec
 from muster.core.floor.geometry import length
 from muster.core.queues import TeamQueues, Urgency
 from muster.core.types import Blocker, Pose2D, RobotId, TaskId
-from muster.core.waits import Wait
+from muster.core.waits import Wait, WaitKind
 
 MOST_POINTS = 48
 MOST_PLACES = 4
@@ -254,6 +254,10 @@ class Stall(msgspec.Struct, frozen=True, array_like=True):
     """Its work has taken far longer than estimated."""
     waited_s: int = 0
     """For how long `wait` has had the same cause."""
+
+    @property
+    def kind(self) -> WaitKind | None:
+        return self.wait.kind if self.wait is not None else None
 
 
 class Obstruction(msgspec.Struct, frozen=True, array_like=True):

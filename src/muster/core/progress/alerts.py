@@ -13,11 +13,11 @@ from muster.core.alerts import MOST_NAMED, TEAM, Cause, Subject
 from muster.core.floor.messages import FailingTask, Immobility
 from muster.core.floor.walker import Walker
 from muster.core.progress.barriers import Barrier
-from muster.core.progress.monitor import NEEDS_A_PERSON, STUCK_S, Finding
+from muster.core.progress.monitor import NEEDS_A_PERSON, Finding
 from muster.core.remedies import Remedy
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotId, TaskId, separation
-from muster.core.waits import Wait, WaitKind
+from muster.core.waits import LANE_MARK, Wait, WaitKind
 
 UNHEARD_S = 10.0
 """[s] that a robot gets for its first report."""
@@ -58,6 +58,8 @@ _AFTER_WAITS = {
     WaitKind.OBSTACLE: 'take the obstacle away, or close the lane',
     WaitKind.INPUT: 'check that input, or take its task back',
     WaitKind.AREA: 'remove the area, or take its task back',
+    WaitKind.ROUTE: 'open that lane',
+    WaitKind.OTHER: 'remove that cause, or move the robot',
     WaitKind.DOOR: 'check the door, or close its lane',
     WaitKind.LIFT: 'check the lift',
     WaitKind.PARTNER: 'its partner cannot come while it stands there: take its task back',
@@ -194,7 +196,7 @@ def _code(finding: Finding) -> str:
     stall = finding.stall
     if finding.is_blocking:
         return 'floor_blocked'
-    if stall.seconds < STUCK_S or finding.walker.is_vehicle:
+    if not finding.is_due or finding.walker.is_vehicle:
         return ''
     if stall.cause in NEEDS_A_PERSON:
         return 'robot_down'
@@ -218,6 +220,9 @@ def _line(code: str, finding: Finding, place: str) -> Line:
 def _ends_of(wait: Wait, robot: RobotId, task: TaskId) -> tuple[Remedy, ...]:
     if wait.kind is WaitKind.HELP:
         return (Remedy(f'Help {robot}', 'help_take', {'robot': robot}),)
+    if wait.kind is WaitKind.ROUTE and LANE_MARK in wait.blocked_by:
+        a, b = wait.blocked_by.split(LANE_MARK, 1)
+        return (Remedy(f'Open {a} to {b}', 'open_lane', {'a': a, 'b': b}),)
     if not task:
         return ()
     if wait.kind is WaitKind.CONFIRMATION:

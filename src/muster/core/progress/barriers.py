@@ -21,23 +21,16 @@ from muster.core.floor import geometry
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Immobility, Obstruction, Stall
 from muster.core.floor.walker import Walker
+from muster.core.progress.recovery import (
+    DEFAULT_TABLE,
+    REPORT_S,
+    RecoveryTable,
+    expected_s,
+)
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import OBSTACLE, Blocker, Pose2D, RobotId, separation
 from muster.core.waits import Wait, WaitKind
 
-FOUND_AFTER_S = {
-    WaitKind.OBSTACLE: (45.0, 10.0),
-    WaitKind.DOOR: (60.0, 30.0),
-    WaitKind.LIFT: (100.0, 100.0),
-}
-"""[s] without progress after which a wait of each kind shows a new barrier, and after which it
-shows that a known one is still there. Skills fail an attempt only later."""
-FAULT_FOUND_AFTER_S = (30.0, 10.0)
-"""The same for a door or a lift that is out of service, or whose state is not known, or to
-which the robot has turned from another that was late."""
-CREW_FOUND_AFTER_S = 26.0
-"""The most for a robot of a crew. Soon after, it would block its partners. They would give the
-task back, and begin it again at once."""
 FIRST_PAUSE_S, LONGEST_PAUSE_S = 30.0, 120.0
 FORGOTTEN_S = 90.0
 """[s] for which robots may walk to a barrier after its pause, besides the time to find it."""
@@ -86,6 +79,8 @@ class Barrier:
     """In which that robot wanted to pass it; of length 1."""
     pause_s: float
     opens_at: float
+    again_s: float
+    """[s] that a robot must wait at it to show that it is still there."""
     sides: dict[RobotId, bool] = field(default_factory=dict)
     """Of the robots that are near it, whether they were last behind it."""
 
@@ -123,30 +118,30 @@ class Barriers:
         reported: Sequence[Blocker],
         stalls: Mapping[RobotId, Stall],
         now: float,
+        table: RecoveryTable = DEFAULT_TABLE,
     ) -> None:
         """Look at the robots that have a path.
 
         Parameters
         ----------
         reported : the blockers that the ledger records.
-        stalls : of those robots.
+        stalls : of those robots, counted from the end of the expected wait.
         """
         heard = (one for one in self._walkers.values() if self.known and not one.is_silent)
         positions = {one.name: self._graph.line(one.request.held)[0] for one in heard}
         self.known = [
             one
             for one in self.known
-            if not one.is_passed(positions)
-            and now < one.opens_at + FORGOTTEN_S + FOUND_AFTER_S[one.wait.kind][1]
+            if not one.is_passed(positions) and now < one.opens_at + FORGOTTEN_S + one.again_s
         ]
         self.barred = {}
         for robot, stall in stalls.items():
             walker, wait, seconds = self._walkers[robot], stall.wait, stall.seconds
             if wait is not None and (idle := self._shut_in(wait)) is not None:
                 walker, wait, seconds = idle, Wait(WaitKind.OBSTACLE), stall.waited_s
-            if wait is not None and wait.kind in FOUND_AFTER_S:
+            if wait is not None and wait.kind in _THINGS:
                 own = [x for x in reported if x.cause == OBSTACLE and x.robot == walker.name]
-                if met := self._meet(walker, wait, seconds, roadmap, own, now):
+                if met := self._meet(walker, wait, seconds, roadmap, own, table, now):
                     self.barred[robot] = met.obstruction.robot
         self.paused = tuple(one.obstruction for one in self.known if now < one.opens_at)
         for robot in stalls if self.paused else ():
@@ -170,13 +165,16 @@ class Barriers:
         seconds: float,
         roadmap: Roadmap,
         reported: Sequence[Blocker],
+        table: RecoveryTable,
         now: float,
     ) -> Barrier | None:
         """The barrier before which a robot waits, given the obstacles that it has reported.
         Meeting one begins a pause."""
-        has_fault = wait.blocked_by and (wait.detail or len(reported) > 1)
-        first_s, again_s = FAULT_FOUND_AFTER_S if has_fault else FOUND_AFTER_S[wait.kind]
-        first_s = min(first_s, CREW_FOUND_AFTER_S) if walker.request.crew else first_s
+        # After turning from one late door or lift to another, a robot does not wait in full.
+        row = table.building_fault if wait.blocked_by and len(reported) > 1 else table.row(wait)
+        first_s, again_s = row.give_back_s, row.again_s
+        if walker.request.crew:  # At the alert it would block its partners, who would start over.
+            first_s = min(first_s, row.alert_s - REPORT_S)
         near = (one for one in self.known if abs(one.point - walker.path[0]) < NEAR_M)
         if seconds >= again_s and (known := next(near, None)):
             if now >= known.opens_at:
@@ -195,9 +193,9 @@ class Barriers:
         name = f'{_THINGS[wait.kind].format(wait.blocked_by)} near {roadmap.name_near(blocker.at)}'
         obstruction = Obstruction(name, Immobility.WAITING, (), barrier=blocker)
         direction = _direction(roadmap, blocker, point - walker.path[0])
-        self.known.append(
-            Barrier(obstruction, wait, point, direction, FIRST_PAUSE_S, now + FIRST_PAUSE_S)
-        )
+        again_s = table.row(Wait(wait.kind)).again_s + expected_s(wait, roadmap.rules.lifts)
+        pause = FIRST_PAUSE_S, now + FIRST_PAUSE_S
+        self.known.append(Barrier(obstruction, wait, point, direction, *pause, again_s))
         return self.known[-1]
 
     def _stops(self, walker: Walker) -> list[Pose2D]:

@@ -12,7 +12,8 @@ from __future__ import annotations
 import math
 from collections import Counter
 
-from muster.core.types import Pose2D, separation
+from muster.core.progress.checker import ProgressChecker
+from muster.core.types import Pose2D
 
 STRIDE_M = 1.0
 """[m] between two samples of a body's track, and the width of the cells that count them."""
@@ -35,9 +36,8 @@ class Headway:
         self._aim: object = None
         self._aims_here: set[object] = set()
         """Those that it has had since it came to stand where it does."""
-        self._stands_at = Pose2D(0.0, 0.0)
+        self._spot, self._stride = ProgressChecker(STANDS_M), ProgressChecker(STRIDE_M)
         self._best = 0.0
-        self._sampled_at = Pose2D(0.0, 0.0)
         self._visits: Counter[tuple[int, int, str]] = Counter()
 
     def note(self, aim: object, pose: Pose2D, share: float, now: float) -> None:
@@ -49,23 +49,24 @@ class Headway:
             body has had it before and has not moved since.
         share : [0..1] of the work on the spot that is done; 0 while the body is held up.
         """
-        if self.since == math.inf or not separation(self._stands_at, pose) < STANDS_M:
-            self._aims_here, self._stands_at = {self._aim}, pose
+        if self.since == math.inf or self._spot.has_left(pose):
+            self._aims_here = {self._aim}
+            self._spot.update(pose, now, restart=True)
         if aim not in self._aims_here or self.since == math.inf:
             if len(self._aims_here) >= MOST_CELLS:
                 self._aims_here.clear()
             self._aims_here.add(aim)
-            self._aim, self._best, self._sampled_at = aim, share, pose
+            self._aim, self._best = aim, share
+            self._stride.update(pose, now, restart=True)
             self.since = self.aimed_at = now
             self._visits.clear()
         if share > self._best:
             self._best, self.since = share, now
-        is_known = math.isfinite(pose.x + pose.y)
-        if is_known and not separation(self._sampled_at, pose) < STRIDE_M:
+        if math.isfinite(pose.x + pose.y) and self._stride.has_left(pose):
             if len(self._visits) >= MOST_CELLS:
                 self._visits.clear()
             cell = (round(pose.x / STRIDE_M), round(pose.y / STRIDE_M), pose.level)
-            self._sampled_at = pose
+            self._stride.update(pose, now)
             self._visits[cell] += 1
             self.since = now if self._visits[cell] <= MOST_VISITS else self.since
 

@@ -10,7 +10,6 @@ that.
 
 from __future__ import annotations
 
-import itertools
 import math
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
@@ -35,6 +34,12 @@ from muster.core.floor.messages import (
 from muster.core.floor.walker import Walker
 from muster.core.progress.barriers import Barriers
 from muster.core.progress.reach import Reach
+from muster.core.progress.recovery import (
+    DEFAULT_TABLE,
+    STALL_S,
+    expected_s,
+)
+from muster.core.progress.wait_graph import WaitGraph
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane, RouteConditions
 from muster.core.types import RobotId
@@ -43,31 +48,13 @@ from muster.core.waits import Wait, WaitKind
 PERIOD_S = 1.0
 SETTLES_S = 2.5
 """[s] after its start until a monitor has heard all robots that run."""
-IMMOBILE_S = 10.0
-"""[s] after which a robot that cannot move is an obstruction, and one that gets no further may be
-blocked by it."""
-BLOCKS_S = 20.0
-"""[s] after which the tasks that it blocks go back. With less, every restart would do that."""
-STUCK_S = 30.0
-"""[s] without progress after which operators are told, if only they can end it."""
 NEAR_M = 3.0
 """[m] from an obstruction within which a robot that is stuck is blocked by it, even though the
 graph has a route."""
-STUCK_AFTER_S = {
-    WaitKind.OBSTACLE: STUCK_S,
-    WaitKind.INPUT: STUCK_S,
-    WaitKind.AREA: STUCK_S,
-    WaitKind.DOOR: STUCK_S,
-    WaitKind.HELP: STUCK_S,
-    WaitKind.LIFT: 120.0,
-}
-"""[s] after which a wait of each kind is no longer expected to end by itself."""
-STUCK_WHEN_OVERDUE = (WaitKind.CONFIRMATION, WaitKind.SKILL)
-"""These are part of the work for as long as its estimate allows."""
-JAM_S = 90.0
-"""[s] after which a wait for teammates who make no progress either is a jam."""
-MAKES_ROOM_S = 45.0
-"""[s] after which an idle vehicle that still stands in a robot's way has nowhere to go."""
+QUEUE_S = 30.0
+"""[s] without progress after which a robot in a queue no longer shows that the queue moves."""
+IN_TRAFFIC = (WaitKind.FLOOR, WaitKind.ZONE)
+MOVING = Stall(0)
 NEEDS_A_PERSON = (Immobility.SILENT, Immobility.FALLEN, Immobility.UNFIT)
 """These raise an alert even if they block nobody. An operator has chosen the others."""
 Halts: TypeAlias = Mapping[RobotId, Immobility | None]
@@ -80,6 +67,8 @@ class Finding:
     walker: Walker
     stall: Stall
     is_blocking: bool = False
+    is_due: bool = True
+    """It has lasted long enough for an alert."""
 
 
 class ProgressMonitor:
@@ -89,6 +78,7 @@ class ProgressMonitor:
         self.findings: list[Finding] = []
         self.idle: Collection[RobotId] = ()
         """The vehicles that have no task."""
+        self.table = DEFAULT_TABLE
         self.is_loading = False
         """The traffic controller plans no routes yet."""
         self.stuck: set[RobotId] = set()
@@ -99,6 +89,9 @@ class ProgressMonitor:
         self.barriers = Barriers(graph, walkers)
         self._began_at = self._due = now
         self._reports: dict[RobotId, FloorReport] = {}
+        self._stalls: dict[RobotId, Stall] = {}
+        """Of all bodies, counted from the end of the expected time of their waits."""
+        self._waits = WaitGraph({}, {})
         self._immobile: dict[RobotId, Stall] = {}
         self._down_since: dict[RobotId, float] = {}
         self._blocking: tuple[Obstruction, ...] | None = None
@@ -138,12 +131,20 @@ class ProgressMonitor:
         self._reports = {name: x for name, x in self._reports.items() if name in walkers}
         vehicles = (one for one in walkers.values() if one.is_vehicle)
         self._vehicles = {x.name: self._follow(x, halts.get(x.name), now) for x in vehicles}
+        self._stalls = {name: self._overdue(name, roadmap) for name in walkers}
+        self._waits, table = WaitGraph(walkers, self._stalls), self.table
         if self._blocking is None:
             known = {name for one in self._reports.values() for name in one.obstructions}
         else:
             known = {one.robot for one in self._blocking}
         stalls = ((x, self._immobility(x, x.name in known, halts, now)) for x in walkers.values())
-        self._immobile = {one.name: stall for one, stall in stalls if stall is not None}
+        roots = {one.name: stall for one, stall in stalls if stall is not None}
+        self._immobile = {  # A robot whose errand is held up can still step aside.
+            name: stall
+            for name, stall in roots.items()
+            if stall.cause is not Immobility.WAITING
+            or not (walkers[name].can_make_room or stall.kind is WaitKind.ROUTE)
+        }
         self._down_since = {
             name: self._down_since.get(name, now - stall.seconds)
             for name, stall in self._immobile.items()
@@ -152,30 +153,27 @@ class ProgressMonitor:
         obstructions = tuple(map(self._obstruction, self._immobile))
         self._barred = dict(self._find_barred(obstructions, known, lanes.closed))
         walking = (x for x in walkers.values() if x.path and not (x.is_silent or x.is_vehicle))
-        unbarred = {x.name: self._stall(x.name) for x in walking if x.name not in self._barred}
-        self.barriers.tick(roadmap, lanes.blockers, unbarred, now)
+        unbarred = {x.name: self._stalls[x.name] for x in walking if x.name not in self._barred}
+        self.barriers.tick(roadmap, lanes.blockers, unbarred, now, table)
         self._barred |= self.barriers.barred
-        self.stuck, self.deadlocked = {*self._immobile, *self._barred}, set()
-        for name, one in walkers.items():
-            if self._stall(name).seconds >= JAM_S:
-                self.stuck.add(name)
-            standing = itertools.takewhile(lambda x: self.has_stood(x.name), self._chain(one))
-            if self.has_stood(name) and any(x.waits_for == name for x in standing):
-                self.deadlocked.add(name)
+        late = (name for name, x in self._stalls.items() if x.seconds >= table.traffic.alert_s)
+        self.stuck = {*self._immobile, *self._barred, *late}
+        cycles = (name for name in walkers if self._waits.is_stalled_behind(name, name))
+        self.deadlocked = {
+            x for x in cycles if not self._waits.root(x, self._immobile.__contains__)
+        }
         behind = (x.wait.blocked_by for x in self._immobile.values() if x.wait and _is_behind(x))
         for name in (*self._barred.values(), *behind):
-            if name in self._immobile and self._immobile[name].seconds >= BLOCKS_S:
+            if name in self._immobile and roots[name].seconds >= table.teammate.give_back_s:
                 known.add(name)
         blocking = (*self.barriers.paused, *(x for x in obstructions if x.robot in known))
         self._blocking = blocking[:MOST_OBSTRUCTIONS]
-        self.findings = [
-            *(
-                Finding(walkers[name], stall, name in known)
-                for name, stall in self._immobile.items()
-                if not _is_behind(stall)
-            ),
-            *self._jammed(now),
-        ]
+        self.findings = list(self._jammed(now))
+        for name, stall in roots.items():
+            is_due = stall.cause is Immobility.WAITING or stall.seconds >= table.teammate.alert_s
+            is_blocking = name in known and name in self._immobile
+            if not _is_behind(stall):
+                self.findings.append(Finding(walkers[name], stall, is_blocking, is_due))
         return True
 
     def complete(self, robot: RobotId, grant: FloorGrant) -> FloorGrant:
@@ -204,7 +202,7 @@ class ProgressMonitor:
     ) -> tuple[object, float, Stall]:
         """A vehicle reports no stall, so it makes progress whenever its floor changes."""
         state = vehicle.request.held, halt
-        before, since, stall = self._vehicles.get(vehicle.name, (None, now, Stall(0)))
+        before, since, stall = self._vehicles.get(vehicle.name, (None, now, MOVING))
         since, wait = (since, stall.wait) if state == before else (now, None)
         if vehicle.waits_for:
             wait = Wait(WaitKind.FLOOR, vehicle.waits_for)
@@ -216,70 +214,53 @@ class ProgressMonitor:
 
     def has_stood(self, robot: RobotId) -> bool:
         """Whether a robot or a vehicle has made no progress for a while."""
-        return self._stall(robot).seconds >= IMMOBILE_S
+        return self._stalls.get(robot, MOVING).seconds >= STALL_S
 
-    def _stall(self, robot: RobotId) -> Stall:
+    def _overdue(self, robot: RobotId, roadmap: Roadmap) -> Stall:
         if robot in self._vehicles:
             return self._vehicles[robot][2]
         report = self._reports.get(robot)
-        return (report and report.stall) or Stall(0)
+        stall = (report and report.stall) or MOVING
+        if stall.cause is None and (due_s := expected_s(stall.wait, roadmap.rules.lifts)):
+            # The time in the queue for a lift is not held against that lift.
+            seconds = max(0, int(min(stall.seconds, stall.waited_s + STALL_S) - due_s))
+            return replace(stall, seconds=seconds, waited_s=seconds)
+        return stall
 
     def _immobility(
         self, walker: Walker, is_known: bool, halts: Halts, now: float
     ) -> Stall | None:
         """Why a robot will not move by itself, and for how long it has not; None if it will."""
-        silent_s, stall = int(now - self._heard_at(walker)), self._stall(walker.name)
+        silent_s, stall = int(now - self._heard_at(walker)), self._stalls[walker.name]
+        table, after_s = self.table, self.table.teammate.reroute_s
         # A robot that is down stays so when it is switched off or on, although it counts anew.
         down_s = int(now - self._down_since.get(walker.name, now))
-        if silent_s >= IMMOBILE_S or (is_known and silent_s >= SETTLES_S - 1):
+        if silent_s >= after_s or (is_known and silent_s >= SETTLES_S - 1):
             return Stall(max(silent_s, down_s), Immobility.SILENT)
         if down_s and stall.cause in NEEDS_A_PERSON:
             return replace(stall, seconds=max(stall.seconds, down_s))
         if walker.is_vehicle:  # it can neither give its task back nor step aside
             if stall.wait is not None and stall.wait.blocked_by in self._immobile:
-                is_stuck = stall.seconds >= IMMOBILE_S
+                is_stuck = stall.seconds >= after_s
                 return replace(stall, cause=Immobility.WAITING) if is_stuck else None
             cause = halts.get(walker.name, Immobility.PARKED)
-            after_s = JAM_S if cause is Immobility.PARKED else IMMOBILE_S
-            if (
-                cause is None
-                and walker.name in self.idle
-                and (is_known or self._is_awaited(walker))
-            ):
-                cause, after_s = Immobility.PARKED, MAKES_ROOM_S
+            if cause is Immobility.PARKED:
+                after_s = table.parked_vehicle.give_back_s
+            elif cause is None and walker.name in self.idle:
+                after_s = table.idle_vehicle.give_back_s
+                is_awaited = is_known or self._waits.awaited_s(walker.name) >= after_s
+                cause = Immobility.PARKED if is_awaited else None
             return Stall(stall.seconds, cause) if cause and stall.seconds >= after_s else None
         if stall.cause is not None:
-            return stall if is_known or stall.seconds >= IMMOBILE_S else None
+            return stall if is_known or stall.seconds >= after_s else None
         if stall.wait is None or walker.name in self._barred:
             return None
-        if stall.wait.kind is WaitKind.PARTNER:
-            is_stuck = stall.seconds >= STUCK_S and self._holds_up_partner(walker)
-            return replace(stall, cause=Immobility.WAITING) if is_stuck else None
-        is_overdue = stall.is_overdue and stall.wait.kind in STUCK_WHEN_OVERDUE
-        after_s = STUCK_S if is_overdue else STUCK_AFTER_S.get(stall.wait.kind, math.inf)
         # A body states some waits only after it has stood for a few seconds.
-        is_stuck = stall.seconds >= after_s and stall.waited_s >= after_s - IMMOBILE_S
-        return replace(stall, cause=Immobility.WAITING) if is_stuck else None
-
-    def _is_awaited(self, vehicle: Walker) -> bool:
-        """Whether a robot has waited for a vehicle for longer than that needs to make room."""
-        stalls = (
-            self._stall(x.name) for x in self.walkers.values() if x.waits_for == vehicle.name
-        )
-        return any(one.seconds >= MAKES_ROOM_S for one in stalls)
-
-    def _holds_up_partner(self, walker: Walker) -> bool:
-        """Whether a robot waits for a partner that is stuck in a queue behind it."""
-        crew = walker.request.crew
-        for one in (x for x in self.walkers.values() if crew and x.request.crew == crew):
-            seen = set()
-            while (
-                one.name not in seen and self.has_stood(one.name) and one.waits_for in self.walkers
-            ):
-                seen.add(one.name)
-                if (one := self.walkers[one.waits_for]) is walker:
-                    return True
-        return False
+        seconds = min(stall.seconds, stall.waited_s + STALL_S)
+        row = table.row(stall.wait, stall.is_overdue)
+        if stall.kind is WaitKind.PARTNER and self._waits.holds_up_partner(walker.name):
+            row, seconds = table.partner, stall.seconds
+        return replace(stall, cause=Immobility.WAITING) if seconds >= row.alert_s else None
 
     def _obstruction(self, robot: RobotId) -> Obstruction:
         walker, cause = self.walkers[robot], self._immobile[robot].cause
@@ -307,8 +288,8 @@ class ProgressMonitor:
             is_out = walker.name in self._immobile or walker.is_silent or walker.is_vehicle
             if is_out or not walker.path:
                 continue
-            stall, here = self._stall(walker.name), walker.path[0]
-            is_stalled = stall.seconds >= IMMOBILE_S
+            stall, here = self._stalls[walker.name], walker.path[0]
+            is_stalled = stall.seconds >= STALL_S
             if not (known or is_stalled or walker.waits_for in self._immobile):
                 continue
             request = walker.request
@@ -320,62 +301,43 @@ class ProgressMonitor:
             )
             if found is not None and (is_stalled or (is_sure and not request.waits)):
                 yield walker.name, found.robot
-            elif stall.seconds >= STUCK_S - 5 * PERIOD_S and not self._queues(walker):
+            elif stall.seconds >= self.table.traffic.give_back_s:
                 metres, nearest = min((_gap_m(here, one), one.robot) for one in obstructions)
-                awaited = (one.name for one in self._chain(walker) if one.name in self._immobile)
-                if robot := next(awaited, nearest if metres < NEAR_M else ''):
-                    yield walker.name, robot
+                root = self._root(walker.name) or (nearest if metres < NEAR_M else '')
+                if root in self._immobile and stall.kind in (*IN_TRAFFIC, WaitKind.OBSTACLE):
+                    yield walker.name, root
 
-    def _chain(self, walker: Walker) -> Iterator[Walker]:
-        """The robot that a robot waits for, the one that this one waits for, and so on."""
-        seen = {walker.name}
-        while (name := self._awaited(walker)) in self.walkers and name not in seen:
-            seen.add(name)
-            yield (walker := self.walkers[name])
+    def _root(self, robot: RobotId) -> RobotId:
+        """The body at the head of a robot's queue; empty if nothing explains the queue."""
+        return self._waits.root(robot, lambda one: one != robot and self._is_root(one))
 
-    def _awaited(self, walker: Walker) -> RobotId:
-        wait = self._stall(walker.name).wait
-        if wait is None or wait.kind is not WaitKind.ZONE:
-            stated = wait.blocked_by if wait is not None and wait.kind is WaitKind.FLOOR else ''
-            return '' if walker.name in self._immobile else walker.waits_for or stated
-        users = (x for x in self.walkers.values() if x.request.zone == wait.blocked_by)
-        return next((one.name for one in users if one is not walker), '')
-
-    def _queues(self, walker: Walker) -> bool:
-        """Whether a robot waits, perhaps behind others, for one whose work gets on."""
-        return any(
-            (one.is_vehicle or one.makes_room or not one.can_make_room)
-            and self.is_unhindered(one.name)
-            and self._gets_on(self._stall(one.name))
-            for one in self._chain(walker)
-        )
-
-    def _gets_on(self, stall: Stall) -> bool:
-        is_in_traffic = stall.wait is not None and stall.wait.kind in (
-            WaitKind.FLOOR,
-            WaitKind.ZONE,
-        )
-        return stall.seconds < STUCK_S or not is_in_traffic
+    def _is_root(self, robot: RobotId) -> bool:
+        """Whether a body is an obstruction, makes progress, or has a cause of its own."""
+        one, stall = self.walkers[robot], self._stalls[robot]
+        is_busy = not one.is_silent and (one.is_vehicle or one.makes_room or not one.can_make_room)
+        is_queuing = stall.kind in IN_TRAFFIC and stall.seconds >= QUEUE_S
+        return robot in self._immobile or (is_busy and not is_queuing)
 
     def _jammed(self, now: float) -> Iterator[Finding]:
-        before, self._jams = self._jams, {}
-        if self.is_loading:  # Nobody has been given a route yet.
-            return
-        for name, report in self._reports.items():
-            stall, walker = report.stall, self.walkers[name]
-            if stall is None or stall.seconds < JAM_S - IMMOBILE_S or self._gets_on(stall):
-                continue
-            is_explained = name in self._barred or not self.is_unhindered(name)
-            is_explained |= any(one.name in self._immobile for one in self._chain(walker))
-            if not (is_explained or self._queues(walker)):
-                self._jams[name] = before.get(name, now)
-                if now - self._jams[name] >= IMMOBILE_S:
-                    yield Finding(walker, stall)
+        """One robot for each queue without a root: the foremost, or the first name in a cycle."""
+        self._jams = {
+            name: self._jams.get(name, now)
+            for name in self._reports
+            if self._stalls[name].seconds >= self.table.traffic.alert_s - STALL_S
+            if self._stalls[name].kind in IN_TRAFFIC and self.is_unhindered(name)
+            if not (self.is_loading or name in self._barred or self._root(name))
+        }
+        due = {name for name, since in self._jams.items() if now - since >= STALL_S}
+        for name in sorted(due, reverse=True):
+            if self._waits.root(name, (due - {name}).__contains__):
+                due.remove(name)
+            else:
+                yield Finding(self.walkers[name], self._stalls[name])
 
 
 def _is_behind(stall: Stall) -> bool:
     """Whether a stall is that of a vehicle behind an obstruction."""
-    return stall.cause is Immobility.WAITING and (stall.wait and stall.wait.kind) is WaitKind.FLOOR
+    return stall.cause is Immobility.WAITING and stall.kind is WaitKind.FLOOR
 
 
 def _gap_m(point: complex, obstruction: Obstruction) -> float:

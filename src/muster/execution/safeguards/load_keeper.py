@@ -17,6 +17,7 @@ from msgspec import structs
 from muster.core.coordinator.base.events import Load
 from muster.core.coordinator.execution.right_of_way import way_out_of
 from muster.core.coordinator.execution.unloading import LET_GO, SET_DOWN
+from muster.core.progress.checker import ProgressChecker
 from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.types import LEVEL_MARK, Cargo, Outcome, Pose2D, TaskId, separation
@@ -50,7 +51,7 @@ class LoadKeeper:
         self._is_bare = False
         """Its position is recorded without the nearest place, as programs expect of a mission."""
         self._avoided: list[Pose2D] = []
-        self._headway = Pose2D(0.0, 0.0), math.inf
+        self._headway = ProgressChecker(HEADWAY_M)
         self.take_world(world, zones)
 
     def take_world(self, world: World, zones: Zones) -> None:
@@ -80,7 +81,7 @@ class LoadKeeper:
         if not is_owed and (gives_up or task.startswith(LET_GO)):
             is_owed, self._avoided, self._chosen = True, [], None
             self._is_bare = cargo is None
-            self._headway = view.pose, view.now_s
+            self._headway.update(view.pose, view.now_s, restart=True)
         if not view.is_holding:
             if is_owed:
                 self._note_left(view)
@@ -92,7 +93,8 @@ class LoadKeeper:
             return step
         is_at_work = bool(task) and step.outcome is None and not task.startswith(ERRANDS)
         if is_in_lift and not (is_at_work and self._is_at_last_stop(execution, view.pose)):
-            self.load, self._headway = Load(True, True), (view.pose, view.now_s)
+            self.load = Load(True, True)
+            self._headway.update(view.pose, view.now_s, restart=True)
             return replace(step, grip=None)
         is_shared = execution is not None and execution.spec.robots_needed > 1
         has_failed = step.outcome is Outcome.ROBOT_FAILED or view.is_fallen or view.fault
@@ -116,13 +118,11 @@ class LoadKeeper:
     def _spot(self, view: BodyView, is_walking: bool, is_paused: bool) -> Pose2D | None:
         """Where to carry the load; None if it is to be set down here after all."""
         here, conditions, chosen = view.pose, view.conditions, self._chosen
-        if is_paused or _has_moved(self._headway[0], view, HEADWAY_M):
-            self._headway = here, view.now_s
-        elif view.now_s - self._headway[1] > PATIENCE_S:
+        if self._headway.update(here, view.now_s, is_paused) > PATIENCE_S:
             if not is_walking or chosen is None or chosen[2] is None:
                 return None
             self._avoided.append(chosen[2])
-            self._headway, chosen = (here, view.now_s), None
+            self._headway.since, chosen = view.now_s, None
         is_elsewhere = chosen and not is_walking and _has_moved(chosen[0], view, MOVED_M)
         if chosen is None or chosen[1] != conditions or is_elsewhere:
             site, source = self._site(), self.cargo[1].source if self.cargo else None

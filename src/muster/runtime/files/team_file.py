@@ -17,11 +17,14 @@ from functools import cache
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
-from pydantic import ConfigDict, Field, model_validator
+from pydantic import AfterValidator, ConfigDict, Field, model_validator
 
 from muster.core.floor.config import FloorConfig
 from muster.core.hierarchy.base.plan import MOST_UNITS
 from muster.core.learning.own_models import MAX_MODELS
+from muster.core.progress.recovery import (
+    DEFAULT_TABLE,
+)
 from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.site.sizes import RADIUS, radius_of
 from muster.core.squads.forming import form_squads
@@ -340,6 +343,14 @@ class Help(Strict):
     """[m/s] at most, while a person drives."""
 
 
+def _in_order(times: dict[str, dict[str, float]]) -> dict[str, dict[str, float]]:
+    try:
+        DEFAULT_TABLE.changed(times)
+    except ConfigurationError as error:
+        raise ValueError(str(error)) from None
+    return times
+
+
 class Team(Strict):
     """A team file."""
 
@@ -363,6 +374,10 @@ class Team(Strict):
     allocation: Allocation = Allocation()
     retention: Retention = Retention()
     help: Help = Help()
+    progress: Annotated[dict[str, dict[str, float]], AfterValidator(_in_order)] = Field(
+        default_factory=dict
+    )
+    """Times [s] that replace those of the recovery table, by cause and step."""
     learning: bool = True
     """Whether robots learn durations and energy from their work, and plan with them."""
     trains: tuple[str, ...] = Field(default=(), max_length=MAX_MODELS)

@@ -206,6 +206,7 @@ class ExecutorBody(SimulatedBody):
         config = self._config
         self._halt()
         self._link = link
+        self._authority.recovery = config.recovery
         self._authority.asks_for_help = bool(config.help.when)
         self.executor = SkillExecutor(
             self._terrain.world,

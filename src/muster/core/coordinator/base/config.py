@@ -20,6 +20,10 @@ from muster.core.membership.config import MembershipConfig
 from muster.core.missions import GO_TO
 from muster.core.model_versions import ModelFile
 from muster.core.progress.obstructions import Obstructions
+from muster.core.progress.recovery import (
+    DEFAULT_TABLE,
+    RecoveryTable,
+)
 from muster.core.queues import KnownQueues
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
@@ -158,6 +162,7 @@ class CoordinatorConfig:
     """The bounds on this robot's body; None: the team's, which `floor` has."""
     team_queues: KnownQueues = field(default_factory=KnownQueues, compare=False)
     """The queues of all squads. Each coordinator has its own."""
+    recovery: RecoveryTable = DEFAULT_TABLE
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

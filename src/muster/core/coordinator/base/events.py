@@ -98,6 +98,8 @@ class BodySensed(msgspec.Struct, frozen=True):
     """None for a body that takes up no room, or does not know yet where it is."""
     wait: Wait | None = None
     """What the attempt under way waits for."""
+    cause: Wait | None = None
+    """What has just held the body back, even too briefly for a wait."""
 
 
 class FloorRequested(msgspec.Struct, frozen=True):

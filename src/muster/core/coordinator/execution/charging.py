@@ -240,6 +240,12 @@ class Charging:
             model = RobotModel(robot=self._me, report=report, outlook=outlook)
             self._look = self._endurance(model, schedule, now)
 
+    @property
+    def wanted_docks(self) -> list[Pose2D]:
+        """The docks of which the robot needs one now; empty if it need not charge."""
+        docks = self._team.docks if self._is_hungry and self._can_charge else ()
+        return [self._team.roadmap.places[dock] for dock in docks]
+
     def reason_to_wait(self, task: Task) -> str:
         """Why the body must not begin a task of the schedule yet; empty when it may."""
         if self._looked_at is None or task.id in self._look.at_once:

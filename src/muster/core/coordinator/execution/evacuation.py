@@ -16,6 +16,7 @@ from muster.core.coordinator.base.running import Errand, Running, walk
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.floor.messages import MOST_POINTS, Evacuee, Refuge, Strip
 from muster.core.ledger.ledger import Ledger
+from muster.core.progress.checker import ApproachChecker
 from muster.core.site.local_rules import in_words
 from muster.core.types import Outcome, Pose2D, RobotReport, separation
 from muster.core.waits import Wait, WaitKind
@@ -87,7 +88,7 @@ class Evacuation:
         self._no_place: Wait | None = None
         self.has_arrived = False
         self._looks_at, self._began_at = -math.inf, math.inf
-        self._nearest_m = self._headway_at = self._chosen_at = math.inf
+        self._approach, self._headway_at = ApproachChecker(HEADWAY_M), math.inf
         self._hindrance = ('', '')
         self._failure = ''
         self._avoided.clear()
@@ -105,7 +106,7 @@ class Evacuation:
         unable = self._why_unable(report, wait)
         groups = [] if unable or is_docked else self._groups
         if (goal := self._choose(here, groups, now)) != self._goal and not unable:
-            self._goal, self.has_arrived, self._nearest_m = goal, False, math.inf
+            self._goal, self.has_arrived, self._approach.best_m = goal, False, math.inf
         why = '' if is_docked or self.has_arrived else self._why_late(unable, wait, now)
         if why != self._hindrance[0]:
             where = f'({here.x:.1f}, {here.y:.1f})' + (f' on {here.level}' if here.level else '')
@@ -194,11 +195,10 @@ class Evacuation:
         if goal is None:
             return
         metres = self._config.roadmap.distance(here, goal)
-        if self._nearest_m == math.inf:
-            self._nearest_m, self._chosen_at = metres, now
-        if self.has_arrived or metres < self._nearest_m - HEADWAY_M:
-            self._nearest_m, self._headway_at, self._chosen_at = metres, now, now
-        elif now - self._chosen_at > STUCK_S and now >= self._avoided.get(goal, now):
+        is_new = self._approach.best_m == math.inf and not self.has_arrived
+        if self._approach.update(metres, now, is_new or self.has_arrived):
+            self._headway_at = self._headway_at if is_new else now
+        elif now - self._approach.since > STUCK_S and now >= self._avoided.get(goal, now):
             self._avoided[goal] = now + AVOIDS_S
 
     def _why_unable(self, report: RobotReport, wait: Wait | None) -> str:

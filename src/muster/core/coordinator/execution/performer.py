@@ -61,6 +61,7 @@ from muster.core.types import (
     Cargo,
     Instant,
     Outcome,
+    Pose2D,
     RobotId,
     RobotReport,
     Severity,
@@ -105,7 +106,7 @@ class Performer:
         self._way_ahead = WayAhead(config, replica.incarnation, replica.ledger)
         self.room = MakeRoom(config, replica.incarnation)
         self.departure = Departure(config, self.state, self._tools)
-        self.waiting = Waiting(config, replica, self.state, self.departure)
+        self.waiting = Waiting(config, replica, self.state, self.departure, self._open_errands)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._claimed: tuple[object, DescribeRobot] = None, self._description
         self._described_at = -1
@@ -225,6 +226,7 @@ class Performer:
         outcome, detail = event.outcome, event.detail
         if outcome is Outcome.STOPPED and running.stopping_because:
             detail = running.stopping_because
+        self.waiting.ended(running, outcome, detail)
         match running.errand:
             case Errand.CHARGE:
                 self.state.charging.ended(running, outcome, detail, now)
@@ -440,6 +442,21 @@ class Performer:
             self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, work_now))
         if self.state.running is None and self._may_go_ahead():
             self._set_out(self.room.set_out(work_now))
+
+    def _open_errands(self) -> dict[Errand | None, list[Pose2D]]:
+        """The errands that the robot has yet to do, with the goals that it needs a route to."""
+        state, errands = self.state, dict[Errand | None, list[Pose2D]]()
+        if self._unloading.is_busy:
+            errands[Errand.SET_DOWN] = []
+        if self._way.should_step_out(None, can_begin=False):
+            errands[Errand.WAY_OUT] = []
+        if docks := state.charging.wanted_docks:
+            errands[Errand.CHARGE] = docks
+        if (home := state.way_home.goal(state.report.pose)) is not None:
+            errands[Errand.WAY_HOME] = [home]
+        if self.room.spot is not None:
+            errands[Errand.MAKE_ROOM] = []
+        return errands
 
     def _carry_clear(self, now: float) -> None:
         """Take a load out of a zone or a lift, and then to where it is not in the way."""

@@ -7,41 +7,56 @@ made no progress, and whether it is to give its task back."""
 from __future__ import annotations
 
 import math
+from collections.abc import Callable, Mapping, Sequence
 
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.events import BodySensed
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.base.running import Running
+from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.work_state import WorkState
-from muster.core.floor.messages import FloorGrant, FloorRequest, Immobility, Stall
+from muster.core.coordinator.planning.blocked_routes import wait_for_route
+from muster.core.floor.messages import FloorGrant, Immobility, Stall
 from muster.core.ledger.state import DOCK, TOOL, ZONE
 from muster.core.progress.failures import RepeatedFailures
 from muster.core.progress.headway import Headway
-from muster.core.progress.monitor import IMMOBILE_S, PERIOD_S, STUCK_S
+from muster.core.progress.monitor import PERIOD_S
 from muster.core.progress.obstructions import wait_for
-from muster.core.types import OUT_OF_RETRIES, STOPPED, STUCK, Instant
+from muster.core.progress.recovery import (
+    STALL_S,
+    expected_s,
+)
+from muster.core.types import OUT_OF_RETRIES, STOPPED, STUCK, Instant, Outcome, Pose2D
 from muster.core.waits import Wait, WaitKind
 
 MOST_CHARACTERS = 120
 """Of the reason why a robot is unfit, as it is reported."""
+QUIET_S = 30.0
+"""[s] for which a skill may report no progress before it is named as the cause (I16)."""
 REPLAN_S = 3.0
 """[s] for which a robot before an obstacle may wait for the floor of a new route, and still be
 taken to wait for the obstacle."""
 
 
 class Waiting:
-    """One robot's."""
+    """One robot's. `errands` gives those that it has yet to do, each with its possible goals."""
 
     def __init__(
-        self, config: CoordinatorConfig, replica: Replica, state: WorkState, departure: Departure
+        self,
+        config: CoordinatorConfig,
+        replica: Replica,
+        state: WorkState,
+        departure: Departure,
+        errands: Callable[[], Mapping[Errand | None, Sequence[Pose2D]]],
     ) -> None:
         self.wait: Wait | None = None
-        self.of_body: Wait | None = None
-        self.request: FloorRequest | None = None
-        """Both are from the body's newest report."""
+        self.body = BodySensed(state.report)
+        """The body's newest report."""
         self.failures = RepeatedFailures()
         self._config, self._replica, self._state = config, replica, state
-        self._departure = departure
+        self._departure, self._errands = departure, errands
+        self._failed: dict[Errand | None, Wait] = {}
+        """Why the last attempt at each open errand has failed."""
         self._headway = Headway()
         self._immobile_since = math.inf
         self._waited_s = 0.0
@@ -51,13 +66,34 @@ class Waiting:
         """Update `wait`, given why the body must stand."""
         running = self._state.running
         if running is None:
-            self._headway.since = math.inf
-            wait = standstill or self._while_idle()
+            errands = self._errands() if self._state.report.is_fit else {}
+            held_up = self._between_attempts(errands) if errands or self._failed else None
+            is_stalled = held_up is not None or Errand.SET_DOWN in errands
+            self._headway.since = min(self._headway.since, now.work) if is_stalled else math.inf
+            wait = standstill or self._while_idle() or held_up
         else:
             stalled_s = self._measure(running, now.work)
             wait = standstill or self._while_busy(running, stalled_s, now.work)
         self.wait = wait.after(self.wait, now.node) if wait is not None else None
         self._waited_s = now.node - self.wait.since if self.wait is not None else 0.0
+
+    def ended(self, running: Running, outcome: Outcome, detail: str) -> None:
+        """Keep the cause of a failed errand, because no task will show it."""
+        self._failed.pop(running.errand, None)
+        if running.errand is not None and outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED):
+            wait = self.wait
+            if wait is None or wait.kind not in (WaitKind.OBSTACLE, WaitKind.DOOR, WaitKind.LIFT):
+                goal = 'a working dock' if running.is_charging else 'a route for its errand'
+                wait = Wait(WaitKind.OTHER, goal, detail[:MOST_CHARACTERS])
+            self._failed[running.errand] = wait
+
+    def _between_attempts(self, errands: Mapping[Errand | None, Sequence[Pose2D]]) -> Wait | None:
+        self._failed = {one: wait for one, wait in self._failed.items() if one in errands}
+        for errand, goals in errands.items():
+            if wait := wait_for_route(self._config.roadmap, self._state.report.pose, goals):
+                self._failed.pop(errand, None)  # The failure ends with this cause.
+                return wait
+        return next(iter(self._failed.values()), None)
 
     def heed(self, grant: FloorGrant, now: Instant) -> bool:
         """Take the monitor's verdict from a grant; returns whether it is news."""
@@ -85,7 +121,7 @@ class Waiting:
         seconds = max(0.0, now - (self._immobile_since if cause else self._headway.since))
         if cause is Immobility.PAUSED and running is not None:
             seconds = min(seconds, self._headway.seconds(now))  # work on the spot goes on
-        if cause is None and seconds < IMMOBILE_S / 2:
+        if cause is None and seconds < STALL_S / 2:
             return None
         is_task = running is not None and running.errand is None
         task = running.task_id if running and is_task else next((x.id for x in state.schedule), '')
@@ -113,35 +149,34 @@ class Waiting:
 
     def _measure(self, running: Running, now: float) -> float:
         """Returns the time [s] without progress."""
-        report, request = self._state.report, self.request
+        report, request = self._state.report, self.body.floor
         goals = request.goals if request is not None else None
-        aim = running.task_id, running.attempt, goals and goals.centimetres[-2:]
+        # Another attempt at an errand is no progress, and neither is another spot for a load.
+        goal = goals and running.errand is not Errand.SET_DOWN and goals.centimetres[-2:]
+        aim = running.task_id, running.errand or running.attempt, goal or None
         share = running.progress + (report.battery if running.is_charging else 0.0)
-        self._headway.note(aim, report.pose, 0.0 if goals and self.of_body else share, now)
+        self._headway.note(aim, report.pose, 0.0 if goals and self.body.wait else share, now)
         running.worked_s = 0.0 if goals else now - self._headway.aimed_at
         stalled_s = now - self._headway.since
         if running.is_charging:
-            self._state.charging.is_stuck = stalled_s > STUCK_S or running.blocker is not None
+            overdue_s = stalled_s - expected_s(self.wait, self._config.roadmap.rules.lifts)
+            is_late = overdue_s > self._config.recovery.dock.reroute_s
+            self._state.charging.is_stuck = is_late or running.blocker is not None
         return stalled_s
 
     def _while_busy(self, running: Running, stalled_s: float, now: float) -> Wait | None:
         """A body that paces states its wait only now and then, so the last one stays."""
         if running.blocker is not None:
             return wait_for(running.blocker)
-        wait = running.wait or self.of_body
+        wait, cause, last = running.wait or self.body.wait, self.body.cause, self.wait
+        if cause is not None and cause.kind is WaitKind.SKILL and running.errand is None:
+            cause = last = None  # Whatever it waited for before, it stands by its own choice.
         if wait is not None and wait.kind is WaitKind.OBSTACLE:
             self._obstructed_at = now
-        elif stalled_s > IMMOBILE_S and (wait is None or now - self._obstructed_at < REPLAN_S):
-            wait = self.wait
-        if wait is not None or stalled_s < STUCK_S:
+        elif stalled_s > STALL_S and (wait is None or now - self._obstructed_at < REPLAN_S):
+            wait = next((x for x in (last, cause) if x and x.kind is not WaitKind.SKILL), None)
+        if wait is not None or stalled_s < QUIET_S:
             return wait
-        if self.request is not None and self.request.path is not None:
-            if self.request.load is not None and not self.request.load.leads:
-                return Wait(WaitKind.PARTNER)  # It follows, and the one that leads knows why.
-            if self._config.floor and self._config.floor.is_lift_zone(self.request.zone):
-                return Wait(WaitKind.LIFT, self.request.zone)
-            if self._state.report.obstacles or self.request.obstacles is not None:
-                return Wait(WaitKind.OBSTACLE)
         return Wait(WaitKind.SKILL, running.spec.kind)
 
     def _while_idle(self) -> Wait | None:

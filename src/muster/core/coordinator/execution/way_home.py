@@ -38,13 +38,17 @@ class WayHome:
         """The robot is to be at home."""
         return self._me in self._ledger.duty.at_home
 
+    def goal(self, here: Pose2D) -> Pose2D | None:
+        """Its home, if the robot is to walk there and has not arrived."""
+        home = self._config.home if WALK in self._config.skills and self.is_wanted else None
+        return home if home is not None and separation(home, here) > AT_HOME_M else None
+
     def set_out(self, here: Pose2D, now: float) -> Running | None:
         """What the body is to be at in order to come home; None when it need not walk, or should
         not yet."""
-        home = self._config.home if WALK in self._config.skills else None
-        if home is None or not self.is_wanted or now < self._rest.until:
+        if not self.is_wanted or now < self._rest.until:
             return None
-        if separation(home, here) <= AT_HOME_M:
+        if (home := self.goal(here)) is None:
             self._rest.forget()
             return None
         self._ways += 1

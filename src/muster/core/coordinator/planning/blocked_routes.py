@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.planning.site_rules import body_of
@@ -15,22 +15,33 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
 from muster.core.progress.obstructions import Obstructions, wait_for
-from muster.core.site.local_rules import InForce, Rule
+from muster.core.site.local_rules import InForce, Rule, in_words
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane, RouteConditions, lane
 from muster.core.types import Pose2D, RobotId, Stop, TaskSpec, TaskState
-from muster.core.waits import Wait, WaitKind
+from muster.core.waits import LANE_MARK, Wait, WaitKind
 
 MOST_STARTS = 16
 """Robots whose positions are tried for one task."""
-LANE_MARK = '~'
-"""Stands between the two places of a lane in `Wait.blocked_by`."""
 
 
 def wait_for_lane(ends: Lane) -> Wait:
     """The wait of a task for a closed lane."""
     detail = f'the lane between {ends[0]} and {ends[1]} is closed'
     return Wait(WaitKind.ROUTE, LANE_MARK.join(ends), detail)
+
+
+def wait_for_route(roadmap: Roadmap, here: Pose2D, goals: Sequence[Pose2D]) -> Wait | None:
+    """The closed lane or the rule that keeps a robot from all of some goals, if there is one."""
+    waits = []
+    for goal in goals:
+        if rules := roadmap.rules_against((here, goal)):
+            waits.append(Wait(WaitKind.AREA, in_words(rules), 'the robot may not'))
+        elif closed := _closed_between(roadmap, (here, goal)):
+            waits.append(wait_for_lane(closed[0]))
+        elif math.isfinite(roadmap.distance(here, goal)):
+            return None
+    return next(iter(waits), None)
 
 
 def stops_ahead(spec: TaskSpec, task: Task | None) -> tuple[Stop, ...]:

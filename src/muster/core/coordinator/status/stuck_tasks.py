@@ -19,17 +19,17 @@ from muster.core.allocation.capabilities import shortfall
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import vehicle_profiles
-from muster.core.coordinator.planning.blocked_routes import LANE_MARK, lasting_areas, route_waits
+from muster.core.coordinator.planning.blocked_routes import lasting_areas, route_waits
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.floor.messages import Immobility
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.progress.alerts import Line, advice_for
-from muster.core.progress.monitor import IMMOBILE_S, STUCK_S
 from muster.core.progress.obstructions import Obstructions
+from muster.core.progress.recovery import STALL_S
 from muster.core.remedies import Remedy
 from muster.core.types import Pause, RobotId, RobotProfile, TaskId, TaskState
-from muster.core.waits import Wait, WaitKind
+from muster.core.waits import LANE_MARK, Wait, WaitKind
 
 CODE = 'tasks_blocked'
 _KINDS = ('team', 'task', 'lane', 'area', 'robot', 'vehicle')
@@ -37,7 +37,7 @@ PERIOD_S = 2.0
 TASKS_PER_LOOK = 8
 LINGERS_S = 5.0
 """[s] for which a cause may be unseen, as while a squad tries a task and gives it back."""
-UNTAKEN_S = 2 * STUCK_S
+UNTAKEN_S = 60.0
 """[s] for which idle robots may leave a task alone: they rest after failures of their bodies."""
 
 
@@ -114,6 +114,7 @@ class StuckTasks:
         if explanation is None or task.spec.earliest_start_s > at:
             return
         waits, found = explanation.waits, list[tuple[Line, float]]()
+        alert_s = config.recovery.other.alert_s
         halt = Wait(WaitKind.EVACUATION if ledger.duty.is_evacuating else WaitKind.PAUSE)
         if task.state is TaskState.EXECUTING and task.robot not in ledger.vehicles:
             waits = (halt,) * (ledger.duty.is_evacuating or not robots.is_any_at_work)
@@ -122,8 +123,8 @@ class StuckTasks:
             waits += (halt,) * (ledger.duty.team_pause is Pause.HOLDING)
             state = robots.hindered.get(task.robot)
             if state in (Immobility.STOPPED, Immobility.PAUSED) and task.robot not in robots.named:
-                found.append((_about_robot(task.robot, state, ledger), STUCK_S - IMMOBILE_S))
-        found += [(x, STUCK_S) for wait in waits for x in _of_wait(wait, task, config, ledger)]
+                found.append((_about_robot(task.robot, state, ledger), alert_s - STALL_S))
+        found += [(x, alert_s) for wait in waits for x in _of_wait(wait, task, config, ledger)]
         is_unexplained = not (found or any(map(_ends_by_itself, waits)))
         if task.state is TaskState.PENDING and is_unexplained and not _has_timed_area(config, at):
             found = list(_of_robots(task, explanation, config, ledger, robots))
@@ -196,7 +197,7 @@ def _of_robots(
     if out and (is_split or len(free) < max(task.spec.robots_needed, 1)):
         for name in (x for x in out if x not in robots.named):
             cause = robots.hindered.get(name)  # the monitor has taken some time to find it
-            after_s = STUCK_S - IMMOBILE_S * (cause is not None)
+            after_s = config.recovery.other.alert_s - STALL_S * (cause is not None)
             yield _about_robot(name, cause, ledger), after_s
     elif is_untaken:
         whys = '; '.join(f'{x} {why}' for x, why in list(explanation.refusals.items())[:4])

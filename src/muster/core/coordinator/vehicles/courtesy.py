@@ -14,7 +14,8 @@ import math
 from muster.core.floor import geometry
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.walker import Walker
-from muster.core.types import RobotId
+from muster.core.site.obstacles import ObstacleMemory
+from muster.core.types import Pose2D, RobotId
 from muster.core.vehicles.routes import Mover, RoutePlanner, Shape, touches
 
 ASKS_S = 1.0
@@ -40,8 +41,8 @@ class Courtesy:
         self._avoided: tuple[list[Shape], float] = ([], -math.inf)
         self._yields: tuple[RobotId, list[complex], float] | None = None
         """The robot for which it has made room, the way that it wants itself, and until when."""
-        self._obstacles: dict[complex, float] = {}
-        """The points that the vehicle could not get to, and until when it avoids them."""
+        self._obstacles = ObstacleMemory(most=32, same_m=0.01)
+        """The points that the vehicle could not get to."""
         self._holds_up_since = math.inf
         self._left: tuple[RobotId, complex, float] | None = None
         """The robot for which it has left a meeting place, that place, and until when."""
@@ -55,13 +56,13 @@ class Courtesy:
         walkers = self._controller.walkers.values()
         silent = (one for one in walkers if one.is_silent and one.name != self._name)
         shapes = [shape for one in silent for shape in _floor(mover, one)]
-        self._obstacles = {at: until for at, until in self._obstacles.items() if now < until}
-        shapes += [([at], 0.0) for at in self._obstacles]
+        self._obstacles.forget(now - OBSTACLE_S)
+        shapes += [([complex(at.x, at.y)], 0.0) for at in self._obstacles.points]
         return shapes + (self._avoided[0] if now < self._avoided[1] else [])
 
     def avoid(self, point: complex, now: float) -> None:
         """Prefer routes that do not pass a point, for a while."""
-        self._obstacles[point] = now + OBSTACLE_S
+        self._obstacles.add(Pose2D(point.real, point.imag), now)
 
     def ask_for_room(self, mover: Mover, me: Walker, now: float) -> None:
         """Have idle robots leave the floor that the vehicle has been released, or will need."""
