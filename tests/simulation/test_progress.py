@@ -6,6 +6,7 @@
 import json
 
 import pytest
+from tests.small_sites import tower
 from tests.virtual_hall import write_hall
 
 from muster.core.types import Outcome, TaskState
@@ -354,3 +355,17 @@ def test_a_skill_that_hangs_is_named_but_long_work_and_its_queue_are_no_trouble(
         hung.cancel()
         team.run(80)
         assert not alerts(team)
+
+
+def test_robots_queue_for_a_slow_lift_without_an_alert_or_a_second_attempt(tmp_path):
+    lifts = {'lift': {'places': ('cabin_low', 'cabin_high'), 'wait_s': 200}}
+    world = tower(lifts=lifts).model_dump(mode='json', exclude_defaults=True)
+    robots = [{'name': f'r{x}', 'squad': 'a', 'start': [x, 3, 0]} for x in (0, 4)]
+    with VirtualTeam(write_hall(tmp_path, world=world, robots=robots)) as team:
+        ids = [team.client.submit('go_to', ['far_high'], robot=x['name']).id for x in robots]
+        began = team.now
+        while not all(team.client.task(one).state is TaskState.DONE for one in ids):
+            team.run(4)
+            assert not alerts(team) and team.now - began < 700
+        assert [team.client.task(one).attempt for one in ids] == [1, 1]
+        assert team.now - began > 300

@@ -3,6 +3,8 @@
 
 """The referee of shifts notices planted bugs, and believes nothing that the team says."""
 
+from pathlib import Path
+
 import pytest
 from msgspec.structs import replace
 from tests.simulation.small_shifts import fall, fall_in_the_door, in_the_rooms, order, request
@@ -13,6 +15,7 @@ from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.planning.site_rules import AreasInForce
 from muster.core.coordinator.progress_service import ProgressService
 from muster.core.coordinator.status.stuck_tasks import StuckTasks
+from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.operations.table import OPERATIONS
 from muster.core.progress.monitor import ProgressMonitor
 from muster.core.types import Outcome
@@ -22,6 +25,7 @@ from muster.scenarios.shifts.checks import finding
 from muster.scenarios.shifts.checks.causes import Causes
 from muster.scenarios.shifts.run import ShiftRun, run_shift
 from muster.scenarios.shifts.shift import Event, Happening
+from muster.scenarios.shifts.shift_file import read_shift
 from muster.simulation.bodies.base import SimulatedBody
 from muster.simulation.referees.exemptions import Exemption
 from muster.skills.go_to import GoTo
@@ -98,6 +102,16 @@ def test_an_alert_without_a_cause_is_false(queue, code, text):
 def test_a_robot_that_waits_for_a_lift_on_a_site_without_one_breaks_i16(monkeypatch):
     monkeypatch.setattr(Waiting, '_while_busy', lambda *_: Wait(WaitKind.LIFT, 'east'))
     assert findings(QUEUE) == {finding.FALSE_CAUSE}
+
+
+@pytest.mark.parametrize(
+    'wait', [Wait(WaitKind.ROUTE), Wait(WaitKind.FLOOR, 'cart_1'), Wait(WaitKind.LIFT, 'robot_1')]
+)
+def test_a_vehicle_with_an_invented_cause_breaks_i16(monkeypatch, wait):
+    shift = read_shift(Path(__file__).with_name('shifts') / 'load_kept_before_a_dead_door.json')
+    world = shift.world | {'areas': {}}
+    monkeypatch.setattr(VehicleService, 'waits', lambda _: [('cart_1', wait)])
+    assert findings(replace(shift, world=world, events=())) == {finding.FALSE_CAUSE}
 
 
 def test_a_task_with_an_invented_cause_breaks_i16(monkeypatch):

@@ -48,8 +48,8 @@ class Courtesy:
         """The robot for which it has left a meeting place, that place, and until when."""
 
     @property
-    def is_yielding(self) -> bool:
-        return self._yields is not None
+    def yields_to(self) -> RobotId:
+        return self._yields[0] if self._yields is not None else ''
 
     def avoided(self, mover: Mover, now: float) -> list[Shape]:
         """The floor of silent bodies, and of a robot that it has waited for in vain."""

@@ -241,7 +241,7 @@ class Driver:
         ahead_m = geometry.length(mover.held)
         is_waiting = ahead_m < 2 * TRACK_M and not (state.is_driving or mover.is_busy)
         walker = self._controller.walkers.get(self._name)
-        self.waits_for = walker.waits_for if walker is not None and mover.route else ''
+        self.waits_for = walker.waits_for if walker and mover.route else self._courtesy.yields_to
         if order is not None and order.is_complete:
             self.lacks_route = False
             return None
@@ -249,7 +249,7 @@ class Driver:
             self._courtesy.give_way(mover, walker, is_waiting, now)
         is_there = aim is not None and self.is_at(aim)
         is_free = (
-            not (mover.route or is_there or self._courtesy.is_yielding) and now >= self._plans_at
+            not (mover.route or is_there or self._courtesy.yields_to) and now >= self._plans_at
         )
         if aim is not None and is_free:
             self._plan(aim, now)

@@ -26,6 +26,7 @@ from muster.core.vehicles import orders
 from muster.core.vehicles.messages import VehicleView
 from muster.core.vehicles.records import VehicleRecord
 from muster.core.vehicles.routes import RoutePlanner
+from muster.core.waits import Wait
 
 ROUND_S, BUSY_S = 0.2, 0.02
 """[s] between rounds, and while a change of a record is under way."""
@@ -113,6 +114,10 @@ class VehicleService:
     def alerts(self, now: Instant) -> Iterator[Warn]:
         """The state of each alert; none is active unless this member leads."""
         return vehicle_alerts(self._guests, now.steady - self._spoke_at, now.work)
+
+    def waits(self) -> list[tuple[RobotId, Wait]]:
+        """The vehicles that wait, each with the cause that its view shows."""
+        return [(name, guest.wait) for name, guest in self._guests.items() if guest.wait]
 
     def views(self, top: Replica) -> tuple[VehicleView, ...]:
         """The vehicles as operators see them; none unless this member leads."""

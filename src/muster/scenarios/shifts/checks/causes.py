@@ -35,6 +35,8 @@ AT_PLACE_M = 5.0
 """[m] by which a thing may be farther from the place that names it than from the nearest place."""
 IN_THE_WAY_M = 3.0
 """[m] from a route within which a body, or its floor, may be in the way."""
+BACKS_OFF_M = 8.0
+"""[m] that a vehicle may have backed off from the lane that it needs."""
 SENSED_M = 1.5
 """[m] within which a teammate that a robot senses may count as an obstacle."""
 STATES = {
@@ -101,6 +103,21 @@ class Causes:
             case WaitKind.PARTNER | WaitKind.CONFIRMATION | WaitKind.HELP:
                 return {one for task in own for one in self.of_task(task, wait)}
         return self._of_team(wait)
+
+    def of_vehicle(self, vehicle: RobotId, wait: Wait) -> set[str]:
+        """The true blockers behind the wait of a vehicle."""
+        truth = self._truth
+        if wait.kind is WaitKind.ROUTE:
+            areas = self.rules(' '.join(truth.subjects(Fact.KEEP_OUT)))
+            return areas | truth.subjects(Fact.CLOSED) | (truth.vehicles.keys() - {vehicle})
+        if wait.kind is not WaitKind.FLOOR or wait.blocked_by not in truth.tracks.keys() - {
+            vehicle
+        }:
+            return set()
+        # A vehicle knows only what was sent to it, so it may need any lane that is near.
+        lanes = (list(map(truth.world.pose_of, ends)) for ends in truth.world.lanes)
+        near = (x for x in lanes if to_path(truth.tracks[vehicle].pose, x) < BACKS_OFF_M)
+        return only_if(self.is_in_the_way(wait.blocked_by, vehicle, *near), wait.blocked_by)
 
     def of_task(self, task: Task, wait: Wait) -> set[str]:
         """The true blockers behind the wait of a task."""
@@ -175,7 +192,7 @@ class Causes:
         timed = only_if(any(one.until or one.cron for one in drawn), TIME)
         return areas | timed | (names & truth.world.restrictions.keys())
 
-    def is_in_the_way(self, other: RobotId, robot: RobotId) -> bool:
+    def is_in_the_way(self, other: RobotId, robot: RobotId, *lanes: list[Pose2D]) -> bool:
         """Whether a body, its floor or the route that it is walking comes near a robot's route."""
         truth, route = self._truth, self._route_of(robot)
         spots = truth.spots_of(other)
@@ -183,7 +200,7 @@ class Causes:
             spots += self._route_of(other)
         for strip in truth.ledger.floor[other].strips if other in truth.ledger.floor else ():
             spots += (Pose2D(at.real, at.imag, 0.0, strip.level) for at in strip.line)
-        return any(to_path(at, route) < IN_THE_WAY_M for at in spots)
+        return any(to_path(at, x) < IN_THE_WAY_M for x in (route, *lanes) for at in spots)
 
     def _route_of(self, name: RobotId) -> list[Pose2D]:
         truth = self._truth

@@ -53,6 +53,7 @@ class StatedWaits:
         self.stated = {}
         found = [one for name in truth.bodies for one in self._ask_robot(name)]
         self.blockers |= {name: self._of_vehicle(name) for name in truth.vehicles}
+        found += self._ask_vehicles()
         doubted = {subject for _, subject in self._since}
         for task in truth.tasks.values():
             is_due = now % ASKS_S < PERIOD_S or task.id in doubted
@@ -94,8 +95,19 @@ class StatedWaits:
             and separation(home, track.pose) > AT_HOME_M
         )
 
+    def _ask_vehicles(self) -> Iterator[Finding]:
+        """A true answer replaces the list of all that may be holding a vehicle up."""
+        truth = self._truth
+        leader = truth.run.robots.get(truth.run.leader)
+        service = leader.host.traffic if leader and leader.host and not leader.is_stalled else None
+        for name, wait in service.vehicles.waits() if service and service.vehicles else ():
+            if blockers := self._causes.of_vehicle(name, wait):
+                self.blockers[name] = blockers
+            else:
+                yield _false_cause(name, wait)
+
     def _of_vehicle(self, name: RobotId) -> set[str]:
-        """All that may be holding a vehicle up. The wait that the team states is not used."""
+        """All that may be holding a vehicle up."""
         truth = self._truth
         others = truth.tracks.keys() - {name}
         if truth.vehicles[name].route:
