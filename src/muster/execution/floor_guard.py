@@ -28,7 +28,7 @@ from muster.execution.pilot import STANDING
 from muster.execution.route_follower import steer
 from muster.execution.route_obstacles import RouteObstacles
 from muster.execution.safeguards.implied_stops import ImpliedStops
-from muster.execution.safeguards.obstacle_stop import OBSTACLE
+from muster.execution.safeguards.obstacle_stop import LEAST_SPEED, OBSTACLE
 from muster.execution.safeguards.pair_role import PairRole
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
@@ -156,7 +156,7 @@ class FloorGuard:
         may_lead = self._is_enforced and has_way and not self._obstacles.skill_steers
         view = load.without_mate(view)
         self.is_led = may_lead and grant is not None and grant.is_led
-        self.cause = None
+        self.cause = PARTNER if load.is_towed or load.speed < LEAST_SPEED else None
         if load.is_turning:
             return self._stop(step, PARTNER)
         if not self.is_led:
@@ -189,8 +189,6 @@ class FloorGuard:
             held.shrink(here)  # Otherwise every later route would begin through the obstacle.
         if obstacle is not None or self._obstacles.is_blocked:
             command, self.cause = STANDING, OBSTACLE
-        elif load.speed <= 0.0:
-            self.cause = PARTNER
         return replace(step, command=command, obstacle=obstacle)
 
     def _stop(self, step: SkillStep, cause: Wait) -> SkillStep:

@@ -312,7 +312,7 @@ def _past(others: list[Pose2D], here: Pose2D, command: Twist2D) -> Twist2D:
 
 def _at_most(command: Twist2D, speed: float) -> Twist2D:
     factor = speed / max(speed, math.hypot(command.vx, command.vy), 1e-9)
-    return Twist2D(factor * command.vx, factor * command.vy, command.wz)
+    return replace(command, vx=factor * command.vx, vy=factor * command.vy)
 
 
 def _named_beam(spec: TaskSpec, world: World) -> Parcel:

@@ -31,6 +31,7 @@ from muster.core.waits import Wait, WaitKind
 
 MOST_CHARACTERS = 120
 """Of the reason why a robot is unfit, as it is reported."""
+TO_ANY_SPOT = frozenset({Errand.SET_DOWN, Errand.MAKE_ROOM})
 QUIET_S = 30.0
 """[s] for which a skill may report no progress before it is named as the cause (I16)."""
 REPLAN_S = 3.0
@@ -68,7 +69,7 @@ class Waiting:
         if running is None:
             errands = self._errands() if self._state.report.is_fit else {}
             held_up = self._between_attempts(errands) if errands or self._failed else None
-            is_stalled = held_up is not None or Errand.SET_DOWN in errands
+            is_stalled = held_up is not None or not TO_ANY_SPOT.isdisjoint(errands)
             self._headway.since = min(self._headway.since, now.work) if is_stalled else math.inf
             wait = standstill or self._while_idle() or held_up
         else:
@@ -151,8 +152,8 @@ class Waiting:
         """Returns the time [s] without progress."""
         report, request = self._state.report, self.body.floor
         goals = request.goals if request is not None else None
-        # Another attempt at an errand is no progress, and neither is another spot for a load.
-        goal = goals and running.errand is not Errand.SET_DOWN and goals.centimetres[-2:]
+        # Another attempt at an errand is no progress, and neither is another free spot.
+        goal = goals and running.errand not in TO_ANY_SPOT and goals.centimetres[-2:]
         aim = running.task_id, running.errand or running.attempt, goal or None
         share = running.progress + (report.battery if running.is_charging else 0.0)
         self._headway.note(aim, report.pose, 0.0 if goals and self.body.wait else share, now)
