@@ -156,3 +156,23 @@ def test_a_task_may_wait_while_a_robot_truly_lies_in_its_way(seen, blocker, awar
     story.event(9, 'task_released', 'a', task_id='t1', attempt=1, detail=why)
     story.event(30, 'robot_fit', 'c').awarded(awarded_at, 't1', 'c', attempt=2).done(40, 't1')
     assert check_progress(finish(story), BOUNDS).holds == holds
+
+
+@pytest.mark.parametrize(
+    ('failure', 'blocker', 'awarded_at', 'holds'),
+    [
+        ('partition', 'c', 31, True),
+        ('partition', 'c', 35, False),
+        ('partition', 'b', 31, False),
+        ('fan_failure', 'c', 31, False),
+    ],
+)
+def test_a_task_may_wait_behind_a_robot_while_that_is_truly_cut_off(
+    failure, blocker, awarded_at, holds
+):
+    fault = {'failure': failure, 'has_bitten': True, 'duration_s': 28}
+    story = team().note(2, 'fault_injected', subject='c', detail='c | a, b', data=fault)
+    refusals = {'t1': {'a': f'{blocker} blocks the way to it: it is silent'}}
+    story.submitted(9, 't1', 'r1').event(9, 'auction_closed', 'a', data={'refusals': refusals})
+    story.event(30, 'robot_joined', 'c').awarded(awarded_at, 't1', 'c').done(40, 't1')
+    assert check_progress(finish(story), BOUNDS).holds == holds

@@ -9,8 +9,8 @@ while a lane is closed, and once the site has changed: whether a way leads to th
 more than a history tells. It runs in work time, the slower of the recorder's steady clock and
 simulated time: leases and elections go by the one, and faults and busy bodies by the other.
 
-A task that was given back because a fallen robot blocks it waits until that one is fit again. This
-counts only if the simulator has seen the fall.
+A task that is given back or refused because a robot blocks it waits until that one is back. This
+counts only while an injected fault has felled, killed, frozen, blinded or cut off that robot.
 """
 
 from __future__ import annotations
@@ -31,6 +31,8 @@ from muster.invariants.record import (
     ledger_of,
 )
 from muster.invariants.verdict import Offence, Verdict
+
+IMMOBILISING = ('partition', 'message_loss', 'process_pause', 'sensor_dropout')
 
 
 @dataclass(frozen=True)
@@ -64,7 +66,7 @@ class _Wait:
     lasted_s: float = 0.0
     """[s] of that time in which the team could have awarded it."""
     blocker: RobotId = ''
-    """The fallen robot that was in its way."""
+    """The robot that was in its way."""
 
 
 @dataclass
@@ -75,8 +77,8 @@ class _Team:
     dead: set[RobotId] = field(default_factory=set)
     """Robots whose process has exited and not been started again."""
     unfit: set[RobotId] = field(default_factory=set)
-    fallen: set[RobotId] = field(default_factory=set)
-    """Robots that an injected fault has knocked down."""
+    down_until: dict[RobotId, float] = field(default_factory=dict)
+    """The node time at which the injected fault that keeps each robot from moving ends."""
     at_home: set[RobotId] = field(default_factory=set)
     """Robots that an operator has sent there."""
     paused: set[RobotId] = field(default_factory=set)
@@ -86,6 +88,9 @@ class _Team:
     holds: dict[TaskId, tuple[RobotId, ...]] = field(default_factory=dict)
     attempts: dict[TaskId, int] = field(default_factory=dict)
     over: set[TaskId] = field(default_factory=set)
+
+    def is_down(self, robot: RobotId, node_time: float) -> bool:
+        return robot in self.dead or node_time < self.down_until.get(robot, -math.inf)
 
     def room(self, robot: RobotId, capacity: int) -> bool:
         held = sum(robot in crew for crew in self.holds.values())
@@ -123,6 +128,7 @@ class _Replay:
             'task_submitted': self._submitted,
             'task_awarded': self._awarded,
             'task_released': self._released,
+            'auction_closed': self._refused,
             'task_done': self._over,
             'task_failed': self._over,
             'task_cancelled': self._over,
@@ -152,9 +158,8 @@ class _Replay:
         if 2 * len(alive) <= len(self._bounds.robots) or self._team.closed_lanes:
             return
         for wait in self._waits.values():
-            if wait.blocker not in self._team.fallen and self._is_awardable(
-                wait.task_id, node_time
-            ):
+            is_blocked = self._team.is_down(wait.blocker, node_time)
+            if not is_blocked and self._is_awardable(wait.task_id, node_time):
                 wait.lasted_s += seconds
 
     def apply(self, record: Record) -> None:
@@ -181,7 +186,7 @@ class _Replay:
                     f'bound {bound:.2f} s)'
                 )
         if blocked := sum(bool(wait.blocker) for wait in self._awards):
-            evidence += f'; {blocked} not timed while a fallen robot was in the way'
+            evidence += f'; {blocked} not timed while a disabled robot was in the way'
         return Verdict(
             invariant='I4',
             promise='progress',
@@ -230,13 +235,27 @@ class _Replay:
             return
         if self._team.holds.pop(record.task_id, None) is not None:
             self._wait(record.task_id, record, is_orphan=False)
-        for robot in self._team.fallen if record.task_id in self._waits else ():
-            if record.detail.startswith(f'{robot} blocks the way'):
-                self._waits[record.task_id].blocker = robot
+        self._note_blocker(record.task_id, record.detail, record.at)
+
+    def _refused(self, record: Record) -> None:
+        for task_id, reasons in record.data.get('refusals', {}).items():
+            for reason in reasons.values():
+                self._note_blocker(task_id, reason, record.at)
+
+    def _note_blocker(self, task_id: TaskId, reason: str, node_time: float) -> None:
+        robot = reason.partition(' blocks the way')[0]
+        if task_id in self._waits and self._team.is_down(robot, node_time):
+            self._waits[task_id].blocker = robot
 
     def _hit(self, record: Record) -> None:
         if record.detail.endswith(', fell'):
-            self._team.fallen.add(record.subject)
+            self._team.down_until[record.subject] = math.inf
+        elif record.data.get('has_bitten') and record.data.get('failure') in IMMOBILISING:
+            side, is_split, _ = record.detail.partition(' | ')
+            for robot in side.split(', ') if is_split else (record.subject,):
+                self._team.down_until[robot] = record.at + (
+                    record.data.get('duration_s') or math.inf
+                )
 
     def _over(self, record: Record) -> None:
         self._team.over.add(record.task_id)
@@ -248,7 +267,7 @@ class _Replay:
 
     def _fit(self, record: Record) -> None:
         self._team.unfit.discard(record.subject or record.robot)
-        self._team.fallen.discard(record.subject or record.robot)
+        self._team.down_until.pop(record.subject or record.robot, None)
 
     def _unfit(self, record: Record) -> None:
         self._team.unfit.add(record.subject or record.robot)
