@@ -195,6 +195,17 @@ def test_a_vehicle_that_drops_orders_or_paces_is_rested(supervisor, release, met
     assert first(is_rested, range(1, 9)) == count
 
 
+def test_the_complaint_about_pacing_ends_with_the_rest(supervisor):
+    for now in range(6):
+        supervisor.follow(record(order(), work=Work('t', 1)), state(now), now, now)
+        supervisor.ended(order(), state(), Standing.ARRIVED, now)
+        if supervisor.complaint:
+            break
+    for later, is_said in ((now + 14, True), (now + 15, False)):
+        supervisor.follow(record(), state(now), later, later)
+        assert ('to and fro' in supervisor.complaint) == is_said
+
+
 def test_the_reason_is_the_most_specific_that_the_vehicle_gives(supervisor):
     old, new, named = (
         VehicleError('old'),

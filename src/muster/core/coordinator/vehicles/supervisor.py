@@ -38,6 +38,7 @@ MOST_RETURNS = 5
 """Orders of one leg that end at the same place, after which the vehicle is taken to pace."""
 FIRST_REST_S, LONGEST_REST_S = 15.0, 600.0
 """[s] for which a vehicle takes no work after an order was given up. It doubles each time."""
+PACES = 'drives to and fro'
 UNSAID = 'it did not say why'
 DOCTOR = 'check its `dialect` with `muster doctor --broker --try {name}`'
 
@@ -96,6 +97,8 @@ class Supervisor:
             self._rests_until = now
         if order is None and now > self._rests_until + LONGEST_REST_S:
             self.complaint = ''
+        if now >= self._rests_until and self.complaint.startswith(PACES):
+            self.complaint = ''  # It was the traffic, so no order has to show that it can drive.
         if order is not None and order.base != self._bases[1]:
             self._bases = (self._bases[1], order.base)
         is_held = state is None or record.halt or state.is_paused or state.is_estopped
@@ -188,7 +191,7 @@ class Supervisor:
             pass
         elif ends[end] >= MOST_RETURNS:
             ends.clear()
-            self.give_up(f'drives to and fro near {end}, because others are in its way')
+            self.give_up(f'{PACES} near {end}, because others are in its way')
         elif status is ActionStatus.FAILED and order.action and not order.is_for_work:
             self._complain(f'has failed its {order.action.type}', order, state)
             self.give_up(self.complaint)
