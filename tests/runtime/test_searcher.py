@@ -16,7 +16,7 @@ from muster.core.allocation.problem import make_problem
 from muster.core.allocation.search import construct
 from muster.core.allocation.search.plan import Plan
 from muster.core.coordinator.base.effects import Search
-from muster.core.coordinator.base.events import SearchEnded
+from muster.core.coordinator.base.events import KernelsLoading, SearchEnded
 from muster.runtime.searcher import Searcher
 
 
@@ -29,9 +29,10 @@ def _search(number: int, budget_s: float) -> Search:
 
 
 def test_a_search_ends_with_its_budget_or_with_the_searcher() -> None:
-    outcomes: SimpleQueue[SearchEnded] = SimpleQueue()
+    outcomes: SimpleQueue[SearchEnded | KernelsLoading] = SimpleQueue()
     searcher = Searcher(outcomes.put)
     searcher.submit(_search(1, 0.01))
+    assert outcomes.get(timeout=120.0) == KernelsLoading(False)
     assert outcomes.get(timeout=120.0).number == 1
     searcher.submit(_search(2, 3600.0))
     searcher.stop(60.0)
@@ -45,9 +46,10 @@ def test_a_search_ends_with_its_budget_or_with_the_searcher() -> None:
 
 def test_routes_wait_only_until_loading_has_ended_even_without_numba(monkeypatch):
     monkeypatch.setattr('muster.runtime.searcher._warm_up', lambda: None)
-    searcher = Searcher(print, warm_after_s=3600.0)
+    events = SimpleQueue()
     with kernel.running(compiled=False):
-        assert kernel.is_loading()
-        searcher.prepare()
-        wait_until(lambda: not kernel.is_loading(), 'the end of loading', 60.0)
+        searcher = Searcher(events.put, warm_after_s=3600.0)
+    assert searcher.loading == KernelsLoading(True) and events.empty()
+    searcher.prepare()
+    assert events.get(timeout=60.0) == searcher.loading == KernelsLoading(False)
     searcher.stop(60.0)

@@ -31,7 +31,7 @@ def test_robots_follow_each_other_and_the_direction_changes_for_who_waits(tmp_pa
 
 
 def test_the_referee_finds_a_jam(tmp_path, monkeypatch):
-    monkeypatch.setattr(TrafficController, '_extend', lambda self, walker: None)
+    monkeypatch.setattr(TrafficController, '_extend', lambda self, walker, claim: None)
     monkeypatch.setattr('muster.simulation.referees.crowd.STANDSTILL_S', 10.0)
     with pytest.raises(InvariantViolationError, match='I10'):
         head_on(tmp_path).until_all_done(120)
@@ -85,7 +85,8 @@ def test_bodies_get_past_each_other_outside_aisles(tmp_path, ends):
 
 def test_the_referee_finds_bodies_that_overlap_on_open_floor(tmp_path, monkeypatch):
     monkeypatch.setattr(Terrain, 'neighbours', lambda self, robot: ())
-    monkeypatch.setattr(TrafficController, '_others', lambda *given: iter(()))
+    for module in ('controller', 'reservations'):
+        monkeypatch.setattr(f'muster.core.floor.{module}.kept_apart', lambda *given: iter(()))
     with pytest.raises(InvariantViolationError, match='I9'):
         swapping(tmp_path, hall(4, 1), 'p0_0', 'p3_0').until_all_done(40)
 

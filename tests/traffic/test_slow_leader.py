@@ -6,6 +6,7 @@
 import pytest
 
 from muster.core import kernel
+from muster.core.coordinator.base.events import KernelsLoading
 from muster.core.coordinator.base.outbox import Outbox
 
 from .floors import Site, two_rooms
@@ -34,12 +35,14 @@ def test_robots_wait_for_a_leader_that_loads_its_kernels(tmp_path, monkeypatch, 
     monkeypatch.setattr(Outbox, 'warn', lambda self, alert: alerts.append(alert))
     site = Site(tmp_path, two_rooms(), [(1, 3), (7, 3), (1, 5)], squads=squads)
     run, leader = site.run, site.run.leader
+    robot = run.robots[leader]
     with monkeypatch.context() as loading:
-        loading.setattr(kernel._Switch, 'is_loading', True)
+        robot.host.step(KernelsLoading(True), robot.now())
         loading.setattr(kernel, 'runs_compiled', lambda: False)
         site.submit('east', robot='r0')
         site.submit('west', robot='r1')
         run.agenda.run(run.agenda.now + loading_s)
+    robot.host.step(KernelsLoading(False), robot.now())
     assert not run.shared.bites['long steps of planning']
     assert (run.leader, site.ended()) == (leader, 0)
 

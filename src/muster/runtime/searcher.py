@@ -19,7 +19,7 @@ from queue import SimpleQueue
 from muster.core import kernel
 from muster.core.allocation.search import improve
 from muster.core.coordinator.base.effects import Search
-from muster.core.coordinator.base.events import SearchEnded
+from muster.core.coordinator.base.events import KernelsLoading, SearchEnded
 from muster.core.warm_up import warm
 
 
@@ -28,13 +28,13 @@ class Searcher:
 
     Parameters
     ----------
-    on_outcome : called on the searcher's thread.
+    on_outcome : called on the searcher's thread, when loading or a search has ended.
     warm_after_s : [s] until the kernels are loaded. That takes a second of processor time, which a
         starting robot needs for joining its team.
     """
 
     def __init__(
-        self, on_outcome: Callable[[SearchEnded], None], warm_after_s: float = 0.0
+        self, on_outcome: Callable[[SearchEnded | KernelsLoading], None], warm_after_s: float = 0.0
     ) -> None:
         self._warm_after_s = warm_after_s
         self._is_needed = threading.Event()
@@ -42,7 +42,8 @@ class Searcher:
         self._queue: SimpleQueue[Search | None] = SimpleQueue()
         self._is_over = False
         self._thread = threading.Thread(target=self._run, name='searcher', daemon=True)
-        kernel.set_loading(True)
+        self.loading = KernelsLoading(not kernel.is_compiled())
+        """The event for a machine that starts now."""
         self._thread.start()
 
     def prepare(self) -> None:
@@ -70,7 +71,9 @@ class Searcher:
                 return
             _warm_up()
         finally:
-            kernel.set_loading(False)
+            self.loading = KernelsLoading(False)
+            if not self._is_over:
+                self._on_outcome(self.loading)
         while (effect := self._queue.get()) is not None:
             outcome = self._search(effect)
             if not self._is_over:

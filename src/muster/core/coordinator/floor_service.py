@@ -18,7 +18,6 @@ from dataclasses import dataclass
 
 from msgspec.structs import replace
 
-from muster.core import kernel
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, GrantFloor, Warn
 from muster.core.coordinator.base.events import EnvelopeReceived
@@ -125,6 +124,10 @@ class FloorService:
     ) -> None:
         self.controller: TrafficController | None = None
         """While this robot leads the team."""
+        self.is_loading = False
+        """As in the last `KernelsLoading`."""
+        self.alerts: dict[str, Warn] = {}
+        """The newest state of each alert, by code."""
         self.work = Work()
         """What its controllers have done."""
         self.outbox = Outbox(me)
@@ -437,7 +440,7 @@ class FloorService:
                 controller.forget(robot)
                 self._clients.pop(robot, None)
             conditions = RouteConditions(ledger.closed_lanes, ledger.blockers)
-            controller.is_loading = kernel.is_loading()
+            controller.is_loading = self.is_loading
             holds = controller.decide(ledger.floor, conditions, now - self._lag_s)
             self._unanswered.update(self._clients)
             if ledger.is_of_units and now >= self._queues_at:
@@ -504,6 +507,7 @@ class FloorService:
 
     def _warn(self, alert: Warn) -> None:
         """Raise or clear an alert, if that is news."""
+        self.alerts[alert.code] = alert
         before, text = self._alerts.get(alert.code, ''), alert.text if alert.is_active else ''
         if text != before:
             self._alerts[alert.code] = text

@@ -87,8 +87,8 @@ class Admission:
         under_way = sorted(heard, key=lambda x: (not x.goals or bool(x.intent), x.rank))
         for one in under_way:
             if one.urgency.priority >= HIGH_PRIORITY or one.urgency.deadline_s:  # it never asked
-                later = (x for _, x in waiting if self._passed[x.task][0] < one.wants_since)
-                self._note_passed(later, one.goals, (one.name, one.wants_since))
+                later = (x for _, x in waiting if self._passed[x.task][0] < one.trip.since)
+                self._note_passed(later, one.goals, (one.name, one.trip.since))
         visits = [visit for one in under_way for visit in self._under_way(one, places, now)]
         for visit in sorted(visits, key=lambda one: not one.is_inside):
             _book(busy[visit.place], visit)
@@ -122,7 +122,7 @@ class Admission:
 
     def _under_way(self, walker: Walker, places: set[complex], now: float) -> Iterator[_Visit]:
         """The visits of a robot that has set out or may, and its walk out of a dead end."""
-        here, request = self._position(walker), walker.request
+        here, request = walker.line[0], walker.request
         goals, stay_s = walker.goals, request.stay_s
         if walker.name in self._admitted:
             intent, _ = self._admitted[walker.name]
@@ -136,14 +136,14 @@ class Admission:
             out_s = (end.depth_m - metres) / request.speed
             is_leaving = not walker.is_stuck and (walker.goals or walker.makes_room)
             if request.is_working and metres < AT_PLACE_M:
-                work_s = max(0.0, request.stay_s - (now - walker.wants_since))
+                work_s = max(0.0, request.stay_s - (now - walker.trip.since))
                 yield _Visit(place, 0.0, work_s + out_s, True)
             elif is_leaving and metres < end.depth_m - MOUTH_M:
                 yield _Visit(place, 0.0, out_s, True)
 
     def _visits(self, walker: Walker, goals: Sequence[complex], stay_s: float) -> Iterator[_Visit]:
         """The dead ends that a robot would use on its way through some goals, without waits."""
-        at, speed, walked_m = self._position(walker), walker.request.speed, 0.0
+        at, speed, walked_m = walker.line[0], walker.request.speed, 0.0
         for number, goal in enumerate(goals, 1):
             end, metres = self._dead_ends.at(goal), abs(goal - at)
             if end is not None:
@@ -157,9 +157,6 @@ class Admission:
                     number == 1 and metres < end.depth_m / 2,
                 )
             at, walked_m = goal, walked_m + metres
-
-    def _position(self, walker: Walker) -> complex:
-        return self._graph.line(walker.request.held)[0]
 
 
 def _book(busy: list[tuple[float, float]], visit: _Visit) -> float:

@@ -9,14 +9,20 @@ import itertools
 from collections.abc import Iterable, Iterator, Sequence
 
 from muster.core.floor import geometry
-from muster.core.floor.geometry import Segment
+from muster.core.floor.geometry import Segment, Shape
 from muster.core.floor.graph import FloorGraph
-from muster.core.floor.uncertainty import Shape
-from muster.core.floor.walker import Walker
+from muster.core.floor.holder import Holder
 from muster.core.types import RobotId
 
 NEARER_M = 0.02
 """[m] by which a load that is too near to a robot may seem to approach it, for rounding."""
+
+
+def in_box(box: geometry.Box, holders: Iterable[Holder]) -> list[Holder]:
+    """The robots whose floor may reach into a box."""
+    west, south, east, north = box
+    near = [x for x in holders if x.box[0] <= east and west <= x.box[2]]
+    return [x for x in near if x.box[1] <= north and south <= x.box[3]]
 
 
 def are_near(graph: FloorGraph, one: Shape, other: Shape) -> bool:
@@ -30,7 +36,7 @@ def are_near(graph: FloorGraph, one: Shape, other: Shape) -> bool:
 
 
 def in_the_way(
-    graph: FloorGraph, walker: Walker, strip: Shape, others: Sequence[Walker], may_escape: bool
+    graph: FloorGraph, holder: Holder, strip: Shape, others: Sequence[Holder], may_escape: bool
 ) -> RobotId:
     """One of some robots that a robot or its load could touch from a strip; empty for none.
 
@@ -39,17 +45,17 @@ def in_the_way(
     may_escape : the line begins on what the robot holds. It may then lead away from somebody who
         is too near already.
     """
-    line, room_m = strip[0], strip[1] + walker.margin_m + walker.extra_m
-    if name := _left_at_lift(graph, walker, line, room_m, others):
+    widened = strip[0], strip[1] + holder.margin_m + holder.extra_m
+    if name := _left_at_lift(graph, holder, widened, others):
         return name
-    for other, own, theirs in contacts(graph, walker, [(line, room_m)], others):
+    for other, own, theirs in contacts(graph, holder, [widened], others):
         if not (may_escape and geometry.leads_away(*own, *theirs)):
             return other.name
-    if (pair := walker.pair) is None:
+    if (pair := holder.pair) is None:
         return ''
     held = [leg for at, _ in pair.leader.shapes for leg in geometry.segments(at)]
     held += (leg for at, _ in pair.follower.shapes for leg in geometry.segments(at))
-    for other, own, theirs in contacts(graph, walker, pair.load_floor(walker, *strip), others):
+    for other, own, theirs in contacts(graph, holder, pair.load_floor(holder, *strip), others):
         before_m = min(geometry.between(*leg, *theirs) for leg in held)
         if geometry.between(*own, *theirs) < max(before_m - NEARER_M, geometry.ON_M):
             return other.name
@@ -57,12 +63,12 @@ def in_the_way(
 
 
 def contacts(
-    graph: FloorGraph, walker: Walker, shapes: Sequence[Shape], others: Iterable[Walker]
-) -> Iterator[tuple[Walker, Segment, Segment]]:
+    graph: FloorGraph, holder: Holder, shapes: Sequence[Shape], others: Iterable[Holder]
+) -> Iterator[tuple[Holder, Segment, Segment]]:
     """Each segment of a robot's shapes and segment of another's floor from which they could
     touch. A wall counts only between robots whose positions are not in doubt."""
     for other in others:
-        is_doubted = walker.doubt is not None or other.doubt is not None
+        is_doubted = holder.doubt is not None or other.doubt is not None
         for one, two in itertools.product(shapes, other.shapes):
             if not are_near(graph, one, two):
                 continue
@@ -74,19 +80,13 @@ def contacts(
                     yield other, a, b
 
 
-def _left_at_lift(
-    graph: FloorGraph,
-    walker: Walker,
-    line: Sequence[complex],
-    room_m: float,
-    others: Iterable[Walker],
-) -> RobotId:
+def _left_at_lift(graph: FloorGraph, holder: Holder, way: Shape, others: Iterable[Holder]) -> str:
     """A robot that may stand in the zone of a lift which a strip enters, on any level.
 
     It cannot move without that zone. A robot that rode up to it could neither leave the cabin nor
     return the zone.
     """
-    zone, level = walker.request.zone, walker.request.held.level
+    zone, level = holder.request.zone, holder.request.held.level
     if not graph.is_lift_zone(zone):
         return ''
     for other in others:
@@ -94,7 +94,23 @@ def _left_at_lift(
         if other.request.shut_in == zone or any(
             graph.reaches(zone, x.level, graph.line(x), 0.0) for x in strips
         ):
-            is_inside = graph.reaches(zone, level, graph.line(walker.request.held)[:1], 0.0)
-            enters = not is_inside and graph.reaches(zone, level, line, room_m)
+            is_inside = graph.reaches(zone, level, holder.line[:1], 0.0)
+            enters = not is_inside and graph.reaches(zone, level, *way)
             return other.name if enters else ''
     return ''
+
+
+def is_left_to_senses(holder: Holder, silent: Holder) -> bool:
+    """Whether a robot may pass a silent one by its senses. Those show only where the other's
+    centre is, so both must be of the usual size, upright, and no part of a pair."""
+    is_usual = max(holder.extra_m, silent.extra_m) <= 0.0 and not silent.is_vehicle
+    return holder.request.senses_others and is_usual and not (holder.pair or silent.pair)
+
+
+def is_left_to_skill(holder: Holder, other: Holder) -> bool:
+    """Whether two robots carry a load for which they cannot hold floor, because their skill or
+    their release does not report it. What a silent robot has carried counts no longer."""
+    mine, theirs = holder.request, other.request
+    is_reported = (mine.load or theirs.load) and mine.radius_cm and theirs.radius_cm
+    is_coupled = mine.is_coupled or (theirs.is_coupled and not other.is_silent)
+    return mine.crew == theirs.crew and is_coupled and not is_reported

@@ -97,7 +97,7 @@ class Refuges:
     def _options(self, walker: Walker, evacuee: Evacuee) -> dict[complex, float]:
         """[m] to each place of the first group with one that is not barred."""
         graph = self._graph
-        spot = graph.nearest_spot(graph.line(walker.request.held)[0])
+        spot = graph.nearest_spot(walker.line[0])
         found = []
         for group in evacuee.places:
             found.append({at: self._metres(spot, at) for at in graph.line(group)})
@@ -143,6 +143,7 @@ class RollCall:
     """Finds the robots that an evacuation leaves behind."""
 
     def __init__(self) -> None:
+        self.held_up: dict[RobotId, str] = {}
         self._began_at = math.inf
 
     def missing(
@@ -154,10 +155,8 @@ class RollCall:
     ) -> tuple[str, tuple[Remedy, ...]]:
         """The text of the alert, which is empty if nobody is held up, and its remedies."""
         self._began_at = min(self._began_at, now) if is_evacuating else math.inf
-        if not is_evacuating:
-            return '', ()
-        lines, remedies = [], []
-        for name, one in sorted(walkers.items()):
+        self.held_up, remedies = {}, []
+        for name, one in sorted(walkers.items()) if is_evacuating else ():
             why = one.evacuee.hindrance if one.evacuee is not None else ''
             if one.is_silent and not (one.evacuee and one.evacuee.has_arrived):
                 if now - one.heard_at < UNREPORTED_S:
@@ -177,7 +176,7 @@ class RollCall:
                     f'waits for floor from {one.waits_for}' if blocker and _stays(blocker) else ''
                 )
             if why:
-                lines.append(f'{name} {why}')
-        if not lines:
+                self.held_up[name] = f'{name} {why}'
+        if not self.held_up:
             return '', ()
-        return f'not every robot can evacuate. {". ".join(lines)}', tuple(remedies)
+        return f'not every robot can evacuate. {". ".join(self.held_up.values())}', tuple(remedies)

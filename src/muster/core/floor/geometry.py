@@ -20,6 +20,8 @@ from muster.core.segments import to_segment as to_segment
 
 Floats: TypeAlias = NDArray[np.float64]
 Segment: TypeAlias = tuple[complex, complex]
+Shape: TypeAlias = tuple[list[complex], float]
+"""A line, and the room [m] around it."""
 Box: TypeAlias = tuple[float, float, float, float]
 """Its least x and y, and its greatest."""
 

@@ -28,7 +28,7 @@ class PassageUse:
                 heard.append(walker.name)
                 if not graph.has_lifts:
                     continue
-                shapes = [(graph.line(request.held)[:1], 0.0)]
+                shapes = [(walker.line[:1], 0.0)]
             else:
                 strips = (request.held, *walker.granted)
                 self._unheard += strips

@@ -6,20 +6,16 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping, Sequence
-from typing import TypeAlias
+from collections.abc import Iterable, Mapping
 
 from msgspec.structs import replace
 
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.graph import FloorGraph
+from muster.core.floor.holder import Holder
 from muster.core.floor.messages import MOST_PLACES, Doubt, Strip
-from muster.core.floor.walker import Walker
 from muster.core.types import Pose2D, RobotId
-
-Shape: TypeAlias = tuple[list[complex], float]
-"""A line in the graph's plane, and the room [m] around it."""
 
 CREEPS_M = 0.25
 """[m] by which a body without its process may leave its floor, and still be believed."""
@@ -32,8 +28,8 @@ some time [s]."""
 
 
 def shapes_of(
-    graph: FloorGraph, strips: Iterable[Strip], doubt: Doubt | None, extra_m: float = 0.0
-) -> list[Shape]:
+    graph: FloorGraph, strips: Iterable[Strip], doubt: Doubt | None, extra_m: float
+) -> list[geometry.Shape]:
     """All floor on which the centre of a body may be, widened by its extra radius."""
     shapes = [(graph.line(strip), strip.room_m + extra_m) for strip in strips]
     if doubt is not None:
@@ -74,21 +70,21 @@ class FirstPoses:
             if math.hypot(start.x, start.y) < 1e9
         }
 
-    def accepts(self, walker: Walker, strips: Sequence[Strip], pose: Pose2D) -> bool:
-        """Whether a pose needs no operator, for a robot that was last known on some strips."""
-        if walker.number < 0:
+    def accepts(self, holder: Holder, pose: Pose2D) -> bool:
+        """Whether a pose needs no operator."""
+        if holder.number < 0:
             return True  # The team file's start was only a guess.
-        is_doubted = walker.doubt is not None and walker.doubt.needs_operator
-        if is_doubted or walker.may_be_anywhere or not math.hypot(pose.x, pose.y, pose.yaw) < 1e9:
+        is_doubted = holder.doubt is not None and holder.doubt.needs_operator
+        if is_doubted or holder.may_be_anywhere or not math.hypot(pose.x, pose.y, pose.yaw) < 1e9:
             return False
         graph, at = self._graph, self._graph.point(pose)
-        near = self.origins_at(walker.name, walker.request.held)
-        for origin, yaw in self._origins.get(walker.name, ()):
+        near = self.origins_at(holder.name, holder.request.held)
+        for origin, yaw in self._origins.get(holder.name, ()):
             is_aligned = abs(math.remainder(pose.yaw - yaw, math.tau)) < ORIGIN_RAD
             if is_aligned and abs(at - origin) < ORIGIN_M and origin not in near:
                 return False
-        spare_m = CREEPS_M + 2 * graph.config.pose_error_m + walker.margin_m
-        shapes = shapes_of(graph, strips, None)
+        spare_m = CREEPS_M + 2 * graph.config.pose_error_m + holder.margin_m
+        shapes = shapes_of(graph, holder.strips, None, 0.0)
         return any(geometry.to_line(at, line) <= room_m + spare_m for line, room_m in shapes)
 
     def origins_at(self, robot: RobotId, strip: Strip) -> list[complex]:
@@ -104,9 +100,9 @@ class Slack:
         self.metres = 0.0
         self._needed_at = -math.inf
 
-    def update(self, walkers: Iterable[Walker], now: float) -> bool:
+    def update(self, holders: Iterable[Holder], now: float) -> bool:
         """Follow the robots that are heard. Returns whether the slack has changed."""
-        margins = sorted(x.doubt.margin_cm for x in walkers if x.doubt and not x.is_silent)
+        margins = sorted(x.doubt.margin_cm for x in holders if x.doubt and not x.is_silent)
         metres = math.ceil(sum(margins[-2:]) / SLACK_STEP_CM) * SLACK_STEP_CM / 100
         before = self.metres
         if metres >= before or now - self._needed_at > SLACK_S:

@@ -30,6 +30,7 @@ from muster.core.coordinator.base.events import (
     EnvelopeReceived,
     Event,
     FloorRequested,
+    KernelsLoading,
     ModelTrained,
     Persisted,
     RequestReceived,
@@ -224,6 +225,10 @@ class Host:
     def step(self, event: Event, now: Instant) -> tuple[Effect, ...]:
         """Take one event; ProtocolError when it is an envelope that no correct peer sends."""
         traffic = self.traffic
+        if isinstance(event, KernelsLoading):
+            if traffic is not None:
+                traffic.is_loading = event.is_loading
+            return ()
         if traffic is None:
             return self._step(event, now)
         if isinstance(event, FloorRequested):

@@ -311,6 +311,7 @@ class Driver:
                     effects.Report('log_tail_removed', Severity.WARNING, detail=detail)
                 )
         self._perform(self.machine.start())
+        self.step(self._searcher.loading)
         return self.machine
 
     def _note_life(self, machine: Host) -> None:

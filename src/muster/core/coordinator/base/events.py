@@ -160,6 +160,13 @@ class SearchEnded(msgspec.Struct, frozen=True):
     """`Search.group`, carried back."""
 
 
+class KernelsLoading(msgspec.Struct, frozen=True):
+    """The compiled kernels are still to be loaded, or that has ended. A `Host` plans no routes
+    in between, because one search in plain Python could outlast an election timeout."""
+
+    is_loading: bool
+
+
 class BrokerLinked(msgspec.Struct, frozen=True):
     """This member has subscribed to the vehicles' topics, or has lost the broker. Only a `Host`
     takes this event and the next two."""
@@ -191,6 +198,7 @@ Event: TypeAlias = (
     | SkillProgressed
     | SkillEnded
     | SearchEnded
+    | KernelsLoading
     | ModelsSensed
     | ModelTrained
     | RecordsRead

@@ -173,7 +173,7 @@ def _can_leave(robot: Walker) -> bool:
 
 def _holds_up(mover: Mover, walker: Walker) -> bool:
     """Whether a robot is waiting, and its path crosses the end of the vehicle's base."""
-    is_stuck = bool(walker.waits_for) or walker.fails_since < math.inf
+    is_stuck = bool(walker.waits_for) or walker.trip.fails_since < math.inf
     is_robot = not (walker.is_vehicle or walker.is_silent)
     return is_robot and is_stuck and _passes(mover, walker, mover.held[-1])
 

@@ -15,12 +15,12 @@ from typing import TYPE_CHECKING
 from muster.core.floor import geometry
 from muster.core.floor.carrying.train import STRAIGHT_M, Train, chords
 from muster.core.floor.config import TRACK_M
+from muster.core.floor.geometry import Shape, to_segment
 from muster.core.floor.graph import FloorGraph
-from muster.core.floor.messages import Carrying, Load
+from muster.core.floor.messages import Load
 
 if TYPE_CHECKING:
-    from muster.core.floor.uncertainty import Shape
-    from muster.core.floor.walker import Walker
+    from muster.core.floor.holder import Holder
 
 MOVED_M = 0.08
 """[m] from the end of the track at which the leader has extended it."""
@@ -35,7 +35,7 @@ THINNER_M = 0.1
 class Pair:
     """Two robots whose footprints name each other."""
 
-    def __init__(self, graph: FloorGraph, leader: Walker, follower: Walker, load: Load) -> None:
+    def __init__(self, graph: FloorGraph, leader: Holder, follower: Holder, load: Load) -> None:
         self.leader, self.follower = leader, follower
         self.span_m, self.half_m = load.span_cm / 100, load.width_cm / 200
         self.has_no_route = False
@@ -43,77 +43,61 @@ class Pair:
         self.has_turned = False
         """The two have swapped roles since it last had a route."""
         self._graph = graph
-        self._ahead = [self._position(leader)]
+        self._ahead = [leader.line[0]]
         """The floor that the leader was last known to have."""
-        self._track = [*graph.line(follower.request.held), self._ahead[0]]
-        """From the follower to the leader."""
+        self.track = [*follower.line, self._ahead[0]]
+        """The line on which the leader has walked, from the follower on."""
 
-    def mate_of(self, walker: Walker) -> Walker:
-        return self.follower if walker is self.leader else self.leader
+    def mate_of(self, holder: Holder) -> Holder:
+        return self.follower if holder is self.leader else self.leader
 
-    def state_of(self, walker: Walker) -> Carrying:
-        """What one of the two is told."""
-        if self.has_no_route and self.has_turned:
-            return Carrying.NO_ROUTE
-        return Carrying.LEADS if walker is self.leader else Carrying.FOLLOWS
+    def note_route(self, is_found: bool) -> None:
+        self.has_no_route, self.has_turned = not is_found, self.has_turned and not is_found
 
     def turn(self) -> None:
         """Let the follower lead, along the same track."""
         self.leader, self.follower = self.follower, self.leader
-        self._track.reverse()
-        self._ahead, self.has_no_route, self.has_turned = self._track[-1:], False, True
+        self.track = self.track[::-1]
+        self._ahead, self.has_no_route, self.has_turned = self.track[-1:], False, True
 
     def follow(self) -> None:
         """Bring the track up to date with the floor of both robots."""
-        head, track = self._position(self.leader), self._track
+        head, track = self.leader.line[0], list(self.track)
         passed, _ = geometry.nearest(head, self._ahead)
         for at in (*self._ahead[1 : passed + 1], head):
             if abs(at - track[-1]) > MOVED_M:
-                if (
-                    len(track) > 1
-                    and geometry.to_segment(track[-1], track[-2], at) < STRAIGHT_M / 2
-                ):
+                if len(track) > 1 and to_segment(track[-1], track[-2], at) < STRAIGHT_M / 2:
                     del track[-1]
                 track.append(at)
         ahead = self._graph.line(self.leader.strips[-1])
         self._ahead = [head, *ahead[geometry.nearest(head, ahead)[0] + 1 :]]
-        behind, tail = geometry.nearest(self._position(self.follower), track)
-        track[: behind + 1] = [tail]
-
-    @property
-    def track(self) -> list[complex]:
-        """The line on which the leader has walked, from the follower on."""
-        return list(self._track)
+        behind, tail = geometry.nearest(self.follower.line[0], track)
+        self.track = [tail, *track[behind + 1 :]]
 
     @property
     def train(self) -> Train:
         """Where the two are."""
-        ends = self._position(self.follower), self._position(self.leader)
-        return Train((ends[0], *self._track[1:-1], ends[1]), self.span_m)
+        ends = self.follower.line[0], self.leader.line[0]
+        return Train((ends[0], *self.track[1:-1], ends[1]), self.span_m)
 
-    def load_floor(self, walker: Walker, line: Sequence[complex], room_m: float) -> list[Shape]:
+    def load_floor(self, holder: Holder, line: Sequence[complex], room_m: float) -> list[Shape]:
         """All floor that the load may be on while one of the two is on a strip."""
-        graph, mate = self._graph, self.mate_of(walker)
+        graph, mate = self._graph, self.mate_of(holder)
         extra_m = max(self.half_m + SPARE_M - graph.config.radius_m, -THINNER_M)
-        extra_m += max(walker.margin_m, mate.margin_m)
+        extra_m += max(holder.margin_m, mate.margin_m)
         return [
             (list(chord), max(room_m, strip.room_m) + extra_m)
             for strip in mate.strips
-            if strip.level == walker.request.held.level
+            if strip.level == holder.request.held.level
             for chord in chords(line, graph.line(strip), self.span_m)
         ]
 
-    def follower_line(self) -> list[complex] | None:
-        """The follower's line with more of the leader's track, if that is due."""
-        request = self.follower.request
-        line, is_ready = self._graph.line(request.held), request.load and not request.load.leads
-        if not (is_ready and request.is_coupled) or geometry.length(line) > REFILL_M:
-            return None
-        if request.held.room_m > TRACK_M:
-            return None
-        index, _ = geometry.nearest(line[-1], self._track)
-        more = [at for at in self._track[index + 1 :] if abs(at - line[-1]) > MOVED_M]
-        return [*line, *more] if geometry.length([line[-1], *more]) >= LEAST_M else None
-
-    def _position(self, walker: Walker) -> complex:
-        return self._graph.line(walker.request.held)[0]
+    def more_track(self) -> list[complex]:
+        """The points of the leader's track that are due to be added to the follower's line."""
+        request, line = self.follower.request, self.follower.line
+        is_ready = request.load and not request.load.leads and request.is_coupled
+        if not is_ready or geometry.length(line) > REFILL_M or request.held.room_m > TRACK_M:
+            return []
+        index, _ = geometry.nearest(line[-1], self.track)
+        more = [at for at in self.track[index + 1 :] if abs(at - line[-1]) > MOVED_M]
+        return more if geometry.length([line[-1], *more]) >= LEAST_M else []

@@ -17,7 +17,6 @@ from dataclasses import replace
 
 import numpy as np
 
-from muster.core import kernel
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, FloorGraph
@@ -70,6 +69,7 @@ class Dispatcher:
     def __init__(
         self, graph: FloorGraph, table: Timetable, walkers: Mapping[RobotId, Walker], work: Work
     ) -> None:
+        self.is_loading = False
         self.is_behind = False
         """The last round had no time for all robots that lack a plan."""
         self._graph, self._table, self._walkers, self._work = graph, table, walkers, work
@@ -96,12 +96,23 @@ class Dispatcher:
     def note_new_routes(self) -> None:
         """Floor has become free, so look at all plans in the next rounds."""
         for walker in filter(self.serves_goals, self._walkers.values()):
-            walker.has_new_routes, walker.plans_at = True, min(walker.plans_at, self._now)
+            walker.state.has_new_routes = True
+            walker.state.schedule(min(walker.state.plans_at, self._now))
 
-    def drop_plan(self, walker: Walker) -> None:
+    def drop_plan(self, walker: Walker, is_due: bool = True) -> None:
         """End a robot's plan where its floor ends."""
         self._table.replace(walker.name, self._table.held(walker.name))
-        walker.waits_for_goals, walker.makes_room, walker.plans_at = [], False, -math.inf
+        walker.state.waits_for_goals, walker.makes_room = [], False
+        if is_due:
+            walker.state.schedule()
+
+    def release(self, walker: Walker) -> None:
+        """Let a robot's skill steer, because its path is clear."""
+        if walker.state.is_led:
+            self.drop_plan(walker)
+        walker.state.release()
+        walker.wait_for('')
+        walker.trip.is_beside = False
 
     def round(self, now: float, is_settling: bool) -> None:
         """Mend broken plans, and make or improve those that are due, for one slice of work.
@@ -112,7 +123,7 @@ class Dispatcher:
         """
         self._now = self._planner.now = now
         work, self.is_behind = self._work, False
-        if kernel.is_loading():  # One plain search could outlast an election timeout.
+        if self.is_loading:  # One plain search could outlast an election timeout.
             return
         for walker in self._walkers.values():
             self._drop_needless(walker)
@@ -126,15 +137,15 @@ class Dispatcher:
             return
         led = [one for one in self._walkers.values() if one.goals and one.can_be_led]
         unserved = sorted((x for x in led if not self.serves_goals(x)), key=lambda x: x.rank)
-        served = [one for one in led if now >= one.plans_at and one not in unserved]
+        served = [one for one in led if now >= one.state.plans_at and one not in unserved]
         for number, walker in enumerate(self._due(unserved)):
             # Each round plans one robot at least, unless mending has taken far too long.
             if work.slices >= (1.0 if number else 2.5) or not self._try(self._plan, walker):
                 self.is_behind = True
                 return
-            walker.planned_at = now
+            walker.state.planned_at = now
         self._pass_at = math.inf
-        for walker in sorted(served, key=lambda one: (one.plans_at, one.rank)):
+        for walker in sorted(served, key=lambda one: (one.state.plans_at, one.rank)):
             if work.slices >= REVIEW_SLICES:
                 return
             if self.serves_goals(walker):
@@ -144,22 +155,23 @@ class Dispatcher:
         """Those of the robots without a plan to their goals that are due. Nobody jumps the queue,
         so those before them are tried too. Each is tried once in a pass."""
         now, self._pass_at = self._now, min(self._pass_at, self._now)
-        last = max((n for n, one in enumerate(queue) if now >= one.plans_at), default=-1)
-        due = (x for x in queue[: last + 1] if now >= x.plans_at or x.fails_since == math.inf)
-        return [one for one in due if one.planned_at < self._pass_at]
+        last = max((n for n, one in enumerate(queue) if now >= one.state.plans_at), default=-1)
+        untried = (x for x in queue[: last + 1] if x.state.planned_at < self._pass_at)
+        return [x for x in untried if now >= x.state.plans_at or x.trip.fails_since == math.inf]
 
     def _try(self, plan: Callable[[Walker], None], walker: Walker) -> bool:
         """Returns False if the robot's planning must go on in the next round."""
-        plans_at = walker.plans_at
+        plans_at = walker.state.plans_at
         try:
             plan(walker)
         except SliceSpentError:
-            walker.plans_at = min(plans_at, self._now)
+            walker.state.schedule(min(plans_at, self._now))
             return False
         return True
 
     def _review(self, walker: Walker) -> None:
-        improvement.review(self._planner, walker)
+        if improvement.review(self._planner, walker):
+            walker.state.has_new_routes = False
 
     def serves_goals(self, walker: Walker) -> bool:
         """Whether a robot's plan leads to its next goal."""
@@ -173,7 +185,7 @@ class Dispatcher:
 
     def clear_way(self, walker: Walker, line: Sequence[complex]) -> None:
         """Have those who stand on a line make room, for a robot whose skill steers."""
-        if kernel.is_loading():
+        if self.is_loading:
             return
         room_m = walker.room_m + 2 * TRACK_M
         if walker.is_vehicle:
@@ -186,13 +198,13 @@ class Dispatcher:
     # Which plans stay
 
     def _drop_needless(self, walker: Walker) -> None:
-        plan, can_be_led = self._table.plans[walker.name], walker.can_be_led
-        walker.busy_since = math.inf if can_be_led else min(walker.busy_since, self._now)
+        plan, can_be_led, state = self._table.plans[walker.name], walker.can_be_led, walker.state
+        state.busy_since = math.inf if can_be_led else min(state.busy_since, self._now)
         if plan[-1].is_held:
             walker.makes_room &= plan[0].a != plan[-1].b
         elif not can_be_led:
-            is_gone = walker.is_silent or (walker.goals and not walker.is_led)
-            if is_gone or self._now - walker.busy_since > PATIENCE_S:
+            is_gone = walker.is_silent or (walker.goals and not walker.state.is_led)
+            if is_gone or self._now - state.busy_since > PATIENCE_S:
                 self.drop_plan(walker)
         elif walker.can_make_room and not walker.makes_room:
             held = plan[: self._table.held(walker.name)]
@@ -218,35 +230,38 @@ class Dispatcher:
     # New plans
 
     def _plan(self, walker: Walker) -> None:
-        planner, walker.plans_at, walker.is_beside = self._planner, self._now + RETRY_S, False
+        planner, walker.trip.is_beside = self._planner, False
+        walker.state.schedule(self._now + RETRY_S)
         if walker.pair is not None and planner.must_swap(walker.pair):
-            walker.pair.has_no_route = True
+            walker.pair.note_route(is_found=False)
             return
         rest = planner.rest_query(walker)
         goals = walker.goals[:MOST_STAGES]
         open_floor = [planner.to(goal, rest) for goal in goals]
         for start, to_goal in zip((rest.start, *goals), open_floor, strict=False):
             if to_goal[planner.first_spots(start, rest)].min(initial=math.inf) == math.inf:
-                walker.must_steer_until, walker.checks_at = self._now + OWN_WAY_S, -math.inf
+                walker.trip.must_steer_until = self._now + OWN_WAY_S
+                walker.state.schedule_check()
                 return
-        if walker.waits_for_goals != walker.goals:
+        if walker.state.waits_for_goals != walker.goals:
             self._restore_order(walker)
         if is_taken := bool(mate := self._mate_on_goal(walker)):
-            walker.waits_for = mate
+            walker.wait_for(mate)
         query = None if is_taken or walker.request.waits else planner.query(walker)
         if query is None:
-            walker.fails_since = math.inf
-            self._wait(walker, open_floor[0], is_close=is_taken)
+            walker.trip.fails_since = math.inf
+            self._wait(walker, open_floor[0], set(), is_close=is_taken)
             return
         planner.retime(walker.name)
         last = self._table.plans[walker.name][self._table.held(walker.name) - 1]
         way = self._lead(walker, replace(query, at=planner.start_time(last)))
         if way is not None:
             in_the_way = (one.name for one in self._ending_on(walker, way))
-            walker.waits_for = next(in_the_way, walker.waits_for)
+            walker.wait_for(next(in_the_way, walker.waits_for))
             self._note_failure(walker, way)
-            walker.plans_at += min(2.0, (self._now - walker.fails_since) / 5)
-            self._wait(walker, open_floor[0], walker.keeps_clear)
+            pause_s = min(2.0, (self._now - walker.trip.fails_since) / 5)
+            walker.state.schedule(walker.state.plans_at + pause_s)
+            self._wait(walker, open_floor[0], walker.state.keeps_clear, is_close=False)
             self._clear_lanes(walker, way)
 
     def _note_failure(self, walker: Walker, way: Sequence[Step]) -> None:
@@ -255,12 +270,11 @@ class Dispatcher:
         Each route begins where the robot is, so a robot that avoided only the newest would walk to
         and fro for ever. It avoids the first route, and the lanes of all later ones.
         """
-        if walker.fails_since == math.inf:
-            walker.fails_since, walker.keeps_clear = self._now, set()
+        if walker.trip.fails_since == math.inf:
+            walker.trip.fails_since, walker.state.keeps_clear = self._now, set()
         near = set(self._spots_near(way, walker).tolist())
-        walker.keeps_clear.update(
-            filter(self._graph.is_on_lane, near) if walker.keeps_clear else near
-        )
+        spots = filter(self._graph.is_on_lane, near) if walker.state.keeps_clear else near
+        walker.state.keeps_clear.update(spots)
 
     def _restore_order(self, walker: Walker) -> None:
         """Drop the plans of robots that rank lower and are to stay at one of a robot's goals,
@@ -283,35 +297,24 @@ class Dispatcher:
 
     def _are_rivals(self, walker: Walker, other: Walker) -> bool:
         """Whether another robot's last goal is one of a robot's own."""
-        if not other.stops:
-            return False
-        goal, spacing_m = other.goals[-1], self._table.spacing_m
-        return any(abs(at - goal) < spacing_m for at in walker.stops)
-
-    def _note_overtaking(self, walker: Walker) -> None:
-        """Count a robot's new plan against those that asked for its goal before it."""
-        for other in self._walkers.values():
-            is_earlier = other.wants_since < walker.wants_since and not self.serves_goals(other)
-            if is_earlier and self._are_rivals(other, walker):
-                other.overtaken_by.add((walker.name, walker.wants_since))
+        spacing_m = self._table.spacing_m
+        return any(abs(at - goal) < spacing_m for goal in other.stops[-1:] for at in walker.stops)
 
     def _lead(self, walker: Walker, query: Query) -> list[Step] | None:
         """Give a robot a plan through its goals. If that fails, return the route that it needs."""
-        planner = self._planner
-        others = [
-            x.name for x in self._walkers.values() if x is not walker and planner.is_movable(x)
-        ]
+        planner, share = self._planner, walker.state.search_share
+        others = [n for n, x in self._walkers.items() if x is not walker and planner.is_movable(x)]
         self._work.add(4.0 * len(self._walkers))
         steps = planner.search(replace(query, movable=others), FIRST_SHARE)
         if steps is None and planner.searches.was_cut:
             query = replace(query, greed=HASTY_GREED)
-            steps = planner.search(replace(query, movable=others), walker.search_share)
+            steps = planner.search(replace(query, movable=others), share)
         is_cut = steps is None and planner.searches.was_cut
-        walker.search_share = min(2 * walker.search_share, MOST_SHARE) if is_cut else 1.0
+        walker.state.search_share = min(2 * share, MOST_SHARE) if is_cut else 1.0
         if steps is None:
             self._drop_if_stale(walker)
             route = self._note_if_too_long(walker, query)
-            walker.waits_for = planner.likely_blocker(walker, query, route)
+            walker.wait_for(planner.likely_blocker(walker, query, route))
             return []
         way = steps or [Step(walker.name, query.start, query.start, room_m=query.room_m)]
         count = next((n for n, x in enumerate(steps, 1) if x.stay_s is not None), 0)
@@ -334,78 +337,72 @@ class Dispatcher:
             alone = replace(query, costs=costs, obstacles=(), movable=())
             alone = replace(alone, to_goals=[planner.to(goal, alone) for goal in query.goals])
             empty = Timetable(self._graph, self._work)
-            route = planner.searches.run(empty, alone, MOST_SHARE)
-            pair.has_no_route = route is None
-            return route or ()
+            if (route := planner.searches.run(empty, alone, MOST_SHARE)) is not None:
+                return route
+            pair.note_route(is_found=False)
         return ()
 
     def _drop_if_stale(self, walker: Walker) -> None:
         """Drop a plan that was made for other goals."""
-        if walker.waits_for_goals != walker.goals:
-            plans_at = walker.plans_at
-            self.drop_plan(walker)
-            walker.plans_at = plans_at
+        if walker.state.waits_for_goals != walker.goals:
+            self.drop_plan(walker, is_due=False)
 
     def _adopt(self, walker: Walker, query: Query, steps: list[Step]) -> None:
         table = self._table
         if walker.pair is None:
             steps = with_waits_beside_lanes(self._planner, query, steps)
         else:
-            walker.pair.has_turned = walker.pair.has_no_route = False
+            walker.pair.note_route(is_found=True)
         held, is_there = table.held(walker.name), all(step.stay_s is None for step in steps)
         stay_s = walker.request.stay_s + HANDOVER_S if is_there else None
         table.set_stay(table.plans[walker.name][held - 1], stay_s)
         table.replace(walker.name, held, steps)
-        walker.waits_for_goals, walker.fails_since, walker.waits_for = [], math.inf, ''
-        walker.plans_at, walker.makes_room = self._now, False
-        walker.has_new_routes = False
-        self._note_overtaking(walker)
+        walker.state.waits_for_goals, walker.trip.fails_since = [], math.inf
+        walker.makes_room = walker.state.has_new_routes = False
+        walker.state.schedule(self._now)
+        walker.wait_for('')
+        earlier = (x for x in self._walkers.values() if x.trip.since < walker.trip.since)
+        passed = (x for x in earlier if not self.serves_goals(x) and self._are_rivals(x, walker))
+        walker.overtake(passed, walker.trip.since)
 
-    def _wait(
-        self,
-        walker: Walker,
-        to_goal: Floats,
-        in_the_way: Collection[int] = (),
-        is_close: bool = False,
-    ) -> None:
+    def _wait(self, walker: Walker, to_goal: Floats, avoided: set[int], is_close: bool) -> None:
         """Send a robot to a spot near its goal where it blocks nobody, unless it has one."""
-        plan, goal = self._table.plans[walker.name], walker.goals[0]
+        plan, goal, state = self._table.plans[walker.name], walker.goals[0], walker.state
         end = self._graph.spot_at.get(plan[-1].b)
-        if walker.pair is not None and not in_the_way:  # It stays until somebody needs its floor.
-            walker.waits_for_goals = walker.goals
+        if walker.pair is not None and not avoided:  # It stays until somebody needs its floor.
+            state.waits_for_goals = walker.goals
             return
-        walker.is_beside = (
-            is_close and plan[0].a == plan[-1].b and abs(plan[0].a - goal) < BESIDE_M
-        )
-        is_due = walker.waits_for_goals != walker.goals or self._now >= walker.moves_up_at
         is_far = is_close and abs(plan[-1].b - goal) >= BESIDE_M
-        if not (is_due or is_far or end in in_the_way or self._graph.is_on_lane(end)):
+        walker.trip.is_beside = is_close and not is_far and plan[0].a == plan[-1].b
+        is_due = state.waits_for_goals != walker.goals or self._now >= state.moves_up_at
+        if not (is_due or is_far or end in avoided or self._graph.is_on_lane(end)):
             return
-        walker.moves_up_at = self._now + MOVE_UP_S
+        state.moves_up_at = self._now + MOVE_UP_S
         self._planner.retime(walker.name)
         query, harm_s = self._planner.rest_query(walker), self._rest_s()
-        harm_s[list(in_the_way)] += IN_THE_WAY_S
+        harm_s[list(avoided)] += IN_THE_WAY_S
         steps = self._planner.search(waiting_query(query, to_goal, None if is_close else harm_s))
         if steps is None:
             self._drop_if_stale(walker)
             return
         self._table.replace(walker.name, self._table.held(walker.name), steps)
-        walker.waits_for_goals = walker.goals
+        state.waits_for_goals = walker.goals
 
     # Making room
 
     def _leave_forbidden_floor(self, walker: Walker) -> None:
         """Send an idle robot out of an area that has begun around it."""
-        if not (walker.can_make_room and walker.can_be_led) or self._now < walker.plans_at:
+        if not (walker.can_make_room and walker.can_be_led) or self._now < walker.state.plans_at:
             return
-        walker.plans_at, end = self._now + LEAVE_S, self._table.plans[walker.name][-1].b
+        walker.state.schedule(self._now + LEAVE_S)
+        end = self._table.plans[walker.name][-1].b
         if not self.rules(walker.request).is_near(walker.request, [end], -TRACK_M / 2):
             return
         self._planner.retime(walker.name)
         if self._step_aside(walker, ()):
-            walker.fails_since = math.inf
+            walker.trip.fails_since = math.inf
         else:
-            walker.fails_since = min(walker.fails_since, self._now)
+            walker.trip.fails_since = min(walker.trip.fails_since, self._now)
             self._clear_lanes(walker, ())
 
     def _ends(self, walker: Walker) -> list[Step]:
@@ -430,25 +427,24 @@ class Dispatcher:
     def _clear_lanes(self, walker: Walker, way: Sequence[Step]) -> None:
         """Make room for a robot that has failed to get a plan, now that it steps aside itself."""
         blockers = self._ending_on(walker, way)
-        if self._now - walker.fails_since > STUCK_S:
-            graph, plans = self._graph, self._table.plans
+        if self._now - walker.trip.fails_since > STUCK_S:
             others = (x for x in self._walkers.values() if x is not walker and x not in blockers)
-            blockers += (
-                x for x in others if graph.is_on_lane(graph.spot_at.get(plans[x.name][-1].b))
-            )
+            ends = {x: self._graph.spot_at.get(self._table.plans[x.name][-1].b) for x in others}
+            blockers += (one for one, end in ends.items() if self._graph.is_on_lane(end))
         self._make_room(blockers, way)
 
     def _make_room(self, blockers: Collection[Walker], way: Sequence[Step]) -> None:
         """Move the ends of some plans off a route. Each that moves may let another out. If the
         round is too short for all, those that have waited longest are tried first."""
-        left = sorted(filter(self._planner.is_movable, blockers), key=lambda x: x.sent_aside_at)
+        left = list(filter(self._planner.is_movable, blockers))
+        left.sort(key=lambda one: one.state.sent_aside_at)
         is_first = self._work.slices < 3.0
         while left:
             stuck = []
             for one in left:
                 if self._work.slices > 2.0 and not is_first:
                     return
-                is_first, one.sent_aside_at = False, self._now
+                is_first, one.state.sent_aside_at = False, self._now
                 if not self._step_aside(one, way):
                     stuck.append(one)
             left = stuck if len(stuck) < len(left) else []

@@ -43,33 +43,31 @@ YIELDS_S = 40.0
 """[s] by which a robot may be delayed for the team's gain, on the way to one set of goals."""
 
 
-def review(planner: Planner, walker: Walker) -> None:
-    """Make one attempt for a robot whose plan leads to its goals."""
-    began = planner.work.seconds
-    loss_s = _improve(planner, walker)
+def review(planner: Planner, walker: Walker) -> bool:
+    """Make one attempt for a plan that leads to its goals. Returns False if it cannot change."""
+    began, index = planner.work.seconds, planner.goal_index(walker) or 0
+    can_change = index >= planner.table.held(walker.name) and not walker.pair
+    loss_s = _improve(planner, walker, index) if can_change else 0.0
     pause_s = (planner.work.seconds - began) * len(planner.walkers) / REVIEW_CORES
     pause_s = max(REVIEW_S, pause_s) * USUAL_LOSS_S / min(max(loss_s, LEAST_LOSS_S), MOST_LOSS_S)
-    walker.plans_at = planner.now + min(pause_s, LATEST_REVIEW_S)
+    walker.state.schedule(planner.now + min(pause_s, LATEST_REVIEW_S))
+    return can_change
 
 
-def _improve(planner: Planner, walker: Walker) -> float:
+def _improve(planner: Planner, walker: Walker, index: int) -> float:
     """Returns the time [s] that the robot's former plan lost by waits and detours."""
-    table, index = planner.table, planner.goal_index(walker) or 0
-    plan = table.plans[walker.name]
-    if index < table.held(walker.name) or walker.pair:
-        return 0.0
+    table, plan = planner.table, planner.table.plans[walker.name]
     planner.retime()
     walks_s = sum([step.seconds + step.turn_s for step in plan[: index + 1]])
     loss_s = table.ends(plan[index]) - planner.now - walks_s
     loss_s += _detour_s(planner, walker, plan[table.held(walker.name) : index + 1])
-    if walker.has_new_routes:
+    if walker.state.has_new_routes:
         _attempt(planner, [walker], 1.0)
     elif loss_s >= LEAST_LOSS_S:
-        count = GROUPS[walker.reviews % len(GROUPS)]
+        count = GROUPS[walker.state.reviews % len(GROUPS)]
         group = _holding_up(planner, walker, plan[index])[:count]
         _attempt(planner, [walker, *group], REVIEW_SHARE)
-        walker.reviews += 1
-    walker.has_new_routes = False
+        walker.state.reviews += 1
     return loss_s
 
 
@@ -129,13 +127,13 @@ def _attempt(planner: Planner, group: Sequence[Walker], share: float) -> None:
         is_fair = all(_may_yield(one, loss, planner.now) for one, loss in late)
         trial.is_kept = is_fair and bool(losses.sum() < -GAIN_S)
         for one, loss in late if trial.is_kept else ():
-            one.yielded_s += loss
+            one.trip.yielded_s += loss
 
 
 def _may_yield(walker: Walker, seconds: float, now: float) -> bool:
     """Whether a robot may be delayed. The time for which it has been standing counts too."""
-    stood_s = now - max(walker.extended_at, walker.wants_since) if seconds > LEAST_LOSS_S else 0.0
-    return max(walker.yielded_s, stood_s) + seconds <= YIELDS_S
+    stood_s = now - max(walker.extended_at, walker.trip.since) if seconds > LEAST_LOSS_S else 0.0
+    return max(walker.trip.yielded_s, stood_s) + seconds <= YIELDS_S
 
 
 def _replan(planner: Planner, query: Query, share: float) -> Step | None:
@@ -150,9 +148,7 @@ def _replan(planner: Planner, query: Query, share: float) -> Step | None:
 
 def _goal_steps(planner: Planner) -> tuple[list[Walker], Indices]:
     """The robots whose plans lead through their goals, and the slots of the steps that do."""
-    plans, index_of = planner.table.plans, planner.goal_index
-    found = {
-        x: plans[x.name][n] for x in planner.walkers.values() if (n := index_of(x)) is not None
-    }
+    indices = ((one, planner.goal_index(one)) for one in planner.walkers.values())
+    found = {one: planner.table.plans[one.name][n] for one, n in indices if n is not None}
     planner.work.add(30.0 + len(planner.walkers))
     return list(found), slots_of(list(found.values()))

@@ -165,7 +165,7 @@ class Planner:
                 if to_goal[starts].min(initial=math.inf) < math.inf:
                     to_goals.append(to_goal)
                     continue
-            walker.waits_for = _nearest(bars or fixed, query.start)
+            walker.wait_for(_nearest(bars or fixed, query.start))
             break
         if not to_goals:
             return None

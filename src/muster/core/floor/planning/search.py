@@ -29,6 +29,7 @@ PLAIN_SHARE = 0.05
 """Of its usual work, after which a search is given up while the kernels are not compiled."""
 SEARCH_US, STEP_US = 70.0, 3.0
 """[µs] of work around each search, and for each step that it finds."""
+Fields = tuple[Floats, intervals.ToGoals, Floats, Floats]
 
 
 @dataclass(frozen=True)
@@ -79,11 +80,8 @@ class Query:
 
     def exits(self, graph: FloorGraph, point: complex) -> list[int]:
         """The spots to which the robot can walk from a point off the graph."""
-        return [
-            spot
-            for spot in self.links(point, True)
-            if not any(meets(point, graph.spots[spot], at) for at in self.obstacles)
-        ]
+        ends = ((spot, graph.spots[spot]) for spot in self.links(point, True))
+        return [n for n, end in ends if not any(meets(point, end, at) for at in self.obstacles)]
 
 
 class Search:
@@ -122,46 +120,29 @@ class Search:
         most = SEARCH_S / UNIT_S * share * (1.0 if self._work.unit_s == UNIT_S else PLAIN_SHARE)
         fields = (
             *(robot, start, len(query.goals), links, query.ends_at_goal, query.train is not None),
-            *(
-                query.at,
-                query.heading,
-                query.speed,
-                query.greed,
-                query.room_m,
-                query.stay_s,
-                query.by,
-            ),
-            *(query.off_graph_s, int(most), 0, 0, 0, 0, 0.0, 0, 0),
+            *(query.at, query.heading, query.speed, query.greed, query.room_m, query.stay_s),
+            *(query.by, query.off_graph_s, int(most), 0, 0, 0, 0, 0.0, 0, 0),
         )
         while True:
             self._count += 1
             self._work.add(SEARCH_US)
             scratch.query[0] = (self._count, *fields)
-            if query.train is None:
-                parts = self._graph.network, store.arrays, scratch, NO_BODIES
-                last = intervals.search(*parts, *costs)
-            else:
-                last = self._with_pair(table, query, query.train, extra, costs)
+            last = self._solve(table, query, extra, costs)
             if store.settle():
                 break
             self._work.stop_if_spent()
         self.was_cut = last < 0 and bool(scratch.query['queued'][0])
         return self._steps(query, extra, last) if last >= 0 else None
 
-    def _with_pair(
-        self,
-        table: Timetable,
-        query: Query,
-        train: Train,
-        extra: list[complex],
-        costs: tuple[Floats, tuple[Floats, Floats, Floats], Floats, Floats],
-    ) -> int:
-        positions = self._positions(train, query.load_half_m, tuple(extra))
+    def _solve(self, table: Timetable, query: Query, extra: list[complex], costs: Fields) -> int:
+        parts = self._graph.network, table.store.arrays, self._scratch
+        if query.train is None:
+            return intervals.search(*parts, NO_BODIES, *costs)
+        positions = self._positions(query.train, query.load_half_m, tuple(extra))
         clears, asked = Way.of(query.clears), self._scratch.query[0]
         while True:
             known = Bodies(positions.rows, positions.legs, *clears)
-            parts = self._graph.network, table.store.arrays, self._scratch, known
-            last = intervals.search(*parts, *costs)
+            last = intervals.search(*parts, known, *costs)
             if last >= intervals.NO_PLAN or positions.is_full:
                 return last
             body = int(asked['body'])
