@@ -30,7 +30,6 @@ class _Switch:
     """Which of its two forms every kernel runs in."""
 
     is_compiled = False
-    is_loading = False
 
 
 _form: ContextVar[bool | None] = ContextVar('form', default=None)
@@ -135,16 +134,6 @@ def can_compile() -> bool:
 def use_compiled(is_compiled: bool) -> None:
     """Choose the form in which all kernels run from now on."""
     _Switch.is_compiled = is_compiled
-
-
-def set_loading(is_loading: bool) -> None:
-    """Say whether another thread is going to load or compile the kernels."""
-    _Switch.is_loading = is_loading
-
-
-def is_loading() -> bool:
-    """Kernels run as plain Python only for the moment, so heavy work had better wait."""
-    return _Switch.is_loading and not runs_compiled()
 
 
 def is_compiled() -> bool:

@@ -126,8 +126,6 @@ class FloorService:
         """While this robot leads the team."""
         self.is_loading = False
         """As in the last `KernelsLoading`."""
-        self.alerts: dict[str, Warn] = {}
-        """The newest state of each alert, by code."""
         self.work = Work()
         """What its controllers have done."""
         self.outbox = Outbox(me)
@@ -159,7 +157,7 @@ class FloorService:
         self._unanswered: set[RobotId] = set()
         """The robots whose answers may have changed: by their own report, or by a round."""
         self._round_at = self._decided_at = self._queues_at = -math.inf
-        self._progress: ProgressService | None = None
+        self.progress: ProgressService | None = None
         self._explain = explain
         self._missing_since = math.inf
         self._alerts: dict[str, str] = {}
@@ -387,10 +385,10 @@ class FloorService:
                 self.work,
             )
             walkers = self.controller.walkers
-            if self._progress is None or is_new:
-                self._progress = ProgressService(graph, walkers, self._explain, now)
+            if self.progress is None or is_new:
+                self.progress = ProgressService(graph, walkers, self._explain, now)
             else:
-                self._progress.monitor.take_site(graph, walkers, now)
+                self.progress.monitor.take_site(graph, walkers, now)
             if not top.ledger.floor:
                 self.controller.expect(self._starts, now)
         return top
@@ -408,9 +406,9 @@ class FloorService:
         client = self._clients.get(sender)
         if (client is not None and order < client.order) or not self._belongs(sender, top):
             return
-        assert self._progress is not None
+        assert self.progress is not None
         self.controller.heard(sender, report, now - self._lag_s)
-        self._progress.monitor.heard(sender, report)
+        self.progress.monitor.heard(sender, report)
         if client is None or client.report.life != report.life:
             number = self.controller.walkers[sender].number
             client = self._clients[sender] = _Client(order, report, number)
@@ -453,10 +451,10 @@ class FloorService:
             self._round_at = now + (2 * ROUND_S if is_busy else IDLE_ROUND_S)
             if controller.dispatcher.is_behind:
                 self._round_at = now + ROUND_S
-            assert self._progress is not None
-            monitor = self._progress.monitor
+            assert self.progress is not None
+            monitor = self.progress.monitor
             monitor.is_loading = controller.is_loading
-            for alert in self._progress.tick(config, ledger, Instant(now, team_now, self._lag_s)):
+            for alert in self.progress.tick(config, ledger, Instant(now, team_now, self._lag_s)):
                 self._warn(alert)
             controller.note_stalls(monitor.stuck, monitor.deadlocked)
             if holds:
@@ -494,8 +492,8 @@ class FloorService:
             report, last, walker = client.report, client.answer, controller.walkers[robot]
             is_fresh = walker.number > client.fresh_after
             grant = controller.grant(robot, report.life, report.sent_at, is_fresh)
-            assert self._progress is not None
-            grant = self._progress.monitor.complete(robot, grant)
+            assert self.progress is not None
+            grant = self.progress.monitor.complete(robot, grant)
             is_same = (
                 last and grant.is_followed <= last.is_followed and _gist(grant) == _gist(last)
             )
@@ -507,7 +505,6 @@ class FloorService:
 
     def _warn(self, alert: Warn) -> None:
         """Raise or clear an alert, if that is news."""
-        self.alerts[alert.code] = alert
         before, text = self._alerts.get(alert.code, ''), alert.text if alert.is_active else ''
         if text != before:
             self._alerts[alert.code] = text

@@ -143,7 +143,6 @@ class RollCall:
     """Finds the robots that an evacuation leaves behind."""
 
     def __init__(self) -> None:
-        self.held_up: dict[RobotId, str] = {}
         self._began_at = math.inf
 
     def missing(
@@ -155,7 +154,7 @@ class RollCall:
     ) -> tuple[str, tuple[Remedy, ...]]:
         """The text of the alert, which is empty if nobody is held up, and its remedies."""
         self._began_at = min(self._began_at, now) if is_evacuating else math.inf
-        self.held_up, remedies = {}, []
+        lines, remedies = [], []
         for name, one in sorted(walkers.items()) if is_evacuating else ():
             why = one.evacuee.hindrance if one.evacuee is not None else ''
             if one.is_silent and not (one.evacuee and one.evacuee.has_arrived):
@@ -176,7 +175,7 @@ class RollCall:
                     f'waits for floor from {one.waits_for}' if blocker and _stays(blocker) else ''
                 )
             if why:
-                self.held_up[name] = f'{name} {why}'
-        if not self.held_up:
+                lines.append(f'{name} {why}')
+        if not lines:
             return '', ()
-        return f'not every robot can evacuate. {". ".join(self.held_up.values())}', tuple(remedies)
+        return f'not every robot can evacuate. {". ".join(lines)}', tuple(remedies)

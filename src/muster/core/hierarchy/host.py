@@ -268,7 +268,7 @@ class Host:
         self.alerts.hear([self._webhook_alert.state])
         if (traffic := self.traffic) is not None:
             self.alerts.hear(
-                traffic._progress.alerts if traffic._progress and traffic.controller else ()
+                traffic.progress.alerts if traffic.progress and traffic.controller else ()
             )
             self.alerts.hear(traffic.vehicles.alerts(now) if traffic.vehicles else ())
         if not self.alerts.tick(top, self.time.of(now)):
