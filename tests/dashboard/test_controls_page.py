@@ -95,8 +95,8 @@ def test_alerts_lead_with_their_subjects_on_every_tab_and_are_acknowledged_apart
     show, names = Show(stage), ['g1_3', 'g1_4']
     show_down(show, names, at := show.team.now)
     expect(page.locator('.alert .headline')).to_have_text([f'{x}: robot down' for x in names])
-    for tab in page.get_by_role('tab').all():
-        tab.click()
+    for tab in ('Robots', 'Events', 'Help', 'Tasks'):
+        page.get_by_role('tab', name=tab).click()
         expect(page.locator('.alert').first).to_be_in_viewport()
     buttons = page.get_by_role('button', name='Acknowledge')
     buttons.first.click()

@@ -46,7 +46,7 @@ export function drawAlerts({ ink, view, colours, levels }, now, bodies) {
       ink.beginPath();
       ink.arc(0, 0, radius, 0, 2 * Math.PI);
       ink.stroke();
-      ink.translate(0.8 * radius, -0.8 * radius);
+      ink.translate(-radius - 3, 0);
       ink.beginPath();
       ink.arc(0, 0, 8, 0, 2 * Math.PI);
       ink.fill();
