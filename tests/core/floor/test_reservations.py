@@ -3,12 +3,11 @@
 
 """Invariant I9 for arbitrary claims, without a planner, by distances between sampled points."""
 
-import itertools
 import random
 from collections import Counter
 
-import numpy as np
 import pytest
+from tests.plane import ERROR_M, gap
 from tests.small_sites import STREET
 
 from muster.core.floor.holder import Holder
@@ -18,13 +17,6 @@ from muster.core.floor.uncertainty import FirstPoses
 from muster.core.floor.work import Work
 
 from .desk import graph_of
-
-SAMPLING_M = 0.02
-
-
-def samples(line):
-    legs = itertools.pairwise([*line, line[-1]])
-    return np.concatenate([np.linspace(a, b, 2 + int(abs(b - a) / SAMPLING_M)) for a, b in legs])
 
 
 class Body:
@@ -48,8 +40,7 @@ class Body:
             self.held = Strip.of('', [rng.choice(self.held.line)], 0.2)
 
     def gap_m(self, strip, other):
-        own = samples(strip.line)[:, None]
-        metres = min(np.abs(own - samples(x.line)).min() - x.room_m for x in other.reserved)
+        metres = min(gap(strip.line, x.line) - x.room_m for x in other.reserved)
         return metres - strip.room_m - self.reach_m - other.reach_m
 
 
@@ -77,7 +68,7 @@ def test_a_claim_is_granted_exactly_if_it_keeps_its_distance(seed):
         wanted = Strip.of('', [start, start + way * rng.uniform(0.1, 0.4)], room_m)
         line = wanted.line
         blocker = claim.extend(line[1:], room_m) if extends else claim.replace(line, room_m)
-        assert not blocker or body.gap_m(wanted, bodies[blocker]) < SAMPLING_M
+        assert not blocker or body.gap_m(wanted, bodies[blocker]) < ERROR_M
         seen['refused' if blocker else 'extended' if extends else 'replaced'] += 1
 
     for turn in range(400):
