@@ -79,7 +79,10 @@ def test_a_lane_that_grazes_a_door_post_is_bent_through_the_door(tmp_path: Path)
 
 @pytest.mark.parametrize(
     ('change', 'cause'),
-    [(('[20, 50,', '[20, 90,'), 'runs through a wall'), (('[60, 56,', '[60, 51,'), 'needs 0.4 m')],
+    [
+        (('[20, 50,', '[20, 90,'), 'runs through a wall'),
+        (('[60, 56,', '[60, 51,'), 'needs 0.4 m on each side; widen the opening from'),
+    ],
 )
 def test_an_unusable_lane_is_left_out_with_what_lies_behind_it(
     change: tuple[str, str], cause: str, tmp_path: Path

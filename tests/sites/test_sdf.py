@@ -3,6 +3,8 @@
 
 """SDF worlds: their collision shapes become an occupancy map."""
 
+import re
+
 import pytest
 import trimesh
 
@@ -187,3 +189,24 @@ def test_an_enclosed_area_is_reported_and_can_be_chosen(tmp_path):
 
 def test_a_gap_that_no_robot_fits_is_not_reported(tmp_path):
     assert not imported(tmp_path, model('a', BOX.format('0.2 12 2'), '5.2 0 1 0 0 0')).left_out
+
+
+def partition_with_door(width, pose='0 0 0 0 0 0'):
+    halves = (
+        model(f'half_{n}', BOX.format('0.12 7 2'), f'0 {side * (width / 2 + 3.5)} 1 0 0 0')
+        for n, side in enumerate((1, -1))
+    )
+    return f'<model name="partition"><pose>{pose}</pose>{"".join(halves)}</model>'
+
+
+@pytest.mark.parametrize(('width', 'pose'), [(0.86, '0 0.013 0 0 0 0.5'), (0.9, '0 0 0 0 0 0')])
+def test_an_ordinary_door_keeps_its_width_and_gets_a_lane(tmp_path, width, pose):
+    site = imported(tmp_path, partition_with_door(width, pose))
+    xs = [at.x for at in site.world.places.values()]
+    assert min(xs) < -3 and max(xs) > 3 and not site.left_out
+    assert not site.world.roadmap().rules.local.too_narrow({}, width / 2 - 0.05)
+
+
+def test_a_doorway_that_is_too_narrow_is_named_with_the_width_needed(tmp_path):
+    said = imported(tmp_path, partition_with_door(0.62, '1 0.5 0 0 0 0')).left_out[-1]
+    assert re.search(r'doorway at \((0\.9|1\.0|1\.1), 0\.5\) has 0\.5\d m .* needs 0\.82 m', said)

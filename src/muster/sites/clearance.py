@@ -17,6 +17,8 @@ from muster.runtime.files.world_file import Point
 
 FINE_M = 0.005
 """[m] between the points at which a tight lane is probed again, so that no thin wall is missed."""
+PROBE_M = 0.02
+"""[m] between the points at which the width of an opening is measured."""
 MAX_PROBES = 100_000
 ROUNDING_M = 1e-9
 
@@ -42,6 +44,27 @@ class Bottleneck:
             f'passes {math.floor(self.room_m * 100) / 100:.2f} m from {self.obstacle} {where}, '
             f'but a robot needs {BODY_M:g} m on each side'
         )
+
+
+def narrow_opening(floor: Floor, a: Point, b: Point) -> tuple[float, Point] | None:
+    """The width and position of the narrowest gap across a line, if a robot does not fit it."""
+    length = math.dist(a, b)
+    if not length:
+        return None
+    along = np.linspace(a, b, min(MAX_PROBES, math.ceil(length / PROBE_M) + 1))
+    along = along[floor.clearance(along) < BODY_M]
+    if not len(along):
+        return None
+    left = np.array([a[1] - b[1], b[0] - a[0]]) / length
+    widths = np.zeros(len(along))
+    for side in (left, -left):
+        reach = np.zeros(len(along))
+        for _ in range(40):  # a ray can advance by its clearance without touching anything
+            room = floor.clearance(along + reach[:, np.newaxis] * side)
+            reach = np.minimum(reach + np.maximum(room, 0.0), 2 * BODY_M)
+        widths += np.where(room < 1e-3, reach, math.inf)
+    x, y = along[widths.argmin()].tolist()
+    return (float(widths.min()), (x, y)) if widths.min() < 2 * BODY_M - 0.005 else None
 
 
 def bottlenecks(

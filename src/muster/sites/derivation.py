@@ -29,7 +29,7 @@ import scipy
 from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import BODY_M, Array, Floor
 from muster.runtime.files.world_file import Door, Place, World
-from muster.sites.free_space import BLOCK, FINE_M, LEAST_M, FreeSpace, Indices
+from muster.sites.free_space import BLOCK, DOORWAY_M, FINE_M, LEAST_M, FreeSpace, Indices
 from muster.sites.site import listed
 
 SPACING_M = 2.6
@@ -50,6 +50,8 @@ TIGHT_M = BODY_M + 0.08
 """[m] of clearance below which a walking robot only just fits."""
 TIGHT_DETOUR_M = 30.0
 """[m] of further detour that is preferred to a tight passage."""
+MOST_DOORWAYS = 20
+"""That a report names as too narrow."""
 ALONGSIDE = 1.05
 """Two lanes run alongside a third when together they are at most so many times as long."""
 
@@ -179,9 +181,9 @@ def _main_area(
     main = int(np.bincount(areas[: len(given)]).argmax() if given else sizes.argmax())
     if lost := [name for name, area in zip(given, areas, strict=False) if area != main]:
         first = given[int((areas == main).argmax())]
+        remedy = '; '.join(_too_narrow(space)[:3]) or f'make an opening of {DOORWAY_M:.2f} m'
         raise ConfigurationError(
-            f'places {listed(lost)}: no way leads there from {first}; make openings at least '
-            f'{2 * BODY_M + FINE_M:.1f} m wide'
+            f'places {listed(lost)}: no way leads there from {first}; {remedy}'
         )
     others = np.delete(sizes, main) * (BLOCK * FINE_M) ** 2
     if (others >= 1.0).any():
@@ -189,7 +191,13 @@ def _main_area(
             f'free areas that a robot cannot reach from the main one ({(others >= 1.0).sum()}, '
             f'{others[others >= 1.0].sum():.0f} square metres)'
         )
+        left_out += _too_narrow(space)[:MOST_DOORWAYS]
     return np.asarray(areas == main)
+
+
+def _too_narrow(space: FreeSpace) -> list[str]:
+    narrow = (one for one in space.doorways() if one.width_m < round(DOORWAY_M, 2))
+    return [f'{one}, but a lane needs {DOORWAY_M:.2f} m: widen it' for one in narrow]
 
 
 def _spread(space: FreeSpace, candidates: Indices, given: int, spacing_m: float) -> list[int]:

@@ -13,6 +13,7 @@ from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import BODY_M, Array, Floor
+from muster.sites.doorways import Doorway, doorways
 
 Indices = NDArray[np.intp]
 
@@ -23,6 +24,8 @@ BLOCK = 3
 narrow aisle keeps its middle line."""
 LEAST_M = BODY_M + 0.02
 """[m] of clearance at nodes and along edges; it allows for the spacing of probes."""
+DOORWAY_M = 2 * (BODY_M + 0.01)
+"""[m] of width that a passage needs to get a node."""
 ROOMY_M = 1.5
 """[m] of clearance beyond which one point is no better than another."""
 JOIN_M = 0.8
@@ -79,6 +82,10 @@ class FreeSpace:
         shape = (len(self.points),) * 2
         return scipy.sparse.csr_matrix((self.costs, tuple(self.edges.T)), shape=shape)
 
+    def doorways(self) -> list[Doorway]:
+        """The narrow doorways on which rooms depend, widest first."""
+        return doorways(self._floor, self._fine, self._corner, FINE_M)
+
     def nodes_near(self, point: Array, radius_m: float) -> list[int]:
         """The nodes within a distance of a point, in order."""
         return sorted(self._tree.query_ball_point(point, radius_m))
@@ -127,7 +134,7 @@ class FreeSpace:
             probes = (self._corner + tight[is_ridge] * FINE_M + shifts).round(2)
             room = self._floor.clearance(probes.reshape(-1, 2)).reshape(probes.shape[:2])
             best = probes[room.argmax(axis=0), np.arange(probes.shape[1])]
-            found.append(best[room.max(axis=0) >= BODY_M + 0.01])
+            found.append(best[room.max(axis=0) >= DOORWAY_M / 2])
         return np.unique(np.concatenate(found), axis=0)
 
     def _joins(self, off_grid: Indices) -> Indices:

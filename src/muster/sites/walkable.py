@@ -19,7 +19,7 @@ import scipy
 from muster.core.types import Pose2D
 from muster.runtime.files.floor import BODY_M, Array, Floor
 from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Place, Point
-from muster.sites.clearance import ROUNDING_M, bottlenecks
+from muster.sites.clearance import ROUNDING_M, bottlenecks, narrow_opening
 from muster.sites.draft import Arc, Draft
 from muster.sites.site import listed
 
@@ -116,6 +116,11 @@ def clear_lanes(draft: Draft, floor: Floor) -> None:
         if bends:
             draft.notes.append(
                 f'lane {a} - {b} is bent around {tight.obstacle}, through {listed(waypoints)}'
+            )
+        elif not tight.is_blocked and (opening := narrow_opening(floor, *lines[index])):
+            draft.left_out.append(
+                f'lane {a} - {b}: it {tight}; widen the opening from {opening[0]:.2f} m to '
+                f'{2 * BODY_M:g} m'
             )
         else:
             draft.left_out.append(f'lane {a} - {b}: it {tight}')

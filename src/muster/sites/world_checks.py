@@ -17,7 +17,7 @@ import numpy as np
 from muster.core.floor.config import FloorConfig
 from muster.runtime.files.floor import BODY_M, Floor, floor_of
 from muster.runtime.files.world_file import EVACUATION, PARKING, WAYPOINT, Point, World
-from muster.sites.clearance import MAX_PROBES, ROUNDING_M, bottlenecks
+from muster.sites.clearance import ROUNDING_M, bottlenecks, narrow_opening
 from muster.sites.connectivity import largest_component, travel_graph
 from muster.sites.rule_checks import rule_problems
 from muster.sites.site import listed
@@ -26,8 +26,6 @@ from muster.sites.walkable import stacked
 EDGE = 'the edge of the floor'
 BAD_NUMBER = 'bad_number'
 MAX_METRES = 1e9
-PROBE_M = 0.02
-"""[m] between the points at which the width of an opening is measured."""
 
 
 class Severity(str, enum.Enum):
@@ -149,7 +147,7 @@ def _lanes(world: World, floor: Floor) -> Iterator[Finding]:
         elif tight.is_blocked:
             message = f'{lane} it {tight}; remove the lane, or lead it through an opening'
             yield Finding(Severity.ERROR, 'lane_blocked', message)
-        elif opening := _narrow_opening(floor, *lines[index]):
+        elif opening := narrow_opening(floor, *lines[index]):
             width, (x, y) = opening
             yield Finding(
                 Severity.ERROR,
@@ -159,27 +157,6 @@ def _lanes(world: World, floor: Floor) -> Iterator[Finding]:
             )
         else:
             yield Finding(Severity.WARNING, 'lane_cramped', f'{lane} it {tight}; move the lane')
-
-
-def _narrow_opening(floor: Floor, a: Point, b: Point) -> tuple[float, Point] | None:
-    """The width and position of the narrowest gap across a line, if a robot does not fit it."""
-    length = math.dist(a, b)
-    if not length:
-        return None
-    along = np.linspace(a, b, min(MAX_PROBES, math.ceil(length / PROBE_M) + 1))
-    along = along[floor.clearance(along) < BODY_M]
-    if not len(along):
-        return None
-    left = np.array([a[1] - b[1], b[0] - a[0]]) / length
-    widths = np.zeros(len(along))
-    for side in (left, -left):
-        reach = np.zeros(len(along))
-        for _ in range(40):  # a ray can advance by its clearance without touching anything
-            room = floor.clearance(along + reach[:, np.newaxis] * side)
-            reach = np.minimum(reach + np.maximum(room, 0.0), 2 * BODY_M)
-        widths += np.where(room < 1e-3, reach, math.inf)
-    x, y = along[widths.argmin()].tolist()
-    return (float(widths.min()), (x, y)) if widths.min() < 2 * BODY_M - 0.005 else None
 
 
 def _doors(world: World) -> Iterator[Finding]:

@@ -20,17 +20,28 @@ from scipy import ndimage
 from scipy.spatial import ConvexHull, QhullError
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.floor import BODY_M
-from muster.runtime.files.occupancy import FREE, MAX_CELLS, OCCUPIED, UNKNOWN, Cells, encode_map
-from muster.runtime.files.world_file import Place
+from muster.runtime.files.floor import BODY_M, Floor
+from muster.runtime.files.occupancy import (
+    FREE,
+    MAX_CELLS,
+    OCCUPIED,
+    UNKNOWN,
+    Cells,
+    Mask,
+    encode_map,
+)
+from muster.runtime.files.world_file import Place, World
 from muster.sites.assembly import empty_world
 from muster.sites.derivation import derive_roadmap
 from muster.sites.draft import Draft
 from muster.sites.formats.sdf_models import Array, Collision, SdfWorld, numbers
+from muster.sites.free_space import FreeSpace
 from muster.sites.site import ImportOptions, Site, listed
 
 FORMAT = 'SDF world'
 CELL_M = 0.05
+FINE_CELLS_M, MOST_FINE_CELLS = (CELL_M / 5, CELL_M / 4, CELL_M / 3, CELL_M / 2), 8_000_000
+"""[m] for a world with tight doorways: the first with which its map has at most so many cells."""
 LOW_M, HIGH_M = 0.1, 1.8
 """[m] above z = 0 between which a shape is an obstacle. Floors are lower, and ceilings higher."""
 MARGIN_M = 2.0
@@ -75,7 +86,12 @@ def read_sdf(document: Element, path: Path, options: ImportOptions) -> Site:
             'of its floor is unknown; add walls, or move its floor to z = 0'
         )
     cells, origin = _cells(polygons, options.inside, draft.left_out)
-    draft.maps.append(encode_map(cells, CELL_M, (*origin, 0.0)))
+    draft.maps = [encode_map(cells, CELL_M, (*origin, 0.0))]
+    cell_m = _cell_for_doorways(empty_world(draft), cells.size * CELL_M**2)
+    if cell_m < CELL_M:
+        draft.maps = [
+            encode_map(_refined(cells, polygons, origin, cell_m), cell_m, (*origin, 0.0))
+        ]
     world = empty_world(draft)
     if options.inside:
         x, y = options.inside
@@ -85,6 +101,7 @@ def read_sdf(document: Element, path: Path, options: ImportOptions) -> Site:
         raise ConfigurationError('has no free area in which a robot can walk; check its scale')
     notes = (
         f'all shapes from z = {LOW_M} m to {HIGH_M} m are obstacles, also doors and robots',
+        f'shapes are rounded outwards to cells of {100 * cell_m:.3g} cm, which narrows openings',
         'the roadmap is derived from the free space; rename places as needed',
         'the roadmap covers one connected area; --inside X Y chooses another',
     )
@@ -176,12 +193,7 @@ def _cells(
             f'its obstacles spread over {columns * CELL_M:.0f} m by {rows * CELL_M:.0f} m, '
             'which is too much for one map; remove the distant ones'
         )
-    pen = ImageDraw.Draw(image := Image.new('1', (columns, rows)))
-    for polygon in polygons:
-        points = np.floor((polygon - origin) / CELL_M).ravel().tolist()
-        pen.polygon(points, fill=1)
-        pen.line(points + points[:2], fill=1)  # A wall's face has no area from above.
-    is_solid = np.array(image)
+    is_solid = _drawn(polygons, origin, (rows, columns), CELL_M)
     areas, _ = ndimage.label(~is_solid)
     sizes, outside = np.bincount(areas.ravel()), areas[0, 0]
     sizes[[0, outside]] = 0
@@ -209,3 +221,33 @@ def _cells(
     cells = np.where(areas == chosen, FREE, UNKNOWN)
     cells[is_solid] = OCCUPIED
     return cells.astype(np.uint8), (float(origin[0]), float(origin[1]))
+
+
+def _drawn(polygons: list[Array], origin: Array, shape: tuple[int, ...], cell_m: float) -> Mask:
+    """The cells that the polygons touch."""
+    pen = ImageDraw.Draw(image := Image.new('1', (shape[1], shape[0])))
+    for polygon in polygons:
+        points = np.floor((polygon - origin) / cell_m).ravel().tolist()
+        pen.polygon(points, fill=1)
+        pen.line(points + points[:2], fill=1)  # A wall's face has no area from above.
+    return np.array(image)
+
+
+def _cell_for_doorways(world: World, area_m2: float) -> float:
+    """[m] of a cell: finer than usual if rounding may decide whether a body fits a doorway."""
+    cell_m = next((x for x in FINE_CELLS_M if area_m2 / x**2 <= MOST_FINE_CELLS), CELL_M)
+    if cell_m == CELL_M:
+        return CELL_M
+    found = FreeSpace(Floor(world), world.bounds, np.empty((0, 2))).doorways()
+    return cell_m if any(one.width_m >= 2 * BODY_M - 3 * CELL_M for one in found) else CELL_M
+
+
+def _refined(
+    cells: Cells, polygons: list[Array], origin: tuple[float, float], cell_m: float
+) -> Cells:
+    """The same free area in finer cells. Cracks that the coarse cells have closed stay closed."""
+    count = round(CELL_M / cell_m)
+    was_free = (cells == FREE).repeat(count, axis=0).repeat(count, axis=1)
+    is_solid = _drawn(polygons, np.array(origin), was_free.shape, cell_m)
+    is_free = ndimage.binary_dilation(was_free & ~is_solid, iterations=3 * count, mask=~is_solid)
+    return np.select([is_free, is_solid], [FREE, OCCUPIED], UNKNOWN).astype(np.uint8)
