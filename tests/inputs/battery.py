@@ -16,13 +16,13 @@ def reads(robot, percentage, present=True):
 def never_heard(tmp_path):
     with lone_robot() as robot:
         assert robot.walks() and not robot.body.report('').is_battery_known
-        robot.body.needs_battery = True
+        robot.body.require(['battery'])
         assert robot.stops(0)
 
 
 def silent(tmp_path):
     with lone_robot() as robot:
-        robot.body.needs_battery = True
+        robot.body.require(['battery'])
         reads(robot, 0.5)
         assert robot.walks()
         del robot.drivers['battery']
@@ -52,7 +52,7 @@ def restarted(tmp_path):
         assert robot.walks()
         del robot.drivers['battery']
         robot.start()
-        robot.body.needs_battery = True
+        robot.body.require(['battery'])
         assert robot.stops(0)
         reads(robot, 0.5)
         assert robot.walks()

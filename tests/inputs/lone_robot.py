@@ -69,9 +69,9 @@ class LoneRobot:
         self.now, self.at, self.yaw, self.wish = 100.0, 0j, 0.0, Twist2D(0.5)
         self.drivers = {'odom': self.odometry}
 
-    def start(self, required=(), mount='', own_parts=(), fix_file=None, folder=None):
+    def start(self, required=(), mount='', own_parts=(), fix_file=None, folder=None, levels=()):
         self.node, self.alerts, self._authority = Node(), {}, Authority()
-        self.body = Body(self.node, FUSE, fix_file=fix_file)
+        self.body = Body(self.node, FUSE, levels=levels, fix_file=fix_file)
         mounts = {'scan': mount, 'points': mount}
         self.sensors = RangeSensors(
             self.node,
@@ -92,6 +92,10 @@ class LoneRobot:
 
     def step(self, body):
         return SkillStep(self.wish)
+
+    def say(self, topic, message):
+        for callback, _ in self.node.listeners[topic]:
+            callback(message)
 
     def stamped(self, message):
         sec, nanosec = divmod(round(self.now * 1e9), 10**9)

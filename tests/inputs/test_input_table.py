@@ -4,13 +4,16 @@
 """Each row of the guarantees' table of inputs has a module, with a function for each failure."""
 
 import importlib
+import re
 from pathlib import Path
 
 import pytest
+from tests.inputs.lone_robot import lone_robot
 
 pytestmark = [pytest.mark.background, pytest.mark.slow]
 
-PAGE = (Path(__file__).parents[2] / 'docs' / 'guarantees.md').read_text(encoding='utf-8')
+DOCS = Path(__file__).parents[2] / 'docs'
+PAGE = (DOCS / 'guarantees.md').read_text(encoding='utf-8')
 FAILURES = ('never_heard', 'silent', 'stale', 'invalid', 'restarted', 'contradictory')
 _, _, *ROWS = (
     [cell.strip().replace(' ', '_') for cell in line.strip('|').split('|')]
@@ -22,3 +25,14 @@ _, _, *ROWS = (
 @pytest.mark.parametrize('source', [row[0] for row in ROWS])
 def test_a_failed_input_does_not_count_as_safe(source, failure, tmp_path):
     getattr(importlib.import_module(f'tests.inputs.{source}'), failure)(tmp_path)
+
+
+def test_every_input_from_the_body_has_a_row():
+    with lone_robot(levels=['ground']) as robot:
+        robot.body.look(True)
+        heard = {topic.rpartition('/')[2] for topic in robot.node.listeners}
+    reference = (DOCS / 'reference' / 'topics.md').read_text(encoding='utf-8')
+    listed = set(re.findall(r'`/<robot>/(\w+)` .*\| body\b[^|]*\| skills', reference))
+    assert 'neighbours' in heard & listed
+    missing = (heard | listed) - {x for row in ROWS for x in re.findall(r'`(\w+)`', row[3])}
+    assert not missing, 'add these to the table of inputs in docs/guarantees.md'

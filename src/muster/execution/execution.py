@@ -144,6 +144,8 @@ class Execution:
             return self._end(Outcome.ROBOT_FAILED, pose_problem, Trouble.NOT_LOCALISED)
         if body.fault:
             return self._end(Outcome.ROBOT_FAILED, body.fault, Trouble.SENSOR_FAILED)
+        if topics := body.silent_input:
+            return SkillStep(progress=self.last.progress).waiting(Wait(WaitKind.INPUT, topics))
         try:
             step = self._skill.step(body)
             flaw = _flaw(step) or _joint_flaw(step, body)

@@ -174,6 +174,8 @@ class BodyView:
     `UNMANAGED`."""
     patience_s: float = DEFAULT_TABLE.obstacle.fail_s
     """[s] without getting nearer to a goal after which `Navigator` gives up."""
+    silent_input: str = ''
+    """The detectors that have fallen silent. The body stands, and its skill is not stepped."""
 
 
 @dataclass(frozen=True)

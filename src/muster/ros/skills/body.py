@@ -30,12 +30,16 @@ from muster.ros.base.stamps import Stamps
 from muster.ros.base.steady import steady_now
 from muster.ros.base.work_time import WorkTime
 from muster.ros.skills.battery import BatteryGauge
+from muster.ros.skills.detector_watch import PERIOD_S, DetectorWatch
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
 from muster.ros.skills.locator import Locator
 from muster.ros.skills.transform_tree import TransformError
 
 NEIGHBOURS_S = 2.0
 """[s] for which a message on `neighbours` shows that the robot senses others."""
+DETECTORS = (names.NEIGHBOURS, names.OBJECTS, names.IS_HOLDING)
+GRACE_S = 2.0
+"""[s] for which the body stands and waits for a silent detector, before it is unfit."""
 MOTION_S = 0.25
 """[s] of poses that show whether the body moves."""
 STILL_M_S, STILL_RAD_S = 0.12, 0.15
@@ -59,6 +63,7 @@ class Body:
     transform_timeout_s : [s] age at which a transform expires.
     battery_scale : the `percentage` of a full battery; 0 to detect it.
     fix_file : keeps where an operator has located the robot, for its next process.
+    sensing_timeout_s : [s] of silence of a detector that stop the body.
     """
 
     def __init__(
@@ -71,6 +76,7 @@ class Body:
         transform_timeout_s: Callable[[], float] = lambda: TIMEOUT_S,
         battery_scale: Callable[[], float] = lambda: 0.0,
         fix_file: Path | None = None,
+        sensing_timeout_s: Callable[[], float] = lambda: 1.0,
     ) -> None:
         is_simulated = bool(node.get_parameter('use_sim_time').value)
         self.time = partial(_node_time, node) if is_simulated else steady_now
@@ -112,6 +118,8 @@ class Body:
         self._neighbours: tuple[Pose2D, ...] = ()
         self._neighbours_at = -math.inf
         self._objects: dict[str, Pose2D] = {}
+        self._watches = {topic: DetectorWatch() for topic in DETECTORS}
+        self._sensing_timeout_s = sensing_timeout_s
         self._sight: Sight | None = None
         self.handicaps = Handicaps()
         self._node = node
@@ -134,6 +142,22 @@ class Body:
             for kind, topic, callback in sources
         ]
         self.odometry = self._subscriptions[0]
+
+    def require(self, topics: Collection[str]) -> None:
+        """Work only with current data on the topics that the team file names."""
+        self.needs_battery = names.BATTERY in topics
+        for topic, watch in self._watches.items():
+            watch.is_expected |= topic in topics
+
+    def _silent(self, grace_s: float = 0.0) -> list[str]:
+        now, limit_s = self.time(), max(self._sensing_timeout_s(), PERIOD_S) + grace_s
+        return [topic for topic, watch in self._watches.items() if watch.silent_s(now) > limit_s]
+
+    @property
+    def detector_problem(self) -> str:
+        """Why the robot cannot rely on its detectors; empty if it can."""
+        topics = ', '.join(map(self._node.resolve_topic_name, self._silent(GRACE_S)))
+        return topics and f'no new valid data on {topics}: check the driver and its frame'
 
     def sensed_age(self) -> float:
         """[s] since the newest odometry; inf before the first."""
@@ -212,14 +236,15 @@ class Body:
         at.
         """
         bodily = self.handicaps.together(self.work_time(), without=names.HEALTH)
+        silent = self._silent()
         return BodyView(
             now_s=now_s,
             pose=self._pose,
             velocity=self._velocity,
             battery=self.battery.charge,
             is_fallen=self._is_fallen,
-            neighbours=self._neighbours,
-            objects=self._objects,
+            neighbours=() if names.NEIGHBOURS in silent else self._neighbours,
+            objects={} if names.OBJECTS in silent else self._objects,
             sight=self._sight,
             is_holding=self._is_holding,
             is_sitting=self._is_sitting,
@@ -228,7 +253,8 @@ class Body:
             senses_others=self.work_time() - self._neighbours_at < NEIGHBOURS_S,
             pose_sigma_m=self.locator.sigma_m,
             pose_time_s=self._track[-1][0] if self._track else None,
-            fault=self.lost,
+            fault=self.lost or (self.detector_problem if silent else ''),
+            silent_input=', '.join(silent),
             is_localising=self.is_localising,
         )
 
@@ -263,8 +289,8 @@ class Body:
             return f'its driver reports the level {self._unknown_level!r}; the world has {known}'
         if self._is_fallen:
             return 'fallen'
-        if self.lost:
-            return self.lost
+        if problem := self.lost or self.detector_problem:
+            return problem
         if self.needs_battery and not self.battery.is_known(self.time()):
             return f'its charge is unknown: check the driver of {names.BATTERY}'
         if self.battery.charge < least_battery:
@@ -329,10 +355,16 @@ class Body:
             frame = message.header.frame_id
             poses = [self.localisation.in_map(one, frame) for one in message.poses]
             self._neighbours_at = -math.inf if None in poses else self.work_time()
+            if None not in poses:
+                reading = [
+                    (one.position.x, one.position.y, one.orientation.z) for one in message.poses
+                ]
+                self._watches[names.NEIGHBOURS].hear(reading, self.time(), message.header.stamp)
         self._neighbours = tuple(pose for pose in poses if pose is not None)
 
     def _on_objects(self, message: SensedObjects) -> None:
         self._objects = dict(self._things(message))
+        self._watches[names.OBJECTS].hear(self._objects, self.time(), message.stamp)
 
     def _on_sightings(self, message: SensedObjects) -> None:
         taken_s = message.stamp.sec + 1e-9 * message.stamp.nanosec
@@ -354,6 +386,7 @@ class Body:
 
     def _on_holding(self, message: Bool) -> None:
         self._is_holding = message.data
+        self._watches[names.IS_HOLDING].hear(message.data, self.time())
 
 
 def _node_time(node: LifecycleNode) -> float:

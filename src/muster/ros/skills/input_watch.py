@@ -79,7 +79,9 @@ class InputWatch:
         found = {
             'input_incompatible': '; '.join(x for one in self.publishers for x in one.problems()),
             'sensor_ignored': self._sensors.ignored,
-            'sensor_failed': self._sensors.problem if has_started else '',
+            'sensor_failed': (self._sensors.problem or body.detector_problem)
+            if has_started
+            else '',
             'model_silent': '; '.join(x.reason for x in body.handicaps.silent(now) if has_started),
             'battery_unknown': f'{battery.charge:.0%}' if has_lost_charge else '',
             'obstacle_hidden': f'({at.x:.0f}, {at.y:.0f})' if waits_unseeing else '',

@@ -161,6 +161,7 @@ class SkillsNode(PollingNode):
             lambda: number(self, TRANSFORM_TIMEOUT),
             lambda: number(self, BATTERY_SCALE),
             fix_file,
+            lambda: number(self, SENSING_TIMEOUT),
         )
         required = self._declare_text('required_sensors', [''], 'Range sensors that must work.')
         mounts = {
@@ -216,7 +217,7 @@ class SkillsNode(PollingNode):
         """Require the sensors and ladders of the team file, and watch other nodes' inputs too."""
         sensors = team.robot(robot).sensors
         self._sensors.require(sensors)
-        self._body.needs_battery = names.BATTERY in sensors
+        self._body.require(sensors)
         self._inputs.expect_ladders(team.ladders_of(robot), team_file.parent)
         self._inputs.publishers += map(PublisherCheck, nodes)
 

@@ -143,7 +143,9 @@ class RobotEntry(MemberEntry):
     """The gait file of that ladder; empty: it has the interface of the simulator's policy."""
     ladders: tuple[str, ...] | None = None
     """Ladder files that its inference node serves; left out, the team's."""
-    sensors: tuple[Literal['scan', 'points', 'battery'], ...] = ()
+    sensors: tuple[
+        Literal['scan', 'points', 'battery', 'neighbours', 'objects', 'is_holding'], ...
+    ] = ()
     """Topics without whose valid data it does not work."""
     max_speed: float | None = Field(default=None, ge=0.1, le=10, allow_inf_nan=False)
     """[m/s] that no command of any skill exceeds."""
