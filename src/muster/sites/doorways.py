@@ -79,8 +79,8 @@ def _widest_ways(nodes: NDArray[np.int32], clear_m: Array, root: int) -> list[in
 
 def _measured(floor: Floor, near: Array, step_m: float) -> Doorway:
     """Of the short lines that cross a doorway's middle, the lowest peak gives its width."""
-    lines = step_m * (np.linspace(-2, 2, 81) + 1j * np.linspace(-2, 2, 9)[:, np.newaxis])
-    lines = complex(*near) + np.vstack([lines * 1j ** (turn / 4) for turn in range(8)])
+    grid = step_m * (np.linspace(-2, 2, 81) + 1j * np.linspace(-2, 2, 9)[:, np.newaxis])
+    lines = complex(*near) + np.vstack([grid * 1j ** (turn / 4) for turn in range(8)])
     points = np.stack((lines.real, lines.imag), axis=-1)
     room = floor.clearance(points.reshape(-1, 2)).reshape(lines.shape)
     peaks = room.max(axis=1)
