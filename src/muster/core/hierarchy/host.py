@@ -267,9 +267,8 @@ class Host:
             return ()
         self.alerts.hear([self._webhook_alert.state])
         if (traffic := self.traffic) is not None:
-            self.alerts.hear(
-                traffic.progress.alerts if traffic.progress and traffic.controller else ()
-            )
+            if traffic.progress is not None and traffic.controller is not None:
+                self.alerts.hear(traffic.progress.alerts)
             self.alerts.hear(traffic.vehicles.alerts(now) if traffic.vehicles else ())
         if not self.alerts.tick(top, self.time.of(now)):
             return ()
