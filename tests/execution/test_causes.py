@@ -98,6 +98,14 @@ def test_a_body_without_floor_says_so_even_beside_a_person():
     assert stated(rig) == (Wait(WaitKind.FLOOR),) * 2
 
 
+def test_a_body_that_gets_no_route_away_from_an_obstacle_keeps_that_cause():
+    rig = Rig(walk(9), permit([0, 4], is_led=True))
+    rig.is_stuck = True
+    assert stated(rig, 20) == (OBSTACLE, OBSTACLE) and rig.request.held.line == [0]
+    rig.authority.grant_floor(permit(is_led=True, waits_for='other'))
+    assert stated(rig)[0] == Wait(WaitKind.FLOOR, 'other')
+
+
 def test_a_ride_names_its_lift():
     rig = Rig(SkillStep(path=(pose(10 + 3j, level='high'),)), at=10 + 3j, world=TOWER)
     rig.senses = {'level': 'low'}

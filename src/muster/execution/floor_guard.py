@@ -295,7 +295,11 @@ class FloorGuard:
         )
 
     def _state_wait(self, step: SkillStep, path: list[complex], view: BodyView) -> SkillStep:
-        grant, self.cause = self._grant, FLOOR
+        # If the controller names nobody, the obstacle is why it has given no other route.
+        grant, self.cause = (
+            self._grant,
+            OBSTACLE if self._obstacles.is_at_one(view.pose) else FLOOR,
+        )
         if self.load.is_waiting and self.holds_skill:
             step = replace(step, wait=None)
         if step.wait is not None:

@@ -12,7 +12,7 @@ from muster.core.floor import geometry
 from muster.core.floor.messages import Strip
 from muster.core.progress.checker import ProgressChecker
 from muster.core.site.obstacles import REMEMBERED_S, ObstacleMemory
-from muster.core.types import Pose2D
+from muster.core.types import Pose2D, separation
 from muster.execution.skills import SHUT, BodyView
 
 AHEAD_M, BESIDE_M = 1.0, 0.6
@@ -97,6 +97,10 @@ class RouteObstacles:
             for at in _sensed(view)
             if _coarse(at, view) in self._seen.points
         )
+
+    def is_at_one(self, here: Pose2D) -> bool:
+        """Whether the body still stands where an obstacle has stopped it."""
+        return any(separation(here, at) < AHEAD_M for at in self._seen.points)
 
     def points(
         self, view: BodyView, is_led: bool, goal: complex | None, now: float

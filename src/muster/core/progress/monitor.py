@@ -315,8 +315,8 @@ class ProgressMonitor:
         """Whether a body is an obstruction, makes progress, or has a cause of its own."""
         one, stall = self.walkers[robot], self._stalls[robot]
         is_busy = not one.is_silent and (one.is_vehicle or one.makes_room or not one.can_make_room)
-        is_queuing = stall.kind in IN_TRAFFIC and stall.seconds >= QUEUE_S
-        return robot in self._immobile or (is_busy and not is_queuing)
+        waits = stall.kind in IN_TRAFFIC or (stall.kind is WaitKind.PARTNER and one.footprint.mate)
+        return robot in self._immobile or (is_busy and not (waits and stall.seconds >= QUEUE_S))
 
     def _jammed(self, now: float) -> Iterator[Finding]:
         """One robot for each queue without a root: the foremost, or the first name in a cycle."""

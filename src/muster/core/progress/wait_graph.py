@@ -15,7 +15,7 @@ from muster.core.waits import WaitKind
 
 
 class WaitGraph:
-    """Built anew for each look. A body waits for at most one other: for its floor or its zone."""
+    """Built anew for each look. A body waits for at most one other: for floor, a zone or a load."""
 
     def __init__(self, walkers: Mapping[RobotId, Walker], stalls: Mapping[RobotId, Stall]) -> None:
         self._walkers, self._stalls = walkers, stalls
@@ -27,6 +27,8 @@ class WaitGraph:
         if stall.kind is WaitKind.ZONE:
             others = (one for one in self._walkers.values() if one is not walker)
             return next((one.name for one in others if one.request.zone == stated), '')
+        if stall.kind is WaitKind.PARTNER:
+            return walker.waits_for or walker.footprint.mate
         return walker.waits_for or (stated if stall.kind is WaitKind.FLOOR else '')
 
     def root(self, robot: RobotId, is_root: Callable[[RobotId], bool]) -> RobotId:
