@@ -126,11 +126,14 @@ class Alerts:
             return set()
         robot, place, state = found.groups()
         if place in world.places and truth.holds(robot, Fact.STANDING):
-            places = list(map(world.pose_of, world.places))
+            places, spots = list(map(world.pose_of, world.places)), truth.spots_of(robot)
+            for lift in world.lifts.values() if truth.held(robot, Fact.CUT_OFF) else ():
+                cabins = list(map(world.pose_of, lift.places))  # It may have ridden on unheard.
+                spots += cabins * any(separation(spots[0], at) < lift.width / 2 for at in cabins)
             if all(
                 separation(at, world.pose_of(place)) - min(separation(at, x) for x in places)
                 > AT_PLACE_M
-                for at in truth.spots_of(robot)
+                for at in spots
             ):
                 return set()
         return self._robot_in(robot, state)
