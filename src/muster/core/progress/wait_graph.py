@@ -15,7 +15,7 @@ from muster.core.waits import WaitKind
 
 
 class WaitGraph:
-    """Built anew for each look. A body waits for at most one other: for floor, a zone or a load."""
+    """Built for each look. A body waits for at most one other: for floor, a zone or a load."""
 
     def __init__(self, walkers: Mapping[RobotId, Walker], stalls: Mapping[RobotId, Stall]) -> None:
         self._walkers, self._stalls = walkers, stalls
