@@ -44,6 +44,8 @@ DOORWAY_M = 0.7
 """[m] from a door within which a body keeps it open."""
 THRESHOLD_M = 0.3
 """[m] from a door within which a body is in the way of its leaf."""
+POST_M = 0.3
+"""[m] beside a door's leaf within which a line still passes the door."""
 ABOARD_M = 0.4
 """[m] from the cabin's place within which a body may ride."""
 THERE_M = 0.35
@@ -57,7 +59,7 @@ REMEDY = (
 
 
 @dataclass(frozen=True)
-class _Door:
+class Doorway:
     name: str
     at: Pose2D
     """Its middle, facing through it."""
@@ -74,14 +76,11 @@ class _Door:
         ahead, along = self.local(pose)
         return math.hypot(ahead, max(0.0, abs(along) - self.half_m))
 
-    def is_near(self, strip: Strip) -> bool:
-        """Whether a body on a strip may be in the doorway."""
+    @property
+    def leaf(self) -> geometry.Segment:
         middle = complex(self.at.x, self.at.y)
         half = self.half_m * complex(-math.sin(self.at.yaw), math.cos(self.at.yaw))
-        return strip.level == self.at.level and any(
-            geometry.is_near(a, b, middle - half, middle + half, strip.room_m + DOORWAY_M)
-            for a, b in geometry.segments(strip.line)
-        )
+        return middle - half, middle + half
 
     def is_crossed(self, path: Sequence[Pose2D]) -> bool:
         """Within the first metres of a path."""
@@ -92,14 +91,14 @@ class _Door:
                 return False
             if ahead_a * ahead_b <= 0.0 and ahead_a != ahead_b:
                 along = along_a + (along_b - along_a) * ahead_a / (ahead_a - ahead_b)
-                if abs(along) <= self.half_m + 0.3:
+                if abs(along) <= self.half_m + POST_M:
                     return True
             walked += separation(a, b)
         return False
 
 
 @dataclass(frozen=True)
-class _Cabin:
+class Cabin:
     """A lift's, on one level."""
 
     lift: str
@@ -113,15 +112,33 @@ class _Cabin:
         return separation(pose, self.at) < self.half_m - THRESHOLD_M
 
     def way_out(self, here: Pose2D) -> Pose2D | None:
-        """Where a body in the cabin or its doorway gets clear of them; None for any other."""
-        distance = separation(here, self.at)
-        if distance >= self.half_m + DOORWAY_M or not self.lobbies:
+        """Where a body in the cabin or its doorway gets clear of them, if there is such a spot."""
+        if not self.lobbies:
             return None
         lobby = min(self.lobbies, key=lambda at: separation(at, here) - separation(at, self.at))
-        length = separation(self.at, lobby)
-        if distance >= length - THERE_M:
+        if separation(here, self.at) >= separation(self.at, lobby) - THERE_M:
             return None
         return _towards(self.at, lobby, self.half_m + HOLDS_M + THERE_M)
+
+
+def doors_of(world: World, with_manual: bool = False) -> list[Doorway]:
+    """The automatic doors of a world, or all of its doors."""
+    return [
+        Doorway(
+            door.name, world.door_pose(door), world.leaf(door).size[1] / 2, door.has_controller
+        )
+        for door in world.doors
+        if door.automatic or with_manual
+    ]
+
+
+def cabins_of(world: World) -> list[Cabin]:
+    """The cabin of each lift at each of its stops."""
+    return [
+        Cabin(name, world.pose_of(place), lift.width / 2, _neighbours(world, place))
+        for name, lift in world.lifts.items()
+        for place in lift.places
+    ]
 
 
 class BuildingAccess:
@@ -133,18 +150,8 @@ class BuildingAccess:
         self.is_held = False
         """The body waits for something that is expected to come."""
         self._zones = zones
-        self._doors = [
-            _Door(
-                door.name, world.door_pose(door), world.leaf(door).size[1] / 2, door.has_controller
-            )
-            for door in world.doors
-            if door.automatic
-        ]
-        self._cabins = [
-            _Cabin(name, world.pose_of(place), lift.width / 2, _neighbours(world, place))
-            for name, lift in world.lifts.items()
-            for place in lift.places
-        ]
+        self._doors = doors_of(world)
+        self._cabins = cabins_of(world)
         self._lifts = roadmap_of(world).rules.lifts if world.lifts else {}
         self._ride: tuple[str, str] | None = None
         """The lift that it is in, and where that is going. A ride outlasts its attempt."""
@@ -255,7 +262,7 @@ class BuildingAccess:
         ----------
         zone : that the robot has leased at present.
         """
-        path = (here, *(at if at.level else _on(at, here.level) for at in step.path))
+        path = (here, *(x if x.level else Pose2D(x.x, x.y, x.yaw, here.level) for x in step.path))
         heading = () if step.path else path_for_doors(here, step.command)
         doors, shut = self._doors_ahead((*path, *heading))
         lift, level, must_wait = self._lift_ahead(path, zone)
@@ -314,7 +321,7 @@ class BuildingAccess:
         cabins = (one.at for one in self._cabins if one.lift == lift)
         return _towards(min(cabins, key=lambda at: separation(at, here)), here, ABOARD_M)
 
-    def _doors_ahead(self, path: Sequence[Pose2D]) -> tuple[frozenset[str], _Door | None]:
+    def _doors_ahead(self, path: Sequence[Pose2D]) -> tuple[frozenset[str], Doorway | None]:
         """The doors to hold open, and one that the body has to wait for."""
         here, wanted, shut = path[0], set(), None
         for door in self._doors:
@@ -322,9 +329,8 @@ class BuildingAccess:
             if distance > ASKS_M:
                 continue
             is_crossed = door.is_crossed(path)
-            if is_crossed or distance < (
-                DOORWAY_M if door.name in self.needs.doors else THRESHOLD_M
-            ):
+            near_m = DOORWAY_M if door.name in self.needs.doors else THRESHOLD_M
+            if is_crossed or distance < near_m:
                 wanted.add(door.name)
             if not is_crossed or distance >= HOLDS_M:
                 continue
@@ -334,7 +340,7 @@ class BuildingAccess:
                 self._alerted.add((door.name, False))
         return frozenset(wanted), shut
 
-    def _is_open(self, door: _Door) -> bool:
+    def _is_open(self, door: Doorway) -> bool:
         return self.status.is_door_open.get(door.name, not door.has_controller)
 
     def _lift_ahead(self, path: Sequence[Pose2D], zone: str) -> tuple[str, str, bool]:
@@ -342,9 +348,7 @@ class BuildingAccess:
         if self._ride is not None:
             return (*self._ride, True)
         here = path[0]
-        ride = next(
-            (pair for pair in itertools.pairwise(path) if pair[0].level != pair[1].level), None
-        )
+        goal = next((at for at in path if at.level != here.level), None)
         for cabin in self._cabins:
             name, half_m, distance = cabin.lift, cabin.half_m, separation(here, cabin.at)
             is_open = self.status.lift_open_at.get(name) == here.level
@@ -360,8 +364,8 @@ class BuildingAccess:
             is_there = is_open and self._may_call(name, here)
             is_next = any(separation(at, cabin.at) < 0.1 for at in path[1:])
             before = itertools.takewhile(lambda at: at.level == here.level, path)
-            if ride and is_there and all(separation(at, cabin.at) < ABOARD_M for at in before):
-                self._ride = (name, ride[1].level)
+            if goal and is_there and all(separation(at, cabin.at) < ABOARD_M for at in before):
+                self._ride = (name, goal.level)
                 return (*self._ride, True)
             if is_next or distance < half_m:
                 return name, here.level, not is_there and distance < half_m + HOLDS_M
@@ -380,7 +384,13 @@ class BuildingAccess:
         return next(near, '')
 
     def _may_block(self, strip: Strip, door: str) -> bool:
-        return any(one.is_near(strip) for one in self._doors if one.name == door)
+        """Whether a body on a strip may be in a doorway."""
+        return any(
+            geometry.is_near(a, b, *one.leaf, strip.room_m + DOORWAY_M)
+            for one in self._doors
+            if one.name == door and one.at.level == strip.level
+            for a, b in geometry.segments(strip.line)
+        )
 
 
 def _neighbours(world: World, place: str) -> tuple[Pose2D, ...]:
@@ -393,7 +403,3 @@ def _towards(start: Pose2D, end: Pose2D, metres: float) -> Pose2D:
     share = metres / max(separation(start, end), metres)
     x, y = start.x + share * (end.x - start.x), start.y + share * (end.y - start.y)
     return Pose2D(x, y, 0.0, start.level)
-
-
-def _on(pose: Pose2D, level: str) -> Pose2D:
-    return Pose2D(pose.x, pose.y, pose.yaw, level)

@@ -190,10 +190,8 @@ class SkillExecutor:
                 adopt(switch.site.routes)
             self._take_world(world)
             self._rules.take_world(world)
-            self._loads.take_world(
-                world, switch.site.config.zones if switch.site.config else self.zones
-            )
-            self._next_building = switch.site.config
+            config = self._next_building = switch.site.config
+            self._loads.take_world(world, config.zones if config else self.zones)
             if self.dead_man is not None:
                 self.dead_man.bounds = DriveBounds(world, self._body)
             elif self.execution is not None:
@@ -312,9 +310,8 @@ class SkillExecutor:
             wish, step = step, stop_before_obstacles(step, view.ranges, self._body)
             if step.wait is OBSTACLE:
                 in_view = replace(view.ranges, remembered=None)
-                self.waits_unseeing = (
-                    stop_before_obstacles(wish, in_view, self._body).wait is not OBSTACLE
-                )
+                seen = stop_before_obstacles(wish, in_view, self._body)
+                self.waits_unseeing = seen.wait is not OBSTACLE
         self.wait = self._stated_wait(output.step if is_keeping_place else step, view, site_now)
         if step.command != STANDING:
             self.pose_check.commanded_at = site_now
@@ -370,9 +367,8 @@ class SkillExecutor:
                 self._use_building(IDLE, here, cleared.zone, site_now)
             if guard is not None:
                 zones = (cleared.zone, self._gate.whereabouts.zone)
-                guard.limit(
-                    guard.steer(IDLE, view, zones, work_now), view, None, '', zones, work_now
-                )
+                step = guard.steer(IDLE, view, zones, work_now)
+                guard.limit(step, view, None, '', zones, work_now)
             return Output(self._keep_load(IDLE, view), None, self._access.needs, level)
         standstill = self._authority.standstill
         is_paused = standstill is not None

@@ -88,13 +88,11 @@ class Gate:
         speed = math.hypot(step.command.vx, step.command.vy)
         walks = speed > 0.0
         ahead = _projected(here, step.command, max(LOOKS_S, LOOKS_M / max(speed, 1e-9)))
-        zone, metres = self._zones.at(here), 0.0
+        zone, metres = self._zones.at(here), math.inf
         if (walks or step.path) and not zone and self._is_leaving(here, ahead, word.zone):
             zone = word.zone
         is_inside = bool(zone)
-        if not is_inside and not (walks or step.path):
-            metres = math.inf
-        elif not is_inside:
+        if not is_inside and (walks or step.path):
             way = (here, *step.path) if step.path else (here, ahead)
             zone, metres = self._zones.ahead(way, ASKS_M)
             if not zone and view is not None and view.is_led and self.whereabouts.zone:

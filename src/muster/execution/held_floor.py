@@ -99,11 +99,8 @@ class HeldFloor:
 
     def lie(self, here: Pose2D) -> None:
         """Keep only the point at which a fallen body is."""
-        if (
-            len(self.line) > 1
-            or self.is_wide
-            or abs(complex(here.x, here.y) - self.line[0]) > SLIDES_M
-        ):
+        has_slid = abs(complex(here.x, here.y) - self.line[0]) > SLIDES_M
+        if len(self.line) > 1 or self.is_wide or has_slid:
             self._place(here)
 
     def shorten(self, metres: float) -> None:

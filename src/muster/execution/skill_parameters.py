@@ -110,10 +110,8 @@ def declared_parameters(skills: Mapping[str, SkillEntry]) -> dict[str, tuple[Par
         elif kind in installed:
             try:
                 declared = tuple(installed[kind].load().PARAMETERS)
-            except (
-                Exception
-            ):  # A robot's skill may need drivers that an operator's computer lacks.
-                continue
+            except Exception:
+                continue  # A robot's skill may need drivers that an operator's computer lacks.
             if all(isinstance(one, Parameter) for one in declared):
                 found[kind] = declared
     return found

@@ -13,30 +13,20 @@ import cmath
 
 from muster.core.floor import geometry
 from muster.core.types import Pose2D, separation
-from muster.execution.building_access import ASKS_M
+from muster.execution.building_access import ASKS_M, POST_M, cabins_of, doors_of
 from muster.execution.skills import SHUT, BodyView
 from muster.runtime.files.world_file import World
 
 BEFORE_M = 0.8
 """[m] before a door. With a pilot's tolerance, this must be less than `HOLDS_M`."""
-POST_M = 0.3
-"""[m] beside a door's leaf within which a line still passes the door."""
 
 
 class Thresholds:
     """The automatic doors and the lifts of one world."""
 
     def __init__(self, world: World) -> None:
-        self._doors = [
-            (door.name, world.door_pose(door), world.leaf(door).size[1] / 2)
-            for door in world.doors
-            if door.automatic
-        ]
-        self._cabins = [
-            (name, world.pose_of(place), lift.width / 2)
-            for name, lift in world.lifts.items()
-            for place in lift.places
-        ]
+        self._doors = doors_of(world)
+        self._cabins = cabins_of(world)
 
     def __bool__(self) -> bool:
         return bool(self._doors or self._cabins)
@@ -50,21 +40,21 @@ class Thresholds:
         if not self or a == b:
             return None
         metres = []
-        for name, at, half_m in self._doors:
-            middle, turn = complex(at.x, at.y), cmath.rect(1.0, -at.yaw)
+        for door in self._doors:
+            middle, turn = complex(door.at.x, door.at.y), cmath.rect(1.0, -door.at.yaw)
             first, last, now = ((point - middle) * turn for point in (a, b, here))
             is_ahead = first.real * last.real <= 0 < first.real * now.real
-            if at.level != start.level or not is_ahead:
+            if door.at.level != start.level or not is_ahead:
                 continue
             share = first.real / (first.real - last.real)
-            is_passed = abs((first + share * (last - first)).imag) <= half_m + POST_M
-            is_shut = name in body.shut_doors or SHUT + name in body.objects
+            is_passed = abs((first + share * (last - first)).imag) <= door.half_m + POST_M
+            is_shut = door.name in body.shut_doors or SHUT + door.name in body.objects
             if is_passed and (is_shut or abs(now) > ASKS_M):
                 metres.append(share * abs(b - a))
-        for name, at, half_m in self._cabins:
-            is_entering = separation(goal, at) < half_m < separation(body.pose, at)
-            if is_entering and name in body.shut_doors:
-                metres.append(abs(complex(at.x, at.y) - a) - half_m)
+        for cabin in self._cabins:
+            enters = separation(goal, cabin.at) < cabin.half_m < separation(body.pose, cabin.at)
+            if enters and cabin.lift in body.shut_doors:
+                metres.append(abs(complex(cabin.at.x, cabin.at.y) - a) - cabin.half_m)
         if not metres:
             return None
         spot = geometry.prefix((a, b), max(0.0, min(metres) - BEFORE_M))[-1]

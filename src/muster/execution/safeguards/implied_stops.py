@@ -50,8 +50,8 @@ class ImpliedStops:
             return replace(step, stops=step.path.stops), False
         here, steers = view.pose, step.command != STANDING and view.wait_at is None
         path = self._ahead(step.path, here, steers and view.piloting is None)
-        if steers and _metres(here, path[-1]) < THERE_M:
-            self._insists |= any(BACK_M < _metres(here, at) < math.inf for at in path)
+        if steers and separation(here, path[-1]) < THERE_M:
+            self._insists |= any(BACK_M < separation(here, at) < math.inf for at in path)
         elif steers and view.is_led and view.piloting is None and self._skipped is None:
             self._insists = True
         self._waits_since = min(self._waits_since, now) if is_waiting else math.inf
@@ -59,7 +59,7 @@ class ImpliedStops:
             self._insists, self._skipped = False, path[0]
         if not self._insists:
             return replace(step, path=path) if self._passed else step, False
-        is_near = _metres(here, path[0]) < (THERE_M if view.is_led else OWN_M)
+        is_near = separation(here, path[0]) < (THERE_M if view.is_led else OWN_M)
         return replace(step, path=path, stops=path), is_near
 
     def _ahead(self, path: tuple[Pose2D, ...], here: Pose2D, steers: bool) -> tuple[Pose2D, ...]:
@@ -67,13 +67,9 @@ class ImpliedStops:
         if path != self._path:
             self._path, self._passed, self._has_reached = path, 0, False
         if steers and self._passed < len(path) - 1:
-            metres = _metres(here, path[self._passed])
+            metres = separation(here, path[self._passed])
             if self._has_reached and metres > LEFT_M:
                 self._passed += 1
-                self._has_reached = _metres(here, path[self._passed]) <= LEFT_M
+                self._has_reached = separation(here, path[self._passed]) <= LEFT_M
             self._has_reached |= metres < THERE_M
         return path[self._passed :]
-
-
-def _metres(here: Pose2D, to: Pose2D) -> float:
-    return separation(here, to) if to.level else math.hypot(to.x - here.x, to.y - here.y)

@@ -110,7 +110,7 @@ class LoadKeeper:
 
     def _is_clear(self, view: BodyView) -> bool:
         looked = self._looked
-        if looked is None or looked[1] != view.conditions or _has_moved(looked[0], view, MOVED_M):
+        if looked is None or looked[1] != view.conditions or _has_moved(looked[0], view):
             is_clear = self._site().is_clear(view.pose, view.conditions)
             looked = self._looked = view.pose, view.conditions, is_clear
         return looked[2]
@@ -123,7 +123,7 @@ class LoadKeeper:
                 return None
             self._avoided.append(chosen[2])
             self._headway.since, chosen = view.now_s, None
-        is_elsewhere = chosen and not is_walking and _has_moved(chosen[0], view, MOVED_M)
+        is_elsewhere = chosen and not is_walking and _has_moved(chosen[0], view)
         if chosen is None or chosen[1] != conditions or is_elsewhere:
             site, source = self._site(), self.cargo[1].source if self.cargo else None
             spot = site.nearest(here, conditions, True, self._avoided, source)
@@ -157,8 +157,8 @@ class LoadKeeper:
         return separation(here, goal) < AT_STOP_M
 
 
-def _has_moved(since: Pose2D, view: BodyView, metres: float) -> bool:
-    return not separation(since, view.pose) < metres
+def _has_moved(since: Pose2D, view: BodyView) -> bool:
+    return not separation(since, view.pose) < MOVED_M
 
 
 def _where(at: Pose2D, places: Mapping[str, Pose2D]) -> str:

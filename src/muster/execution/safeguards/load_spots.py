@@ -16,6 +16,7 @@ from muster.core.floor.spots import as_xy
 from muster.core.site.rules import Lane, RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, Stop, separation
+from muster.execution.building_access import cabins_of, doors_of
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import roadmap_of
@@ -42,15 +43,11 @@ class LoadSpots:
     def __init__(self, world: World, zones: Zones) -> None:
         self._world, self._zones, self._roadmap = world, zones, roadmap_of(world)
         self._narrows = cache(self._find_narrows)
-        self._openings: list[tuple[str, complex, complex, float]] = []
+        self._openings = [(x.at.level, *x.leaf, 0.0) for x in doors_of(world, with_manual=True)]
         """The level, the ends and the radius of each door and each cabin."""
-        for door in world.doors:
-            at = world.door_pose(door)
-            half = world.leaf(door).size[1] / 2 * complex(-math.sin(at.yaw), math.cos(at.yaw))
-            self._openings.append((at.level, _point(at) - half, _point(at) + half, 0.0))
-        for lift in world.lifts.values():
-            for at in map(world.pose_of, lift.places):
-                self._openings.append((at.level, _point(at), _point(at), lift.width / 2))
+        for cabin in cabins_of(world):
+            middle = _point(cabin.at)
+            self._openings.append((cabin.at.level, middle, middle, cabin.half_m))
 
     def is_clear(
         self, at: Pose2D, conditions: RouteConditions, is_strict: bool = True, spare_m: float = 0.0

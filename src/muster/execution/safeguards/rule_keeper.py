@@ -65,10 +65,8 @@ class RuleKeeper:
         before, self._conditions = self._conditions.rules, conditions
         if self._roadmap is None:
             return
-        self._has_changed, self._level = (
-            conditions.rules != before,
-            self._world.level_of(here.level),
-        )
+        self._has_changed = conditions.rules != before
+        self._level = self._world.level_of(here.level)
         if self._has_changed:
             book, names = self._roadmap.rules.local, conditions.rules.names
             self._rules, self.packed = book.named(names), book.packed(names)
