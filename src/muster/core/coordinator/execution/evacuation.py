@@ -105,7 +105,7 @@ class Evacuation:
             self._note_headway(here, now)
         unable = self._why_unable(report, wait)
         groups = [] if unable or is_docked else self._groups
-        if (goal := self._choose(here, groups, now)) != self._goal and not unable:
+        if (goal := self._choose(groups, now)) != self._goal and not unable:
             self._goal, self.has_arrived, self._approach.best_m = goal, False, math.inf
         why = '' if is_docked or self.has_arrived else self._why_late(unable, wait, now)
         if why != self._hindrance[0]:
@@ -164,14 +164,11 @@ class Evacuation:
             return
         if rules := [rule for at in metres for rule in roadmap.rules_against((here, at))]:
             self._no_place = Wait(WaitKind.AREA, in_words(rules), 'an evacuating robot may not')
-        elif metres:
-            detail = (
-                'none can be reached without a closed lane or a lift; open a lane, or mark one'
-            )
-            self._no_place = Wait(WaitKind.EVACUATION_PLACE, detail=detail)
-        else:
+            return
+        detail = 'none can be reached without a closed lane or a lift; open a lane, or mark one'
+        if not metres:
             detail = 'none is marked on its level; give a place there `kind: evacuation`'
-            self._no_place = Wait(WaitKind.EVACUATION_PLACE, detail=detail)
+        self._no_place = Wait(WaitKind.EVACUATION_PLACE, detail=detail)
 
     def _metres(self, here: Pose2D, place: Pose2D) -> float:
         roadmap = self._config.roadmap
@@ -179,7 +176,7 @@ class Evacuation:
             return math.inf
         return roadmap.distance(here, place)
 
-    def _choose(self, here: Pose2D, groups: list[list[Pose2D]], now: float) -> Pose2D | None:
+    def _choose(self, groups: list[list[Pose2D]], now: float) -> Pose2D | None:
         """A robot that has arrived beside its place leaves only for one of its own."""
         places, refuge = [at for group in groups for at in group], self.refuge
         given = next((at for at in places if refuge and _strip(at) == refuge.place), None)

@@ -56,7 +56,6 @@ class MissionRun:
     ) -> None:
         self.running = running
         self._config = config
-        self._me = config.me
         self._ledger = ledger
         self._claims = claims
         self._outbox = outbox
@@ -136,7 +135,7 @@ class MissionRun:
 
     def _note(self, result: TaskResult | None = None) -> None:
         running, progress = self.running, msgspec.structs.replace(self._progress(), result=result)
-        self._claims.make(NoteStep(running.task_id, running.attempt, self._me, progress))
+        self._claims.make(NoteStep(running.task_id, running.attempt, self._config.me, progress))
         running.wait = _AT_FIRST.get(self._steps[self._index].kind)
         self._show(0.0, running.wait.activity if running.wait else 'starting')
 
@@ -147,7 +146,7 @@ class MissionRun:
             self.running.activity = f'{self._words()}: {activity}'
 
     def _progress(self) -> Progress:
-        return Progress(step=self._index, attempt=self.running.attempt, robot=self._me)
+        return Progress(step=self._index, attempt=self.running.attempt, robot=self._config.me)
 
     def _words(self) -> str:
         return step_in_words(self._steps, self._index)

@@ -70,6 +70,7 @@ from muster.core.types import (
 
 PAUSED = 'the team is paused'
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
+LAPSED = 'its authority has lapsed: no leader with a quorum answers'
 NO_WORK = Prospect()
 EVACUATION_ERRANDS = (Errand.EVACUATE, Errand.WAY_OUT, Errand.MAKE_ROOM, Errand.SET_DOWN)
 IDLE_LOOK_S = 0.35
@@ -156,22 +157,22 @@ class Performer:
     def progressed(self, event: SkillProgressed) -> bool:
         """Returns whether more may follow from it than another estimate of the task's end."""
         running = self.state.matching(event.task_id, event.attempt)
-        if running is not None and self.state.help.request is not None:
+        if running is None:
+            return False
+        if self.state.help.request is not None:
             running.activity = event.activity
             return False
-        if running is not None and running.start is None:
-            running.start = self.state.report.pose
-        if running is not None and self._mission is not None:
+        running.start = running.start or self.state.report.pose
+        if self._mission is not None:
             self._mission.progressed(event)
             return True
-        if running is not None:
-            running.progress = event.progress
-            running.activity = event.activity
-            if not running.has_begun and not (running.is_alone or running.errand):
-                running.has_begun = True
-                self.state.claims.make(BeginTask(event.task_id, event.attempt, self._config.me))
-                return True
-        return False
+        running.progress = event.progress
+        running.activity = event.activity
+        if running.has_begun or running.is_alone or running.errand:
+            return False
+        running.has_begun = True
+        self.state.claims.make(BeginTask(event.task_id, event.attempt, self._config.me))
+        return True
 
     def ended(self, event: SkillEnded, now: float) -> None:
         """The body has stopped working on an attempt; `now` is work time."""
@@ -230,21 +231,16 @@ class Performer:
         match running.errand:
             case Errand.CHARGE:
                 self.state.charging.ended(running, outcome, detail, now)
-                return
             case Errand.WAY_OUT:
-                self._way.stepped_out(outcome, now)
-                return
-            case Errand.MAKE_ROOM | Errand.LET_GO | Errand.SET_DOWN:
-                return
+                self._way.rest.walked(outcome, now)
             case Errand.WAY_HOME:
                 self.state.way_home.ended(now)
-                return
             case Errand.EVACUATE:
                 self.state.evacuation.ended(running, outcome, detail, now)
-                return
             case Errand.WAY_AHEAD:
-                self._way_ahead.ended(outcome, now)
-                return
+                self._way_ahead.rest.walked(outcome, now)
+        if running.errand is not None:
+            return
         if detail == RAN_LOW and self.state.charging.ran_low_again(event.task_id):
             outcome = Outcome.TASK_FAILED  # a task that outlasts every charge must not loop
         self.state.rest.ended(outcome, now)
@@ -255,14 +251,13 @@ class Performer:
         if running.is_alone:
             self.alone.ended(event.task_id, outcome, detail, self._time.now.steady)
         else:
-            me, is_impossible = self._config.me, event.is_impossible
             end = EndTask(
                 event.task_id,
                 event.attempt,
-                me,
+                self._config.me,
                 outcome,
                 detail,
-                is_impossible=is_impossible,
+                is_impossible=event.is_impossible,
                 result=event.result,
             )
             self.state.claims.make(end)
@@ -381,66 +376,63 @@ class Performer:
             self.heartbeats.hurry()
 
     def _see_to_the_body(self, now: Instant) -> None:
-        mine = self.state.mine()
-        running = self.state.running
-        if running is not None and running.is_alone and any(map(self.state.is_running, mine)):
+        state = self.state
+        mine = state.mine()
+        running = state.running
+        if running is not None and running.is_alone and any(map(state.is_running, mine)):
             running.is_alone = False
             self.alone.adopted(running.task_id)
-        self.state.schedule = mine
+        state.schedule = mine
         if running is not None:
             key = (running.task_id, running.attempt)
-            self.state.schedule = tuple([task for task in mine if (task.id, task.attempt) != key])
-        self.state.charging.consider(self.state.report, running, self.state.schedule, now)
+            state.schedule = tuple([task for task in mine if (task.id, task.attempt) != key])
+        state.charging.consider(state.report, running, state.schedule, now)
         chosen, prospect = self._choose(running, now)
         work_now = now.work
-        if self.departure.yields(chosen, work_now) or self.state.evacuation.is_on:
+        if self.departure.yields(chosen, work_now) or state.evacuation.is_on:
             chosen, prospect = None, NO_WORK
         if running is not None and not running.stopping_because:
             if running.errand is Errand.MAKE_ROOM and chosen is not None and chosen.awaits_others:
                 prospect = Prospect(is_promised=prospect.is_promised)  # it can wait elsewhere
-            reason = self._reason_to_stop(running, prospect, now)
-            if self.state.help.request is None:
+            reason = self._reason_to_stop(running, prospect)
+            if state.help.request is None:
                 reason = reason or self._backlog.reason_to_interrupt(running, chosen)
             if reason:
                 running.stopping_because = reason
                 running.activity = f'stopping: {reason}'
                 self._outbox.stop(StopTask(running.task_id, running.attempt, reason))
-        if self.state.evacuation.is_on:
+        if state.evacuation.is_on:
             self._evacuate(work_now)
             return
-        if self.state.evacuation.evacuee is not None:
-            self.state.evacuation.reset()
-        if self.state.is_holding() or self.state.is_paused() or self.state.evacuation.must_stand:
+        if state.evacuation.evacuee is not None:
+            state.evacuation.reset()
+        if state.is_holding() or state.is_paused() or state.evacuation.must_stand:
             return
         if self._unloading.is_busy:
-            self._carry_clear(work_now)
+            self._get_clear(work_now)
             return
         self._see_to_charging(prospect, now)
-        if self.state.running is not None:
+        if state.running is not None or not state.report.is_fit:
             return
         can_begin = chosen is not None and not chosen.awaits_others
         if self._way.should_step_out(chosen, can_begin):
-            if self.state.report.is_fit and self.state.has_lease:
-                self._set_out(self._way.step_out(self.state.report.pose, work_now))
+            if state.has_lease:
+                self._set_out(self._way.step_out(state.report.pose, work_now))
             return
-        if self.state.report.is_fit and chosen is not None:
+        if chosen is not None:
             if not self._tools.has_any_for(chosen) and self._backlog.stands_by(chosen, now):
                 return
             if self.departure.awaits_answer(chosen):
                 return
             self._begin_or_stand_ready(chosen)
-        if self.state.running is None and self.state.report.is_fit and not self._leader:
+        if state.running is None and not self._leader:
             self._start_alone(now)
-        if self.state.running is None and self.state.report.is_fit:
-            self._set_out(self.state.way_home.set_out(self.state.report.pose, work_now))
-        if self.state.running is None and self.state.schedule and self._may_go_ahead():
-            later = (
-                task
-                for task in self.state.schedule
-                if not self.state.charging.reason_to_wait(task)
-            )
-            self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, work_now))
-        if self.state.running is None and self._may_go_ahead():
+        if state.running is None:
+            self._set_out(state.way_home.set_out(state.report.pose, work_now))
+        if state.running is None and state.schedule and self._may_go_ahead():
+            later = (task for task in state.schedule if not state.charging.reason_to_wait(task))
+            self._set_out(self._way_ahead.set_out(state.report, later, now.node, work_now))
+        if state.running is None and self._may_go_ahead():
             self._set_out(self.room.set_out(work_now))
 
     def _open_errands(self) -> dict[Errand | None, list[Pose2D]]:
@@ -458,8 +450,8 @@ class Performer:
             errands[Errand.MAKE_ROOM] = []
         return errands
 
-    def _carry_clear(self, now: float) -> None:
-        """Take a load out of a zone or a lift, and then to where it is not in the way."""
+    def _get_clear(self, now: float) -> None:
+        """Leave a zone or a lift, and then take a load to where it is not in the way."""
         state = self.state
         if state.running is None and state.report.is_fit and state.has_lease:
             if self._way.should_step_out(None, can_begin=False):
@@ -475,11 +467,8 @@ class Performer:
         if running is not None or not self._may_go_ahead():
             return
         here = state.report.pose
-        if self._unloading.is_busy:
-            self._carry_clear(now)
-            return
-        if self._way.should_step_out(None, can_begin=False):
-            self._set_out(self._way.step_out(here, now))
+        if self._unloading.is_busy or self._way.should_step_out(None, can_begin=False):
+            self._get_clear(now)
             return
         spot = self.room.spot
         needs_lift = spot is not None and spot.level != self._config.roadmap.on_level(here).level
@@ -533,7 +522,7 @@ class Performer:
         return self.state.report.is_fit and not is_paused and self.state.has_lease
 
     def _set_out(self, errand: Running | None) -> None:
-        """Have the body do something that nobody has submitted, if there is anything."""
+        """Have the body do something that the ledger does not know of, if there is anything."""
         self.state.running = errand
         if errand is not None:
             self._outbox.start(StartTask(errand.task_id, errand.attempt, errand.spec))
@@ -559,7 +548,7 @@ class Performer:
         if turn is not None:
             self.state.claims.make(FreeResources(me, turn.number))
 
-    def _reason_to_stop(self, running: Running, prospect: Prospect, now: Instant) -> str:
+    def _reason_to_stop(self, running: Running, prospect: Prospect) -> str:
         ledger = self._replica.ledger
         if running.errand in (Errand.LET_GO, Errand.SET_DOWN):
             why = self._unloading.reason_to_stop(running)
@@ -582,43 +571,34 @@ class Performer:
         if running.errand is Errand.WAY_HOME:
             reason = '' if self.state.way_home.is_wanted else 'it is called back'
             return reason or self.state.reason_to_rest()
-        if running.errand in (Errand.WAY_OUT, Errand.EVACUATE, Errand.SET_DOWN):
-            return self._reason_without_authority() or self.state.reason_to_rest()
-        if running.errand is Errand.MAKE_ROOM:
-            reason = 'something can begin' if prospect.has_work else ''
-            reason = reason or ('it has made room' if self.room.spot is None else '')
-            return reason or self._reason_without_authority() or self.state.reason_to_rest()
-        if running.errand is Errand.WAY_AHEAD:
-            reason = 'something can begin' if prospect.has_work else ''
-            if not self._way_ahead.leads_to(self.state.schedule):
-                reason = 'it has nothing to do there any more'
-            return reason or self._reason_without_authority() or self.state.reason_to_rest()
-        if running.is_charging:
-            reason = LEAVES if self.state.is_leaving() else ''
-            reason = reason or self.state.charging.reason_to_stop(
-                self.state.report, prospect.has_work
-            )
-            return reason or self._reason_without_authority() or self.state.reason_to_rest()
+        lapse = '' if self.state.has_lease else LAPSED
+        if running.errand is not None:
+            reason = self._reason_to_end_errand(running.errand, prospect.has_work)
+            return reason or lapse or self.state.reason_to_rest()
         if not ledger.holds(self._config.me, running.task_id, running.attempt):
             return 'the ledger has taken it back'
         if ledger.tasks[running.task_id].trouble:
             return ledger.tasks[running.task_id].trouble
-        reason = self._reason_without_authority() if running.spec.exclusive else ''
+        reason = lapse if running.spec.exclusive else ''
         reason = '' if is_waiting else reason or self.state.reason_to_rest()
         return reason or self.state.charging.reason_to_break_off(self.state.report, running)
 
-    def _reason_without_authority(self) -> str:
-        if self.state.has_lease:
-            return ''
-        return 'its authority has lapsed: no leader with a quorum answers'
+    def _reason_to_end_errand(self, errand: Errand, has_work: bool) -> str:
+        if errand is Errand.CHARGE:
+            reason = LEAVES if self.state.is_leaving() else ''
+            return reason or self.state.charging.reason_to_stop(self.state.report, has_work)
+        if errand is Errand.WAY_AHEAD and not self._way_ahead.leads_to(self.state.schedule):
+            return 'it has nothing to do there any more'
+        if errand in (Errand.WAY_AHEAD, Errand.MAKE_ROOM) and has_work:
+            return 'something can begin'
+        return 'it has made room' if errand is Errand.MAKE_ROOM and self.room.spot is None else ''
 
     def _start_alone(self, now: Instant) -> None:
         """Begin what was won where nobody leads."""
         found = self.alone.next_task(now)
         if found is not None:
             task, attempt = found
-            self.state.running = Running(task.id, attempt, task.spec, is_alone=True)
-            self._outbox.start(StartTask(task.id, attempt, task.spec))
+            self._set_out(Running(task.id, attempt, task.spec, is_alone=True))
             self.alone.began(task.id, attempt, now.steady)
 
     def _price_alone(

@@ -23,40 +23,34 @@ class Rest:
     """Kept by each robot for itself, for the life of its process."""
 
     def __init__(self) -> None:
-        self._until = -math.inf
-        self._failures = 0
-
-    @property
-    def until(self) -> float:
+        self.until = -math.inf
         """Work time at which the newest rest is over; -inf if there was none."""
-        return self._until
-
-    @property
-    def failures(self) -> int:
+        self.failures = 0
         """In a row."""
-        return self._failures
 
     def ended(self, outcome: Outcome, now: float) -> None:
         """An attempt is over; all but a failure of the robot shows that its body works."""
         if outcome is Outcome.ROBOT_FAILED:
-            self._until = now + min(FIRST_S * 2.0**self._failures, LONGEST_S)
-            self._failures = min(self._failures + 1, 10)
+            self.until = now + min(FIRST_S * 2.0**self.failures, LONGEST_S)
+            self.failures = min(self.failures + 1, 10)
         elif outcome is not Outcome.STOPPED:
             self.forget()
 
+    def walked(self, outcome: Outcome, now: float) -> None:
+        """The walk of an errand is over. It has no task to blame, so any failure counts."""
+        self.ended(Outcome.ROBOT_FAILED if outcome is Outcome.TASK_FAILED else outcome, now)
+
     def extend(self, until: float) -> None:
         """Count a failure that is sure to last, and rest until a work time."""
-        self._until, self._failures = until, max(2, self._failures)
+        self.until, self.failures = until, max(2, self.failures)
 
     def forget(self) -> None:
         """The body has recovered: what was before does not count."""
-        self._until = -math.inf
-        self._failures = 0
+        self.until = -math.inf
+        self.failures = 0
 
     def reason(self, now: float) -> str:
         """Why the robot takes nothing new; empty when it may."""
-        if now >= self._until:
+        if now >= self.until:
             return ''
-        return (
-            f'its body failed {self._failures} attempts in a row: rests {self._until - now:.0f} s'
-        )
+        return f'its body failed {self.failures} attempts in a row: rests {self.until - now:.0f} s'

@@ -34,7 +34,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import ZONE, Reservation
 from muster.core.ledger.task import Task
 from muster.core.queues import Urgency
-from muster.core.types import Outcome, Pose2D, Standing, TaskId
+from muster.core.types import Pose2D, Standing, TaskId
 from muster.core.waits import Wait
 
 FIRST = 255
@@ -67,7 +67,7 @@ class RightOfWay:
         self._ways_made = 0
         """Counts on with the numbers of reservations, for the body may know some from a life in
         another squad."""
-        self._rest = Rest()
+        self.rest = Rest()
 
     def sensed(self, whereabouts: Whereabouts) -> bool:
         """The body has told where it is among the zones; returns whether that is news."""
@@ -185,7 +185,7 @@ class RightOfWay:
         """What the body is to be at in order to make way; None while it may not walk."""
         zone = self._seen.zone
         mine = self._ledger.reservation_of(self._me, ZONE)
-        if mine is None or self._cleared != zone or now < self._rest.until:
+        if mine is None or self._cleared != zone or now < self.rest.until:
             return None
         if self._seen.is_riding:  # the nearest refuge is on the level where the ride ends
             return None
@@ -193,11 +193,6 @@ class RightOfWay:
         distance = self._config.roadmap.distance
         refuge = min(self._config.zones.refuges(zone), key=lambda spot: distance(here, spot))
         return walk(way_out_of(zone), self._ways_made, refuge, self._me, Errand.WAY_OUT)
-
-    def stepped_out(self, outcome: Outcome, now: float) -> None:
-        """The body has made way, or could not."""
-        failed = outcome in (Outcome.ROBOT_FAILED, Outcome.TASK_FAILED)
-        self._rest.ended(Outcome.ROBOT_FAILED if failed else outcome, now)
 
 
 def urgency_of(running: Running | None, ledger: Ledger) -> Urgency:

@@ -54,13 +54,12 @@ class OwnTraining:
             done = replace(done, fit=Fit(step, result.weights, result.examples))
         elif result.votes:
             done = replace(done, voted_in=step, votes=result.votes, examples=result.examples)
+        self.count += 1
         flaw = result.failure or flaw_in(done)
         if not flaw and (result.weights or result.votes):
             self._results[name] = training.resets, replace(done, is_out=False)
-            self.count += 1
             return
         self._results[name] = training.resets, replace(self.results()[name], is_out=True)
-        self.count += 1
         self._retry_at[name] = at + REST_S
         if flaw:
             self._outbox.report(

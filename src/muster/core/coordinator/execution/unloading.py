@@ -60,11 +60,9 @@ class Unloading:
     def ended_early(self, task_id: TaskId, now: float) -> None:
         """An attempt is over without success. Call it before its end is claimed."""
         if self.load.is_misplaced:
-            self._awaited_until, self._claims.withheld, self.is_busy = (
-                now + REPORT_S,
-                task_id,
-                True,
-            )
+            self._awaited_until = now + REPORT_S
+            self._claims.withheld = task_id
+            self.is_busy = True
 
     def let_go(self, task_id: TaskId, cargo: Cargo, repeat: int, here: Pose2D) -> Running:
         """The errand that opens the hands after a mission, which may end between two steps."""

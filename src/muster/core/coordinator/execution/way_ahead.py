@@ -23,7 +23,7 @@ from muster.core.coordinator.execution.rest import Rest
 from muster.core.coordinator.planning.meeting_spots import meeting_ahead
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
-from muster.core.types import Outcome, Pose2D, RobotReport, TaskId, separation
+from muster.core.types import Pose2D, RobotReport, TaskId, separation
 
 WAY_AHEAD = 'go_ahead@'
 """Begins the name under which a body goes ahead."""
@@ -45,7 +45,7 @@ class WayAhead:
         self._config = config
         self._name = f'{WAY_AHEAD}{incarnation}'
         self._ways = 0
-        self._rest = Rest()
+        self.rest = Rest()
         self._goal: tuple[TaskId, int] = ('', 0)
 
     def set_out(
@@ -59,13 +59,11 @@ class WayAhead:
         schedule : what the robot has before it, and could do, in its order.
         node_now, now : [s] of the node's and of the work clock.
         """
-        if now < self._rest.until:
+        if now < self.rest.until:
             return None
         later = ((one, *self._date(one, node_now)) for one in schedule)
         task, entry, due = next((one for one in later if one[2]), (None, None, 0.0))
-        if task is None or entry is None:
-            return None
-        if separation(entry, report.pose) <= THERE_M:
+        if task is None or entry is None or separation(entry, report.pose) <= THERE_M:
             return None
         metres = self._config.roadmap.distance(report.pose, entry)
         speed = max(self._config.own_motion.at(report.pace).speed * report.speed_factor, 1e-3)
@@ -80,11 +78,6 @@ class WayAhead:
     def leads_to(self, schedule: Iterable[Task]) -> bool:
         """The robot still has the task for which it has gone."""
         return any((task.id, task.attempt) == self._goal for task in schedule)
-
-    def ended(self, outcome: Outcome, now: float) -> None:
-        """The body has come there, or could not."""
-        failed = outcome in (Outcome.ROBOT_FAILED, Outcome.TASK_FAILED)
-        self._rest.ended(Outcome.ROBOT_FAILED if failed else outcome, now)
 
     def _date(self, task: Task, node_now: float) -> tuple[Pose2D | None, float]:
         """Where to be for a task, and at what node time; 0 if there is nothing to wait for."""

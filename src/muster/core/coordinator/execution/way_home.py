@@ -26,7 +26,6 @@ class WayHome:
     """One robot's, for the life of its process."""
 
     def __init__(self, config: CoordinatorConfig, ledger: Ledger, incarnation: int) -> None:
-        self._me = config.me
         self._ledger = ledger
         self._config = config
         self._name = f'{WAY_HOME}{incarnation}'
@@ -36,7 +35,7 @@ class WayHome:
     @property
     def is_wanted(self) -> bool:
         """The robot is to be at home."""
-        return self._me in self._ledger.duty.at_home
+        return self._config.me in self._ledger.duty.at_home
 
     def goal(self, here: Pose2D) -> Pose2D | None:
         """Its home, if the robot is to walk there and has not arrived."""
@@ -52,7 +51,7 @@ class WayHome:
             self._rest.forget()
             return None
         self._ways += 1
-        return walk(self._name, self._ways, home, self._me, Errand.WAY_HOME)
+        return walk(self._name, self._ways, home, self._config.me, Errand.WAY_HOME)
 
     def ended(self, now: float) -> None:
         """The body walks home no more. Where it has not come there, it tries again after a while,

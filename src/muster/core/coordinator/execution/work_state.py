@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import msgspec
+from msgspec.structs import replace
 
 from muster.core.allocation.messages import RobotModel
 from muster.core.coordinator.base.claims import Claims
@@ -144,20 +144,14 @@ class WorkState:
         return '' if self.report.is_fit else f'robot is unfit: {self.report.unfit_reason}'
 
     def outlook(self) -> Outlook:
-        outlook = self._estimate()
-        return (
-            msgspec.structs.replace(outlook, is_held_up=True) if self.hold_up.reason else outlook
-        )
-
-    def _estimate(self) -> Outlook:
-        if self.running is not None and self.running.is_charging:
-            return self.charging.outlook(self.report)
-        # A robot on its way ahead can do something else at any moment.
-        is_ahead = self.running is not None and self.running.errand in (
-            Errand.WAY_AHEAD,
-            Errand.MAKE_ROOM,
-        )
-        return self.planner.outlook(self.report, None if is_ahead else self.running)
+        running = self.running
+        if running is not None and running.errand in (Errand.WAY_AHEAD, Errand.MAKE_ROOM):
+            running = None  # A robot on its way ahead can do something else at any moment.
+        if running is not None and running.is_charging:
+            outlook = self.charging.outlook(self.report)
+        else:
+            outlook = self.planner.outlook(self.report, running)
+        return replace(outlook, is_held_up=True) if self.hold_up.reason else outlook
 
     def model(self) -> RobotModel:
         return RobotModel(robot=self._config.me, report=self.report, outlook=self.outlook())
