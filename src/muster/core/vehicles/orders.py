@@ -64,10 +64,10 @@ def standing_of(order: Release, state: VehicleState, was_shown: bool, waited_s: 
     waited_s : from the first publication of the newest update, or of its cancellation, to the
         arrival of the state.
     """
+    is_late = waited_s >= ANSWER_S
+    is_cancelled = order.is_cancelled and (is_late or cancel_id(order.id) in state.actions)
     if state.order_id != order.id:
-        is_late = waited_s >= ANSWER_S
         is_gone = state.order_id != order.previous_id or was_shown or (order.update and is_late)
-        is_cancelled = order.is_cancelled and (is_late or cancel_id(order.id) in state.actions)
         if is_gone or is_cancelled:
             return Standing.DROPPED
     else:
@@ -75,21 +75,14 @@ def standing_of(order: Release, state: VehicleState, was_shown: bool, waited_s: 
         has_ended = not (state.nodes_left or state.is_driving or status is ActionStatus.RUNNING)
         is_there = order.is_complete and state.last_sequence == order.nodes[-1].sequence
         has_acted = order.action is None or status in (ActionStatus.FINISHED, ActionStatus.FAILED)
-        if (
-            has_ended
-            and is_shown
-            and ((is_there and has_acted) or status is ActionStatus.FINISHED)
-        ):
+        is_done = (is_there and has_acted) or status is ActionStatus.FINISHED
+        if has_ended and is_shown and is_done:
             return Standing.ARRIVED
-        is_cancelled = order.is_cancelled and (
-            waited_s >= ANSWER_S or cancel_id(order.id) in state.actions
-        )
         if has_ended and (is_cancelled or (is_shown and not is_there)):
             return Standing.DROPPED
         if is_shown:
             return Standing.UNDER_WAY
-    is_refused = waited_s >= ANSWER_S and refusal_of(order, state)
-    return Standing.REFUSED if is_refused else Standing.UNSEEN
+    return Standing.REFUSED if is_late and refusal_of(order, state) else Standing.UNSEEN
 
 
 def shows(state: VehicleState, order: VehicleOrder) -> bool:

@@ -43,6 +43,11 @@ class Release(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         return VehicleOrder(self.id, self.update, nodes, self.action)
 
     @property
+    def key(self) -> tuple[str, int, bool]:
+        """Changes whenever something new is to be published."""
+        return self.id, self.update, self.is_cancelled
+
+    @property
     def base(self) -> tuple[OrderNode, ...]:
         return tuple(one for one in self.nodes if one.is_released)
 
@@ -117,6 +122,10 @@ class VehicleRecord(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=Tru
     is_full: bool = False
     """It had no room for another load when it last had no work."""
     halt: Halt = Halt.NONE
+
+    @property
+    def open_order(self) -> Release | None:
+        return self.order if self.order and not self.order.is_over else None
 
     def order_id(self, number: int) -> str:
         return f'{ORDER_PREFIX}{self.epoch:x}-{number}'

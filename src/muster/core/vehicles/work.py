@@ -15,8 +15,6 @@ from muster.core.vehicles.messages import START_CHARGING, Factsheet
 
 CARRY = 'carry_parcel'
 STANDARD_ACTIONS = {PICK: 'pick', DROP: 'drop', CHARGE: START_CHARGING}
-WAITING_KINDS = frozenset(WAITS)
-"""Steps at which a vehicle only waits until the ledger clears them."""
 FILL = 'fill'
 """The kind of the leg in which a vehicle stays at its charger."""
 
@@ -85,7 +83,7 @@ def _legs_of_step(
     index: int, step: Step, places: list[str], actions: Mapping[str, str], charger: str
 ) -> Iterator[Leg]:
     kind, parameters = step.kind, step.parameters
-    if kind in WAITING_KINDS:
+    if kind in WAITS:
         yield Leg(index, kind)
     elif kind not in kinds_of(actions):
         raise CannotDoError(f'is a vehicle, and has no action for {kind!r}')

@@ -99,7 +99,7 @@ class Driver:
         state_at: float,
     ) -> None:
         """Work out the floor that the vehicle may be on."""
-        graph, order = lanes.floor, record.order
+        graph, order = lanes.floor, record.open_order
         if pose.level == self._level and state_at > self._state_at:
             self._check_jump(graph.point(pose), state_at)
         self._state_at = state_at
@@ -107,7 +107,7 @@ class Driver:
         self._room_m = _room_m(record, lanes)
         at, mover = graph.point(pose), self._mover
         self._detour = list(map(graph.point, state.edge))
-        if order is not None and not order.is_over:
+        if order is not None:
             base = orders.ahead_of(order, state)
             if record.stop_reason or order.is_cancelled:
                 self._detour += map(graph.point, orders.overrun(order, state))
@@ -131,11 +131,8 @@ class Driver:
         if abs(held[-1] - mover.held[-1]) > 2 * TRACK_M or not lanes.allows(mover.route):
             self._planner.drop_route(mover)
         entries = lanes.entries(end)
-        if (
-            mover.route
-            and mover.route[0] not in entries
-            and not lanes.allows([*entries[:1], mover.route[0]])
-        ):
+        is_adjacent = lanes.allows([*entries[:1], *mover.route[:1]])
+        if mover.route and mover.route[0] not in entries and not is_adjacent:
             self._planner.drop_route(mover)
         mover.lanes, mover.held, mover.entries = lanes, held, entries
         mover.reach_m = graph.config.apart_m / 2 + self._room_m + 0.01
@@ -228,9 +225,8 @@ class Driver:
         may_extend : the vehicle has shown all that it was sent, and can set out.
         is_busy : it is at work where it stands.
         """
-        mover, order = self._mover, record.order
+        mover, order = self._mover, record.open_order
         assert mover is not None
-        order = None if order is None or order.is_over else order
         self._path, self._needs_floor = [], False
         mover.can_drive, mover.is_busy = True, is_busy or bool(order and order.is_complete)
         mover.home = self._home if aim is None else ''
@@ -238,8 +234,8 @@ class Driver:
             self._planner.drop_route(mover)
         if is_busy and order is None:  # It was about to make room when its work began here.
             self._planner.drop_route(mover)
-        ahead_m = geometry.length(mover.held)
-        is_waiting = ahead_m < 2 * TRACK_M and not (state.is_driving or mover.is_busy)
+        is_at_end = geometry.length(mover.held) < 2 * TRACK_M
+        is_waiting = is_at_end and not (state.is_driving or mover.is_busy)
         walker = self._controller.walkers.get(self._name)
         self.waits_for = walker.waits_for if walker and mover.route else self._courtesy.yields_to
         if order is not None and order.is_complete:
@@ -248,25 +244,23 @@ class Driver:
         if walker is not None and not mover.is_busy:
             self._courtesy.give_way(mover, walker, is_waiting, now)
         is_there = aim is not None and self.is_at(aim)
-        is_free = (
-            not (mover.route or is_there or self._courtesy.yields_to) and now >= self._plans_at
-        )
-        if aim is not None and is_free:
-            self._plan(aim, now)
+        is_free = not (mover.route or is_there or self._courtesy.yields_to)
+        if aim is not None and is_free and now >= self._plans_at:
+            self._plan(mover, aim, now)
         self.lacks_route = aim is not None and not (is_there or mover.route)
         has_action = aim is not None and is_there and aim.action is not None
         self.must_unplug = state.is_charging and order is None and bool(mover.route or has_action)
         if (self.must_unplug and not self.unplugs_itself) or not may_extend:
             return None
         if mover.route:
-            return self._extend(record, order, state, aim, hold, ahead_m)
+            return self._extend(record, state, aim, hold)
         if order is not None and (aim is None or is_there):
             # An update cannot add an action to a node that is released, so the order ends there.
             is_done = aim is not None and aim.is_for_work and aim.action is None
             update = orders.next_update(order, state)
             return orders.extended(update, mover.lanes, (), 0, None, is_done)
         if order is None and aim is not None and has_action:
-            first = self._first_release(record, state)
+            first = self._next_release(mover, record, state)
             return orders.extended(first, mover.lanes, (), 0, aim.action, aim.is_for_work)
         return None
 
@@ -304,9 +298,7 @@ class Driver:
         mover, planned = self._mover, self._planned
         return bool(mover and mover.route and planned and planned[1] == mover.rank)
 
-    def _plan(self, aim: Aim, now: float) -> None:
-        mover = self._mover
-        assert mover is not None
+    def _plan(self, mover: Mover, aim: Aim, now: float) -> None:
         if self._planner.plan(mover, aim.places, self._courtesy.avoided(mover, now)):
             self._planned = (aim, mover.rank)
         elif not mover.route:
@@ -315,18 +307,13 @@ class Driver:
     # Releases
 
     def _extend(
-        self,
-        record: VehicleRecord,
-        order: Release | None,
-        state: VehicleState,
-        aim: Aim | None,
-        hold: Hold | None,
-        ahead_m: float,
+        self, record: VehicleRecord, state: VehicleState, aim: Aim | None, hold: Hold | None
     ) -> Release | None:
         """Ask for the next edges of the route, and release those that have been granted."""
         mover, walker = self._mover, self._controller.walkers.get(self._name)
         assert mover is not None
         lanes, least_m = mover.lanes, max(self._least_m, AHEAD_S * self._speed)
+        ahead_m = geometry.length(mover.held)
         on_node = [x for x in mover.entries[:1] if lanes.is_at(mover.held[-1], x)]
         path = mover.line(on_node)
         first = len(path)
@@ -347,7 +334,7 @@ class Driver:
         count = len(lanes.to_last_node(mover.route[: max(count, 0)]))
         if not count:
             return None
-        update = orders.next_update(order, state) if order else self._first_release(record, state)
+        update = self._next_release(mover, record, state)
         aim = aim if self._is_for_aim else None
         action, is_for_work = (aim.action, aim.is_for_work) if aim else (None, False)
         release = orders.extended(update, lanes, mover.route, count, action, is_for_work)
@@ -356,9 +343,10 @@ class Driver:
         self._path, self._needs_floor = [], False
         return release
 
-    def _first_release(self, record: VehicleRecord, state: VehicleState) -> Release:
-        mover = self._mover
-        assert mover is not None
+    def _next_release(self, mover: Mover, record: VehicleRecord, state: VehicleState) -> Release:
+        """The next update of the open order, or else the start of a new order."""
+        if (order := record.open_order) is not None:
+            return orders.next_update(order, state)
         lanes, at = mover.lanes, mover.held[-1]
         place = next((x for x in mover.entries if lanes.is_at(at, x)), '')
         pose = lanes.roadmap.places[place] if place else lanes.floor.pose(self._level, at)

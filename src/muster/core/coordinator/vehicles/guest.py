@@ -28,7 +28,7 @@ from muster.core.ledger.commands import SetVehicle
 from muster.core.ledger.missions import lacks_partner, may_leave_meeting
 from muster.core.ledger.task import Task
 from muster.core.missions import CHARGE
-from muster.core.types import MEET, Instant, Outcome, Pause, Pose2D
+from muster.core.types import MEET, WAITS, Instant, Outcome, Pause, Pose2D
 from muster.core.vehicles import orders
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import START_CHARGING, ActionStatus, VehicleState
@@ -36,7 +36,7 @@ from muster.core.vehicles.orders import Standing
 from muster.core.vehicles.profile import described
 from muster.core.vehicles.records import Halt, Release, VehicleRecord, Work
 from muster.core.vehicles.relay import Estop
-from muster.core.vehicles.work import FILL, WAITING_KINDS
+from muster.core.vehicles.work import FILL
 from muster.core.waits import Wait, WaitKind
 
 SILENT = 'is not heard'
@@ -185,12 +185,9 @@ class Guest:
         if not self.vehicle.is_commanded:
             if state.pose is None:
                 return 'is not localised'
-            is_unknown = state.lacks_nodes or (state.is_driving and not state.is_automatic)
-            return (
-                'drives a route that is not known, so robots cannot keep off it'
-                if is_unknown
-                else ''
-            )
+            if state.lacks_nodes or (state.is_driving and not state.is_automatic):
+                return 'drives a route that is not known, so robots cannot keep off it'
+            return ''
         if broken := self._breakdown(state):
             return broken
         if state.is_estopped or record.is_stopped:
@@ -198,13 +195,11 @@ class Guest:
             return 'is stopped by an emergency stop' if is_sure else 'has been told to stop'
         if words := self.supervisor.stays_paused:
             return f'does not end its pause: {words}'
-        if state.nodes_left and (record.order is None or record.order.is_over):
+        if state.nodes_left and record.open_order is None:
             return f"carries out the order {state.order_id[:64]!r}, which is not the team's"
-        return (
-            'is paused by somebody else (`muster estop --release` ends that)'
-            if state.is_paused and not record.halt
-            else ''
-        )
+        if state.is_paused and not record.halt:
+            return 'is paused by somebody else (`muster estop --release` ends that)'
+        return ''
 
     def _breakdown(self, state: VehicleState) -> str:
         """Why a vehicle needs a person."""
@@ -240,7 +235,7 @@ class Guest:
             if task is not None and is_lost and not task.spec.exclusive:
                 self.tasks.end(task, Outcome.STOPPED, unable, now.node)
             return {}
-        order = record.order if record.order and not record.order.is_over else None
+        order = record.open_order
         standing, stops = Standing.UNDER_WAY, self._must_stop(record, state, task)
         if order is not None:
             if not record.stop_reason and (reason := self.supervisor.straying(order, state)):
@@ -257,8 +252,11 @@ class Guest:
             if change := self._settle(record, order, state, standing, must_cancel, now.work):
                 return change
         elif work is not None and (task is None or stops or work.failure):
+            self.driver.stand()
+            if task is None:
+                return {'work': None}
             self._end(task, work, state, now.node)
-            return {} if task is not None else {'work': None}
+            return {}
         if work is None and (change := _loads(record, state)):
             return change
         if self.trouble or record.halt or stops or (order is not None and order.is_cancelled):
@@ -272,9 +270,8 @@ class Guest:
             may_extend = now.work >= self._rests_until or bool(aim and aim.is_for_work)
         else:
             may_extend = standing is Standing.UNDER_WAY and self.vehicle.takes_updates
-            may_extend &= state.update == order.update and not orders.has_begun(
-                state, order.action
-            )
+            may_extend &= state.update == order.update
+            may_extend &= not orders.has_begun(state, order.action)
         self.driver.unplugs_itself = self._sender.has_tried_to_unplug(state, now.work)
         hold = self._ledger.floor.get(self._name)
         release = self.driver.drive(record, state, aim, hold, may_extend, is_busy, now.work)
@@ -311,12 +308,12 @@ class Guest:
 
     def _must_stop(self, record: VehicleRecord, state: VehicleState, task: Task | None) -> bool:
         """Whether its attempt is to end. One that has a load waits for the vehicle's repair."""
-        work, order = record.work, record.order
+        work, order = record.work, record.open_order
         if work is None or task is None:
             return work is not None
         if task.trouble or self.tasks.legs(task) is None:
             return True
-        has_action = order is not None and not order.is_over and order.released_action is not None
+        has_action = order is not None and order.released_action is not None
         return bool(self._breakdown(state)) and not (has_action or self.tasks.has_load(task, work))
 
     def _settle(
@@ -360,10 +357,7 @@ class Guest:
             work = replace(mine, failure=f'{action.type} failed on {self._name}: {words}')
         return {'order': replace(order, is_over=True), 'work': work, 'load': load}
 
-    def _end(self, task: Task | None, work: Work, state: VehicleState, now: float) -> None:
-        self.driver.stand()
-        if task is None:
-            return
+    def _end(self, task: Task, work: Work, state: VehicleState, now: float) -> None:
         legs = self.tasks.legs(task)
         if legs is not None and work.leg >= len(legs):
             self.tasks.end(task, Outcome.SUCCEEDED, '', now)
@@ -417,7 +411,7 @@ class Guest:
             self.activity = 'making room'
             return None, False, {}
         done = {'work': replace(work, leg=work.leg + 1)} if is_idle else {}
-        if leg.kind == FILL or leg.kind in WAITING_KINDS:
+        if leg.kind == FILL or leg.kind in WAITS:
             return None, True, {} if leg.kind == FILL and is_filling else done
         places = (leg.place,) if leg.place else tuple(self.plans.lanes().entries(state.pose))
         aim = Aim(places, (leg.action, leg.parameters) if leg.action else None, True)

@@ -29,7 +29,6 @@ from muster.core.vehicles.messages import (
     VehicleOrder,
     VehicleState,
 )
-from muster.core.vehicles.records import VehicleRecord
 from muster.core.vehicles.relay import Estop, LinkReport, SpeakFor
 
 REPORT_S = 0.5
@@ -162,16 +161,15 @@ class Link:
         if is_new:
             self._outbox.send(sender, LinkReport(True, news=tuple(self._known(now, True))))
         for vehicle, command in request.commands:
-            self._publish(vehicle, command, top.ledger.vehicles.get(vehicle))
+            self._publish(vehicle, command, top)
 
     def _note_stops(self, stops: Mapping[RobotId, Estop]) -> None:
         for name in stops.keys() & self._vehicles.keys():
             self.stops[name] = min(stops[name], self.stops.get(name, stops[name]))
 
     def _is_newest(self, sender: RobotId, kind: type, order: tuple[int, int]) -> bool:
-        is_newest = order >= self._newest.get((sender, kind), order)
         self._newest[sender, kind] = max(order, self._newest.get((sender, kind), order))
-        return is_newest
+        return order == self._newest[sender, kind]
 
     def _known(self, now: float, with_states: bool) -> Iterator[tuple[RobotId, VehicleNews]]:
         """What does not come again by itself. A commanded vehicle can be asked for its state."""
@@ -202,8 +200,7 @@ class Link:
         state, since = self._own[name].state, self._own_stops.get(name, (None, now))[1]
         is_due = state is None or state.is_driving or now - since < INSISTS_S
         if is_due and not (state and state.is_paused):
-            record = top.ledger.vehicles.get(name) if top is not None else None
-            self._publish(name, self.instant(START_PAUSE), record)
+            self._publish(name, self.instant(START_PAUSE), top)
         self._pauses[name] = (now + REPORT_S, True)
 
     def _report(self, top: Replica | None, leader: RobotId, now: float) -> None:
@@ -260,17 +257,16 @@ class Link:
     def tell(self, vehicle: RobotId, command: VehicleCommand, top: Replica) -> None:
         """Have the speaker publish a command."""
         if self.speaker == self._me:
-            self._publish(vehicle, command, top.ledger.vehicles.get(vehicle))
+            self._publish(vehicle, command, top)
         elif self.speaker:
             self._outbox.send(self.speaker, SpeakFor(top.raft.term, ((vehicle, command),)))
 
-    def _publish(
-        self, vehicle: RobotId, command: VehicleCommand, record: VehicleRecord | None
-    ) -> None:
+    def _publish(self, vehicle: RobotId, command: VehicleCommand, top: Replica | None) -> None:
         """An order that was delayed on its way here is dropped if the vehicle is beyond it."""
         if not self._is_up or vehicle not in self._own or not self._vehicles[vehicle].is_commanded:
             return
         state = self._own[vehicle].state
+        record = top.ledger.vehicles.get(vehicle) if top is not None else None
         if isinstance(command, VehicleOrder) and state is not None and record is not None:
             shown = (record.number_of(state.order_id), state.update)
             is_beyond = shown >= (record.number_of(command.id), command.update)

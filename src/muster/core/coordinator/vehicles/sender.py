@@ -77,11 +77,11 @@ class Sender:
     def waited_s(self, order: Release, state_at: float) -> float:
         """[s] from the first publication of an update or its cancellation to a state."""
         key, first_at, _ = self._order
-        return state_at - first_at if key == _key(order) else -math.inf
+        return state_at - first_at if key == order.key else -math.inf
 
     def copies(self, order: Release) -> int:
         """How often an update or its cancellation has been published, each time after a state."""
-        return self._order[2] if self._order[0] == _key(order) else 0
+        return self._order[2] if self._order[0] == order.key else 0
 
     def is_settled(self, state: VehicleState, state_at: float) -> bool:
         """Whether a state has arrived so long after the end of a pause that it stays ended. Each
@@ -109,7 +109,7 @@ class Sender:
         ----------
         state : None while the vehicle is silent.
         """
-        order = record.order if record.order and not record.order.is_over else None
+        order = record.open_order
         self._note_situation(record, heard, state, must_unplug)
         is_due = record.halt is Halt.WANTED and not self._link.passes_on_stop(self._name)
         if is_due and not (state and state.is_paused):
@@ -130,9 +130,8 @@ class Sender:
         is_parked = record.halt is Halt.WANTED and state.is_paused and not state.is_driving
         is_awaited |= record.halt is Halt.WANTED and not is_parked
         patience_s = REPEAT_S if is_awaited else ASK_S if order and not is_parked else math.inf
-        if order is not None and now - heard.state_at >= max(
-            self._vehicle.silent_s - ASK_S, ASK_S
-        ):
+        is_nearly_silent = now - heard.state_at >= max(self._vehicle.silent_s - ASK_S, ASK_S)
+        if order is not None and is_nearly_silent:
             patience_s, self._copies[messages.STATE_REQUEST] = ASK_S, 0
         if now - max(heard.state_at, self._sent_at.get(_ORDER, -math.inf)) >= patience_s:
             self._repeat(messages.STATE_REQUEST, now, patience_s)
@@ -157,7 +156,7 @@ class Sender:
         order, pose = record.order, state.pose if state is not None else None
         facts = (
             *(self._link.speaker, heard.is_offline, record.halt, must_unplug),
-            order and (_key(order), order.is_over),
+            order and (order.key, order.is_over),
             state and (state.order_id, state.update, state.last_sequence, state.is_paused),
             state and (state.is_driving, order and orders.status_of(order, state)),
         )
@@ -186,7 +185,7 @@ class Sender:
             command = InstantAction(orders.cancel_id(order.id), messages.CANCEL_ORDER)
             is_shown = command.id in state.actions
         key, first_at, count = self._order
-        if key != _key(order):
+        if key != order.key:
             first_at, count = now, 0
             self._sent_at.pop(_ORDER, None)
         last_at = self._sent_at.get(_ORDER, -math.inf)
@@ -197,7 +196,7 @@ class Sender:
         if not is_shown and is_answered and self._is_due(_ORDER, now, REPEAT_S):
             count += 1
             self._link.tell(self._name, command, self._top)
-        self._order = (_key(order), first_at, count)
+        self._order = (order.key, first_at, count)
         return not is_shown
 
     def _repeat(self, kind: str, now: float, period_s: float = REPEAT_S) -> str:
@@ -217,7 +216,3 @@ class Sender:
         self._sent_at[kind] = now
         self._copies[kind] += 1
         return True
-
-
-def _key(order: Release) -> object:
-    return order.id, order.update, order.is_cancelled

@@ -140,9 +140,8 @@ def _heartbeat(
         for leg in (guest.tasks.legs(task) or ())[work.leg :]:
             start, end = end, config.roadmap.places.get(leg.place, end)
             skill = config.skills.get(leg.kind)
-            seconds += (
-                min(config.roadmap.distance(start, end), 1e4) / record.profile.motion['speed']
-            )
+            metres = min(config.roadmap.distance(start, end), 1e4)
+            seconds += metres / record.profile.motion['speed']
             seconds += skill.duration_s if skill is not None else 0.0
     report = RobotReport(
         pose=pose,
@@ -155,16 +154,14 @@ def _heartbeat(
 
 
 def _view(guest: Guest, record: VehicleRecord, speaker: RobotId, top: Replica) -> VehicleView:
-    state, order, task = guest.state, record.order, guest.tasks.task_of(record.work)
+    state, order, task = guest.state, record.open_order, guest.tasks.task_of(record.work)
     base, horizon = state.base if state is not None else (), tuple[Pose2D, ...]()
-    if order is not None and not order.is_over:
+    if order is not None:
         ahead = orders.ahead_of(order, state)[1:] if state is not None else order.base
         base = tuple(node.pose for node in ahead)
         horizon = tuple(node.pose for node in order.nodes if not node.is_released)
-    pose, hold = (
-        state.pose if state is not None else None,
-        top.ledger.floor.get(guest.vehicle.name),
-    )
+    pose = state.pose if state is not None else None
+    hold = top.ledger.floor.get(guest.vehicle.name)
     if pose is None and hold is not None:
         at = hold.strips[0].line[0]
         pose = Pose2D(at.real, at.imag, 0.0, hold.strips[0].level)

@@ -40,7 +40,6 @@ FIRST_REST_S, LONGEST_REST_S = 15.0, 600.0
 """[s] for which a vehicle takes no work after an order was given up. It doubles each time."""
 PACES = 'drives to and fro'
 UNSAID = 'it did not say why'
-DOCTOR = 'check its `dialect` with `muster doctor --broker --try {name}`'
 
 
 class Supervisor:
@@ -56,9 +55,12 @@ class Supervisor:
         """It drives on, though it was told to pause a while ago."""
         self.first_heard_at = math.inf
         self._vehicle = vehicle
+        self._advice = f'check its `dialect` with `muster doctor --broker --try {vehicle.name}`'
         self._now = self._state_at = self._still_since = -math.inf
-        self._halted_at = self._stopped_at = math.inf
-        """Since when it is to be paused without confirming that, and when it last confirmed it."""
+        self._halted_at = math.inf
+        """Since when it is to be paused without confirming that."""
+        self._has_stopped = False
+        """Its last state has confirmed the present pause."""
         self._resumed_at = math.inf
         self._bases: tuple[tuple[OrderNode, ...], tuple[OrderNode, ...]] = ((), ())
         """Of the update before the newest, and of the newest."""
@@ -88,7 +90,7 @@ class Supervisor:
         self, record: VehicleRecord, state: VehicleState | None, state_at: float, now: float
     ) -> None:
         """Note the progress of the vehicle. `state` is None while it is silent."""
-        order = record.order if record.order and not record.order.is_over else None
+        order = record.open_order
         self._now, self._state_at = now, state_at
         self._follow_pause(record, order, state)
         if record.work != self._ends[0]:
@@ -102,7 +104,7 @@ class Supervisor:
         if order is not None and order.base != self._bases[1]:
             self._bases = (self._bases[1], order.base)
         is_held = state is None or record.halt or state.is_paused or state.is_estopped
-        key = order and (order.id, order.update, order.is_cancelled)
+        key = order and order.key
         if is_held or key != self._sent[0]:
             self._sent, self._still_since = (key, now), now
         if state is None:
@@ -126,15 +128,14 @@ class Supervisor:
         if at is None or not (is_current and state.is_automatic):
             return ''
         # A position may be older than the node that the same state names as reached.
-        behind = [complex(x.pose.x, x.pose.y) for x in self._bases[0]] if order.update else []
+        behind = self._bases[0] if order.update else ()
         if order.update and not behind and self._now - self.first_heard_at < POSE_LAG_S:
-            return ''
-        if behind and geometry.to_line(complex(at.x, at.y), behind) <= self._vehicle.stray_m:
             return ''
         if order.is_cancelled:  # It may have been stopped for this, and now end the edge.
             nodes = (*nodes, *order.nodes[len(nodes) :][:1]) if state.is_driving else ()
-        line = [complex(node.pose.x, node.pose.y) for node in nodes]
-        if not line or geometry.to_line(complex(at.x, at.y), line) <= self._vehicle.stray_m:
+        lines = ([complex(x.pose.x, x.pose.y) for x in base] for base in (behind, nodes) if base)
+        gaps = (geometry.to_line(complex(at.x, at.y), line) for line in lines)
+        if not nodes or any(metres <= self._vehicle.stray_m for metres in gaps):
             return ''
         advice = 'raise its `stray_m` if it may drive round obstacles'
         if orders.overrun(order, state) and not order.is_complete:
@@ -217,10 +218,6 @@ class Supervisor:
         new = [one for one in state.errors if one not in (self._old_errors or ())]
         return (named or new)[-1].words[:200] if named or new else UNSAID
 
-    @property
-    def _advice(self) -> str:
-        return DOCTOR.format(name=self._vehicle.name)
-
     def _complain(self, what: str, order: Release, state: VehicleState) -> None:
         words = self.words(order, state)
         if words == UNSAID and state.errors:
@@ -232,13 +229,10 @@ class Supervisor:
     ) -> None:
         """A silent vehicle that has no order, or had confirmed the pause, has nowhere to drive."""
         is_wanted = record.halt is Halt.WANTED
-        if state is None:
-            is_open = is_wanted and order is not None and self._stopped_at == math.inf
-        else:
-            is_still = (state.is_paused or state.is_estopped) and not state.is_driving
-            is_open = is_wanted and not is_still
-            self._stopped_at = self._now if is_wanted and is_still else math.inf
-        self._stopped_at = self._stopped_at if is_wanted else math.inf
+        if state is not None:
+            self._has_stopped = (state.is_paused or state.is_estopped) and not state.is_driving
+        self._has_stopped &= is_wanted
+        is_open = is_wanted and not self._has_stopped and (state is not None or order is not None)
         self._halted_at = min(self._halted_at, self._now) if is_open else math.inf
         limit_s = STOPS_S if state is not None and state.is_paused else CANCELS_S
         is_late = self._state_at - self._halted_at >= limit_s

@@ -9,8 +9,6 @@ is over, unless the task is not exclusive or an operator clears its floor.
 
 from __future__ import annotations
 
-from collections.abc import Collection
-
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.replica import Replica
@@ -24,9 +22,9 @@ from muster.core.ledger.hand_over.turns import loaded_with
 from muster.core.ledger.missions import may_leave_meeting
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER, Task
 from muster.core.missions import CHARGE, DROP, PICK, is_later, is_same_step, timeout_in_words
-from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskState
+from muster.core.types import WAITS, Outcome, Pose2D, Progress, RobotId, TaskState
 from muster.core.vehicles.records import Load, Work
-from muster.core.vehicles.work import WAITING_KINDS, CannotDoError, Leg, is_loaded, names_of
+from muster.core.vehicles.work import CannotDoError, Leg, is_loaded, names_of
 
 
 class VehicleTasks:
@@ -162,7 +160,7 @@ class VehicleTasks:
         if task.progress is None or not is_same_step(progress, task.progress):
             self._claim(NoteStep(task.id, task.attempt, self._name, progress, now))
             return False
-        if not task.progress.is_cleared and leg.kind in WAITING_KINDS:
+        if not task.progress.is_cleared and leg.kind in WAITS:
             if self._waits is None or self._waits[0] != progress:
                 self._waits = (progress, now)
             timeout_s = task.spec.steps[leg.step].timeout_s
@@ -173,7 +171,7 @@ class VehicleTasks:
 
     def fail(self, task: Task, work: Work, now: float) -> None:
         """An attempt that has moved a load is not repeated, because its pick would be."""
-        has_moved = _moves_a_load((self.legs(task) or ())[: work.leg])
+        has_moved = any(leg.kind in (PICK, DROP) for leg in (self.legs(task) or ())[: work.leg])
         detail = work.failure + (f'; the load is on {self._name}' * self.has_load(task, work))
         self.end(task, Outcome.TASK_FAILED, detail, now, work.may_repeat and not has_moved)
 
@@ -187,7 +185,3 @@ class VehicleTasks:
     def _claim(self, claim: BeginTask | EndTask | NoteStep | ReadyForTask) -> None:
         key = f'{type(claim).__name__} {claim.task_id} {claim.attempt} {self._name}'
         self._top.propose(key, claim)
-
-
-def _moves_a_load(legs: Collection[Leg]) -> bool:
-    return any(leg.kind in (PICK, DROP) for leg in legs)
