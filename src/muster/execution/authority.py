@@ -17,9 +17,7 @@ import math
 from dataclasses import dataclass
 
 from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute, SwitchSite
-from muster.core.progress.recovery import (
-    DEFAULT_TABLE,
-)
+from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
 from muster.core.waits import Wait
 from muster.execution.results import ResultBox

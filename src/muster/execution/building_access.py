@@ -20,11 +20,7 @@ from dataclasses import dataclass
 from muster.core.coordinator.base.effects import GrantFloor
 from muster.core.floor import geometry
 from muster.core.floor.messages import Strip
-from muster.core.progress.recovery import (
-    DEFAULT_TABLE,
-    RecoveryTable,
-    expected_s,
-)
+from muster.core.progress.recovery import DEFAULT_TABLE, RecoveryTable, expected_s
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind

@@ -20,14 +20,7 @@ import msgspec
 
 from muster.core.coordinator.base.config import DRIVE
 from muster.core.site.renames import renamed_spec, renamed_stop
-from muster.core.types import (
-    Cargo,
-    Outcome,
-    Pose2D,
-    Stop,
-    TaskId,
-    TaskSpec,
-)
+from muster.core.types import Cargo, Outcome, Pose2D, Stop, TaskId, TaskSpec
 from muster.core.waits import Wait, WaitKind
 from muster.execution.authority import Authority
 from muster.execution.results import result_flaw

@@ -24,12 +24,7 @@ from muster.execution.pilot import Pilot as Pilot
 from muster.execution.piloted_route import PASSED_M as PASSED_M
 from muster.execution.piloted_route import PilotedRoute as PilotedRoute
 from muster.execution.skill_parameters import final_yaw
-from muster.execution.skills import (
-    BodyView,
-    SkillFactory,
-    SkillStep,
-    load_skills,
-)
+from muster.execution.skills import BodyView, SkillFactory, SkillStep, load_skills
 from muster.execution.values import Trouble as Trouble
 from muster.execution.values import Twist2D as Twist2D
 from muster.runtime.files.world_file import World

@@ -22,9 +22,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.floor.messages import Carrying as Carrying
-from muster.core.progress.recovery import (
-    DEFAULT_TABLE,
-)
+from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.core.waits import Wait

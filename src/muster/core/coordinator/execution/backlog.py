@@ -21,9 +21,7 @@ from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.coordinator.planning.batch import BatchWindow, planning_s
 from muster.core.coordinator.planning.hopeless import is_overdue
 from muster.core.coordinator.planning.site_rules import areas_around_load
-from muster.core.ledger.commands import (
-    EndTask,
-)
+from muster.core.ledger.commands import EndTask
 from muster.core.ledger.hand_over.turns import is_awaited
 from muster.core.ledger.task import Task
 from muster.core.progress.obstructions import refusal_for

@@ -10,10 +10,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.execution.work_state import WorkState
-from muster.core.types import (
-    Instant,
-    TaskId,
-)
+from muster.core.types import Instant, TaskId
 
 
 class Bidding:

@@ -18,11 +18,7 @@ from muster.core.coordinator.planning.zone_queues import has_zone_queue
 from muster.core.membership.accrual import Link
 from muster.core.membership.congestion import Congestion
 from muster.core.membership.messages import Grant, Heartbeat
-from muster.core.types import (
-    Instant,
-    RobotId,
-    TaskId,
-)
+from muster.core.types import Instant, RobotId, TaskId
 
 MOST_BEATS = 64
 """More than are sent while an answer is on its way."""

@@ -29,15 +29,7 @@ from muster.core.missions import (
     step_spec,
     timeout_in_words,
 )
-from muster.core.types import (
-    CONFIRM,
-    MEET,
-    WAITS,
-    Cargo,
-    Outcome,
-    Progress,
-    TaskResult,
-)
+from muster.core.types import CONFIRM, MEET, WAITS, Cargo, Outcome, Progress, TaskResult
 from muster.core.waits import Wait, WaitKind
 
 _AT_FIRST = {CONFIRM: Wait(WaitKind.CONFIRMATION), MEET: Wait(WaitKind.PARTNER)}

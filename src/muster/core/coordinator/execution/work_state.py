@@ -28,13 +28,7 @@ from muster.core.coordinator.planning.own_costs import OwnCosts
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.ledger.task import Task
 from muster.core.progress.obstructions import refusal_for
-from muster.core.types import (
-    Instant,
-    Outlook,
-    Pause,
-    RobotReport,
-    TaskId,
-)
+from muster.core.types import Instant, Outlook, Pause, RobotReport, TaskId
 from muster.core.waits import WaitKind
 
 LEAVES = 'it is about to leave'
