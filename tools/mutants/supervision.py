@@ -11,7 +11,7 @@ SUPERVISION = (
     Mutant(
         'counts pacing as progress',
         'core/progress/headway.py',
-        'now if self._visits[cell] <= MOST_VISITS else self.since',
+        'now if walked_m <= MOST_WALKED_M else self.since',
         'now',
         ('tests/core/progress/test_headway.py',),
     ),

@@ -226,7 +226,7 @@ class FloorGuard:
         needs_floor = is_walking and not self.is_led and (share < 0.5 or self._leaves(path))
         self._ask(view, spec, task, zone, is_shut_in, path, needs_floor, now)
         step = step if share == 1.0 else replace(step, command=self._command)
-        return self._state_wait(step, path, view) if self.is_waiting and spec else step
+        return self._state_wait(step, path, view, zone[1]) if self.is_waiting and spec else step
 
     def _slow_down(self, held: HeldFloor, here: Pose2D, wish: Twist2D, now: float) -> float:
         """Set the command that the floor allows, and return its share of the wanted speed."""
@@ -294,12 +294,15 @@ class FloorGuard:
             radius_cm=whole_cm(self._config.reach_m(view.is_fallen)),
         )
 
-    def _state_wait(self, step: SkillStep, path: list[complex], view: BodyView) -> SkillStep:
-        # If the controller names nobody, the obstacle is why it has given no other route.
-        grant, self.cause = (
-            self._grant,
-            OBSTACLE if self._obstacles.is_at_one(view.pose) else FLOOR,
-        )
+    def _state_wait(
+        self, step: SkillStep, path: list[complex], view: BodyView, zone: str
+    ) -> SkillStep:
+        grant, self.cause = self._grant, FLOOR
+        # If the controller names nobody, one of these is why it gives no further floor.
+        if self._itinerary.waits:
+            self.cause = Wait(WaitKind.ZONE, zone)
+        elif self._obstacles.is_at_one(view.pose):
+            self.cause = OBSTACLE
         if self.load.is_waiting and self.holds_skill:
             step = replace(step, wait=None)
         if step.wait is not None:

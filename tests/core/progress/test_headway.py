@@ -89,3 +89,14 @@ def test_the_third_failure_on_a_task_is_reported_for_ten_minutes():
         FailingTask('a', 'x' * 160),
         None,
     )
+
+
+@pytest.mark.parametrize('step', [0.1, 0.1 + 0.1j, 0.25j, 0.45])
+def test_a_walk_back_is_progress_but_a_stride_onto_trodden_floor_is_not(step):
+    headway, long_walk = Headway(), [step * (100 - abs(n)) for n in range(-100, 101)]
+    for now, at in enumerate(long_walk):
+        headway.note('there and back', pose(at), 0, now)
+        assert headway.seconds(now) * abs(step) < 3
+    for now, at in enumerate([0, *[0.9, 0.55, 0.2, 0.55] * 5, 1.0]):
+        headway.note('pacing', pose(at), 0, 1000 + now)
+    assert headway.since == 1000

@@ -10,16 +10,17 @@ works on the spot makes progress when its skill reports more than ever before.
 from __future__ import annotations
 
 import math
-from collections import Counter
+from collections import deque
 
 from muster.core.progress.checker import ProgressChecker
-from muster.core.types import Pose2D
+from muster.core.types import Pose2D, separation
 
 STRIDE_M = 1.0
-"""[m] between two samples of a body's track, and the width of the cells that count them."""
-MOST_VISITS = 2
-"""Visits of one cell that count as progress, so that a body may walk back out of a dead end."""
-MOST_CELLS = 4096
+"""[m] between two judgements of a body's track, and the radius of the spot that is judged."""
+MOST_WALKED_M = 2.2
+"""[m] of track on that spot, weighted by nearness, up to which it counts as progress. This allows
+for two passes, so that a body may walk back out of a dead end."""
+MOST_REMEMBERED = 2048
 STANDS_M = 0.3
 """[m] within which a body has not moved between two aims."""
 
@@ -38,7 +39,8 @@ class Headway:
         """Those that it has had since it came to stand where it does."""
         self._spot, self._stride = ProgressChecker(STANDS_M), ProgressChecker(STRIDE_M)
         self._best = 0.0
-        self._visits: Counter[tuple[int, int, str]] = Counter()
+        self._track: deque[tuple[Pose2D, float]] = deque(maxlen=MOST_REMEMBERED)
+        """Points on the way to the present aim, each with the metres that have led to it."""
 
     def note(self, aim: object, pose: Pose2D, share: float, now: float) -> None:
         """Take the robot's state.
@@ -52,23 +54,23 @@ class Headway:
         if self.since == math.inf or self._spot.has_left(pose):
             self._aims_here = {self._aim}
             self._spot.update(pose, now, restart=True)
+            metres = separation(self._track[-1][0], pose) if self._track else STRIDE_M
+            self._track.append((pose, min(STRIDE_M, metres)))
         if aim not in self._aims_here or self.since == math.inf:
-            if len(self._aims_here) >= MOST_CELLS:
+            if len(self._aims_here) >= MOST_REMEMBERED:
                 self._aims_here.clear()
             self._aims_here.add(aim)
             self._aim, self._best = aim, share
             self._stride.update(pose, now, restart=True)
             self.since = self.aimed_at = now
-            self._visits.clear()
+            self._track.clear()
         if share > self._best:
             self._best, self.since = share, now
         if math.isfinite(pose.x + pose.y) and self._stride.has_left(pose):
-            if len(self._visits) >= MOST_CELLS:
-                self._visits.clear()
-            cell = (round(pose.x / STRIDE_M), round(pose.y / STRIDE_M), pose.level)
             self._stride.update(pose, now)
-            self._visits[cell] += 1
-            self.since = now if self._visits[cell] <= MOST_VISITS else self.since
+            gaps = ((separation(at, pose), m) for at, m in self._track if at.level == pose.level)
+            walked_m = sum(m * (1 - gap / STRIDE_M) for gap, m in gaps if gap < STRIDE_M)
+            self.since = now if walked_m <= MOST_WALKED_M else self.since
 
     def seconds(self, now: float) -> float:
         """[s] without progress."""

@@ -16,7 +16,7 @@ from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.planning.blocked_routes import wait_for_route
-from muster.core.floor.messages import FloorGrant, Immobility, Stall
+from muster.core.floor.messages import FloorGrant, Immobility, Stall, Strip
 from muster.core.ledger.state import DOCK, TOOL, ZONE
 from muster.core.progress.failures import RepeatedFailures
 from muster.core.progress.headway import Headway
@@ -59,6 +59,8 @@ class Waiting:
         self._failed: dict[Errand | None, Wait] = {}
         """Why the last attempt at each open errand has failed."""
         self._headway = Headway()
+        self._goals: Strip | None = None
+        self._goal: object = None
         self._immobile_since = math.inf
         self._waited_s = 0.0
         self._obstructed_at = -math.inf
@@ -153,8 +155,10 @@ class Waiting:
         report, request = self._state.report, self.body.floor
         goals = request.goals if request is not None else None
         # Another attempt at an errand is no progress, and neither is another free spot.
-        goal = goals and running.errand not in TO_ANY_SPOT and goals.centimetres[-2:]
-        aim = running.task_id, running.errand or running.attempt, goal or None
+        if goals != self._goals and not (goals and self._is_before_zone(goals)):
+            self._goal = goals and goals.centimetres[-2:]
+        self._goals, goal = goals, None if running.errand in TO_ANY_SPOT else self._goal
+        aim = running.task_id, running.errand or running.attempt, goal
         share = running.progress + (report.battery if running.is_charging else 0.0)
         self._headway.note(aim, report.pose, 0.0 if goals and self.body.wait else share, now)
         running.worked_s = 0.0 if goals else now - self._headway.aimed_at
@@ -164,6 +168,12 @@ class Waiting:
             is_late = overdue_s > self._config.recovery.dock.reroute_s
             self._state.charging.is_stuck = is_late or running.blocker is not None
         return stalled_s
+
+    def _is_before_zone(self, goals: Strip) -> bool:
+        """Whether the last goal is only where the body would queue, and so is no new aim."""
+        zones, end = self._config.zones, goals.line[-1]
+        spots = (complex(at.x, at.y) for name in zones.names for at in zones.refuges(name))
+        return any(abs(at - end) < 0.01 for at in spots)
 
     def _while_busy(self, running: Running, stalled_s: float, now: float) -> Wait | None:
         """A body that paces states its wait only now and then, so the last one stays."""
