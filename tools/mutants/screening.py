@@ -4,8 +4,9 @@
 """Finds a test that catches each drawn mutant, with little CPU time.
 
 Each mutant first meets the nearest tests that reach it. The survivors are then planted together
-for all other tests that reach them, and a failure is traced to single mutants by bisection. A
-mutant counts as caught only if a test fails with it alone, and passes without it.
+for all tests, because the survey misses warm caches and direct uses of kernels and constants. A
+failure is traced to single mutants by bisection. A mutant counts as caught only if a test fails
+with it alone, and passes without it.
 """
 
 from __future__ import annotations
@@ -46,14 +47,13 @@ class Screening:
                 yield edit, failed
 
     def together(self) -> Iterator[tuple[Edit, str]]:
-        """The same for the remaining tests."""
-        untried = self._untried
-        for tests in self._survey.by_file(set().union(*untried.values())):
-            while tests := [x for x in tests if any(x in own for own in untried.values())]:
-                if not (failed := self._first_failure(list(untried), tests)):
-                    break
-                suspects = [edit for edit in untried if failed in untried[edit]]
-                culprit = self._culprit(suspects, failed)
+        """The same for all tests. Those with compiled kernels come last, because each
+        set of mutants in kernels has to be compiled."""
+        untried, survey = self._untried, self._survey
+        plain = survey.seconds.keys() - survey.compiling
+        for tests in (*survey.by_file(plain), *survey.by_file(survey.compiling)):
+            while tests and untried and (failed := self._first_failure(list(untried), tests)):
+                culprit = self._culprit(list(untried), failed)
                 if culprit is not None:
                     del untried[culprit]
                     yield culprit, failed
@@ -64,7 +64,10 @@ class Screening:
         return not self._first_failure([], tests)
 
     def _culprit(self, suspects: list[Edit], test: str) -> Edit | None:
-        suspects = sorted(suspects, key=lambda edit: edit.file.startswith(KERNELS))
+        in_kernels = [edit for edit in suspects if edit.file.startswith(KERNELS)]
+        others = [edit for edit in suspects if edit not in in_kernels]
+        if in_kernels and others:
+            suspects = others if self._first_failure(others, [test]) else in_kernels
         while len(suspects) > 1:
             half = len(suspects) // 2
             is_first = self._first_failure(suspects[:half], [test])

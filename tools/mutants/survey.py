@@ -18,12 +18,14 @@ from .statements import COMPILED, Statement, files_in, statements
 class Survey:
     def __init__(self, source: Path, record: Path, longest_s: float = math.inf) -> None:
         self.seconds: dict[str, float] = {}
-        """The CPU time of each test that has passed."""
+        """The CPU time of each test that has passed within the limit."""
         self._tests: defaultdict[int, set[str]] = defaultdict(set)
         for line in record.read_text(encoding='utf-8').splitlines():
-            test, self.seconds[test], keys = json.loads(line)
-            for key in keys if self.seconds[test] <= longest_s else ():
-                self._tests[key].add(test)
+            test, seconds, keys = json.loads(line)
+            if seconds <= longest_s:
+                self.seconds[test] = seconds
+                for key in keys:
+                    self._tests[key].add(test)
         self.compiling = self._tests[COMPILED]
         """The tests that run compiled kernels."""
         self._statements = {

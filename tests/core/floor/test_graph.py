@@ -14,6 +14,7 @@ from pytest import approx
 from tests.plane import ERROR_M, gap, pose, random_line
 from tests.small_sites import CORRIDOR, RING, STREET, TOWER, ZONED, area, ring, site, street, wall
 
+from muster.core import kernel
 from muster.core.floor.messages import FloorRequest
 from muster.core.floor.planning.arc_costs import ArcCosts
 from muster.core.floor.work import SliceSpentError, Work
@@ -250,3 +251,20 @@ def test_spots_lie_beside_a_slanting_lane_along_its_whole_length():
     spots = [at / turn for at in graph_of(site({'a': 0, 'b': 5 * turn})).spots]
     for n, y in itertools.product(range(5), (1.15j, -1.15j, 2.3j, -2.3j)):
         assert min(abs(at - (1.25 * n + y)) for at in spots) < 0.01
+
+
+def test_a_point_at_the_face_of_a_wall_is_joined_to_the_graph():
+    graph = graph_of(CORRIDOR)
+    assert graph.spots[graph.links(10 + 0.59j, '')[0]] == 10
+
+
+def test_a_spot_at_the_very_reach_of_a_point_is_found():
+    graph, at = graph_of(CORRIDOR), np.array([10 + 0j])
+    assert {graph.spots[n] for n in graph.spots_near(at, at, np.array([1.0]))} == {9, 10, 11}
+
+
+def test_plain_kernels_count_as_far_more_work():
+    with kernel.running(compiled=True):
+        compiled_s = Work().unit_s
+    with kernel.running(compiled=False):
+        assert Work().unit_s > 100 * compiled_s

@@ -8,10 +8,11 @@ import math
 import numpy as np
 import pytest
 from pytest import approx
-from tests.plane import pose
+from tests.plane import gap, pose
 from tests.small_sites import CORRIDOR, STREET, site
 
 from muster.core import kernel
+from muster.core.floor.kernels import warm
 from muster.core.floor.messages import FloorRequest
 from muster.core.floor.planning import improvement
 from muster.core.floor.planning.arc_costs import ArcCosts
@@ -24,7 +25,9 @@ from muster.core.queues import Urgency
 from muster.core.site.rules import RouteConditions
 from muster.core.types import OBSTACLE, Blocker
 
+from . import test_graph
 from .desk import Desk, graph_of, strip
+from .test_shared_loads import carrier
 from .test_timetable import plan
 
 
@@ -203,3 +206,50 @@ def test_new_conditions_tell_which_arcs_cost_more_and_whether_any_costs_less():
         assert set(dearer) == set(np.flatnonzero(after > before))
         assert is_any_cheaper == (after < before).any()
         assert costs.heed(RouteConditions(*fields)) is None
+
+
+def test_a_route_keeps_the_distance_that_a_large_robot_needs():
+    desk = Desk()
+    desk.report('large', 6 + 0.1j, radius_cm=80)
+    desk.ask(0, 12, goals=[12])
+    assert gap(desk.controller.route_of('me'), [6 + 0.1j]) > 0.8 + 0.25 + 2 * (0.2 + 0.05)
+
+
+def test_all_idle_robots_on_a_path_are_sent_aside_in_one_round():
+    desk = Desk()
+    for at in (2, 4):
+        desk.report(str(at), at, can_make_room=True)
+    desk.ask(0, 4)
+    assert desk.answer('2').make_room_at and desk.answer('4').make_room_at
+
+
+def test_a_robot_visits_its_earlier_goals_although_its_crew_has_the_last():
+    desk = Desk()
+    desk.report('mate', 12, crew='task')
+    desk.ask(0, 4, 12, goals=[4, 12], crew='task')
+    assert desk.controller.dispatcher.serves_goals(desk.controller.walkers['me'])
+
+
+def test_floor_that_no_search_has_found_is_not_granted_again_after_its_return():
+    desk = Desk()
+    desk.report('me', 0, 1.5 + 0.5j, 3)
+    desk.report('me', 0)
+    assert desk.answer().onward_deg is None
+
+
+@pytest.mark.parametrize('is_start', [False, True])
+def test_a_pair_joins_the_graph_only_where_its_follower_may_walk(is_start):
+    plans = Plans(test_graph.WET)
+    plans.report(
+        'rear', 0, rules=test_graph.request(test_graph.WET, 'wet').rules, **carrier(False)
+    )
+    front = plans.add('front', 4, **carrier(True))
+    plans.decide()
+    spots = plans.planner.rest_query(front).links(8.3, is_start)
+    assert {plans.graph.spots[n].real for n in spots} == ({7, 8} if is_start else {7, 8, 9, 10})
+
+
+def test_warming_reads_no_array_beyond_its_end(monkeypatch):
+    """Only plain kernels check their indices."""
+    monkeypatch.setattr(warm, 'can_compile', lambda: False)
+    warm.warm()

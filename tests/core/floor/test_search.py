@@ -220,3 +220,9 @@ def test_a_pair_that_makes_room_leaves_the_route_with_its_whole_length():
     way = [Step('other', 2.5 - 3j, 2.5 + 3j)]
     steps = Searches(TUBE).run(2, 3, train=Train((0, 2), 2), clears=way, ends_at_goal=False)
     assert steps[-1].b.real - 2 > 2.5 + 1
+
+
+@pytest.mark.parametrize(('cosine', 'may_turn'), [(-0.25, True), (-0.35, False)])
+def test_the_leader_of_a_pair_turns_little_more_than_a_right_angle(cosine, may_turn):
+    train = Train((4 - 2 * complex(cosine, math.sqrt(1 - cosine**2)), 4), 2)
+    assert (Searches(STREET).run(4, 5, train=train)[0].b == 5) == may_turn

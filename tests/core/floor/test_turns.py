@@ -174,3 +174,12 @@ def test_the_roll_call_names_those_that_an_evacuation_leaves_behind():
     desk.wait(0.5)
     assert missing() == ({'r1', 'r3', 'cart'}, [('clear_floor', 'r1'), ('resume_robot', 'r3')])
     assert missing(False) == (set(), [])
+
+
+@pytest.mark.parametrize(('at', 'is_inside'), [(9, True), (8, False)])
+def test_a_robot_near_the_mouth_of_a_dead_end_has_left_it(at, is_inside):
+    queue = Queue()
+    queue.report('other', at, goals=[0], speed=0.1)
+    queue.intend(1, at=7)
+    queue.intend(2, at=7)
+    assert (queue.turns()[2] > 38) == is_inside

@@ -205,3 +205,12 @@ def test_a_vehicle_leaves_a_meeting_place_for_a_robot_and_returns_when_its_partn
         assert cart.driver.stays_away(True, now - 0.25) and not cart.driver.stays_away(
             lacks_partner, now
         )
+
+
+@pytest.mark.parametrize('is_working', [False, True])
+def test_a_vehicle_backs_off_only_for_a_robot_that_would_use_the_room(is_working):
+    cart = Cart(SIDING)
+    cart.report('robot', 5.4, can_make_room=True, is_working=is_working)
+    cart.controller.is_loading = True  # The robot gets no route of its own.
+    _, made = cart.next_order(state(4), aim=Aim(('d',)), within_s=12)
+    assert (made is None) == is_working

@@ -330,3 +330,12 @@ def test_a_cancelled_task_ends_its_order_before_the_next_begins():
     assert depot.times_of('cancelOrder') and depot.trips == [('b', None)]
     depot.run(is_driving=False, nodes_left=0)
     assert depot.trips[1:] == [('c', None)]
+
+
+def test_a_vehicle_on_its_charger_stays_there_during_an_evacuation():
+    depot = Depot(home='f', charger='b')
+    depot.run(battery=0.24)
+    depot.arrive(is_charging=True)
+    depot.stage.do(commands.SetEvacuation('on', True, depot.now))
+    depot.run()
+    assert depot.trips == [('b', 'startCharging')] and not depot.times_of('stopCharging')
