@@ -135,14 +135,14 @@ class Search:
         return self._steps(query, extra, last) if last >= 0 else None
 
     def _solve(self, table: Timetable, query: Query, extra: list[complex], costs: Fields) -> int:
-        parts = self._graph.network, table.store.arrays, self._scratch
+        network, arrays, scratch = self._graph.network, table.store.arrays, self._scratch
         if query.train is None:
-            return intervals.search(*parts, NO_BODIES, *costs)
+            return intervals.search(network, arrays, scratch, NO_BODIES, *costs)
         positions = self._positions(query.train, query.load_half_m, tuple(extra))
-        clears, asked = Way.of(query.clears), self._scratch.query[0]
+        clears, asked = Way.of(query.clears), scratch.query[0]
         while True:
             known = Bodies(positions.rows, positions.legs, *clears)
-            last = intervals.search(*parts, known, *costs)
+            last = intervals.search(network, arrays, scratch, known, *costs)
             if last >= intervals.NO_PLAN or positions.is_full:
                 return last
             body = int(asked['body'])
