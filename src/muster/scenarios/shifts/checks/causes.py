@@ -15,6 +15,7 @@ from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, RobotId, separation
 from muster.core.waits import Wait, WaitKind
 from muster.runtime.files import world_file
+from muster.runtime.routes import roadmap_of
 from muster.scenarios.shifts.checks.truth import STALE_S, UNSEEN_S, Fact, Truth
 from muster.scenarios.shifts.orders import lane_name
 from muster.simulation.referees.exemptions import Exemption
@@ -114,9 +115,13 @@ class Causes:
             vehicle
         }:
             return set()
-        # A vehicle knows only what was sent to it, so it may need any lane that is near.
+        # A vehicle knows only what was sent to it, so it may need any lane that is near, or
+        # on the way to its work.
         lanes = (list(map(truth.world.pose_of, ends)) for ends in truth.world.lanes)
-        near = (x for x in lanes if to_path(truth.tracks[vehicle].pose, x) < BACKS_OFF_M)
+        here, roadmap = truth.tracks[vehicle].pose, roadmap_of(truth.world)
+        near = [x for x in lanes if to_path(here, x) < BACKS_OFF_M]
+        stops = (stop for task in truth.ledger.held_by(vehicle) for stop in task.spec.stops)
+        near += ([here, *roadmap.route(here, at)] for at in map(roadmap.pose_of, stops) if at)
         return only_if(self.is_in_the_way(wait.blocked_by, vehicle, *near), wait.blocked_by)
 
     def of_task(self, task: Task, wait: Wait) -> set[str]:
