@@ -16,7 +16,7 @@ from muster.core.waits import Wait, WaitKind
 from muster.execution.pilot import Leg
 from muster.execution.piloted import Piloting
 from muster.execution.skills import Ranges, SkillStep, Twist2D
-from muster.execution.values import Hindered
+from muster.execution.values import Hindered, Trouble
 from muster.skills.navigation import Navigator
 from muster.skills.routing import Router
 
@@ -106,12 +106,19 @@ def test_a_body_that_gets_no_route_away_from_an_obstacle_keeps_that_cause():
     assert stated(rig)[0] == Wait(WaitKind.FLOOR, 'other')
 
 
-def test_a_ride_names_its_lift():
+def test_a_ride_names_its_lift_until_the_body_is_known_to_be_elsewhere():
     rig = Rig(SkillStep(path=(pose(10 + 3j, level='high'),)), at=10 + 3j, world=TOWER)
     rig.senses = {'level': 'low'}
     rig.authority.clear(ClearZone('lift', 1))
     rig.executor.building.lift_open_at['lift'] = 'low'
     assert stated(rig) == (None, Wait(WaitKind.LIFT, 'lift'))
+    rig.at -= 3
+    assert rig.run().outcome is None
+    rig.at = 0j
+    assert rig.run().trouble is Trouble.NOT_LOCALISED and rig.executor.whereabouts.is_riding
+    rig.executor.pose_check.accept()
+    rig.run()
+    assert not rig.executor.whereabouts.is_riding
 
 
 def test_skills_get_the_patience_of_the_table():

@@ -89,6 +89,15 @@ class BuildingAccess:
         """Why a body that rides stands."""
         return Wait(WaitKind.LIFT, self._ride[0]) if self._ride else None
 
+    def check_ride(self, pose: Pose2D, is_located: bool) -> bool:
+        """Whether the body rides, and is at the shaft. If it is far from that, it was taken out or
+        is lost. It stands until the ride ends, or until an operator vouches for its pose."""
+        shaft = (x for x in self._cabins if self._ride and x.lift == self._ride[0])
+        if any(math.hypot(pose.x - x.at.x, pose.y - x.at.y) < x.half_m + ASKS_M for x in shaft):
+            return True
+        self._ride = None if is_located else self._ride
+        return False
+
     def is_in_lift(self, here: Pose2D) -> bool:
         """Whether something that a body sets down here would lie in a cabin or its doorway."""
         return bool(self._lift_around(here, DOORWAY_M))

@@ -292,7 +292,7 @@ class SkillExecutor:
         site_now = now if site_now is None else site_now
         self._follow_site()
         self._access.status.expire(site_now)
-        if self._access.is_riding or view.is_localising:
+        if self._access.check_ride(view.pose, self.pose_check.is_located) or view.is_localising:
             self.pose_check.excuse(site_now)
         if not self.pose_check.is_checked and math.isfinite(view.sensed_age_s):
             permit = self._authority.floor

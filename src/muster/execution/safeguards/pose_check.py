@@ -63,6 +63,8 @@ class PoseCheck:
         """For the traffic controller."""
         self.is_checked = False
         """The traffic controller or an operator has accepted a pose of this process."""
+        self.is_located = False
+        """An operator has vouched for the next reading."""
         self.commanded_at = -math.inf
         """When the body was last told to move."""
         self.is_lost = False
@@ -82,6 +84,7 @@ class PoseCheck:
     def accept(self) -> None:
         """Trust the next reading, wherever it is."""
         self._last = self._undo = None
+        self.is_located = True
         self.is_checked, self._dispute, self._settles_at = True, '', -math.inf
 
     def excuse(self, now: float) -> None:
@@ -104,6 +107,7 @@ class PoseCheck:
         time = now - view.sensed_age_s if view.pose_time_s is None else view.pose_time_s
         if not math.isfinite(view.sensed_age_s + pose.x + pose.y):
             return pose
+        self.is_located = False
         if view.is_fallen or (self._last is not None and self._last[0].level != pose.level):
             self.excuse(now)
         if self._last is not None and pose is not self._last[0] and not self._dispute:
