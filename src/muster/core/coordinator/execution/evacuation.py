@@ -90,6 +90,8 @@ class Evacuation:
         self._looks_at, self._began_at = -math.inf, math.inf
         self._approach, self._headway_at = ApproachChecker(HEADWAY_M), math.inf
         self._hindrance = ('', '')
+        self._waits: tuple[Wait | None, Wait | None] = None, None
+        """At the last two looks."""
         self._failure = ''
         self._avoided.clear()
         self._rest.forget()
@@ -103,10 +105,12 @@ class Evacuation:
             self._looks_at = now + LOOK_S
             self._find_places(here, now)
             self._note_headway(here, now)
+            self._waits = self._waits[1], wait
         unable = self._why_unable(report, wait)
         groups = [] if unable or is_docked else self._groups
         if (goal := self._choose(groups, now)) != self._goal and not unable:
             self._goal, self.has_arrived, self._approach.best_m = goal, False, math.inf
+        wait = wait if wait == self._waits[0] else None  # A brief wait is not why it is late.
         why = '' if is_docked or self.has_arrived else self._why_late(unable, wait, now)
         if why != self._hindrance[0]:
             where = f'({here.x:.1f}, {here.y:.1f})' + (f' on {here.level}' if here.level else '')
