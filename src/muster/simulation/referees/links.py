@@ -31,8 +31,12 @@ class TrueLinks:
         return robot in self._linked
 
     def _look(self) -> None:
+        self._shared.agenda.after(LOOK_S, self._look)
+        self.update()
+
+    def update(self) -> None:
+        """Look now, since a fault may have struck after the last look."""
         shared = self._shared
-        shared.agenda.after(LOOK_S, self._look)
         robots, disturbed = shared.robots, self._disturbed()
         hosts = {name: x.host for name, x in robots.items() if x.host and x.takes_part}
         sound = hosts.keys() - disturbed

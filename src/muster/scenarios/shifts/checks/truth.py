@@ -106,6 +106,7 @@ class Truth:
 
     def update(self) -> None:
         run = self.run
+        run.links.update()
         self.now, self.ledger = run.agenda.now, run.ledger
         self.tasks = {task.id: task for task in self.ledger.open_tasks()}
         self.advanced_at = {one: self.advanced_at.get(one, self.now) for one in self.tasks}
