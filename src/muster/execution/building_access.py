@@ -25,7 +25,9 @@ from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution.abandoned_sessions import AbandonedSessions
 from muster.execution.building_status import BuildingStatus, Needs
-from muster.execution.openings import (
+from muster.execution.route_follower import steer
+from muster.execution.safeguards.dead_man import path_for_doors
+from muster.execution.safeguards.openings import (
     ABOARD_M,
     ASKS_M,
     DOORWAY_M,
@@ -37,8 +39,6 @@ from muster.execution.openings import (
     doors_of,
     towards,
 )
-from muster.execution.route_follower import steer
-from muster.execution.safeguards.dead_man import path_for_doors
 from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import roadmap_of

@@ -62,6 +62,7 @@ from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.safeguards.site_change import OutdatedAttempt
+from muster.execution.safeguards.standstill import Standstill
 from muster.execution.safeguards.wall_keeper import off_walls
 from muster.execution.skills import (
     BodyView,
@@ -73,7 +74,6 @@ from muster.execution.skills import (
     Trouble,
 )
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
-from muster.execution.standstill import Standstill
 from muster.execution.values import Hindered, replace
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World

@@ -13,7 +13,7 @@ import cmath
 
 from muster.core.floor import geometry
 from muster.core.types import Pose2D, separation
-from muster.execution.openings import ASKS_M, POST_M, cabins_of, doors_of
+from muster.execution.safeguards.openings import ASKS_M, POST_M, cabins_of, doors_of
 from muster.execution.skills import SHUT, BodyView
 from muster.runtime.files.world_file import World
 

@@ -16,7 +16,7 @@ from muster.core.floor.spots import as_xy
 from muster.core.site.rules import Lane, RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, Stop, separation
-from muster.execution.openings import cabins_of, doors_of
+from muster.execution.safeguards.openings import cabins_of, doors_of
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import roadmap_of
