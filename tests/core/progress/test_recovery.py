@@ -28,6 +28,7 @@ SLOW = tower(lifts={'lift': {'places': ('cabin_low', 'cabin_high'), 'wait_s': 20
         ('lift', 'give_back_s', 116, 117, 'lift.fail_s'),
         ('lift', 'alert_s', 116, 117, 'lift.fail_s'),
         ('door', 'reroute_s', 56, 57, 'door.give_back_s'),
+        ('vehicle', 'alert_s', 60, 61, 'vehicle.give_back_s'),
         ('door', 'again_s', 60, 61, 'again_s'),
         ('door', 'give_back_s', 91, 92, 'obstacle.fail_s'),
         ('building_fault', 'give_back_s', 91, 92, 'obstacle.fail_s'),

@@ -52,6 +52,8 @@ class RecoveryTable:
     """A door or a lift is out of service, or its state is not known."""
     teammate: Recovery = Recovery(reroute_s=10, give_back_s=20, alert_s=30)
     """A robot is silent, fallen, stopped, unfit or paused, or cannot make room."""
+    vehicle: Recovery = Recovery(give_back_s=60, alert_s=30)
+    """A vehicle gets no further on the route that was released to it."""
     idle_vehicle: Recovery = Recovery(give_back_s=45)
     """A vehicle without a task does not make room."""
     parked_vehicle: Recovery = Recovery(give_back_s=90)
@@ -77,6 +79,7 @@ class RecoveryTable:
             row = getattr(self, cause)
             least_s = row.give_back_s - row.reroute_s + REPORT_S
             _check('obstacle.fail_s', self.obstacle.fail_s, least_s, f'{cause}.give_back_s')
+        _check('vehicle.give_back_s', self.vehicle.give_back_s, self.vehicle.alert_s, 'alert_s')
         least_s = self.building_fault.give_back_s + REPORT_S
         _check('lift.fail_s', self.lift.fail_s, least_s, 'building_fault.give_back_s')
 

@@ -20,7 +20,7 @@ from muster.simulation.bodies.parcels import FETCHING
 
 HONOURED: Mapping[str, str] = {
     'Team': 'team world robots skills motion coordination between_squads allocation tools costs '
-    'retention learning body witnesses help vda5050',
+    'retention learning body witnesses help progress vda5050',
     'Vda5050Entry': 'vehicles',
     'VehicleEntry': 'name control capabilities quantities speed radius_m actions home charger '
     'charge_below charge_to silent_s dialect stray_m most_loads',

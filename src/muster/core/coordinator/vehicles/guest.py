@@ -78,7 +78,7 @@ class Guest:
         self._config, self._top, self._ledger, self._link = config, top, top.ledger, link
         self._name, self._key, self._epoch = vehicle.name, f'vehicle {vehicle.name}', epoch
         self._sender = Sender(vehicle, link, top)
-        self.supervisor = Supervisor(vehicle)
+        self.supervisor = Supervisor(vehicle, config.recovery.vehicle)
         self._state_at = self._rests_until = -math.inf
         self._arrival = -math.inf, -math.inf
         """When the newest state came, in steady time and in work time."""

@@ -13,6 +13,7 @@ import math
 from collections import Counter
 
 from muster.core.floor import geometry
+from muster.core.progress.recovery import DEFAULT_TABLE, Recovery
 from muster.core.types import Pose2D
 from muster.core.vehicles import orders
 from muster.core.vehicles.config import VehicleConfig
@@ -29,8 +30,6 @@ RESUMES_S = 10.0
 IGNORED_S, IGNORED_COPIES = 20.0, 8
 """An order is ignored once the vehicle has reported for so long, and after so many copies, without
 showing it."""
-STUCK_S, GIVES_UP_S = 30.0, 60.0
-"""[s] without progress after which operators are told, and the order is cancelled."""
 ACTION_S = 300.0
 """[s] after which operators are told of an action that does not end. It is not cancelled, since
 nobody would know how far it has got."""
@@ -45,7 +44,7 @@ UNSAID = 'it did not say why'
 class Supervisor:
     """For one vehicle and one term. Call `follow` first in each round."""
 
-    def __init__(self, vehicle: VehicleConfig) -> None:
+    def __init__(self, vehicle: VehicleConfig, row: Recovery = DEFAULT_TABLE.vehicle) -> None:
         self.complaint = ''
         """What has gone wrong with its present order or its last, until one goes well."""
         self.unconfirmed_stop = ''
@@ -54,7 +53,7 @@ class Supervisor:
         self.ignores_pause = False
         """It drives on, though it was told to pause a while ago."""
         self.first_heard_at = math.inf
-        self._vehicle = vehicle
+        self._vehicle, self._row = vehicle, row
         self._advice = f'check its `dialect` with `muster doctor --broker --try {vehicle.name}`'
         self._now = self._state_at = self._still_since = -math.inf
         self._halted_at = math.inf
@@ -161,7 +160,7 @@ class Supervisor:
             if still_s >= ACTION_S and order.action is not None:
                 self._complain(f'does not end its {order.action.type}', order, state)
         elif order.is_cancelled:
-            if still_s >= STUCK_S:
+            if still_s >= self._row.alert_s:
                 self._complain(f'does not cancel its order ({self._advice})', order, state)
         elif standing is Standing.UNSEEN:
             is_enough = copies >= (IGNORED_COPIES if self._vehicle.takes_updates else 3)
@@ -171,10 +170,11 @@ class Supervisor:
         elif standing is Standing.UNDER_WAY:
             is_final = not state.is_driving and any(x.ends_order for x in state.errors)
             is_due = order.is_complete or state.last_sequence < order.base[-1].sequence
-            if is_final or (is_due and still_s >= STUCK_S):
+            if is_final or (is_due and still_s >= self._row.alert_s):
                 where = f' at ({state.pose.x:.1f}, {state.pose.y:.1f})' if state.pose else ''
                 self._complain(f'gets no further{where}', order, state)
-                return (is_final or still_s >= GIVES_UP_S) and self.give_up(self.complaint)
+                is_over = is_final or still_s >= self._row.give_back_s
+                return is_over and self.give_up(self.complaint)
         return False
 
     def give_up(self, complaint: str) -> bool:
