@@ -47,6 +47,8 @@ SHARES = {
     'fast': 0.8,
 }
 """Features with another share. The last two also give more tasks for a run's processor time."""
+LOW_BATTERY = (0.12, 0.2)
+"""Most robots of a shift with charging need a dock at once, while the faults strike."""
 FAST_M_S = 1.0
 BACKLOG = 200
 SLOW_LIFT_S = (30.0, 60.0)
@@ -181,7 +183,7 @@ def _team(
         if 'sizes' in features:
             entry['body'] = {'radius_m': rng.choice((0.2, 0.25, 0.3))}
         if 'charging' in features:
-            entry['battery'] = round(rng.uniform(0.27, 0.6), 2)
+            entry['battery'] = round(rng.uniform(*LOW_BATTERY), 2)
         squad = f'squad_{number * squads // count + 1}'
         start = [round(value, 3) for value in (at.x, at.y, at.yaw)]
         entries.append({'name': f'robot_{number + 1}', 'squad': squad, 'start': start, **entry})
