@@ -229,6 +229,15 @@ def test_a_robot_of_unknown_position_is_named_once_for_that():
     ]
 
 
+def test_a_robot_that_was_never_heard_stays_named_through_a_change_of_the_site():
+    watch = Watch()
+    watch.controller.expect({'absent': pose(20)}, watch.now)
+    assert watch.alerts(11) == {'absent': 'member_unheard'}
+    watch.elect()
+    watch.monitor.take_site(watch.graph, watch.controller.walkers, watch.now)
+    assert watch.alerts(3) == {'absent': 'member_unheard'}
+
+
 def test_the_alert_about_a_robot_that_paces_stays_the_same():
     watch, lines = Watch(), []
     for at in (1, 3.9, 4.1):

@@ -124,7 +124,11 @@ class RobotAlerts:
         now: float,
     ) -> list[Line]:
         """The lines about the robots that need an operator."""
-        lines = list(_about_positions(walkers, now))
+        # The monitor also counts the silence before a change of the site.
+        silent_s = {
+            x.walker.name: x.stall.seconds for x in findings if x.stall.cause is Immobility.SILENT
+        }
+        lines = list(_about_positions(walkers, silent_s, now))
         named = {name for line in lines for name in line.robots}
         for finding in sorted(findings, key=lambda one: one.walker.name):
             if finding.walker.name not in named and (code := _code(finding)):
@@ -165,13 +169,17 @@ def about_failures(failing: Mapping[RobotId, FailingTask]) -> Iterator[Line]:
         yield Line(KEEPS_FAILING, text, (cancel,), subject=Subject('task', task_id))
 
 
-def _about_positions(walkers: Mapping[RobotId, Walker], now: float) -> Iterator[Line]:
+def _about_positions(
+    walkers: Mapping[RobotId, Walker], silent_s: Mapping[RobotId, float], now: float
+) -> Iterator[Line]:
     doubted, unheard = list[Cause](), list[Cause]()
     for name, one in sorted(walkers.items()):
         if one.doubt is not None and one.doubt.elsewhere and not one.is_vehicle:
             locate = Remedy(f'Tell {name} where it stands', 'locate', {'robot': name})
             doubted.append(Cause(subject_of(one), f'{name}: {_DOUBTED}', (locate,)))
-        elif now - one.heard_at > UNHEARD_S and (one.number < 0 or one.may_be_anywhere):
+        elif max(now - one.heard_at, silent_s.get(name, 0)) > UNHEARD_S and (
+            one.number < 0 or one.may_be_anywhere
+        ):
             clear = advice_for(name, Immobility.SILENT)[2]
             unheard.append(Cause(subject_of(one), f'{name}: {_UNHEARD}', clear))
     lists = ('pose_doubted', _DOUBTED, doubted), ('member_unheard', _UNHEARD, unheard)
