@@ -86,8 +86,9 @@ class BuildingAccess:
 
     @property
     def ride(self) -> Wait | None:
-        """Why a body that rides stands."""
-        return Wait(WaitKind.LIFT, self._ride[0]) if self._ride else None
+        """The wait of a body in a moving lift. Any thread may read it."""
+        ride = self._ride
+        return Wait(WaitKind.LIFT, ride[0]) if ride else None
 
     def check_ride(self, pose: Pose2D, is_located: bool) -> bool:
         """Whether the body rides, and is at the shaft. If it is far from that, it was taken out or

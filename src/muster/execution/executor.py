@@ -327,7 +327,9 @@ class SkillExecutor:
         cause = self.guard.cause if self.guard is not None else None
         cause = self._gate.queue or cause or (OBSTACLE if self._is_hindered else None)
         wait = self._standstill.update(step, cause, view.pose, now)
-        return self._gate.queue or wait if wait is None or wait.kind is WaitKind.FLOOR else wait
+        if wait is None or wait.kind is WaitKind.FLOOR:
+            return self._gate.queue or wait
+        return wait
 
     def _keep_place(self, step: SkillStep, view: BodyView, now: float) -> SkillStep:
         """Add a correction to a step that lets the body stand."""

@@ -15,9 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.progress.checker import ApproachChecker
-from muster.core.progress.recovery import (
-    DEFAULT_TABLE,
-)
+from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
 from muster.core.site.sizes import excess_m
 from muster.core.traffic.spots import ZoneSpot

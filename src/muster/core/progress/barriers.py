@@ -21,12 +21,7 @@ from muster.core.floor import geometry
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Immobility, Obstruction, Stall
 from muster.core.floor.walker import Walker
-from muster.core.progress.recovery import (
-    DEFAULT_TABLE,
-    REPORT_S,
-    RecoveryTable,
-    expected_s,
-)
+from muster.core.progress.recovery import DEFAULT_TABLE, REPORT_S, RecoveryTable, expected_s
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import OBSTACLE, Blocker, Pose2D, RobotId, separation
 from muster.core.waits import Wait, WaitKind

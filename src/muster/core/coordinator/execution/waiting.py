@@ -22,10 +22,7 @@ from muster.core.progress.failures import RepeatedFailures
 from muster.core.progress.headway import Headway
 from muster.core.progress.monitor import PERIOD_S
 from muster.core.progress.obstructions import wait_for
-from muster.core.progress.recovery import (
-    STALL_S,
-    expected_s,
-)
+from muster.core.progress.recovery import STALL_S, expected_s
 from muster.core.types import OUT_OF_RETRIES, STOPPED, STUCK, Instant, Outcome, Pose2D
 from muster.core.waits import Wait, WaitKind
 
