@@ -76,6 +76,7 @@ def test_a_fire_alarm_stops_work_until_an_operator_ends_the_evacuation(serve):
             assert started.data['by'] == 'fire_alarm'
 
 
+@pytest.mark.sweep('real changes')
 def test_webhooks_and_acknowledgements_outlast_the_robot_that_served_them(serve):
     served = serve(served=2)
     receivers = contextlib.closing(Receiver()), contextlib.closing(Receiver())

@@ -38,6 +38,7 @@ def await_version(number, *clients):
     wait_for(lambda: all(one.site().version == number for one in clients), f'version {number}')
 
 
+@pytest.mark.sweep('real changes')
 def test_a_team_switches_its_site_at_work_and_a_robot_that_was_away_catches_up(serve):
     served = serve(served=2)
     with served, Client() as team, Client(served.urls, token=served.token) as by_http:

@@ -62,7 +62,10 @@ def demo(tmp_path):
 
 
 @pytest.mark.parametrize('number', [signal.SIGINT, signal.SIGTERM])
-@pytest.mark.parametrize('processes', [2, pytest.param(4, marks=pytest.mark.soak), 7])
+@pytest.mark.parametrize(
+    'processes',
+    [pytest.param(2, marks=pytest.mark.sweep), pytest.param(4, marks=pytest.mark.soak), 7],
+)
 def test_nothing_is_left(demo, tmp_path, processes, number):
     process = demo('demo', '--no-view')
     # As soon as so many processes are there, however far they have got.

@@ -125,6 +125,7 @@ def test_doctor_measures_loss_and_delay_where_they_are(lab: Lab) -> None:
     assert 'timing: lan' not in timing
 
 
+@pytest.mark.sweep('real losses')
 def test_work_and_stops_go_on_without_any_one_member(lab: Lab) -> None:
     for lost, robot, place in (('laptop', 'r2', 'c'), ('r1', 'r2', 'd'), ('r2', 'r1', 'b')):
         lab.kill(lost)

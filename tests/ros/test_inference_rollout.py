@@ -34,6 +34,7 @@ def version(folder: Path, factor: int) -> Path:
     return write_ladder(folder, 'scale', 'scale.onnx')
 
 
+@pytest.mark.sweep('real changes')
 def test_callers_get_a_good_version_without_a_gap_and_never_a_bad_one(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], start, tmp_path: Path
 ) -> None:

@@ -49,6 +49,7 @@ def the_task(wire: Wire) -> Task:
     return wire.tasks.tasks[0] if wire.tasks and wire.tasks.tasks else Task()
 
 
+@pytest.mark.sweep('real losses')
 def test_a_killed_squads_work_goes_to_another(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], tmp_path: Path
 ) -> None:
