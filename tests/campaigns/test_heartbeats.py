@@ -69,6 +69,7 @@ def test_one_robot_does_its_orders_in_the_same_time(tmp_path):
     assert slow.metrics['tasks_per_hour'] == pytest.approx(full.metrics['tasks_per_hour'], 0.03)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('squads', [1, 2])
 def test_a_team_does_its_orders_with_less_than_half_of_the_messages(tmp_path, squads):
     stage = stage_run(plan_of(tmp_path, robots=6, squads=squads), {}, 0, tmp_path)

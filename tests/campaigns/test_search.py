@@ -39,6 +39,7 @@ def searched(folder, per_hour, run=served, **fields):
         return list(smallest_teams(plan, store)), made, tried
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('per_hour', [15, 600])
 def test_it_finds_the_team_of_the_grid_with_a_fraction_of_the_runs(tmp_path, per_hour):
     (found,), made, _ = searched(tmp_path, per_hour)

@@ -228,6 +228,7 @@ def test_the_history_reads_only_new_tasks_and_notices_another_team(stage):
     assert (week['done'], week['span_s']) == (1, 60)
 
 
+@pytest.mark.sweep
 @pytest.mark.skipif(not AXE, reason='set AXE_CORE to the path of axe.min.js')
 @pytest.mark.parametrize('scheme', ['light', 'dark'])
 def test_axe_finds_no_violation(page, stage, scheme):

@@ -14,6 +14,7 @@ pytestmark = pytest.mark.browser
 PATIENCE_MS = 60_000
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('page', ['index.html', 'reference/files.html'])
 def test_a_site_on_a_disk_is_searched_without_a_network(site: Path, page: str) -> None:
     asked: list[str] = []

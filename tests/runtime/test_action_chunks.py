@@ -325,7 +325,9 @@ def test_the_executor_passes_no_bad_or_final_joint_command_of_a_python_skill(ste
 
 
 @pytest.mark.parametrize('overlap', [False, True])
-@pytest.mark.parametrize('seed', range(60))
+@pytest.mark.parametrize(
+    'seed', [*range(10), *(pytest.param(n, marks=pytest.mark.sweep) for n in range(10, 60))]
+)
 def test_no_step_is_played_without_authority_or_from_before_its_loss(seed, overlap):
     dice = random.Random(seed)
     policy = {'rate_hz': dice.choice([10, 30, 100]), 'steps': dice.randint(2, LENGTH)}

@@ -70,6 +70,7 @@ class InBuilding:
         return step
 
 
+@pytest.mark.sweep
 @pytest.mark.physics
 @pytest.mark.parametrize('tier', ['dynamic', 'kinematic'])
 def test_a_parcel_is_carried_up_a_lift_and_through_a_door(tier):

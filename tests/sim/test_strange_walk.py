@@ -48,6 +48,7 @@ class Watched:
         return np.concatenate([self._network(one)[0] for one in questions]).astype(float)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('rung', ['fast_sac', 'pruned', 'int8', 'ppo', 'distilled'])
 def test_a_usual_walk_is_not_strange_and_broken_sensors_are(rung: str) -> None:
     ladder, paths = read_ladder(LADDER)

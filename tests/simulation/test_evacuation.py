@@ -262,6 +262,7 @@ def test_generated_sites_are_evacuated_under_faults_and_all_tasks_are_done_after
     check_generated_site(seed)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('squads', [1, 2])
 def test_a_paused_robot_stands_keeps_its_tasks_and_gets_no_more(squads):
     run = team_run(400.0, squads)

@@ -168,7 +168,7 @@ def mission(*steps, **fields):
     return TaskSpec(kind='mission', steps=tuple(made), **fields)
 
 
-@pytest.mark.parametrize('squads', [1, 2])
+@pytest.mark.parametrize('squads', [1, pytest.param(2, marks=pytest.mark.sweep)])
 @pytest.mark.parametrize(
     ('action', 'state', 'runs'),
     [('retry', TaskState.DONE, 2), ('done', TaskState.DONE, 1), ('give_up', TaskState.FAILED, 1)],
@@ -374,7 +374,7 @@ def test_a_request_and_its_helper_outlast_the_leader(squads):
     assert team.kinds() == ['help_requested', 'help_taken', 'help_answered']
 
 
-@pytest.mark.parametrize('squads', [1, 2])
+@pytest.mark.parametrize('squads', [1, pytest.param(2, marks=pytest.mark.sweep)])
 @pytest.mark.parametrize('cause', ['crash', 'partition', 'cancel', 'evacuation', 'timeout'])
 def test_a_request_ends_with_its_attempt(squads, cause):
     team = asking(squads=squads, timeout_s=10.0 * (cause == 'timeout'))

@@ -12,6 +12,7 @@ import pytest
 from click.testing import CliRunner
 from msgspec.structs import replace
 from tests.simulation.small_shifts import fall, in_the_rooms, order, request
+from tests.sweeps import choose
 
 from muster.cli.commands.simulate import simulate
 from muster.core.coordinator.execution.waiting import Waiting
@@ -34,7 +35,8 @@ def command(*arguments):
 
 
 def test_a_slice_of_the_seeds_keeps_every_invariant(breadth):
-    result = sweep.run_shifts(range(breadth(4, soak=sweep.FULL_SWEEP)), None, 60.0)
+    seeds = breadth([choose(range(3), 'shifts')], soak=range(sweep.FULL_SWEEP))
+    result = sweep.run_shifts(seeds, None, 60.0)
     assert result.failure is None, (result.failure.seed, result.failure.violation)
     assert not result.missed
     assert result.tasks['DONE'] > result.runs

@@ -88,6 +88,7 @@ def test_a_pinned_squad_stays_small(limits: SizeLimits, seed: int) -> None:
     assert squads(run)['squad_1'] == {'robot_2', 'robot_3'}
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('limits', [SizeLimits()], indirect=True)
 @pytest.mark.parametrize('seed', seeds(2, soak=4))
 def test_a_robot_goes_to_the_squad_to_which_it_is_pinned(limits: SizeLimits, seed: int) -> None:

@@ -61,7 +61,7 @@ def reach(run: GivenTeamRun, state: TaskState, *task_ids: str) -> None:
     until(run, lambda: all(map(has_reached, task_ids)))
 
 
-@pytest.mark.parametrize('seed', range(3))
+@pytest.mark.parametrize('seed', [0, *(pytest.param(n, marks=pytest.mark.sweep) for n in (1, 2))])
 @pytest.mark.parametrize('lost', TEAM.member_names)
 def test_work_goes_on_after_any_member_is_lost_for_good(lost, seed):
     run = pair(seed)

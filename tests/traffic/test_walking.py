@@ -22,6 +22,7 @@ def team_on(monkeypatch):
     return partial(importlib.import_module('traffic_run').TrafficRun, search_steps=20)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('floor', [closet(), two_rooms()])
 def test_four_robots_that_share_a_doorway_keep_working(team_on, floor):
     placed = [[x, y, 0] for x in (1, 2.5) for y in (1.5, 4.5)]

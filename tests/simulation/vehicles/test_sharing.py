@@ -58,7 +58,7 @@ def orders_to(yard):
     ],
     ids=['area', 'door', 'zone'],
 )
-@pytest.mark.parametrize('squads', [1, 2])
+@pytest.mark.parametrize('squads', [1, pytest.param(2, marks=pytest.mark.sweep)])
 def test_a_vehicle_goes_round_what_it_may_not_pass(fields, squads):
     yard = Yard({'cart': {'home': 'sw'}}, seconds=50, world=changed(**fields), squads=squads)
     yard.submit(3, 'job', 'go_to', 'ne', robot='cart')
