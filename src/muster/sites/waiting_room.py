@@ -59,7 +59,7 @@ def check_waiting_room(
         return
     graph, roadmap = floor_graph_of(world, config), world.roadmap()
     metres, book = graph.metres((), '', world.planning_speed), graph.rulebook
-    forbidden = list(RuleCosts(graph).spots(book.packed(book.permanent)))
+    forbidden = RuleCosts(graph).forbidden(book.packed(book.permanent))
     metres[np.isin(graph.arc_ends, forbidden).any(axis=0)] = np.inf
     is_open = np.isfinite(metres).tolist()
     parts = _parts(world, graph, is_open)
@@ -148,7 +148,7 @@ class _WaitingSpots:
         graph, point = self._graph, self._graph.spots[spot]
         if self._blockers.get(graph.moves + spot):
             return
-        near = graph.conflicts(point, point, graph.config.spacing_m).keys()
+        near = graph.conflicts(point, point, graph.config.spacing_m)
         for key in near:
             self._blockers.setdefault(key, set()).add(spot)
         crossed = (other for other, moves in self.ways.items() if not moves.isdisjoint(near))

@@ -118,10 +118,10 @@ def test_every_move_and_spot_near_a_segment_is_found():
     parts = [*arcs_of(graph)[::2], *([at] for at in graph.spots)]
     for _ in range(4):
         a, b = random_line(rng, 2, (2,))
-        found = graph.contacts(a, b, 0.3, 0.1)
+        found, at_end = graph.contacts(a, b, 0.3, 0.1), graph.contacts(b, b, 0.3, 0.1)
         arcs = graph.arcs_near(np.array([b]), np.array([1.2]))
         for key, part in enumerate(parts):
-            for line, is_found in (([a, b], key in found), ([b], found.get(key, False))):
+            for line, is_found in (([a, b], key in found), ([b], key in at_end)):
                 spare_m = gap(line, part) - 1.2
                 assert is_found == (spare_m < 0) or 0 <= spare_m < 2 * ERROR_M
             assert spare_m > 0 or key >= graph.moves or {2 * key, 2 * key + 1} <= {*arcs}

@@ -107,12 +107,15 @@ class FloorGraph:
         self.moves = len(self._moves.ends)
         self.distances_us = 150.0 + 0.08 * self.moves
         """[µs] of work for one call of `distances`."""
+        self.has_lifts = bool(roadmap.rules.lifts)
         self.has_speed_limits = bool(roadmap.rules.speed_limits)
         self.spot_at = {point: number for number, point in enumerate(self.spots)}
         points = np.array(self.spots, dtype=np.complex128)
         ends = self._moves.ends
-        self._tails, self._heads = ends.ravel(), ends[:, ::-1].ravel()
+        self.arc_ends = self._tails, self._heads = ends.ravel(), ends[:, ::-1].ravel()
+        """By arc, the spot that it leaves and the spot that it leads to."""
         self._a, self._b = (np.concatenate((points[side], points)) for side in ends.T)
+        self._move_m: Floats = np.maximum(np.abs(self._b - self._a)[: self.moves], 0.01)
         order = self._tails.argsort(kind='stable')
         firsts = np.searchsorted(self._tails[order], np.arange(len(points) + 1))
         begins, arcs, heads = (one.astype(np.int32) for one in (firsts, order, self._heads))
@@ -120,8 +123,7 @@ class FloorGraph:
         self._tree = scipy.spatial.KDTree(as_xy((self._a + self._b) / 2))
         self._spot_tree = scipy.spatial.KDTree(as_xy(points))
         self.conflicts = lru_cache(8192)(self._conflicts)
-        """The keys of the moves and spots within a distance of a segment, each with whether it is
-        also that near to the segment's end."""
+        """The keys of the moves and spots within a distance of a segment."""
         self.walls = Walls(self._room_in_plane, config)
         self.contacts = lru_cache(8192)(self._contacts)
         """The same for a body with some room around its segment, and some slack [m], without
@@ -203,10 +205,6 @@ class FloorGraph:
             )
         ]
 
-    @property
-    def has_lifts(self) -> bool:
-        return bool(self._cabins)
-
     def is_lift_zone(self, zone: str) -> bool:
         """Whether a zone is that of a lift: its cabin, and its doorway on every level."""
         return bool(zone) and zone in self._lift_zones.values()
@@ -240,10 +238,6 @@ class FloorGraph:
         is_named = np.array([ends in lanes for ends in self.lanes], dtype=np.bool_)
         moves = self._moves.ruled[is_named[self._moves.lanes]]
         return np.concatenate((2 * moves, 2 * moves + 1))
-
-    @cached_property
-    def _move_m(self) -> Floats:
-        return np.asarray(np.maximum(np.abs(self._b - self._a)[: self.moves], 0.01))
 
     @cached_property
     def _ruled_arcs(self) -> tuple[Ints, Floats, Ints]:
@@ -371,25 +365,21 @@ class FloorGraph:
         keys = np.unique(_in_circles(self._tree, centres, radii_m + MOVE_M / 2)[1])
         return (2 * keys[keys < self.moves, None] + (0, 1)).ravel()
 
-    def _conflicts(self, a: complex, b: complex, reach_m: float) -> dict[int, bool]:
-        keys = np.array(self._within(a, b, reach_m + TOLERANCE_M), dtype=np.intp)
-        at_end = np.abs(b - feet(b, self._a[keys], self._b[keys])) < reach_m + TOLERANCE_M
-        return dict(zip(keys.tolist(), at_end.tolist(), strict=True))
-
-    def _contacts(self, a: complex, b: complex, room_m: float, slack_m: float) -> dict[int, bool]:
-        found = self._conflicts(a, b, self.config.apart_m + slack_m + room_m + TRACK_M)
-        keys = np.array(list(found), dtype=np.intp)
-        for key in keys[self.walls.may_separate(a, b, self._a[keys], self._b[keys])].tolist():
-            other = complex(self._a[key]), complex(self._b[key])
-            if self.walls.separate((a, b), room_m + slack_m, other, TRACK_M + slack_m):
-                del found[key]
-        return found
-
-    def _within(self, a: complex, b: complex, reach_m: float) -> list[int]:
+    def _conflicts(self, a: complex, b: complex, reach_m: float) -> list[int]:
+        reach_m += TOLERANCE_M
         middle, radius = (a + b) / 2, (abs(b - a) + MOVE_M) / 2 + reach_m
         near = self._tree.query_ball_point((middle.real, middle.imag), radius, return_sorted=True)
         keys = np.array(near, dtype=np.intp)
         return list(keys[between_all(a, b, self._a[keys], self._b[keys]) < reach_m].tolist())
+
+    def _contacts(self, a: complex, b: complex, room_m: float, slack_m: float) -> list[int]:
+        found = self._conflicts(a, b, self.config.apart_m + slack_m + room_m + TRACK_M)
+        keys = np.array(found, dtype=np.intp)
+        for key in keys[self.walls.may_separate(a, b, self._a[keys], self._b[keys])].tolist():
+            other = complex(self._a[key]), complex(self._b[key])
+            if self.walls.separate((a, b), room_m + slack_m, other, TRACK_M + slack_m):
+                found.remove(key)
+        return found
 
     def _links(self, point: complex, level: str, is_far: bool = False) -> tuple[int, ...]:
         here, room = point - self._shift(level), partial(self._room, level)
@@ -413,11 +403,6 @@ class FloorGraph:
         numbers = arcs[firsts[spot] : firsts[spot + 1]].tolist()
         return tuple(Arc(heads.item(number), number // 2, number) for number in numbers)
 
-    @property
-    def arc_ends(self) -> tuple[Ints, Ints]:
-        """By arc, the spot that it leaves and the spot that it leads to."""
-        return self._tails, self._heads
-
     @cached_property
     def arcs_by_lane(self) -> tuple[Ints, Ints, tuple[Points, Points]]:
         """One row for each arc and each lane whose rules it obeys: the arc, the number of the
@@ -430,11 +415,7 @@ class FloorGraph:
 
     def zone_spots(self, zone: str) -> set[int]:
         """The spots at the ends of the moves that touch a zone."""
-        return {
-            spot
-            for move in self._zone_moves.get(zone, ())
-            for spot in self._moves.ends[move].tolist()
-        }
+        return set(self._moves.ends[self._zone_moves.get(zone, [])].ravel().tolist())
 
     # Construction
 

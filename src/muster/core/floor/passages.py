@@ -39,8 +39,6 @@ class PassageUse:
 
     def lifts_in_use(self, robot: RobotId) -> tuple[str, ...]:
         """See `FloorGrant.lifts_in_use`."""
-        if not self._lifts:
-            return ()
         return tuple(sorted({lift for lift, user in self._lifts if user != robot}))
 
     def unheard(self, robot: RobotId) -> tuple[Strip, ...] | None:

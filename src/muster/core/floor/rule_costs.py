@@ -42,10 +42,8 @@ class RuleCosts:
         self._extra_m = lru_cache(256)(self._arc_extras)
         self._links = lru_cache(512)(self._allowed_links)
         self._spots = lru_cache(256)(self._spots_of)
-        self.spots = lru_cache(64)(self._forbidden_spots)
+        self.forbidden = lru_cache(64)(self._forbidden_spots)
         """The spots on which a robot with some packed rules may not wait."""
-        self.forbidden = lru_cache(64)(self._as_array)
-        """The same as an array; None if there are none."""
 
     def add_to(self, metres: Floats, rules: bytes, speed: float) -> None:
         """Add the cost of some packed rules to the lengths of all arcs."""
@@ -92,7 +90,7 @@ class RuleCosts:
             ]
 
         near = allowed(graph.links(point, level))
-        if self.spots(rules).issuperset(near):  # the way out may lead to no spot nearby
+        if np.isin(near, self.forbidden(rules)).all():  # the way out may lead to no spot nearby
             return list(dict.fromkeys((*near, *allowed(graph.links(point, level, True)))))
         return near
 
@@ -106,20 +104,15 @@ class RuleCosts:
     def _unpack(self, rules: bytes) -> Obeyed:
         return Obeyed(self._graph.rulebook.unpacked(rules, self._radius_cm), self._body_m, 0.0)
 
-    def _forbidden_spots(self, rules: bytes) -> frozenset[int]:
-        return frozenset[int]().union(*map(self._spots, self._obeyed(rules).forbidding))
-
-    def _as_array(self, rules: bytes) -> Ints | None:
-        return np.fromiter(self.spots(rules), np.intp) if self.spots(rules) else None
+    def _forbidden_spots(self, rules: bytes) -> Ints:
+        spots = [spot for rule in self._obeyed(rules).forbidding for spot in self._spots(rule)]
+        return np.array(spots, np.intp)
 
     def _spots_of(self, rule: Rule) -> list[int]:
         found: list[int] = []
-        for level in rule.regions:
+        for level, region in rule.regions.items():
             numbers, points = self._graph.spots_on(level)
-            is_forbidden = (
-                rule.regions[level].walks(points, points + 1e-3, rule.margin_m(self._body_m))[0]
-                > 0
-            )
+            is_forbidden = region.walks(points, points + 1e-3, rule.margin_m(self._body_m))[0] > 0
             found += numbers[is_forbidden].tolist()
         return found
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -119,38 +119,27 @@ def beside_lanes(pieces: LanePieces, room: Clearance, spacing_m: float, reach_m:
     anchors = np.concatenate((anchors, np.repeat(pieces.points[ends], 8)))
     sides = np.concatenate((sides, np.tile(around, len(ends))))
     out_m = spacing_m + 0.15
-    chosen = _Thinning()
+    chosen: list[complex] = []
     for share in (1.0, 2.0, 0.9, 0.75, 0.6, 0.48):
         if share * out_m > max(reach_m, out_m):
             continue
         points = rounded(np.asarray(anchors + share * out_m * sides))
         kept = np.flatnonzero(room(points) >= ROOM_M)
         least_m = spacing_m + 0.01 if share >= 0.9 else 0.5 * spacing_m + 0.01
-        kept = kept[chosen.could_add(points[kept])]
+        tree = scipy.spatial.KDTree(as_xy(np.array(chosen)))
+        metres, _ = tree.query(as_xy(points[kept]), distance_upper_bound=APART_M + 0.01)
+        kept = kept[metres >= APART_M]
         unique, inverse = np.unique(points[kept], return_inverse=True)
         kept = kept[pieces.are_away(unique, least_m)[inverse]]
         kept = kept[least_along(room, anchors[kept], points[kept]) >= 0.3]
-        chosen.add(points[kept])
-    return np.array(chosen.points, dtype=np.complex128)
+        chosen += _thinned(points[kept])
+    return np.array(chosen, dtype=np.complex128)
 
 
-class _Thinning:
-    """Keeps each point that is not too near to an earlier one."""
-
-    def __init__(self) -> None:
-        self.points: list[complex] = []
-
-    def could_add(self, points: Points) -> NDArray[np.bool_]:
-        if not self.points:
-            return np.ones(len(points), dtype=np.bool_)
-        tree = scipy.spatial.KDTree(as_xy(np.array(self.points)))
-        metres, _ = tree.query(as_xy(points), distance_upper_bound=APART_M + 0.01)
-        return np.asarray(metres >= APART_M)
-
-    def add(self, points: Points) -> None:
-        """Add points that `could_add` has allowed."""
-        tree, is_out = scipy.spatial.KDTree(as_xy(points)), np.zeros(len(points), dtype=np.bool_)
-        for number, point in enumerate(points.tolist()):
-            if not is_out[number]:
-                self.points.append(point)
-                is_out[tree.query_ball_point((point.real, point.imag), APART_M)] = True
+def _thinned(points: Points) -> Iterator[complex]:
+    """Each point that is not too near to one that was kept before it."""
+    tree, is_out = scipy.spatial.KDTree(as_xy(points)), np.zeros(len(points), dtype=np.bool_)
+    for number, point in enumerate(points.tolist()):
+        if not is_out[number]:
+            yield point
+            is_out[tree.query_ball_point((point.real, point.imag), APART_M)] = True

@@ -61,22 +61,19 @@ class Step:
 
 
 class Outline(NamedTuple):
-    """The segments that cover a pair during a step, at its end, and at its start."""
+    """The segments that cover a pair during a step, and at its end."""
 
     sweep: tuple[Segment, ...]
     rest: tuple[Segment, ...]
-    start: tuple[Segment, ...]
-
-    @property
-    def legs(self) -> tuple[Segment, ...]:
-        """All of them, and a mark for their end."""
-        return *self.sweep, *self.rest, *self.start, _END
+    legs: tuple[Segment, ...]
+    """All of them, those at its start, and a mark for their end."""
 
 
 @lru_cache(1024)
 def outline(train: Train, point: complex) -> Outline:
     """The outline of a pair whose leader walks to a point."""
-    return Outline(train.sweep(point), train.to(point).outline, train.outline)
+    sweep, rest = train.sweep(point), train.to(point).outline
+    return Outline(sweep, rest, (*sweep, *rest, *train.outline, _END))
 
 
 class Way(NamedTuple):

@@ -43,8 +43,8 @@ class ArcCosts:
         kept = min(64, max(8, CACHED_COSTS // (2 * graph.moves + 1)))
         self._own = lru_cache(kept)(self._costs_of)
         self._combined = lru_cache(kept)(self._combine)
-        self._fields: dict[tuple[Costs, tuple[tuple[int, float], ...]], Floats] = {}
-        self._most_fields = min(512, max(16, CACHED_DISTANCES // (len(graph.spots) + 1)))
+        fields = min(512, max(16, CACHED_DISTANCES // (len(graph.spots) + 1)))
+        self._field = lru_cache(fields)(lambda costs, targets: self.measure(costs.metres, targets))
 
     def rules(self, request: FloorRequest) -> RuleCosts:
         """The costs of rules and walls for a body of a request's size."""
@@ -60,7 +60,7 @@ class ArcCosts:
         self._conditions = conditions
         self._own.cache_clear()
         self._combined.cache_clear()
-        self._fields.clear()
+        self._field.cache_clear()
         dearer = [self._graph.arcs_of(conditions.closed - before.closed)]
         dearer += (self._meeting(x) for x in obstacles if x not in before.blockers)
         is_lifted = before.closed - conditions.closed or {*before.blockers} - {*obstacles}
@@ -90,14 +90,9 @@ class ArcCosts:
         SliceSpentError
             if working them out has taken the rest of the round.
         """
-        field = self._fields.pop((costs, targets), None)
-        is_new = field is None
-        if field is None:
-            field = self.measure(costs.metres, targets)
-            if len(self._fields) >= self._most_fields:
-                del self._fields[next(iter(self._fields))]
-        self._fields[costs, targets] = field
-        if is_new:
+        misses = self._field.cache_info().misses
+        field = self._field(costs, targets)
+        if self._field.cache_info().misses > misses:
             self._work.stop_if_spent()
         return field
 

@@ -112,7 +112,7 @@ class Search:
         store.arrays.plans['is_movable'] = False
         store.arrays.plans['is_movable'][movable] = True
         extra, start, links = self._join(query)
-        if query.forbidden is not None:
+        if query.forbidden is not None and len(query.forbidden):
             rest_s = rest_s.copy()
             rest_s[query.forbidden] = math.inf
         first, second, third, *_ = *query.to_goals, rest_s, rest_s, rest_s
