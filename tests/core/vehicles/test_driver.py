@@ -201,10 +201,10 @@ def test_a_vehicle_leaves_a_meeting_place_for_a_robot_and_returns_when_its_partn
     cart.report('robot', 5.4, path=(5.4, 0))
     cart.round(state(4), is_busy=True)
     for lacks_partner, now in ((False, 17), (True, 76)):
-        assert first(cart.driver.must_leave, ticks(30, 10)) == 16
-        assert cart.driver.stays_away(True, now - 0.25) and not cart.driver.stays_away(
-            lacks_partner, now
-        )
+        assert first(cart.driver.courtesy.must_leave, ticks(30, 10)) == 16
+        assert cart.driver.courtesy.stays_away(
+            True, now - 0.25
+        ) and not cart.driver.courtesy.stays_away(lacks_partner, now)
 
 
 @pytest.mark.parametrize('is_working', [False, True])

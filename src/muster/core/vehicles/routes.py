@@ -97,17 +97,16 @@ class RoutePlanner:
         a route aside instead.
         """
         stays = {one: one.stay for one in self.movers.values() if one is not mover}
-        starts = self._starts(mover)
         for shapes in (avoid, ()) if avoid else ((),):
-            if route := self._route(mover, starts, goals, [*_shapes(stays), *shapes]):
+            if route := self._route(mover, [], goals, [*_shapes(stays), *shapes]):
                 self._assign(mover, route)
                 return True
         fixed = _shapes({one: line for one, line in stays.items() if not one.is_idle})
-        if not self._route(mover, starts, goals, fixed):
+        if not self._route(mover, [], goals, fixed):
             return False
-        reachable = self._search(mover, starts, _shapes(stays))
+        reachable = self._search(mover, [], _shapes(stays))
         for aside in itertools.chain([[]], itertools.islice(reachable, MOST_DETOURS)):
-            if (moves := self._clearing(mover, aside, goals, dict(stays))) is None:
+            if (moves := self._clearing(mover, aside, goals)) is None:
                 continue
             for one, route in [(mover, aside), *moves]:
                 self._assign(one, route)
@@ -123,17 +122,13 @@ class RoutePlanner:
         return route is not None
 
     def _clearing(
-        self,
-        mover: Mover,
-        aside: list[str],
-        goals: Collection[str],
-        stays: dict[Mover, list[complex]],
+        self, mover: Mover, aside: list[str], goals: Collection[str]
     ) -> list[tuple[Mover, list[str]]] | None:
         """The routes by which idle vehicles free a vehicle's way, after it has moved aside."""
+        stays = {one: one.stay for one in self.movers.values() if one is not mover}
         idle = [one for one in stays if one.is_idle]
         fixed = _shapes({one: line for one, line in stays.items() if one not in idle})
-        starts = {aside[-1]: 0.0} if aside else self._starts(mover)
-        if not (route := self._route(mover, starts, goals, fixed)):
+        if not (route := self._route(mover, aside, goals, fixed)):
             return None
         way = mover.line(route)[bool(aside) :]
         stays[mover] = way[:1]
@@ -157,7 +152,7 @@ class RoutePlanner:
         """The route home, or else to the nearest place that is clear of some shapes. One-way
         lanes must lead back from there."""
         points, found = mover.lanes.points, None
-        for route in self._search(mover, self._starts(mover), shapes):
+        for route in self._search(mover, [], shapes):
             if touches([points[route[-1]]], mover.reach_m, [*off, *shapes]):
                 continue
             if route[-1] == mover.home:
@@ -169,26 +164,23 @@ class RoutePlanner:
         return found
 
     def _route(
-        self,
-        mover: Mover,
-        starts: Mapping[str, float],
-        goals: Collection[str],
-        shapes: Sequence[Shape],
+        self, mover: Mover, aside: list[str], goals: Collection[str], shapes: Sequence[Shape]
     ) -> list[str]:
         """The shortest route to any goal that passes no shape; empty if there is none."""
         free = {x for x in goals if not touches([mover.lanes.points[x]], mover.reach_m, shapes)}
-        routes = self._search(mover, starts, shapes) if free else ()
+        routes = self._search(mover, aside, shapes) if free else ()
         return next((route for route in routes if route[-1] in free), [])
 
-    def _starts(self, mover: Mover) -> dict[str, float]:
-        return {place: abs(mover.lanes.points[place] - mover.held[-1]) for place in mover.entries}
-
     def _search(
-        self, mover: Mover, starts: Mapping[str, float], shapes: Sequence[Shape]
+        self, mover: Mover, aside: list[str], shapes: Sequence[Shape]
     ) -> Iterator[list[str]]:
+        """The routes from the end of a move aside, or of the base if there is no such move."""
+
         def is_free(a: complex, b: complex) -> bool:
             return not touches([a, b], mover.reach_m, shapes)
 
+        entries = {x: abs(mover.lanes.points[x] - mover.held[-1]) for x in mover.entries}
+        starts = {aside[-1]: 0.0} if aside else entries
         if len(starts) > 1:
             starts = {x: m for x, m in starts.items() if is_free(*mover.line([x]))}
         return mover.lanes.spread(starts, is_free)

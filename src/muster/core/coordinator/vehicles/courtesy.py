@@ -95,9 +95,9 @@ class Courtesy:
         elif waited_s >= (YIELD_S if mover.route else ASKS_S):
             self._make_room(mover, blocker if waited_s >= BACK_OFF_S else None, now)
 
-    def must_leave(self, mover: Mover, now: float) -> bool:
+    def must_leave(self, now: float) -> bool:
         """Whether a vehicle that waits for a partner has held a robot up for too long."""
-        walkers = self._controller.walkers.values()
+        mover, walkers = self._planner.movers[self._name], self._controller.walkers.values()
         other = next((one for one in walkers if _holds_up(mover, one)), None)
         self._holds_up_since = math.inf if other is None else min(self._holds_up_since, now)
         if other is None or now - self._holds_up_since < YIELD_S:
@@ -105,7 +105,7 @@ class Courtesy:
         self._left = (other.name, mover.held[-1], now + YIELDS_S)
         return True
 
-    def stays_away(self, mover: Mover, lacks_partner: bool, now: float) -> bool:
+    def stays_away(self, lacks_partner: bool, now: float) -> bool:
         """Whether the robot for which the vehicle has left a meeting place has yet to pass it.
 
         Parameters
@@ -115,7 +115,7 @@ class Courtesy:
         self._holds_up_since = math.inf
         if self._left is not None:
             name, place, until = self._left
-            other = self._controller.walkers.get(name)
+            mover, other = self._planner.movers[self._name], self._controller.walkers.get(name)
             if not (lacks_partner and now < until and other and _passes(mover, other, place)):
                 self._left = None
         return self._left is not None

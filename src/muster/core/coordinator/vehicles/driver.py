@@ -77,7 +77,7 @@ class Driver:
         self._planned: tuple[Aim, int] | None = None
         """The aim and the rank of the last route that was planned for an aim."""
         self._plans_at = -math.inf
-        self._courtesy = Courtesy(name, controller, planner)
+        self.courtesy = Courtesy(name, controller, planner)
         self._state_at = -math.inf
         self._doubt = controller.walkers[name].doubt if name in controller.walkers else None
         """The floor from which its position has jumped away."""
@@ -189,23 +189,13 @@ class Driver:
     def avoid_ahead(self, now: float) -> None:
         """The vehicle cannot get on along its base, so later routes go round if they can."""
         if self._mover is not None and len(self._mover.held) > 1:
-            self._courtesy.avoid(geometry.prefix(self._mover.held, 1.0)[-1], now)
+            self.courtesy.avoid(geometry.prefix(self._mover.held, 1.0)[-1], now)
 
     def is_at(self, aim: Aim) -> bool:
         """Whether its base ends at one of an aim's places."""
         mover = self._mover
         assert mover is not None
         return any(x in aim.places and mover.lanes.is_at(mover.held[-1], x) for x in mover.entries)
-
-    def must_leave(self, now: float) -> bool:
-        """Whether it has held a robot up for too long while it waits for a partner."""
-        assert self._mover is not None
-        return self._courtesy.must_leave(self._mover, now)
-
-    def stays_away(self, lacks_partner: bool, now: float) -> bool:
-        """Whether the robot for which it has left a meeting place has yet to pass that place."""
-        assert self._mover is not None
-        return self._courtesy.stays_away(self._mover, lacks_partner, now)
 
     def drive(
         self,
@@ -237,14 +227,14 @@ class Driver:
         is_at_end = geometry.length(mover.held) < 2 * TRACK_M
         is_waiting = is_at_end and not (state.is_driving or mover.is_busy)
         walker = self._controller.walkers.get(self._name)
-        self.waits_for = walker.waits_for if walker and mover.route else self._courtesy.yields_to
+        self.waits_for = walker.waits_for if walker and mover.route else self.courtesy.yields_to
         if order is not None and order.is_complete:
             self.lacks_route = False
             return None
         if walker is not None and not mover.is_busy:
-            self._courtesy.give_way(mover, walker, is_waiting, now)
+            self.courtesy.give_way(mover, walker, is_waiting, now)
         is_there = aim is not None and self.is_at(aim)
-        is_free = not (mover.route or is_there or self._courtesy.yields_to)
+        is_free = not (mover.route or is_there or self.courtesy.yields_to)
         if aim is not None and is_free and now >= self._plans_at:
             self._plan(mover, aim, now)
         self.lacks_route = aim is not None and not (is_there or mover.route)
@@ -288,7 +278,7 @@ class Driver:
         )
         self._controller.heard(self._name, FloorReport(0, now, request), now)
         if walker is not None:
-            self._courtesy.ask_for_room(mover, walker, now)
+            self.courtesy.ask_for_room(mover, walker, now)
 
     # Routes
 
@@ -299,7 +289,7 @@ class Driver:
         return bool(mover and mover.route and planned and planned[1] == mover.rank)
 
     def _plan(self, mover: Mover, aim: Aim, now: float) -> None:
-        if self._planner.plan(mover, aim.places, self._courtesy.avoided(mover, now)):
+        if self._planner.plan(mover, aim.places, self.courtesy.avoided(mover, now)):
             self._planned = (aim, mover.rank)
         elif not mover.route:
             self._plans_at = now + PLAN_S

@@ -405,9 +405,9 @@ class Guest:
             return None, True, {'work': replace(work, leg=work.leg + 1)}
         if not self.tasks.is_cleared(task, leg, now.node):
             may_leave = leg.kind == MEET and work.leg > 0 and may_leave_meeting(self._ledger, task)
-            leaves = may_leave and self.driver.must_leave(now.work)
+            leaves = may_leave and self.driver.courtesy.must_leave(now.work)
             return None, True, {'work': replace(work, leg=work.leg - 1)} if leaves else {}
-        if self.driver.stays_away(lacks_partner(self._ledger, task), now.work):
+        if self.driver.courtesy.stays_away(lacks_partner(self._ledger, task), now.work):
             self.activity = 'making room'
             return None, False, {}
         done = {'work': replace(work, leg=work.leg + 1)} if is_idle else {}

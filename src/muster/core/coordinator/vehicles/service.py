@@ -98,18 +98,10 @@ class VehicleService:
         self, config: CoordinatorConfig, top: Replica, controller: TrafficController, now: Instant
     ) -> None:
         self._controller, self._spoke_at, planner = controller, now.steady, RoutePlanner()
-        self._guests = {
-            name: Guest(
-                config,
-                vehicle,
-                top,
-                self.link,
-                Driver(vehicle, controller, planner),
-                self._rng.getrandbits(32),
-                now.work,
-            )
-            for name, vehicle in config.vehicles.items()
-        }
+        self._guests = {}
+        for name, vehicle in config.vehicles.items():
+            driver, epoch = Driver(vehicle, controller, planner), self._rng.getrandbits(32)
+            self._guests[name] = Guest(config, vehicle, top, self.link, driver, epoch, now.work)
 
     def alerts(self, now: Instant) -> Iterator[Warn]:
         """The state of each alert; none is active unless this member leads."""
