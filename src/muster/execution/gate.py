@@ -23,6 +23,7 @@ from muster.core.site.zones import Zones
 from muster.core.traffic.spots import Spots, ZoneSpot
 from muster.core.types import Pose2D, separation
 from muster.core.waits import Wait, WaitKind
+from muster.execution import speed_limit
 from muster.execution.skills import BodyView, SkillStep, Twist2D
 
 ASKS_M = 5.0
@@ -87,7 +88,7 @@ class Gate:
             return step
         speed = math.hypot(step.command.vx, step.command.vy)
         walks = speed > 0.0
-        ahead = _projected(here, step.command, max(LOOKS_S, LOOKS_M / max(speed, 1e-9)))
+        ahead = speed_limit.ahead(here, step.command, max(LOOKS_S * speed, LOOKS_M * walks))
         zone, metres = self._zones.at(here), math.inf
         if (walks or step.path) and not zone and self._is_leaving(here, ahead, word.zone):
             zone = word.zone
@@ -146,10 +147,3 @@ class Gate:
         if self._stands.update(here, now, not (holds_zone and view.is_led)) > YIELDS_AFTER_S:
             self._yields_until = now + YIELDS_S
         return now < self._yields_until
-
-
-def _projected(here: Pose2D, command: Twist2D, seconds: float) -> Pose2D:
-    """Where a command leads to."""
-    cos, sin = math.cos(here.yaw), math.sin(here.yaw)
-    x, y = command.vx * seconds, command.vy * seconds
-    return Pose2D(here.x + x * cos - y * sin, here.y + x * sin + y * cos, 0.0, here.level)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import cmath
 import dataclasses
 import math
 
@@ -18,9 +19,7 @@ def within_speed_limit(step: SkillStep, here: Pose2D, roadmap: Roadmap) -> Skill
     command = step.command
     if not (command.vx or command.vy):
         return step
-    heading = here.yaw + math.atan2(command.vy, command.vx)
-    towards = Pose2D(here.x + math.cos(heading), here.y + math.sin(heading))
-    return no_faster_than(step, roadmap.speed_limit(here, towards))
+    return no_faster_than(step, roadmap.speed_limit(here, ahead(here, command, 1.0)))
 
 
 def no_faster_than(step: SkillStep, limit: float) -> SkillStep:
@@ -32,3 +31,9 @@ def no_faster_than(step: SkillStep, limit: float) -> SkillStep:
     share = limit / speed
     slower = Twist2D(share * command.vx, share * command.vy, command.wz)
     return dataclasses.replace(step, command=slower)
+
+
+def ahead(here: Pose2D, command: Twist2D, metres: float) -> Pose2D:
+    """The point at a distance in the direction of a command."""
+    offset = cmath.rect(metres, here.yaw + math.atan2(command.vy, command.vx))
+    return Pose2D(here.x + offset.real, here.y + offset.imag, 0.0, here.level)

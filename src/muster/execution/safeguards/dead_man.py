@@ -17,9 +17,9 @@ import msgspec
 
 from muster.core.types import UNREADABLE, ConfigurationError, Pose2D, TaskSpec
 from muster.execution.pilot import STANDING
-from muster.execution.safeguards.drive_bounds import DriveBounds, ahead
+from muster.execution.safeguards.drive_bounds import DriveBounds
 from muster.execution.skills import BodyView, SkillStep, Twist2D
-from muster.execution.speed_limit import no_faster_than
+from muster.execution.speed_limit import ahead, no_faster_than
 
 HOLD_S = 0.4
 """[s] Shorter: the body stutters on a slow link. Longer: it walks on after the link is cut."""

@@ -9,14 +9,13 @@ where it can get no work.
 
 from __future__ import annotations
 
-import cmath
 import math
 from dataclasses import replace
 
 from muster.core.floor.config import FloorConfig
 from muster.core.types import Pose2D
-from muster.execution.skills import SkillStep, Twist2D
-from muster.execution.speed_limit import no_faster_than
+from muster.execution.skills import SkillStep
+from muster.execution.speed_limit import ahead, no_faster_than
 from muster.runtime.files.floor import BODY_M, floor_of
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import roadmap_of
@@ -50,9 +49,3 @@ class DriveBounds:
         if self._was_on_roadmap and not self._roadmap.is_reachable(beyond):
             return replace(no_faster_than(step, 0.0), activity=AT_EDGE)
         return step
-
-
-def ahead(here: Pose2D, command: Twist2D, metres: float) -> Pose2D:
-    """The point at a distance in the direction of a command."""
-    offset = cmath.rect(metres, here.yaw + math.atan2(command.vy, command.vx))
-    return Pose2D(here.x + offset.real, here.y + offset.imag, 0.0, here.level)

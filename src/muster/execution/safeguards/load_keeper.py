@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
+from functools import cache
 
 from msgspec import structs
 
@@ -56,9 +57,9 @@ class LoadKeeper:
 
     def take_world(self, world: World, zones: Zones) -> None:
         """Go by another version of the site."""
-        self._world, self._zones = world, zones
+        self._world = world
         self._places = roadmap_of(world).places
-        self._spots: LoadSpots | None = None
+        self._site = cache(lambda: LoadSpots(world, zones))
         self._looked: tuple[Pose2D, RouteConditions, bool] | None = None
         self._chosen: tuple[Pose2D, RouteConditions, Pose2D | None] | None = None
 
@@ -131,11 +132,6 @@ class LoadKeeper:
                 spot = site.nearest(here, conditions, False, self._avoided, source)
             chosen = self._chosen = here, conditions, spot
         return chosen[2]
-
-    def _site(self) -> LoadSpots:
-        if self._spots is None:
-            self._spots = LoadSpots(self._world, self._zones)
-        return self._spots
 
     def _note_left(self, view: BodyView) -> None:
         if self.cargo is None or not self._is_carried:
