@@ -59,7 +59,7 @@ def test_some_runs_have_zones_and_most_have_none() -> None:
 
 
 def test_robots_that_tarry_in_zones_are_caught(monkeypatch: pytest.MonkeyPatch, expose) -> None:
-    monkeypatch.setattr(RightOfWay, 'should_step_out', lambda self, next_task, can_begin: False)
+    monkeypatch.setattr(RightOfWay, 'should_step_out', lambda self, next_task: False)
     assert expose(with_zones, 40).violation.startswith(('I4', 'I2'))
 
 

@@ -230,7 +230,7 @@ class Coordinator:
         self._leader_alert = LeaderAlert(*parts, self._lookout, now.steady)
         self.release_alert = ReleaseAlert(self._outbox)
         self._models = RolloutAgent(config.me, config.profile.squad)
-        self._forecast = Forecast(self.ledger, self._performer.state, self.departure, self._outbox)
+        self._forecast = Forecast(self._performer.state, self.departure)
         self._learning = OwnLearning(mine, self.ledger, self._outbox) if config.learning else None
         self._position_alert = PositionAlert(roadmap, self._outbox, config.poll_scale)
         self._site_alerts = SiteAlerts(config, self.ledger, self.sites, self._outbox)

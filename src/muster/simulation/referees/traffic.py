@@ -13,7 +13,7 @@ import random
 from collections.abc import Mapping, Sequence
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.coordinator.execution.tools import tools_for
+from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.ledger.commands import Command, FreeResources, SetFloor
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import Reservation

@@ -11,8 +11,6 @@ from collections.abc import Sequence
 from muster.core.allocation.formulation import shortcoming
 from muster.core.allocation.messages import RobotModel
 from muster.core.allocation.priority import HIGH_PRIORITY, may_interrupt
-from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.execution.heartbeats import Heartbeats
@@ -44,24 +42,17 @@ class Backlog:
     """The tasks that one robot holds and has not begun."""
 
     def __init__(
-        self,
-        config: CoordinatorConfig,
-        replica: Replica,
-        state: WorkState,
-        alone: Alone,
-        heartbeats: Heartbeats,
-        time: TeamTime,
+        self, state: WorkState, alone: Alone, heartbeats: Heartbeats, time: TeamTime
     ) -> None:
         self._time = time
         self._awaited = ''
         self.waits_until = math.inf
         """Steady time until which the next task is put off for the plan of a batch."""
-        self._config = config
-        self._replica = replica
+        self._config, self._replica = state.config, state.replica
         self._state = state
         self._alone = alone
         self._heartbeats = heartbeats
-        self._batch = BatchWindow(planning_s(bool(config.levels)))
+        self._batch = BatchWindow(planning_s(bool(state.config.levels)))
         self._standby_until: float | None = None
         self._stood_by_for: set[TaskId] = set()
         self._sound: dict[TaskId, Task] = {}

@@ -6,9 +6,6 @@
 from __future__ import annotations
 
 from muster.core.allocation.messages import Bid, Bids, Call, TradeAsk, TradeReply
-from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.outbox import Outbox
-from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.types import Instant, TaskId
 
@@ -16,12 +13,8 @@ from muster.core.types import Instant, TaskId
 class Bidding:
     """One robot's side of auctions and trades."""
 
-    def __init__(
-        self, config: CoordinatorConfig, replica: Replica, outbox: Outbox, state: WorkState
-    ) -> None:
-        self._config = config
-        self._replica = replica
-        self._outbox = outbox
+    def __init__(self, state: WorkState) -> None:
+        self._config, self._replica, self._outbox = state.config, state.replica, state.outbox
         self._state = state
         self._call: Call | None = None
         self._asks: list[TradeAsk] = []

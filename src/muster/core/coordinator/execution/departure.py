@@ -12,7 +12,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from muster.core.allocation.priority import HIGH_PRIORITY
-from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.running import Errand
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.work_state import WorkState
@@ -34,7 +33,7 @@ YIELDS_S = 20.0
 class Departure:
     """One robot's, for the life of its process."""
 
-    def __init__(self, config: CoordinatorConfig, state: WorkState, tools: Tools) -> None:
+    def __init__(self, state: WorkState, tools: Tools) -> None:
         self.is_controlled = False
         """The body walks only on floor that the controller grants."""
         self.intent: Intent | None = None
@@ -47,7 +46,7 @@ class Departure:
         """See `FloorReport.begun`."""
         self._yields: tuple[str, float] | None = None
         """The station that it is to leave, and until when it tries."""
-        self._config = config
+        self._config = state.config
         self._state = state
         self._tools = tools
         self._dead_ends: DeadEnds | None = None

@@ -11,11 +11,9 @@ from __future__ import annotations
 
 import math
 
-from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.work_state import WorkState
-from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import Instant, Pose2D, Severity, TaskId, TaskState
 
@@ -28,13 +26,10 @@ LEAST_SHIFT_S, SHIFT_SHARE = 5.0, 0.1
 class Forecast:
     """Estimates when one robot will end its tasks."""
 
-    def __init__(
-        self, ledger: Ledger, state: WorkState, departure: Departure, outbox: Outbox
-    ) -> None:
+    def __init__(self, state: WorkState, departure: Departure) -> None:
         self._departure = departure
-        self._ledger = ledger
+        self._ledger = state.replica.ledger
         self._state = state
-        self._outbox = outbox
         self._running: Running | None = None
         self._first_end: float | None = None
         """The running task's end, as it was estimated at its start."""
@@ -48,7 +43,7 @@ class Forecast:
         ----------
         margin : how many times longer than the median the planner takes work to last.
         """
-        running = self._state.running
+        state, running = self._state, self._state.running
         is_start = running is not self._running and running is not None and not running.errand
         self._running = running
         self._first_end = None if is_start else self._first_end
@@ -58,7 +53,7 @@ class Forecast:
         ends = self._estimate(now.node, margin)
         if is_start or self._differs(ends, now.node):
             self._published = ends
-            self._outbox.report('ends_expected', severity=Severity.DEBUG, data={'ends': ends})
+            state.outbox.report('ends_expected', severity=Severity.DEBUG, data={'ends': ends})
 
     def _estimate(self, at: float, margin: float) -> dict[TaskId, float]:
         """The running task and those after it, up to the first whose start depends on others."""

@@ -10,9 +10,6 @@ from collections import deque
 
 from msgspec.structs import replace
 
-from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.outbox import Outbox
-from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.planning.zone_queues import has_zone_queue
 from muster.core.membership.accrual import Link
@@ -27,20 +24,12 @@ MOST_BEATS = 64
 class Heartbeats:
     """Of one process. A restarted robot stays silent until its body has certainly stopped."""
 
-    def __init__(
-        self,
-        config: CoordinatorConfig,
-        replica: Replica,
-        outbox: Outbox,
-        state: WorkState,
-        now: float,
-    ) -> None:
+    def __init__(self, state: WorkState, now: float) -> None:
+        config, replica = state.config, state.replica
         self.congestion = Congestion(4 * config.raft.heartbeat_s)
         """A heartbeat and its reply may each be delayed one period for batching."""
         self.link = Link()
-        self._config = config
-        self._replica = replica
-        self._outbox = outbox
+        self._config, self._replica, self._outbox = config, replica, state.outbox
         self._state = state
         self._began_at = now
         self._beats: deque[float] = deque(maxlen=MOST_BEATS)

@@ -12,16 +12,13 @@ from __future__ import annotations
 import msgspec
 
 from muster.core.allocation.mission_profile import CONFIRMATION
-from muster.core.coordinator.base.claims import Claims
-from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
-from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Running
+from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.planning.meeting_spots import step_for_body
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import NoteStep
-from muster.core.ledger.ledger import Ledger
 from muster.core.missions import (
     is_same_step,
     open_pick,
@@ -38,19 +35,10 @@ _AT_FIRST = {CONFIRM: Wait(WaitKind.CONFIRMATION), MEET: Wait(WaitKind.PARTNER)}
 class MissionRun:
     """One attempt at one mission. Its methods return the attempt's end when that has come."""
 
-    def __init__(
-        self,
-        running: Running,
-        config: CoordinatorConfig,
-        ledger: Ledger,
-        claims: Claims,
-        outbox: Outbox,
-    ) -> None:
+    def __init__(self, running: Running, state: WorkState) -> None:
         self.running = running
-        self._config = config
-        self._ledger = ledger
-        self._claims = claims
-        self._outbox = outbox
+        self._config, self._ledger = state.config, state.replica.ledger
+        self._claims, self._outbox = state.claims, state.outbox
         self._steps = running.spec.steps
         self._index = running.spec.first_step
         self._is_body_busy = False

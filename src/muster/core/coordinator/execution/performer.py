@@ -91,8 +91,8 @@ class Performer:
     ) -> None:
         self.state = WorkState(config, replica, outbox, accord)
         self.lease = AuthorityLease()
-        self.heartbeats = Heartbeats(config, replica, outbox, self.state, now)
-        self.bidding = Bidding(config, replica, outbox, self.state)
+        self.heartbeats = Heartbeats(self.state, now)
+        self.bidding = Bidding(self.state)
         self.alone = Alone(
             config, replica, outbox, self.state.claims, self._price_alone, now, time
         )
@@ -100,13 +100,13 @@ class Performer:
         self._replica = replica
         self._outbox = outbox
         self._time = time
-        self._backlog = Backlog(config, replica, self.state, self.alone, self.heartbeats, time)
+        self._backlog = Backlog(self.state, self.alone, self.heartbeats, time)
         self.standby = self._backlog.standby
-        self._tools = Tools(config, replica.ledger, self.state.claims)
+        self._tools = Tools(self.state)
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
         self._way_ahead = WayAhead(config, replica.incarnation, replica.ledger)
         self.room = MakeRoom(config, replica.incarnation)
-        self.departure = Departure(config, self.state, self._tools)
+        self.departure = Departure(self.state, self._tools)
         self.waiting = Waiting(config, replica, self.state, self.departure, self._open_errands)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._claimed: tuple[object, DescribeRobot] = None, self._description
@@ -234,7 +234,7 @@ class Performer:
             case Errand.WAY_OUT:
                 self._way.rest.walked(outcome, now)
             case Errand.WAY_HOME:
-                self.state.way_home.ended(now)
+                self.state.way_home.rest.ended(Outcome.ROBOT_FAILED, now)
             case Errand.EVACUATE:
                 self.state.evacuation.ended(running, outcome, detail, now)
             case Errand.WAY_AHEAD:
@@ -414,10 +414,8 @@ class Performer:
         self._see_to_charging(prospect, now)
         if state.running is not None or not state.report.is_fit:
             return
-        can_begin = chosen is not None and not chosen.awaits_others
-        if self._way.should_step_out(chosen, can_begin):
-            if state.has_lease:
-                self._set_out(self._way.step_out(state.report.pose, work_now))
+        if self._way.should_step_out(chosen):
+            self._get_clear(work_now)
             return
         if chosen is not None:
             if not self._tools.has_any_for(chosen) and self._backlog.stands_by(chosen, now):
@@ -440,7 +438,7 @@ class Performer:
         state, errands = self.state, dict[Errand | None, list[Pose2D]]()
         if self._unloading.is_busy:
             errands[Errand.SET_DOWN] = []
-        if self._way.should_step_out(None, can_begin=False):
+        if self._way.should_step_out(None):
             errands[Errand.WAY_OUT] = []
         if docks := state.charging.wanted_docks:
             errands[Errand.CHARGE] = docks
@@ -454,7 +452,7 @@ class Performer:
         """Leave a zone or a lift, and then take a load to where it is not in the way."""
         state = self.state
         if state.running is None and state.report.is_fit and state.has_lease:
-            if self._way.should_step_out(None, can_begin=False):
+            if self._way.should_step_out(None):
                 self._set_out(self._way.step_out(state.report.pose, now))
             else:
                 self._set_out(self._unloading.set_out(now))
@@ -467,7 +465,7 @@ class Performer:
         if running is not None or not self._may_go_ahead():
             return
         here = state.report.pose
-        if self._unloading.is_busy or self._way.should_step_out(None, can_begin=False):
+        if self._unloading.is_busy or self._way.should_step_out(None):
             self._get_clear(now)
             return
         spot = self.room.spot
@@ -532,21 +530,15 @@ class Performer:
         if not self.state.is_present():
             return
         if self.state.is_leaving():
-            self._give_up_docks()
+            # It makes room; its body is at a dock only while a charge runs.
+            turn = self._replica.ledger.reservation_of(self._config.me, DOCK)
+            if turn is not None and not (self.state.running and self.state.running.is_charging):
+                self.state.claims.make(FreeResources(self._config.me, turn.number))
             return
         self.state.charging.seek(self.state.report, self.state.running, prospect, now)
         is_free = self.state.running is None and self.state.report.is_fit
         if is_free and self.state.has_lease:
             self._set_out(self.state.charging.begin(self.state.report, prospect, now))
-
-    def _give_up_docks(self) -> None:
-        """A robot that leaves makes room; its body is at a dock only while a charge runs."""
-        ledger, me = self._replica.ledger, self._config.me
-        if self.state.running is not None and self.state.running.is_charging:
-            return
-        turn = ledger.reservation_of(me, DOCK)
-        if turn is not None:
-            self.state.claims.make(FreeResources(me, turn.number))
 
     def _reason_to_stop(self, running: Running, prospect: Prospect) -> str:
         ledger = self._replica.ledger
@@ -616,8 +608,7 @@ class Performer:
         self.state.running = Running(task.id, task.attempt, task.spec)
         self.state.schedule = tuple(one for one in self.state.schedule if one is not task)
         if task.spec.steps:
-            parts = (self._config, self._replica.ledger, self.state.claims, self._outbox)
-            self._mission = MissionRun(self.state.running, *parts)
+            self._mission = MissionRun(self.state.running, self.state)
             return
         spec = spec_for_attempt(self._replica.ledger, task)
         self._outbox.start(StartTask(task.id, task.attempt, spec))

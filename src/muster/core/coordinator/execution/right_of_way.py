@@ -162,18 +162,17 @@ class RightOfWay:
 
     # Making way
 
-    def should_step_out(self, next_task: Task | None, can_begin: bool) -> bool:
+    def should_step_out(self, next_task: Task | None) -> bool:
         """The body stands in a zone and would tarry there.
 
         Parameters
         ----------
         next_task : what the robot would begin, or stand ready for.
-        can_begin : at once; else it would wait there.
         """
         zone = self._seen.zone
         if not self._seen.is_inside:
             return False
-        if next_task is None or not can_begin:
+        if next_task is None or next_task.awaits_others:
             return True
         stops = next_task.spec.stops
         pose = self._config.roadmap.pose_of(stops[0]) if stops else None

@@ -15,27 +15,22 @@ and before it has promised anything to others; and whoever has tools waits for n
 
 from __future__ import annotations
 
-from muster.core.coordinator.base.claims import Claims
-from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.running import Running
+from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.ledger.commands import FreeResources, ReserveResources
-from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import TOOL, Reservation
 from muster.core.ledger.task import Task
-
-__all__ = ['Tools', 'tools_for']
 
 
 class Tools:
     """One robot's."""
 
-    def __init__(self, config: CoordinatorConfig, ledger: Ledger, claims: Claims) -> None:
-        self._me = config.me
-        self._has_any = bool(config.tools)
-        self._skills = config.skills
-        self._ledger = ledger
-        self._claims = claims
+    def __init__(self, state: WorkState) -> None:
+        self._me = state.config.me
+        self._has_any = bool(state.config.tools)
+        self._skills = state.config.skills
+        self._ledger, self._claims = state.replica.ledger, state.claims
         self._over: set[int] = set()
         """Reservations that were given back, though the ledger still shows them: what the robot
         has said to be free it does not take up again."""

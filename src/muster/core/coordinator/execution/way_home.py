@@ -14,7 +14,7 @@ from muster.core.coordinator.base.config import WALK, CoordinatorConfig
 from muster.core.coordinator.base.running import Errand, Running, walk
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Outcome, Pose2D, separation
+from muster.core.types import Pose2D, separation
 
 WAY_HOME = 'go_home@'
 """Begins the name under which a body walks home."""
@@ -30,7 +30,8 @@ class WayHome:
         self._config = config
         self._name = f'{WAY_HOME}{incarnation}'
         self._ways = 0
-        self._rest = Rest()
+        self.rest = Rest()
+        """Every walk counts as a failure until the robot finds itself at home."""
 
     @property
     def is_wanted(self) -> bool:
@@ -45,15 +46,10 @@ class WayHome:
     def set_out(self, here: Pose2D, now: float) -> Running | None:
         """What the body is to be at in order to come home; None when it need not walk, or should
         not yet."""
-        if not self.is_wanted or now < self._rest.until:
+        if not self.is_wanted or now < self.rest.until:
             return None
         if (home := self.goal(here)) is None:
-            self._rest.forget()
+            self.rest.forget()
             return None
         self._ways += 1
         return walk(self._name, self._ways, home, self._config.me, Errand.WAY_HOME)
-
-    def ended(self, now: float) -> None:
-        """The body walks home no more. Where it has not come there, it tries again after a while,
-        a longer one each time."""
-        self._rest.ended(Outcome.ROBOT_FAILED, now)

@@ -61,23 +61,22 @@ class WorkState:
         self.pledges = Pledges()
         self.rest = Rest()
         self.returns = Returns()
-        self._config = config
-        self._replica = replica
+        self.config, self.replica, self.outbox = config, replica, outbox
         self._accord = accord
 
     def mine(self) -> tuple[Task, ...]:
         """Tasks that the ledger gives to this life of this robot, and that are not over here."""
         if not self.is_present():
             return ()
-        return self.claims.not_ended(self._replica.ledger.held_by(self._config.me))
+        return self.claims.not_ended(self.replica.ledger.held_by(self.config.me))
 
     def is_holding(self) -> bool:
         """The body must not move, but to come to a stop."""
-        return self._replica.ledger.duty.pause is Pause.HOLDING
+        return self.replica.ledger.duty.pause is Pause.HOLDING
 
     def is_paused(self) -> bool:
         """Its body stands, and it keeps its tasks."""
-        return standstill(self._config, self._replica.ledger) is not None
+        return standstill(self.config, self.replica.ledger) is not None
 
     def reason_to_retire(self) -> str:
         """Why others are to do all that this robot has not begun; empty when it works."""
@@ -89,13 +88,13 @@ class WorkState:
 
     def reason_to_pass(self, task_id: TaskId) -> str:
         """Why a robot that is held up leaves a task to others; empty when it does not."""
-        task = self._replica.ledger.tasks.get(task_id)
+        task = self.replica.ledger.tasks.get(task_id)
         if not self.hold_up.is_any or task is None or task.has_set_out:
             return ''
         wait = self.hold_up.long_wait
         if wait is not None and not self.hold_up.reason:
             # A robot has one reservation at a time, and joins no coalition while it waits.
-            needed = set(tools_for(task.spec, self._config.skills))
+            needed = set(tools_for(task.spec, self.config.skills))
             is_blocked = needed.isdisjoint(wait.names) and (needed or task.sets_out_together)
             return LACKS_TOOL if is_blocked else ''
         is_at_work = self.help.request is None
@@ -106,23 +105,23 @@ class WorkState:
     def reason_if_blocked(self, task_id: TaskId, now: float) -> str:
         """The refusal that names a teammate who leaves no way for a task, or has lately done so;
         empty if there is none."""
-        task = self._replica.ledger.tasks.get(task_id)
-        if met := self._config.obstructions.named(self.returns.blocker(task_id, now)):
+        task = self.replica.ledger.tasks.get(task_id)
+        if met := self.config.obstructions.named(self.returns.blocker(task_id, now)):
             return refusal_for(met)
         return self.planner.blocked(self.report.pose, task_id, task.spec) if task else ''
 
     def is_leaving(self) -> bool:
         """It is about to leave the team, or belongs to it no more."""
-        ledger, me = self._replica.ledger, self._config.me
+        ledger, me = self.replica.ledger, self.config.me
         return me in ledger.leaving or (bool(ledger.members) and me not in ledger.members)
 
     def is_present(self) -> bool:
         """The ledger knows this life of this robot."""
-        known = self._replica.ledger.roster.get(self._config.me)
+        known = self.replica.ledger.roster.get(self.config.me)
         return (
             known is not None
             and known.is_present
-            and known.incarnation == self._replica.incarnation
+            and known.incarnation == self.replica.incarnation
         )
 
     def is_running(self, task: Task) -> bool:
@@ -148,13 +147,13 @@ class WorkState:
         return replace(outlook, is_held_up=True) if self.hold_up.reason else outlook
 
     def model(self) -> RobotModel:
-        return RobotModel(robot=self._config.me, report=self.report, outlook=self.outlook())
+        return RobotModel(robot=self.config.me, report=self.report, outlook=self.outlook())
 
     def unwilling(self, now: Instant) -> str:
         """Why this robot takes nothing new; empty when it does."""
         if reason := self.reason_to_retire():
             return reason
-        if wait := standstill(self._config, self._replica.ledger):
+        if wait := standstill(self.config, self.replica.ledger):
             return 'an operator has paused it' if wait.kind is WaitKind.PAUSE else wait.activity
         if not self.report.is_fit:
             return self.report.unfit_reason

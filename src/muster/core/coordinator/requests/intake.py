@@ -23,7 +23,7 @@ from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import planned_work
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
-from muster.core.coordinator.execution.tools import tools_for
+from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.coordinator.planning.site_rules import objections_of_rules
 from muster.core.coordinator.requests.company import objections_to_company
 from muster.core.coordinator.requests.hand_over_checks import is_order, meeting_flaws, order_flaws
