@@ -55,6 +55,13 @@ def test_work_on_the_spot_must_exceed_its_best():
     ]
 
 
+def test_the_end_of_a_wait_is_no_progress_by_itself():
+    headway = Headway()
+    for now, share, waits in ((0, 0.3, True), (9, 0.4, True), (40, 0.4, False)):
+        headway.note('a', pose(0), share, now, waits)
+    assert headway.seconds(40) == 40
+
+
 @pytest.mark.parametrize(('moved', 'last'), [(0.29, 3), (0.31, 0)])
 def test_turning_between_the_same_aims_on_the_spot_is_no_progress(moved, last):
     assert stalled_s([*((x, pose(5), 0) for x in 'abab'), ('a', pose(5 + moved), 0)]) == [

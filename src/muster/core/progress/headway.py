@@ -42,14 +42,16 @@ class Headway:
         self._track: deque[tuple[Pose2D, float]] = deque(maxlen=MOST_REMEMBERED)
         """Points on the way to the present aim, each with the metres that have led to it."""
 
-    def note(self, aim: object, pose: Pose2D, share: float, now: float) -> None:
+    def note(
+        self, aim: object, pose: Pose2D, share: float, now: float, waits: bool = False
+    ) -> None:
         """Take the robot's state.
 
         Parameters
         ----------
         aim : identifies the attempt and its next goal. Another one counts as progress, unless the
             body has had it before and has not moved since.
-        share : [0..1] of the work on the spot that is done; 0 while the body is held up.
+        share : [0..1] of the work on the spot that is done. No rise counts while the body `waits`.
         """
         if self.since == math.inf or self._spot.has_left(pose):
             self._aims_here = {self._aim}
@@ -65,7 +67,7 @@ class Headway:
             self.since = self.aimed_at = now
             self._track.clear()
         if share > self._best:
-            self._best, self.since = share, now
+            self._best, self.since = share, self.since if waits else now
         if math.isfinite(pose.x + pose.y) and self._stride.has_left(pose):
             self._stride.update(pose, now)
             gaps = ((separation(at, pose), m) for at, m in self._track if at.level == pose.level)

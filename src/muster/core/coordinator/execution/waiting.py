@@ -157,7 +157,7 @@ class Waiting:
         self._goals, goal = goals, None if running.errand in TO_ANY_SPOT else self._goal
         aim = running.task_id, running.errand or running.attempt, goal
         share = running.progress + (report.battery if running.is_charging else 0.0)
-        self._headway.note(aim, report.pose, 0.0 if goals and self.body.wait else share, now)
+        self._headway.note(aim, report.pose, share, now, bool(goals and self.body.wait))
         running.worked_s = 0.0 if goals else now - self._headway.aimed_at
         stalled_s = now - self._headway.since
         if running.is_charging:
@@ -179,6 +179,8 @@ class Waiting:
         wait, cause, last = running.wait or self.body.wait, self.body.cause, self.wait
         if cause is not None and cause.kind is WaitKind.SKILL and running.errand is None:
             cause = last = None  # Whatever it waited for before, it stands by its own choice.
+        elif cause is not None and cause.kind is WaitKind.PARTNER and not self._goals:
+            last = None  # A follower has no route of its own to wait for.
         if wait is not None and wait.kind is WaitKind.OBSTACLE:
             self._obstructed_at = now
         elif stalled_s > STALL_S and (wait is None or now - self._obstructed_at < REPLAN_S):
