@@ -133,6 +133,7 @@ def test_a_barrier_that_nobody_meets_is_forgotten(seconds, is_known):
         ((WaitKind.OBSTACLE,), (9, 10 + 1.6j, 12), None),
         ((WaitKind.OBSTACLE,), (9, 13.1), None),
         ((WaitKind.DOOR, 'door'), (9, 10.1 + 1.4j, 10.2), 10.2),
+        ((WaitKind.LIFT, 'lift', 'broken'), (9, 9.7, 10), 10),
     ],
 )
 def test_a_barrier_is_gone_once_a_robot_has_passed_it(wait, walk, gone_at):

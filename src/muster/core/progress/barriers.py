@@ -82,9 +82,10 @@ class Barrier:
     def is_passed(self, positions: Mapping[RobotId, complex]) -> bool:
         """Take the positions of all robots; returns whether one has come from the other side."""
         before, self.sides = self.sides, {}
-        # The position of an obstacle is only estimated. One on a goal is passed by arriving.
-        is_on_lane = self.obstruction.barrier is not None and self.obstruction.barrier.lanes
-        beyond_m = -0.25 if not is_on_lane else 0.15 if self.wait.blocked_by else 1.0
+        # The position of an obstacle is only estimated. A goal or a cabin is passed by arriving.
+        blocker = self.obstruction.barrier
+        is_end = blocker is None or not blocker.lanes or self.wait.kind is WaitKind.LIFT
+        beyond_m = -0.25 if is_end else 0.15 if self.wait.blocked_by else 1.0
         for robot, at in positions.items():
             offset = (at - self.point) / self.direction
             if abs(offset.real) > NEAR_M or abs(offset.imag) > BESIDE_M:
