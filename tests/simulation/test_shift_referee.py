@@ -18,11 +18,12 @@ from muster.core.coordinator.status.stuck_tasks import StuckTasks
 from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.operations.table import OPERATIONS
 from muster.core.progress.monitor import ProgressMonitor
-from muster.core.types import Outcome
+from muster.core.types import Outcome, Pose2D
 from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import SkillStep
 from muster.scenarios.shifts.checks import finding
 from muster.scenarios.shifts.checks.causes import Causes
+from muster.scenarios.shifts.checks.track import Track
 from muster.scenarios.shifts.run import ShiftRun, run_shift
 from muster.scenarios.shifts.shift import Event, Happening
 from muster.scenarios.shifts.shift_file import read_shift
@@ -170,7 +171,7 @@ def test_a_robot_that_keeps_its_blocked_task_breaks_i15(monkeypatch):
 
 def test_a_leader_that_raises_no_alert_breaks_i16(monkeypatch):
     tick = ProgressService.tick
-    monkeypatch.setattr(ProgressService, 'tick', lambda *given: tick(*given)[:0])
+    monkeypatch.setattr(ProgressService, 'tick', lambda *given: tick(*given).clear() or [])
     assert run_shift(fall_in_the_door(5.0)).violation.startswith('I16')
 
 
@@ -195,3 +196,11 @@ def test_an_alert_that_outlasts_its_cause_breaks_i16(monkeypatch):
 
     monkeypatch.setattr(ProgressMonitor, '_immobility', never_recovers)
     assert run_shift(fall_in_the_door(5.0)).violation.startswith('I16')
+
+
+def test_picking_up_the_same_load_is_progress_only_once():
+    track = Track(Pose2D(0, 0))
+    for now, load in enumerate(('', 'box', '', 'box')):
+        track.note('task', track.pose, now, 1.0)
+        track.hold(load, now)
+    assert (track.advanced_at, track.stalled_s) == (1, 2)

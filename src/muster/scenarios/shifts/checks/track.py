@@ -30,6 +30,7 @@ class Track:
         self.share = self.battery = 0.0
         self.attempt: object = None
         self._marks = [pose]
+        self._loads: set[tuple[object, object]] = set()
 
     def note(self, work: object, pose: Pose2D, now: float, period_s: float) -> None:
         """Take one look. Without work, the body keeps its record, in case that work returns."""
@@ -45,6 +46,12 @@ class Track:
             if sum(separation(x, pose) < STRIDE_M for x in self._marks) <= 2 * PASSES:
                 self.advance(now)
             self._marks.append(pose)
+
+    def hold(self, load: object, now: float) -> None:
+        """Picking a load up is progress, but only once for each piece of work."""
+        if load and (self.work, load) not in self._loads:
+            self._loads.add((self.work, load))
+            self.advance(now)
 
     def advance(self, now: float) -> None:
         """The work has got on."""

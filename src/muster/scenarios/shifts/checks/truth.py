@@ -181,6 +181,9 @@ class Truth:
         body, robot, track = self.bodies[name], self.run.robots[name], self.tracks[name]
         work = None if robot.is_stalled else body.work
         track.note(work and (work.task_id, work.spec.stops), body.pose, self.now, PERIOD_S)
+        load = self.run.terrain.parcels.held_by(name)
+        if not self.held(name, Fact.LOADED, within_s=PERIOD_S):
+            track.hold(load, self.now)
         if work != track.attempt:
             track.attempt, track.share, track.worked_s = work, 0.0, 0.0
         if work is not None and body.battery.level > track.battery:
@@ -202,7 +205,7 @@ class Truth:
             Fact.DISPLACED: name in self.crew.taken_from and (not check or bool(check.problem)),
             Fact.OFF_THE_FLOOR: name in self.crew.in_workshop,
             Fact.AT_WORK: work is not None,
-            Fact.LOADED: bool(self.run.terrain.parcels.held_by(name)),
+            Fact.LOADED: bool(load),
         }
 
     def _of_vehicle(self, name: RobotId) -> dict[Fact, bool]:
