@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from muster.client.jobs.alerts import active_alerts
 from muster.core.types import RobotId, separation
 from muster.scenarios.shifts.checks.causes import (
     AT_PLACE_M,
@@ -76,6 +77,13 @@ class Alerts:
                     yield Finding(FALSE_ALERT, f'{code}: {line}', f'{code} is false: {line}')
                 elif code == 'robot_stuck' and 'jammed' in line:
                     yield Finding(JAM, min(subjects), f'the team reports a jam: {line}')
+
+    def is_shown(self, robot: RobotId) -> bool:
+        """Whether clients list a true alert about a robot. One that a new leader has inherited
+        is in that list, although no message repeats it."""
+        self._observer.look()
+        about = (one for one in active_alerts(self._observer) if one.subject == robot)
+        return any(robot in self._subjects(one.robot, one.code, one.text) for one in about)
 
     def _subjects(self, sender: RobotId, code: str, line: str) -> set[str]:
         """What a statement is about; nothing if it is false."""

@@ -52,10 +52,10 @@ class Silence:
         for name, since in self._down_since.items():
             if now - since <= ALERT_S or name in self._alerts.named:
                 continue
-            if settled_s > ALERT_S:
-                yield Finding(SILENT_STALL, name, f'{name} is down, and no alert names it')
-            else:
+            if settled_s <= ALERT_S:
                 truth.exemptions[Exemption.TEAM_UNSETTLED] += 1
+            elif not self._alerts.is_shown(name):
+                yield Finding(SILENT_STALL, name, f'{name} is down, and no alert names it')
 
     def _tasks(self) -> Iterator[Finding]:
         truth, now = self._truth, self._truth.now
