@@ -159,6 +159,8 @@ class FloorService:
         self._round_at = self._decided_at = self._queues_at = -math.inf
         self.progress: ProgressService | None = None
         self._explain = explain
+        self._lost_at: dict[RobotId, float] = {}
+        """Work time since which the ledger has had each member as lost, whoever led."""
         self._missing_since = math.inf
         self._alerts: dict[str, str] = {}
 
@@ -195,6 +197,7 @@ class FloorService:
         if now >= self._reports_at or self.intent is not coordinator.departure.intent:
             self._reports_at, self.intent = now + STANDING_S, coordinator.departure.intent
             self._report(coordinator, now)
+            self._note_losses(coordinator, at.work)
         self.due = self._reports_at
         if self._grant is None or self._missing_since < math.inf:
             self._warn_of_old_member(coordinator, now)
@@ -208,6 +211,13 @@ class FloorService:
             self._serve_vehicles(self.vehicles, coordinator, config or coordinator.config, now)
         self.due = -math.inf if self.outbox.own else self.due
         return self.outbox.drain(now)
+
+    def _note_losses(self, coordinator: Coordinator, now: float) -> None:
+        ledger = coordinator.ledger
+        lost = (
+            x for x, one in ledger.roster.items() if not one.is_present and x in ledger.members
+        )
+        self._lost_at = {name: self._lost_at.get(name, now) for name in lost}
 
     def _serve_vehicles(
         self,
@@ -387,6 +397,7 @@ class FloorService:
             walkers = self.controller.walkers
             if self.progress is None or is_new:
                 self.progress = ProgressService(graph, walkers, self._explain, now)
+                self.progress.monitor.inherit(self._lost_at, now)
             else:
                 self.progress.monitor.take_site(graph, walkers, now)
             if not top.ledger.floor:

@@ -34,11 +34,7 @@ from muster.core.floor.messages import (
 from muster.core.floor.walker import Walker
 from muster.core.progress.barriers import Barriers
 from muster.core.progress.reach import Reach
-from muster.core.progress.recovery import (
-    DEFAULT_TABLE,
-    STALL_S,
-    expected_s,
-)
+from muster.core.progress.recovery import DEFAULT_TABLE, STALL_S, expected_s
 from muster.core.progress.wait_graph import WaitGraph
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane, RouteConditions
@@ -101,13 +97,17 @@ class ProgressMonitor:
         self._vehicles: dict[RobotId, tuple[object, float, Stall]] = {}
         """The state of each vehicle, since when it has had that, and its lack of progress."""
         self._unheard: dict[RobotId, tuple[float, float]] = {}
-        """When each robot was heard before the last change of the site, and when that was."""
+        """When each robot was heard before a change of site or leader, and when that was."""
         self._jams: dict[RobotId, float] = {}
         """Since when each robot has seemed to be in a jam."""
 
+    def inherit(self, heard_at: Mapping[RobotId, float], now: float) -> None:
+        """Take when robots were last heard, since a new controller knows of no silence yet."""
+        self._unheard = {name: (at, now) for name, at in heard_at.items()}
+
     def take_site(self, graph: FloorGraph, walkers: Mapping[RobotId, Walker], now: float) -> None:
-        """Go on beside the controller of a new site, which knows of no silence yet."""
-        self._unheard = {x.name: (self._heard_at(x), now) for x in self.walkers.values()}
+        """Go on beside the controller of a new site."""
+        self.inherit({x.name: self._heard_at(x) for x in self.walkers.values()}, now)
         self._graph, self.walkers, self._began_at = graph, walkers, now
         self.stuck, self.deadlocked = set(), set()
         self.barriers = Barriers(graph, walkers)
@@ -159,9 +159,8 @@ class ProgressMonitor:
         late = (name for name, x in self._stalls.items() if x.seconds >= table.traffic.alert_s)
         self.stuck = {*self._immobile, *self._barred, *late}
         cycles = (name for name in walkers if self._waits.is_stalled_behind(name, name))
-        self.deadlocked = {
-            x for x in cycles if not self._waits.root(x, self._immobile.__contains__)
-        }
+        is_immobile = self._immobile.__contains__
+        self.deadlocked = {x for x in cycles if not self._waits.root(x, is_immobile)}
         behind = (x.wait.blocked_by for x in self._immobile.values() if x.wait and _is_behind(x))
         for name in (*self._barred.values(), *behind):
             if name in self._immobile and roots[name].seconds >= table.teammate.give_back_s:
@@ -296,9 +295,7 @@ class ProgressMonitor:
             reach = self._reach(obstructions, closed, request.radius_cm)
             goals = walker.goals if walker.goals and not request.waits else walker.path[-1:]
             found = reach.blocker(request.held.level, [here, *goals], request.rules)
-            is_sure = found is not None and (
-                found.robot in known or found.robot == walker.waits_for
-            )
+            is_sure = found is not None and found.robot in (*known, walker.waits_for)
             if found is not None and (is_stalled or (is_sure and not request.waits)):
                 yield walker.name, found.robot
             elif stall.seconds >= self.table.traffic.give_back_s:
