@@ -24,6 +24,13 @@ DRIVERS = {
     'objects': lambda: SensedObjects(objects=[SensedObject(name='box')]),
     'is_holding': Bool,
 }
+EMPTY = {'neighbours': PoseArray, 'objects': SensedObjects, 'is_holding': Bool}
+
+
+def sees_nothing(robot, topic='neighbours'):
+    """Show that a driver is periodic."""
+    robot.drivers[topic] = EMPTY[topic]
+    robot.walked(2.5)
 
 
 def never_heard(tmp_path):
@@ -37,6 +44,7 @@ def never_heard(tmp_path):
 def silent(tmp_path):
     for topic, driver in DRIVERS.items():
         with lone_robot() as robot:
+            sees_nothing(robot, topic)
             robot.drivers[topic] = driver
             assert robot.walked(3) > 1.4
             del robot.drivers[topic]
@@ -53,6 +61,7 @@ def silent(tmp_path):
 
 def stale(tmp_path):
     with lone_robot() as robot:
+        sees_nothing(robot)
         robot.drivers['neighbours'] = lambda: robot.stamped(people())
         assert robot.walked(3) > 1.4
         last = robot.stamped(people())
@@ -63,6 +72,7 @@ def stale(tmp_path):
 def invalid(tmp_path):
     for message in (people(math.nan), people(frame='camera')):
         with lone_robot() as robot:
+            sees_nothing(robot)
             robot.drivers['neighbours'] = people
             assert robot.walked(3) > 1.4
             robot.drivers['neighbours'] = lambda message=message: message

@@ -4,7 +4,7 @@
 """Up to release 0.4.0, a driver could publish what it detects only on change, or rarely."""
 
 import pytest
-from tests.inputs.detectors import DRIVERS, people
+from tests.inputs.detectors import DRIVERS, EMPTY, people
 from tests.inputs.lone_robot import lone_robot
 
 
@@ -25,3 +25,15 @@ def test_a_person_who_has_stopped_moving_needs_no_more_messages():
         robot.walked(4)
         del robot.drivers['neighbours']
         assert robot.walked(6) > 2.9 and robot.body.view(robot.now).neighbours
+
+
+@pytest.mark.parametrize('says_gone', [False, True])
+@pytest.mark.parametrize('topic', ['neighbours', 'objects'])
+def test_a_driver_may_publish_only_while_it_sees_something(topic, says_gone):
+    with lone_robot() as robot:
+        robot.drivers[topic] = DRIVERS[topic]
+        robot.walked(4)
+        del robot.drivers[topic]
+        if says_gone:
+            robot.say(topic, EMPTY[topic]())
+        assert robot.walked(6) > 2.9

@@ -3,8 +3,8 @@
 
 """Tells a detector that has died from one that publishes only on change.
 
-A detector must keep publishing if the team file names it, or once it has steadily repeated an
-unchanged reading, which a driver that publishes on change never does.
+A detector must keep publishing if the team file names it, or once it has steadily repeated that it
+detects nothing. Other repeats prove nothing: a driver may publish only while it sees something.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from builtin_interfaces.msg import Time
 from muster.ros.base.stamps import Stamps
 
 REPEATS_S, PERIOD_S = 2.0, 0.6
-"""[s] for which a periodic driver repeats a reading, and at most between two of those messages."""
+"""[s] for which a periodic driver repeats an empty reading, and at most between two of those."""
 
 
 class DetectorWatch:
@@ -26,17 +26,15 @@ class DetectorWatch:
         self.is_expected = False
         """Its silence is a failure."""
         self._stamps = Stamps()
-        self._reading: object = None
-        self._heard_at = self._same_since = -math.inf
+        self._heard_at, self._empty_since = -math.inf, math.inf
 
     def hear(self, reading: object, now: float, stamp: Time | None = None) -> None:
-        """Note a valid message."""
+        """Note a valid message. A reading is false if nothing is detected."""
         if stamp is not None and self._stamps.repeats(stamp, reading):
             return
-        if reading != self._reading or now - self._heard_at > PERIOD_S:
-            self._same_since = now
-        self._reading, self._heard_at = reading, now
-        self.is_expected |= now - self._same_since >= REPEATS_S
+        since = now if now - self._heard_at > PERIOD_S else min(self._empty_since, now)
+        self._heard_at, self._empty_since = now, math.inf if reading else since
+        self.is_expected |= now - self._empty_since >= REPEATS_S
 
     def silent_s(self, now: float) -> float:
         """[s] since its last valid message; 0 if it need not publish."""
