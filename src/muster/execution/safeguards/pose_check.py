@@ -78,7 +78,9 @@ class PoseCheck:
         """Takes readings to where they would be without the jump."""
         self._jump = self._dispute = ''
         self._jumped_at = self._settles_at = -math.inf
-        self._asked_at = math.inf
+        self._asked_at, self._excused_at = math.inf, -math.inf
+        self._trusted_in_lift = False
+        """The last trusted reading was taken during a ride."""
         self._reported: HeldFloor | None = None
 
     def accept(self) -> None:
@@ -89,7 +91,7 @@ class PoseCheck:
 
     def excuse(self, now: float) -> None:
         """The body is being lifted, by people or by a lift. That ends no earlier doubt."""
-        self._last = None
+        self._last, self._excused_at = None, now
         if now - self._jumped_at < FALLS_S:
             self._undo, self._settles_at = None, -math.inf
 
@@ -108,8 +110,12 @@ class PoseCheck:
         if not math.isfinite(view.sensed_age_s + pose.x + pose.y):
             return pose
         self.is_located = False
+        is_in_lift = self._excused_at == now and not view.is_localising
+        if is_in_lift and self._trusted_in_lift:  # Any return to the shaft is a jump back.
+            self._undo = None
         if view.is_fallen or (self._last is not None and self._last[0].level != pose.level):
             self.excuse(now)
+        self._excused_at = -math.inf  # A site's clock may give two readings the same time.
         if self._last is not None and pose is not self._last[0] and not self._dispute:
             before, then, speed, arrived_at = self._last
             seconds, speed = max(time - then, 0.0), max(view.top_speed, speed)
@@ -123,6 +129,8 @@ class PoseCheck:
                 self._jumped_at = now if self._undo is None else self._jumped_at
                 self._settles_at = now + SETTLES_S
                 self._note_jump(before, pose)
+        if self._undo is None:
+            self._trusted_in_lift = is_in_lift
         speed = math.hypot(view.velocity.vx, view.velocity.vy)
         self._last = (pose, time, speed, now - view.sensed_age_s)
         if self._undo is None and now < self._settles_at:
