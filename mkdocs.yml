@@ -96,6 +96,7 @@ nav:
       - Shared resources: resources.md
       - Traffic: traffic.md
       - Progress: progress.md
+      - Gaps in the radio: radio.md
       - Simulated shifts: shifts.md
       - Membership and squads: membership.md
   - Reference:

@@ -22,7 +22,7 @@ OF_THE_LEADER = frozenset(
         *('floor_blocked', 'robot_down', 'robot_stuck', 'member_unheard', 'pose_doubted'),
         *('tasks_blocked', 'task_keeps_failing', 'restored_tasks', 'evacuation_incomplete'),
         *('vehicle_unfit', 'vehicle_not_stopped', 'vehicle_loaded', 'vehicle_size_unknown'),
-        *('broker_unreachable', 'webhook_stalled'),
+        *('broker_unreachable', 'webhook_stalled', 'dead_spot', 'task_keeps_restarting'),
     }
 )
 """The codes that the team's leader raises, and hands on to the next leader."""

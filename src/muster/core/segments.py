@@ -36,3 +36,15 @@ def feet(points: Points | complex, a: Points | complex, b: Points | complex) -> 
     offsets = points - a  # a complex product would not give the same bits on every computer
     share = np.clip((offsets.real * along.real + offsets.imag * along.imag) / squared, 0.0, 1.0)
     return np.asarray(a + share * along)
+
+
+def bends(line: Points, tolerance_m: float) -> list[int]:
+    """Return the indices of the inner points that the Douglas-Peucker algorithm keeps."""
+    kept, spans = [], [(0, len(line) - 1)]
+    while spans:
+        first, last = spans.pop()
+        apart = np.abs(line[first:last] - feet(line[first:last], line[first], line[last]))
+        if apart.max() > tolerance_m:
+            kept.append(first + int(apart.argmax()))
+            spans += [(first, kept[-1]), (kept[-1], last)]
+    return sorted(kept)

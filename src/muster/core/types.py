@@ -133,7 +133,7 @@ def separation(a: Pose2D, b: Pose2D) -> float:
     return math.hypot(a.x - b.x, a.y - b.y)
 
 
-LOST, FALLEN, OBSTACLE = 'lost', 'fallen', 'obstacle'
+LOST, FALLEN, OBSTACLE, NO_RADIO = 'lost', 'fallen', 'obstacle', 'no_radio'
 
 
 class Blocker(msgspec.Struct, frozen=True):
@@ -142,7 +142,7 @@ class Blocker(msgspec.Struct, frozen=True):
     robot: RobotId
     """The robot that is in the way, or that met the obstacle."""
     cause: str
-    """`LOST`, `FALLEN` or `OBSTACLE`."""
+    """`LOST`, `FALLEN`, `OBSTACLE` or `NO_RADIO`."""
     at: Pose2D
     lanes: tuple[tuple[str, str], ...]
 
@@ -776,6 +776,33 @@ class Standing(enum.IntEnum):
         return Standing.HAS <= self <= Standing.IN_THE_WAY
 
 
+class Crossing(msgspec.Struct, frozen=True):
+    """A robot's longer lease for a marked area or lift without radio."""
+
+    area: str
+    speed: float
+    """[m/s] at most."""
+    since: float
+    """[s] the robot's steady clock before it sent a report. The lease counts from then."""
+    seconds: float
+    life: int
+    """With `incarnation`, identifies the robot's process."""
+    incarnation: int
+    groups: tuple[GroupId, ...]
+    """Its squad, and the groups above that."""
+
+
+class DeadSpot(msgspec.Struct, frozen=True):
+    """A place without radio from which a robot has retreated."""
+
+    robot: RobotId
+    at: Pose2D
+    found_at: float
+    """[s] team time."""
+    pause_s: float
+    """For which it is closed from then on."""
+
+
 class Duty(_Sparse, frozen=True):
     """Who works at present, by order of operators; it holds until they say otherwise."""
 
@@ -798,6 +825,8 @@ class Duty(_Sparse, frozen=True):
     """Likewise, those that have left, until a robot joins under the name."""
     heirs: dict[GroupId, GroupId] = {}
     """For each squad that has no robots any more, the one that admits newcomers in its place."""
+    crossings: dict[RobotId, Crossing] = {}
+    dead_spots: tuple[DeadSpot, ...] = ()
 
     @property
     def inbox(self) -> tuple[HelpRequest, ...]:

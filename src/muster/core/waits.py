@@ -51,6 +51,7 @@ class WaitKind(str, enum.Enum):
     FILES = 'files'
     ROBOT = 'robot'
     SKILL = 'skill'
+    RADIO = 'radio'
     OTHER = 'other'
 
     @classmethod
@@ -83,6 +84,7 @@ _WORDS = {
     WaitKind.JOINT_AWARD: '{by}, with which it sets out, to be awarded as well',
     WaitKind.READINESS: '{by} to stand ready for {detail}',
     WaitKind.FILES: 'a robot whose files have {by}',
+    WaitKind.RADIO: 'permission to enter {by}, which has no radio',
     WaitKind.ROBOT: 'a robot',
     WaitKind.SKILL: 'its skill {by}, which reports no progress',
 }

@@ -40,6 +40,9 @@ class Authority:
         self.floor: GrantFloor | None = None
         """None unless the team controls its floor."""
         self.recovery = DEFAULT_TABLE
+        self.suspends = False
+        """A lapsed lease suspends an attempt, and the coordinator decides when that ends. The
+        driver must then renew with `Coordinator.body_lease_s`."""
         self.asks_for_help = False
         """The team has rules by which a failed step may be tried again."""
         self.site: SwitchSite | None = None

@@ -25,6 +25,7 @@ from muster.core.waits import Wait, WaitKind
 from muster.execution.authority import Authority
 from muster.execution.results import result_flaw
 from muster.execution.skills import BackgroundSkill, BodyView, Skill, SkillStep, Trouble
+from muster.execution.values import replace
 
 FAILURES = (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
 
@@ -60,6 +61,12 @@ class Execution:
         self.last = SkillStep(activity='starting')
         self.cargo: Cargo | None = None
         """The parcel that it has taken up, if any."""
+        self.interrupted_calls = 0
+        """How often a suspension has stopped what its skill had running."""
+        self.must_suspend = False
+        """The body is needed for a retreat."""
+        self._suspended_at: float | None = None
+        self._suspended_s = 0.0
         self._skill = skill
         self._authority = authority
         self._limits = limits
@@ -78,9 +85,15 @@ class Execution:
         return step
 
     @property
+    def is_suspended(self) -> bool:
+        """Its skill is not stepped, and keeps its state."""
+        return self._suspended_at is not None
+
+    @property
     def deadline(self) -> float:
         """[s] steady time from which no command of this attempt may be sent."""
-        return self._authority.deadline(self.spec.exclusive, self._limits.coordinator_timeout_s)
+        needs_lease = self.spec.exclusive and not self.is_suspended
+        return self._authority.deadline(needs_lease, self._limits.coordinator_timeout_s)
 
     def rename_places(self, names: Mapping[str, str]) -> None:
         """Report the task and its parcel by the new names of places. The skill keeps the old."""
@@ -121,8 +134,12 @@ class Execution:
         lapse = self._authority.why_not(
             self.spec.exclusive, self._limits.coordinator_timeout_s, now
         )
-        if lapse:
-            return self._end(Outcome.STOPPED, lapse)
+        if lapse or self.must_suspend:
+            if not self._suspend(body.now_s, now):
+                return self._end(Outcome.STOPPED, lapse or 'the robot returns into radio coverage')
+        elif self._suspended_at is not None:
+            self._suspended_s += max(0.0, body.now_s - self._suspended_at)
+            self._suspended_at = None
         if body.is_fallen:
             detail = f'fell while {self.last.activity}'
             return self._end(Outcome.ROBOT_FAILED, detail, Trouble.FELL)
@@ -139,6 +156,15 @@ class Execution:
             return self._end(Outcome.ROBOT_FAILED, body.fault, Trouble.SENSOR_FAILED)
         if topics := body.silent_input:
             return SkillStep(progress=self.last.progress).waiting(Wait(WaitKind.INPUT, topics))
+        if self.is_suspended:
+            last = self.last
+            load = last.load and replace(last.load, speed=0.0)
+            kept = SkillStep(
+                progress=last.progress, carries=last.carries, load=load, looks=last.looks
+            )
+            return kept.waiting(Wait(WaitKind.LEADER))
+        if seconds := self._suspended_s:
+            body = replace(body, now_s=body.now_s - seconds, suspended_s=seconds)
         try:
             step = self._skill.step(body)
             flaw = _flaw(step) or _joint_flaw(step, body)
@@ -150,6 +176,22 @@ class Execution:
         if step.outcome in FAILURES and not step.trouble:
             return dataclasses.replace(step, trouble=Trouble.OTHER)
         return step
+
+    def _suspend(self, node_now: float, now: float) -> bool:
+        """Return whether the attempt can wait. Only a running coordinator could end that."""
+        is_alone = self._authority.why_not(False, self._limits.coordinator_timeout_s, now)
+        if is_alone or not self._authority.suspends or self.spec.kind == DRIVE:
+            return False
+        if self._suspended_at is None:
+            was_running = bool(self.running)
+            try:
+                if isinstance(self._skill, BackgroundSkill) and not self._skill.suspend():
+                    return False
+            except Exception:  # A fault in the user's code ends the attempt, not the robot.
+                return False
+            self.interrupted_calls += was_running
+            self._suspended_at = node_now
+        return True
 
     def _end(self, outcome: Outcome, detail: str, trouble: Trouble = Trouble.NONE) -> SkillStep:
         return SkillStep(

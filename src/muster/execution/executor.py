@@ -24,10 +24,10 @@ from dataclasses import dataclass, field
 from msgspec import structs
 
 from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
-from muster.core.coordinator.base.effects import ClearZone, GrantFloor, SwitchSite
+from muster.core.coordinator.base.effects import ClearZone, SwitchSite
 from muster.core.coordinator.base.events import BodySensed, Whereabouts
 from muster.core.coordinator.base.sites import CHANGED
-from muster.core.floor.config import FloorConfig
+from muster.core.floor.config import LAPSE_S, FloorConfig
 from muster.core.floor.messages import FloorRequest
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.renames import renamed_spec
@@ -54,6 +54,8 @@ from muster.execution.fencing import Fence
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.gate import Gate
 from muster.execution.pilot import STANDING
+from muster.execution.route_follower import steer
+from muster.execution.route_obstacles import things_ahead
 from muster.execution.safeguards.dead_man import DeadMan, path_for_doors
 from muster.execution.safeguards.drive_bounds import DriveBounds
 from muster.execution.safeguards.load_keeper import LoadKeeper
@@ -82,6 +84,9 @@ from muster.runtime.routes import Routes, adopt, roadmap_of, routes_of
 IDLE = SkillStep()
 FRESH_S = 0.4
 """[s] age of the odometry up to which a body keeps its place by it."""
+RETREATING = 'walking back into radio coverage'
+COORDINATOR_S = 1.0
+"""[s] without a word from the coordinator after which a retreat stops."""
 
 
 class NotHereError(MusterError):
@@ -143,6 +148,9 @@ class SkillExecutor:
         self._standstill = Standstill()
         self._is_hindered = False
         """Local avoidance, a wall or collision monitoring has held the body back in this step."""
+        self._is_holding = False
+        self._leased_zone = ''
+        """That the body could walk in when it last had a lease."""
         self._take_world(world)
         self._skills = skills
         self._authority = authority
@@ -210,7 +218,9 @@ class SkillExecutor:
     def sensed(self, report: RobotReport) -> BodySensed:
         """A report of the body, with what the coordinator needs to know of the executor."""
         waits = self.wait, self._access.ride or self._standstill.cause
-        return BodySensed(report, self.whereabouts, self.cargo, self.floor_request, *waits)
+        execution = self.execution
+        work = self._is_holding, execution.interrupted_calls if execution is not None else 0
+        return BodySensed(report, self.whereabouts, self.cargo, self.floor_request, *waits, *work)
 
     @property
     def floor_request(self) -> FloorRequest | None:
@@ -302,6 +312,7 @@ class SkillExecutor:
             view = replace(view, pose=pose)
         if self.dead_man is not None:
             self.dead_man.tick(now)
+        self._is_holding = view.is_holding
         output = self._advance(view, now, site_now)
         step = self._keep_place(output.step, view, site_now)
         is_keeping_place = step is not output.step
@@ -352,7 +363,7 @@ class SkillExecutor:
         lag_s = self._work_clock.lag_s(now, site_now)
         work_now = now - lag_s
         if lag_s and permit is not None:  # The permit must lapse at the same moment.
-            permit = GrantFloor(permit.grant, permit.until - lag_s)
+            permit = structs.replace(permit, until=permit.until - lag_s)
         if level := self._access.arrival():
             here = Pose2D(here.x, here.y, here.yaw, level)
         if self._access or self._access.status.alert:
@@ -362,6 +373,9 @@ class SkillExecutor:
         if guard is not None:
             view = replace(view, pose=here) if level else view
             guard.begin_step(permit, view, work_now)
+            if self._must_retreat(guard, view, cleared, now):
+                step = self._retreat(guard, view, cleared.order, now, site_now)
+                return self._output(guard.limit_retreat(step, view, work_now), level)
         if execution is None:
             if math.isfinite(view.sensed_age_s):
                 self._gate.stand(here, cleared)
@@ -397,15 +411,60 @@ class SkillExecutor:
             step = replace(step, load=replace(step.load, speed=0.0))
         if guard is not None:
             step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), work_now)
+            step = no_faster_than(step, guard.retreat.speed)
+            if self._rules.book.without_radio and not self._access.is_riding:
+                guard.retreat.look_ahead(step, here.level, self._rules.book, bool(cleared.zone))
+        if execution.is_suspended:
+            step = replace(step, command=STANDING)
         step = self._obey_site(step, view, cleared, site_now)
         if guard is not None:
             zones = (cleared.zone, self._gate.whereabouts.zone)
             step = guard.limit(step, view, execution.spec, execution.task_id, zones, work_now)
         self._obstacles.update(here, step.obstacle, site_now)
+        return self._output(step, level)
+
+    def _output(self, step: SkillStep, level: str) -> Output:
+        execution = self.execution
         if step.outcome is not None:
             self.execution = self.dead_man = None
             step = replace(step, command=STANDING, joints=None)
         return Output(step, execution, self._access.needs, level)
+
+    def _must_retreat(
+        self, guard: FloorGuard, view: BodyView, cleared: ClearZone, now: float
+    ) -> bool:
+        """Two robots with one load cannot agree on a walk back, so they stay."""
+        assert guard.held is not None
+        permit, execution = self._authority.floor, self.execution
+        offline = permit.offline if permit is not None and not guard.load.is_stated else None
+        if not (self.keeps_place and self._authority.standstill is None):
+            offline = offline if offline is not None and offline.is_crossing else None
+        if offline is not None and now < offline.contact_at + LAPSE_S:
+            self._leased_zone = cleared.zone
+        is_busy = execution is not None and not guard.is_waiting
+        state = is_busy, self._access.is_riding
+        guard.retreat.update(offline, guard.held, view, self._rules.book, *state, now)
+        if execution is not None:
+            execution.must_suspend = guard.retreat.is_on
+        return guard.retreat.is_on
+
+    def _retreat(
+        self, guard: FloorGuard, view: BodyView, order: int, now: float, site_now: float
+    ) -> SkillStep:
+        """Steer back along the held floor. All that stops a walk for a task stops this one too."""
+        assert guard.held is not None
+        execution, line, authority = self.execution, guard.held.line, self._authority
+        step = IDLE if execution is None else self._step_attempt(execution, view, now)
+        is_blind = view.is_localising or view.silent_input or view.sensed_age_s > FRESH_S
+        is_unfit = view.fault or view.is_sitting or self.pose_check.problem or not self.keeps_place
+        is_barred = authority.standstill or authority.why_not(False, COORDINATOR_S, now)
+        is_working = execution is not None and execution.running
+        path = tuple(Pose2D(at.real, at.imag, 0.0, view.pose.level) for at in line[1:] or line)
+        step = replace(step, path=path, activity=RETREATING)
+        if not (is_blind or is_unfit or is_barred or is_working or things_ahead(view, line)):
+            speed = min(view.top_speed, guard.retreat.speed)
+            step = replace(step, command=steer(view.pose, line, speed))
+        return self._obey_site(step, view, ClearZone(self._leased_zone, order), site_now)
 
     def _step_attempt(self, execution: Execution, view: BodyView, now: float) -> SkillStep:
         """An attempt that began on an earlier version of the site stops where that matters, and

@@ -14,6 +14,8 @@ import cmath
 import itertools
 import math
 
+from msgspec import structs
+
 from muster.core.coordinator.base.effects import GrantFloor
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M, FloorConfig
@@ -31,6 +33,7 @@ from muster.execution.safeguards.implied_stops import ImpliedStops
 from muster.execution.safeguards.obstacle_stop import LEAST_SPEED, OBSTACLE
 from muster.execution.safeguards.pair_role import PairRole
 from muster.execution.safeguards.pose_check import PoseCheck
+from muster.execution.safeguards.retreat import Retreat
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import BodyView, SkillStep, Twist2D
 from muster.execution.values import replace
@@ -72,6 +75,7 @@ class FloorGuard:
         """Why the guard holds the body back in this step, if it does."""
         self.held: HeldFloor | None = None
         self.load = PairRole()
+        self.retreat = Retreat()
         self._config = config
         self._zones = zones
         self._rules = rules
@@ -126,13 +130,16 @@ class FloorGuard:
         held = self.held = self.held or HeldFloor(self._config, here)
         self._has_lapsed = permit is None or now >= permit.until
         walks_alone = self._has_lapsed and view.senses_others and not self.awaits_check
+        if (permit and permit.offline) or (self._rules and self._rules.book.without_radio):
+            walks_alone = False  # A teammate without radio may be moving on its own floor.
         self._is_enforced = permit is not None and not (walks_alone and not self.load.is_stated)
         held.follow(here, self._itinerary.next_stop)
         grant = self._grant = permit.grant if permit is not None else None
         self._is_recalled = grant is not None and grant.is_recalled
         if grant is not None and grant.number > self._number:
             self._number, self._held_until = grant.number, -math.inf
-            if grant.strip is not None and not self._has_lapsed:
+            if grant.strip is not None and not (self._has_lapsed or self.retreat.is_on):
+                self.retreat.take_exit(grant.lift_exit)
                 held.take(grant.strip, here, held.stops_at(here, self._command))
                 self._walked_at = now
         self.load.heed(permit, len(held.line) == 1)
@@ -162,7 +169,8 @@ class FloorGuard:
         if not self.is_led:
             met = self._obstacles.while_not_led(view, now)
             return step if met is None else replace(step, obstacle=step.obstacle or met)
-        if before and goals != before[-len(goals) :] and not held.is_wide:
+        is_replanned = not (held.is_wide or self.retreat.speed < math.inf)  # That needs radio.
+        if before and goals != before[-len(goals) :] and is_replanned:
             held.shorten(self._config.stopping_m(view.top_speed))
         if self._cannot_follow(zone[0]):
             return self._stop(step, FLOOR)
@@ -228,11 +236,33 @@ class FloorGuard:
         step = step if share == 1.0 else replace(step, command=self._command)
         return self._state_wait(step, path, view, zone[1]) if self.is_waiting and spec else step
 
+    def limit_retreat(self, step: SkillStep, view: BodyView, now: float) -> SkillStep:
+        """Do the same in place of `steer` and `limit`, while the body walks back into coverage."""
+        assert self.held is not None and self.request is not None
+        self.is_led = self.is_waiting = False
+        self.cause, self._itinerary, self._ahead = None, Itinerary([], []), ()
+        self._slow_down(self.held, view.pose, step.command, now)
+        if self._is_recalled:
+            self._return_floor(self.held, view, True, '', now)
+        self.request = structs.replace(
+            self.request,
+            held=self.held.strip,
+            number=self._number,
+            goals=None,
+            path=None,
+            needs_floor=False,
+            is_working=True,
+            kept=self.retreat.kept,
+            dead_spot=self.retreat.dead_spot,
+            doubt=self._pose_check.doubt if self._pose_check is not None else None,
+        )
+        return replace(step, command=self._command)
+
     def _slow_down(self, held: HeldFloor, here: Pose2D, wish: Twist2D, now: float) -> float:
         """Set the command that the floor allows, and return its share of the wanted speed."""
         share, speed = 1.0, math.hypot(wish.vx, wish.vy)
         if self._is_enforced and speed:
-            must_stand = self._has_lapsed or self._is_recalled
+            must_stand = (self._has_lapsed and not self.retreat.is_on) or self._is_recalled
             share = 0.0 if must_stand else held.allowed_share(here, wish)
         self._command = Twist2D(share * wish.vx, share * wish.vy, wish.wz)
         if share * speed:
@@ -292,6 +322,9 @@ class FloorGuard:
             is_fallen=view.is_fallen,
             load=self.load.stated,
             radius_cm=whole_cm(self._config.reach_m(view.is_fallen)),
+            kept=self.retreat.kept,
+            lift_exit=self.retreat.lift_exit,
+            dead_spot=self.retreat.dead_spot,
         )
 
     def _state_wait(
@@ -309,6 +342,8 @@ class FloorGuard:
             return step
         if grant is None or self._has_lapsed:
             return step.waiting(Wait(WaitKind.LEADER))
+        if grant.refusal is not None:
+            return step.waiting(grant.refusal)
         if self._obstacles.is_on(path, view):  # More floor would not get it past.
             return step.waiting(OBSTACLE)
         return step.waiting(Wait(WaitKind.FLOOR, grant.waits_for)) if grant.waits_for else step

@@ -91,11 +91,19 @@ class HeldFloor:
         """Keep only the floor under a body that stands."""
         at = complex(here.x, here.y)
         if abs(at - self.line[-1]) > TRACK_M - 0.05:
-            _, foot = geometry.nearest(at, self.line)
-            offset = at - foot
-            slack_m = self.room_m - TRACK_M
-            self.line = [foot + offset * min(1.0, slack_m / abs(offset)) if offset else foot]
+            self.line = [self.track_point(here)]
         self.line, self.room_m = Strip.of('', self.line[-1:]).line, TRACK_M
+
+    def track_point(self, here: Pose2D) -> complex:
+        """Return the point nearest to the body around which the floor has room for a track."""
+        at = complex(here.x, here.y)
+        _, foot = geometry.nearest(at, self.line)
+        offset, slack_m = at - foot, self.room_m - TRACK_M
+        return foot + offset * min(1.0, slack_m / abs(offset)) if offset else foot
+
+    def turn_back(self, trail: Strip) -> None:
+        """Exchange the floor ahead for floor that the body has kept behind it."""
+        self.line, self.room_m = trail.line, trail.room_m
 
     def lie(self, here: Pose2D) -> None:
         """Keep only the point at which a fallen body is."""

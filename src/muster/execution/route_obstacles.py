@@ -58,13 +58,7 @@ class RouteObstacles:
         ----------
         is_pressing : the body is commanded to walk.
         """
-        here, ahead = complex(view.pose.x, view.pose.y), geometry.prefix(line, AHEAD_M)
-        things = [
-            at
-            for at in (_sensed(view) if len(line) > 1 else ())
-            if abs(at - ahead[0]) < AHEAD_M + BESIDE_M
-            if geometry.to_line(at, ahead) < min(BESIDE_M, abs(at - ahead[0]) - 0.01)
-        ]
+        here, things = complex(view.pose.x, view.pose.y), things_ahead(view, line)
         self._blocked_since = min(self._blocked_since, now) if things else math.inf
         if now - self._blocked_since > BLOCKED_S:
             for at in things:
@@ -118,6 +112,17 @@ class RouteObstacles:
             complex(x.x, x.y) for x in (*doors, *self._seen.points) if x.level in ('', level)
         ]
         return Strip.of(level, points) if points else None
+
+
+def things_ahead(view: BodyView, line: Sequence[complex]) -> list[complex]:
+    """Return what the body senses on the next part of a route."""
+    ahead = geometry.prefix(line, AHEAD_M)
+    return [
+        at
+        for at in (_sensed(view) if len(line) > 1 else ())
+        if abs(at - ahead[0]) < AHEAD_M + BESIDE_M
+        if geometry.to_line(at, ahead) < min(BESIDE_M, abs(at - ahead[0]) - 0.01)
+    ]
 
 
 def _sensed(view: BodyView) -> list[complex]:

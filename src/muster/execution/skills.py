@@ -103,7 +103,7 @@ class BodyView:
     """What the robot knows at one step."""
 
     now_s: float
-    """[s] node clock."""
+    """[s] node clock, less `suspended_s`: a skill's timers stand still while it is suspended."""
     pose: Pose2D
     """In the map frame."""
     velocity: Twist2D
@@ -174,6 +174,8 @@ class BodyView:
     """[s] without getting nearer to a goal after which `Navigator` gives up."""
     silent_input: str = ''
     """The detectors that have fallen silent. The body stands, and its skill is not stepped."""
+    suspended_s: float = 0.0
+    """For which the attempt has been suspended so far, because the robot had no radio."""
 
 
 @dataclass(frozen=True)
@@ -259,6 +261,11 @@ class BackgroundSkill(abc.ABC):
     @abc.abstractmethod
     def cancel(self) -> None:
         """The attempt has ended, for whatever reason: stop its work. Must return at once."""
+
+    def suspend(self) -> bool:
+        """The lease has lapsed. To keep the attempt, stop what is running and return True; a
+        later `step` then resumes it. By default the attempt ends if anything is running."""
+        return not self.running
 
     @property
     @abc.abstractmethod

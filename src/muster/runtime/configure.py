@@ -18,6 +18,7 @@ from muster.core.membership.config import MembershipConfig
 from muster.core.progress.recovery import (
     DEFAULT_TABLE,
 )
+from muster.core.radio import RadioConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.squads.sizes import SizeLimits
 from muster.core.time_steps import DAY_S
@@ -86,6 +87,9 @@ def coordinator_config(
         tools=team.tools,
         help=HelpRules(**team.help.model_dump()),
         recovery=DEFAULT_TABLE.changed(team.progress),
+        radio=RadioConfig(
+            times.work_wait_s, times.load_wait_s, times.retreat_m, times.dead_spot_m
+        ),
         next_cron=next_cron,
         zones=world.one_at_a_time(),
         levels=len(groups_above(robot, upper_groups(team))),

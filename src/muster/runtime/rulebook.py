@@ -17,10 +17,13 @@ from muster.core.floor.lane_floor import lane_floor
 from muster.core.site.local_rules import Rule, Rulebook
 from muster.core.site.regions import Region
 from muster.core.site.rules import Lane, lane
+from muster.runtime.files.site_entries import CROSSING_SPEED
 from muster.runtime.narrow_passages import Clearance, narrow_rule
 
 CABIN_SHARE = 0.7
 """Of a lift's width: the side of a square that lies in its cabin, however that is turned."""
+BOARDING_S = 60.0
+"""[s] for entering a lift without radio, being localised on the new level, and leaving."""
 
 
 def rulebook_of(world: Any, clearance: Clearance) -> Rulebook:
@@ -31,11 +34,24 @@ def rulebook_of(world: Any, clearance: Clearance) -> Rulebook:
             {world.level_of(area.level): Region([[complex(*at) for at in area.polygon]])},
             area.speed or 0.0,
             area.period,
+            silence_s=area.max_silence_s or 0.0,
         )
         for name, area in world.areas.items()
     )
     restrictions = (_restriction(world, name, clearance) for name in world.restrictions)
-    return Rulebook([*areas, *restrictions], partial(narrow_rule, world, clearance))
+    lifts = (_without_radio(world, name) for name, one in world.lifts.items() if one.no_radio)
+    return Rulebook([*areas, *lifts, *restrictions], partial(narrow_rule, world, clearance))
+
+
+def _without_radio(world: Any, name: str) -> Rule:
+    """A lift's cabin on every level. A robot has time for two of the longest rides."""
+    lift = world.lifts[name]
+    regions = {
+        at.level: Region([rectangle(complex(at.x, at.y), lift.width, lift.width, at.yaw)])
+        for at in map(world.pose_of, lift.places)
+    }
+    seconds = BOARDING_S + 2 * (lift.wait_s + lift.travel_s * (len(world.levels) - 1))
+    return Rule(f'lift {name}', regions, CROSSING_SPEED, silence_s=seconds)
 
 
 def _restriction(world: Any, name: str, clearance: Clearance) -> Rule:

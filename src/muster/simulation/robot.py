@@ -40,6 +40,7 @@ from muster.core.coordinator.base.events import (
     Event,
     ModelsSensed,
     Persisted,
+    ProcessEnded,
     RequestReceived,
     SearchEnded,
     StorageFailed,
@@ -219,12 +220,16 @@ class SimulatedRobot:
             )
         self._tick(life)
 
-    def crash(self) -> None:
-        """Kill the process; unsynced writes are lost."""
+    def crash(self, loses_power: bool = False) -> None:
+        """Kill the process; unsynced writes are lost. A computer with power tells the others."""
         self.applicant = None
         if self.host is None:
             return
         self.shared.bites['crashes'] += 1
+        ended = ProcessEnded(self.name, self.host.coordinator.incarnation)
+        for other in () if loses_power else self.shared.robots.values():
+            if other.host is not None and not self.shared.network.is_cut(self.name, other.name):
+                other.host.step(ended, other.now())
         self.host = None
         self.is_stalled = False
         self._backlog.clear()
@@ -308,7 +313,7 @@ class SimulatedRobot:
         self._step(ModelsSensed(statuses))
 
     def _lease_remaining_s(self, now: float) -> float:
-        return self.host.coordinator.lease_remaining_s(now) if self.host is not None else 0.0
+        return self.host.coordinator.body_lease_s(now) if self.host is not None else 0.0
 
     def _from_body(self, life: int, event: Event) -> None:
         if life == self._lives:

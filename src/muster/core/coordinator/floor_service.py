@@ -15,6 +15,7 @@ import math
 import random
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
+from functools import partial
 
 from msgspec.structs import replace
 
@@ -28,6 +29,8 @@ from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpac
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.planning.team_queues import team_queues
 from muster.core.coordinator.progress_service import ALERTS, ProgressService
+from muster.core.coordinator.radio.own_crossing import OwnCrossing
+from muster.core.coordinator.radio.service import RadioService
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.config import LAPSE_S, REFILL_M
@@ -46,9 +49,10 @@ from muster.core.floor.walker import Walker
 from muster.core.floor.work import Work
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
+from muster.core.ledger.ledger import Ledger
 from muster.core.queues import TeamQueues
 from muster.core.site.rules import RouteConditions
-from muster.core.types import Instant, Pose2D, ProtocolError, RobotId, TaskId
+from muster.core.types import GroupId, Instant, Pose2D, ProtocolError, RobotId, TaskId
 from muster.core.vehicles.relay import LinkReport, SpeakFor
 
 KINDS = 'floor.'
@@ -108,6 +112,7 @@ class FloorService:
     current : the floor of the site that `top` names; None while the robot lacks that version.
     vehicles : makes the service for the team's vehicles from the outbox, if it has any.
     explain : tells why a task waits, from the ledgers that the robot has.
+    groups : the robot's squad and the groups above it, each with its replica if it has one.
     """
 
     def __init__(
@@ -121,6 +126,7 @@ class FloorService:
         current: Callable[[], FloorGraph | None] | None = None,
         vehicles: Callable[[Outbox], VehicleService] | None = None,
         explain: Callable[[TaskId], Explanation | None] = lambda task_id: None,
+        groups: Callable[[], Mapping[GroupId, Replica | None]] = dict,
     ) -> None:
         self.controller: TrafficController | None = None
         """While this robot leads the team."""
@@ -138,6 +144,7 @@ class FloorService:
         self._me, self._graph, self._rng, self._top, self._seats = me, graph, rng, top, seats
         self._starts, self._current = starts, current or (lambda: graph)
         self._life = rng.getrandbits(31)
+        self._crossing, self._radio = OwnCrossing(self._life, groups), RadioService()
         self._request: FloorRequest | None = None
         self._sent: FloorReport | None = None
         self._reports_at = -math.inf
@@ -282,6 +289,9 @@ class FloorService:
         work_now = now - self._lag_s
         if request.goals != self._wants[0]:
             self._wants = request.goals, work_now
+        if retreat_m := coordinator.config.radio.retreat_m:
+            request = replace(request, retreat_m=retreat_m)
+        self._crossing.follow(coordinator, self._grant, now)
         report = FloorReport(
             self._life,
             now,
@@ -292,10 +302,11 @@ class FloorService:
             begun=coordinator.departure.begun,
             urgency=coordinator.urgency if request.goals else None,
             waited_s=round(work_now - self._wants[1]) if request.goals else 0,
+            radio=self._crossing.report(coordinator, now),
         )
         contact = self._find_controller(now)
         is_busy = request.goals or request.needs_floor or len(request.held.centimetres) > 2
-        period_s = MOVING_S if is_busy else STANDING_S
+        period_s = MOVING_S if is_busy or request.kept else STANDING_S
         if sent is None or _is_news(report, sent):
             due = now
         elif self._grant is not None and self._is_routine(request, sent.request, self._grant):
@@ -312,12 +323,12 @@ class FloorService:
         """The body follows a plan, and nobody needs to know at once how far it has got."""
         if not grant.is_led or new.needs_floor or new.crew or new.number < grant.number:
             return False
-        if new.held != old.held and (
+        if (new.held, new.kept) != (old.held, old.kept) and (
             grant.is_followed
             or new.held.length_m <= REFILL_M + self._graph.config.stopping_m(new.speed)
         ):
             return False
-        return replace(new, held=old.held, path=old.path) == old
+        return replace(new, held=old.held, path=old.path, kept=old.kept) == old
 
     def _is_enabled(self, coordinator: Coordinator) -> bool:
         """Whether the team controls its floor. Bodies wait for that."""
@@ -360,7 +371,12 @@ class FloorService:
         ):
             return
         self._grant, self._contact, self._seeks_at = grant, sender, now + SEEK_S + STANDING_S
-        self.outbox.grant_floor(GrantFloor(grant, grant.heard_at + LAPSE_S))
+        contact_at, top = grant.heard_at, self._top()
+        if sender == self._me and top is not None:  # A leader answers itself without any radio.
+            contact_at = min(contact_at, top.raft.quorum_heard_at(now))
+        self._crossing.follow(coordinator, grant, now)
+        retreat_m = coordinator.config.radio.retreat_m
+        self.outbox.grant_floor(self._crossing.permit(grant, contact_at, retreat_m))
         coordinator.heed_traffic(grant)
         self.due = self._reports_at = -math.inf
 
@@ -435,6 +451,8 @@ class FloorService:
 
     def _control(self, config: CoordinatorConfig, team_now: float, now: float) -> None:
         top, controller = self._follow_term(now - self._lag_s), self.controller
+        if (replica := self._top()) is not None:
+            self._radio.records.watch(replica.ledger.duty.crossings, now)
         if top is None or controller is None:
             return
         if not top.is_under_way(PROPOSAL):
@@ -442,7 +460,7 @@ class FloorService:
         if top.is_under_way(PROPOSAL):
             self.due = min(self.due, now + 0.02)
             return
-        self._answer(controller)
+        self._answer(controller, top.ledger)
         if now >= self._round_at:
             ledger, self._decided_at = top.ledger, now
             for robot in [x for x in controller.walkers if self._is_gone(x, top, controller)]:
@@ -450,7 +468,11 @@ class FloorService:
                 self._clients.pop(robot, None)
             conditions = RouteConditions(ledger.closed_lanes, ledger.blockers)
             controller.is_loading = self.is_loading
-            holds = controller.decide(ledger.floor, conditions, now - self._lag_s)
+            at = Instant(now, team_now, self._lag_s)
+            reports = {robot: client.report for robot, client in self._clients.items()}
+            self._radio.prepare(config, ledger, controller, reports, at)
+            holds = controller.decide(ledger.floor, conditions, at.work)
+            self._radio.record(config, top, controller, at)
             self._unanswered.update(self._clients)
             if ledger.is_of_units and now >= self._queues_at:
                 self._queues_at, queues = now + QUEUES_S, team_queues(config, ledger, team_now)
@@ -465,7 +487,9 @@ class FloorService:
             assert self.progress is not None
             monitor = self.progress.monitor
             monitor.is_loading = controller.is_loading
-            for alert in self.progress.tick(config, ledger, Instant(now, team_now, self._lag_s)):
+            monitor.dead_spots = controller.coverage.closed
+            of_radio = partial(self._radio.alerts, config, ledger, controller, at.work)
+            for alert in self.progress.tick(config, ledger, at, of_radio):
                 self._warn(alert)
             controller.note_stalls(monitor.stuck, monitor.deadlocked)
             if holds:
@@ -473,7 +497,7 @@ class FloorService:
                 top.propose(PROPOSAL, SetFloor(holds), concerns_followers=False)
                 self.due = min(self.due, now + 0.02)
             else:
-                self._answer(controller)
+                self._answer(controller, top.ledger)
         self.due = min(self.due, self._round_at)
 
     def _repeat_refused(self, top: Replica) -> None:
@@ -491,10 +515,13 @@ class FloorService:
             top.propose(PROPOSAL, SetFloor(self._proposed), concerns_followers=False)
 
     def _is_gone(self, robot: RobotId, top: Replica, controller: TrafficController) -> bool:
-        is_cleared = controller.walkers[robot].is_silent and robot not in top.ledger.floor
+        walker, hold = controller.walkers[robot], top.ledger.floor.get(robot)
+        if walker.is_silent and walker.may_move:
+            return False
+        is_cleared = walker.is_silent and (hold is None or hold.is_cleared)
         return is_cleared or not self._belongs(robot, top)
 
-    def _answer(self, controller: TrafficController) -> None:
+    def _answer(self, controller: TrafficController, ledger: Ledger) -> None:
         """Send news at once, and otherwise a sign of life. No entry is under way."""
         robots, self._unanswered = self._unanswered, set()
         for robot, client in self._clients.items() if robots else ():
@@ -505,6 +532,7 @@ class FloorService:
             grant = controller.grant(robot, report.life, report.sent_at, is_fresh)
             assert self.progress is not None
             grant = self.progress.monitor.complete(robot, grant)
+            grant = self._radio.complete(robot, grant, ledger)
             is_same = (
                 last and grant.is_followed <= last.is_followed and _gist(grant) == _gist(last)
             )
@@ -530,6 +558,7 @@ def _is_news(report: FloorReport, sent: FloorReport) -> bool:
         != (old.number, old.goals, old.zone, old.waits, old.rules, old.doubt)
         or (new.is_fallen, new.load, new.is_coupled) != (old.is_fallen, old.load, old.is_coupled)
         or (new.unchecked is None) != (old.unchecked is None)
+        or (report.radio, new.dead_spot) != (sent.radio, old.dead_spot)
         or bool(report.evacuee) != bool(sent.evacuee)
         or new.needs_floor > old.needs_floor
         or new.held.room_cm != old.held.room_cm
@@ -550,6 +579,7 @@ def _gist(grant: FloorGrant) -> tuple[object, ...]:
         grant.is_recalled,
         grant.carrying,
         grant.refuge,
+        grant.ends_crossing,
         grant.contender,
         grant.turn and (grant.turn.task, grant.turn.in_s > 0),
     )

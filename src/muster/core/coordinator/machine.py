@@ -223,6 +223,9 @@ class Coordinator:
             mine, self.replica, self._outbox, now.steady, self._accord, self.time
         )
         self.departure = self._performer.departure
+        self.lease = self._performer.lease
+        self.body_lease_s = self._performer.body_lease_s
+        """For `Authority.renew`, where attempts are suspended."""
         self._name_watch = NameWatch(config.me, now.steady, self.replica, self._outbox)
         self._role = LeaderRole(config.me, self._outbox, self._begin_term)
         parts = (config, self.replica, self._outbox)
@@ -309,6 +312,11 @@ class Coordinator:
     def evacuee(self) -> Evacuee | None:
         """The robot's part in an evacuation, for the traffic controller."""
         return self._performer.state.evacuation.evacuee
+
+    @property
+    def restarts(self) -> dict[TaskId, int]:
+        """How often a lapsed lease has made this robot's work on a task start over."""
+        return self._performer.state.suspension.restarts
 
     @property
     def is_making_room(self) -> bool:
@@ -451,7 +459,7 @@ class Coordinator:
         self._lookout.tick(self.watch, self.slowdown, now.steady)
         self._name_watch.tick(now.steady, self.config.poll_scale)
         self.release_alert.tick(now.steady)
-        self._leader_alert.tick(self._leader, now.steady)
+        self._leader_alert.tick(self._leader, now.steady, self._performer.is_crossing(now.steady))
         if self._leader:
             if self.ledger.duty.sites or self.ledger.closed_lanes or self._site_alerts.raised:
                 self._site_alerts.tick(now.steady)
@@ -569,6 +577,7 @@ class Coordinator:
             self._learning.sensed(report)
             report = msgspec.structs.replace(report, pace=self._learning.pace)
         self._performer.waiting.body = event
+        self._performer.state.suspension.follow(self._performer.state.running, event)
         is_news = self._performer.sensed(report, event.whereabouts)
         if event.cargo is not None:
             self._performer.carried(*event.cargo)

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 
 from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -22,6 +22,7 @@ from muster.core.ledger.missions import awaits_confirmation
 from muster.core.progress.alerts import (
     BARRIER_KINDS,
     CODES,
+    Line,
     RobotAlerts,
     about_barrier,
     about_failures,
@@ -58,7 +59,13 @@ class ProgressService:
         self._tasks = StuckTasks(explain)
         self._roll_call = RollCall()
 
-    def tick(self, config: CoordinatorConfig, ledger: Ledger, now: Instant) -> list[Warn]:
+    def tick(
+        self,
+        config: CoordinatorConfig,
+        ledger: Ledger,
+        now: Instant,
+        more: Callable[[], Iterable[Line]] = tuple,
+    ) -> list[Warn]:
         """The state of all its alerts, or nothing if no look is due. The ledger is the team's."""
         monitor, walkers = self.monitor, self.monitor.walkers
         halts = {name: _halt_of(name, ledger) for name in ledger.vehicles}
@@ -69,6 +76,7 @@ class ProgressService:
             return []
         lines = self._robot_alerts.lines(monitor.findings, walkers, config.roadmap, now.work)
         lines += map(about_barrier, monitor.barriers.known)
+        lines += more()
         if failing := monitor.failing():
             open_ids = {task.id for task in ledger.open_tasks()}
             lines += about_failures({k: x for k, x in failing.items() if x.task_id in open_ids})
@@ -128,7 +136,7 @@ class ProgressService:
 
 
 def _is_at_work(walker: Walker) -> bool:
-    is_heard = not (walker.is_vehicle or walker.is_silent)
+    is_heard = walker.is_crossing or not (walker.is_vehicle or walker.is_silent)
     return is_heard and bool(walker.goals or walker.request.is_working)
 
 

@@ -84,13 +84,14 @@ def _left_at_lift(graph: FloorGraph, holder: Holder, way: Shape, others: Iterabl
     """A robot that may stand in the zone of a lift which a strip enters, on any level.
 
     It cannot move without that zone. A robot that rode up to it could neither leave the cabin nor
-    return the zone.
+    return the zone. The same goes for any zone in which a silent robot may retreat.
     """
     zone, level = holder.request.zone, holder.request.held.level
     if not graph.is_lift_zone(zone):
-        return ''
+        others = [one for one in others if zone and one.may_move]
     for other in others:
-        strips = other.strips if other.is_silent else ()
+        had_zone = other.may_move and (other.request.zone == zone or other.request.number < 0)
+        strips = other.strips + other.kept if other.is_silent or had_zone else ()
         if other.request.shut_in == zone or any(
             graph.reaches(zone, x.level, graph.line(x), 0.0) for x in strips
         ):
@@ -103,6 +104,8 @@ def _left_at_lift(graph: FloorGraph, holder: Holder, way: Shape, others: Iterabl
 def is_left_to_senses(holder: Holder, silent: Holder) -> bool:
     """Whether a robot may pass a silent one by its senses. Those show only where the other's
     centre is, so both must be of the usual size, upright, and no part of a pair."""
+    if silent.may_move:
+        return False
     is_usual = max(holder.extra_m, silent.extra_m) <= 0.0 and not silent.is_vehicle
     return holder.request.senses_others and is_usual and not (holder.pair or silent.pair)
 

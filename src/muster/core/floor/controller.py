@@ -18,6 +18,7 @@ from muster.core.floor import conflicts, geometry
 from muster.core.floor.admission import Admission
 from muster.core.floor.carrying import pairing
 from muster.core.floor.config import REFILL_M, SILENT_S, TRACK_M, WIDE_M
+from muster.core.floor.coverage import Coverage
 from muster.core.floor.evacuation import Refuges
 from muster.core.floor.geometry import Shape, is_within
 from muster.core.floor.graph import FloorGraph
@@ -33,6 +34,7 @@ from muster.core.floor.walker import Walker
 from muster.core.floor.work import SliceSpentError, Work
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D, RobotId
+from muster.core.waits import Wait, WaitKind
 
 AHEAD_M = 3.0
 """[m] of route up to which a robot is granted more. One that others wait for gets only what it
@@ -84,6 +86,7 @@ class TrafficController:
         self._first_poses = FirstPoses(graph, starts or {})
         self._reservations = Reservations(graph, self._first_poses, work, self._note_floor)
         self.walkers: Mapping[RobotId, Walker] = self._reservations.holders
+        self.coverage = Coverage(graph)
         self._table = Timetable(graph, work)
         self.dispatcher = Dispatcher(graph, self._table, self.walkers, work)
         self._admission = Admission(graph, work)
@@ -183,14 +186,16 @@ class TrafficController:
         self._passages = PassageUse(self._graph, self.walkers.values(), now)
         if now < self._opens_at and any(x.request.number < 0 for x in self.walkers.values()):
             return {}
-        self.dispatcher.heed(conditions)
+        self.coverage.update(self.walkers.values())
+        self._reservations.dead_spots = self.coverage.closed
+        self.dispatcher.heed(conditions, self.coverage.avoided)
         self._reservations.reconcile_pairs()
         self._grant_loads()
         if self._slack.update(self.walkers.values(), now):
             for walker in self.walkers.values():
                 self.dispatcher.drop_plan(walker)
             self._table.set_slack(self._slack.metres)
-        self._reservations.begin_round(now)
+        self._reservations.begin_round(now, self.coverage.crossings)
         for walker in sorted(self.walkers.values(), key=lambda one: one.state.checks_at):
             if not walker.is_silent:
                 self._choose_who_steers(walker, now)
@@ -201,6 +206,10 @@ class TrafficController:
             self._admission.update(self.walkers.values(), now)
         self.dispatcher.round(now, is_settling)
         changed: dict[RobotId, Hold] = {}
+        gone = {
+            k: Hold(0, ()) for k, x in recorded.items() if x.is_cleared and k not in self.walkers
+        }
+        recorded = {robot: hold for robot, hold in recorded.items() if not hold.is_cleared}
         for walker in self._reservations.uncleared(recorded):
             if is_granted := self._reservations.try_grant(walker, self._choose_strip):
                 walker.extended_at = now
@@ -210,7 +219,8 @@ class TrafficController:
                 self.walkers[walker.waits_for].followed_at = now
             if is_granted or self._is_misplaced(walker, recorded.get(walker.name)):
                 changed[walker.name] = walker.hold
-        return changed and changed | {x.name: x.hold for x in self._outdated(recorded, changed)}
+        outdated = {x.name: x.hold for x in self._outdated(recorded, changed)} if changed else {}
+        return changed | outdated | gone
 
     def grant(self, robot: RobotId, life: int, heard_at: float, is_fresh: bool) -> FloorGrant:
         """The answer to a robot, whose newest grant must be committed.
@@ -223,6 +233,7 @@ class TrafficController:
         plan, held = self._table.plans[robot], self._table.held(robot)
         onward = plan[held].b - plan[held].a if held < len(plan) else None
         makes_room = walker.makes_room and walker.can_make_room
+        refusal = self.coverage.refusals.get(robot)
         return FloorGrant(
             life,
             heard_at,
@@ -243,6 +254,8 @@ class TrafficController:
             refuge=self._refuges.answers.get(robot),
             contender=walker.contender(self.walkers.values(), self._graph.config.spacing_m),
             is_followed=self._is_followed(walker),
+            lift_exit=next(iter(walker.granted_aside), None) if is_fresh else None,
+            refusal=Wait(WaitKind.RADIO, *refusal) if refusal else None,
         )
 
     def route_of(self, robot: RobotId) -> list[complex]:
@@ -264,6 +277,7 @@ class TrafficController:
         (self._table.towed.add if walker.is_towed else self._table.towed.discard)(walker.name)
         shapes = [(graph.line(x), x.room_m + walker.extra_m) for x in strips]
         is_lost = walker.doubt is not None and (walker.doubt.elsewhere or walker.is_silent)
+        is_lost = is_lost or (walker.is_silent and walker.may_move and bool(walker.kept))
         if is_lost or walker.name in self._table.blocks:
             self._table.block(walker.name, _held_steps(walker, walker.shapes if is_lost else ()))
         heard = (one for one in self.walkers.values() if not one.is_silent)
@@ -309,6 +323,8 @@ class TrafficController:
             return True
         if (recorded.doubt, recorded.footprint) != (walker.doubt, walker.footprint):
             return True
+        if recorded.retreat_m != walker.retreat_m:
+            return True
         state = recorded, walker.request, walker.number, walker.granted, walker.makes_room
         if state != walker.matched and self._has_left(walker, recorded):
             return True
@@ -323,7 +339,7 @@ class TrafficController:
             return True
         stands = len(held.centimetres) == 2 and not (walker.goals or walker.makes_room)
         if stands or held.level != recorded.strips[-1].level:
-            return recorded.strips != walker.strips
+            return recorded.strips != walker.strips or bool(recorded.kept) > bool(walker.kept)
         # Another system may release floor to a vehicle without any grant of ours.
         points, strips = held.line if walker.is_vehicle else held.line[:1], recorded.strips
         return not all(any(is_within(at, x.line, x.room_m) for x in strips) for at in points)
@@ -338,7 +354,7 @@ class TrafficController:
                 continue
             old, box = self._recorded_floor(hold)
             near = conflicts.in_box(box, new)
-            if (near or hold.footprint.mate) and hold.strips != self.walkers[robot].strips:
+            if (near or hold.footprint.mate) and _has_other_floor(self.walkers[robot], hold):
                 pairs = ((one, other) for x in near for other in x.shapes for one in old)
                 if hold.footprint.mate or any(conflicts.are_near(graph, *x) for x in pairs):
                     yield self.walkers[robot]
@@ -346,7 +362,9 @@ class TrafficController:
     def _floor_of(self, hold: Hold) -> tuple[list[Shape], geometry.Box]:
         """The shapes of a record, and a box around all floor that is too near to them."""
         graph = self._graph
-        shapes = shapes_of(graph, hold.strips, hold.doubt, graph.extra_m(hold.footprint))
+        shapes = shapes_of(
+            graph, hold.strips + hold.kept, hold.doubt, graph.extra_m(hold.footprint)
+        )
         return shapes, geometry.box_of((line, m + graph.config.apart_m) for line, m in shapes)
 
     # Grants
@@ -367,7 +385,10 @@ class TrafficController:
             state.schedule_check(now + (CHECK_S if state.is_led else OWN_GRANT_S))
             met = self._met_on_path(walker)
             rules = self.dispatcher.rules(walker.request)
-            if met is None and rules.is_near(walker.request, walker.path, WIDE_M):
+            if met is None and (
+                rules.is_near(walker.request, walker.path, WIDE_M)
+                or self.coverage.is_on_path(walker)
+            ):
                 met = walker
             if met is None:
                 self.dispatcher.release(walker)
@@ -405,6 +426,11 @@ class TrafficController:
             self._extend(walker, claim)
         else:
             (self._follow_nodes if walker.is_vehicle else self._follow_path)(walker, claim)
+        if claim.free is not None and self._graph.rulebook.without_radio:
+            last = self.dispatcher.last_step(walker) or self._table.plans[walker.name][-1]
+            goal = walker.path[-1] if walker.path and not walker.state.is_led else last.b
+            if lift_exit := self.coverage.limit(walker, claim, goal, self._now):
+                self._clear_way(walker, lift_exit)
 
     def _extend(self, walker: Walker, claim: Claim) -> None:
         """Claim as many further steps of a robot's plan as are free."""
@@ -423,9 +449,10 @@ class TrafficController:
         last = self.dispatcher.last_step(walker)
         most_m = needed_m if self._is_followed(walker) else max(needed_m, AHEAD_M)
         for before, step in itertools.pairwise(itertools.islice(plan, held - 1, None)):
-            if metres > most_m or before is last:
+            must_go_on = self.coverage.area_at(walker.request.held.level, step.a) is not None
+            if (metres > most_m and not must_go_on) or before is last:
                 break
-            if self._now + metres / walker.request.speed < step.not_before:
+            if self._now + metres / walker.request.speed < step.not_before and not must_go_on:
                 ahead = self._table.ahead_of(plan[held], or_later=True)
                 walker.wait_for(ahead[0].robot if ahead else '')
                 if walker.waits_for:
@@ -433,11 +460,27 @@ class TrafficController:
             ahead = self._table.ahead_of(step)
             walker.wait_for(ahead[0].robot if ahead else claim.extend([step.b], TRACK_M))
             if walker.waits_for:
-                if metres < CLOSES_UP_M:
+                if must_go_on:
+                    self._end_circular_wait(walker)
+                elif metres < CLOSES_UP_M:
                     self._claim_part(walker, claim, step, ahead)
                 walker.refused_for = () if claim.free else self._state_of_wait(walker)
                 break
             metres += abs(step.b - step.a)
+
+    def _end_circular_wait(self, walker: Walker) -> None:
+        """A crossing is granted whole, so its first step also waits for those who precede its
+        last. If they in turn wait for this robot, they give way."""
+        first = other = self.walkers.get(walker.waits_for)
+        for _ in self.walkers:
+            if first is None or other is None or len(other.line) > 1:
+                return
+            if (other := self.walkers.get(other.waits_for)) is walker:
+                self.dispatcher.drop_plan(first)
+                self.dispatcher.clear_way(walker, self.route_of(walker.name))
+                first.wait_for('')
+                first.state.schedule(self._now + GIVES_WAY_S)
+                return
 
     def _is_followed(self, walker: Walker) -> bool:
         return self._now - walker.followed_at < FOLLOWED_S
@@ -499,6 +542,10 @@ class TrafficController:
         if walker.waits_for:
             self.dispatcher.clear_way(walker, geometry.prefix(path, OWN_PATH_M[0]))
             walker.state.schedule(walker.state.plans_at + 2 * OWN_GRANT_S)
+
+
+def _has_other_floor(walker: Walker, hold: Hold) -> bool:
+    return (hold.strips, hold.kept) != (walker.strips, walker.kept)
 
 
 def _held_steps(walker: Walker, shapes: Iterable[Shape], speed: float = math.inf) -> list[Step]:

@@ -22,6 +22,7 @@ Floats: TypeAlias = NDArray[np.float64]
 Segment: TypeAlias = tuple[complex, complex]
 Shape: TypeAlias = tuple[list[complex], float]
 """A line, and the room [m] around it."""
+Circle: TypeAlias = tuple[complex, float]
 Box: TypeAlias = tuple[float, float, float, float]
 """Its least x and y, and its greatest."""
 
@@ -128,3 +129,11 @@ def leads_away(a: complex, b: complex, c: complex, d: complex) -> bool:
     """
     offset, back = a - foot(a, c, d), (b - a).conjugate()
     return (back * offset).real >= -1e-9 and (abs(offset) > ON_M or (back * (a - c)).real >= -1e-9)
+
+
+def enters(line: Sequence[complex], circle: Circle) -> bool:
+    """Whether a walk comes nearer to the centre of a circle while it is inside."""
+    at, radius_m = circle
+    return any(
+        to_segment(at, a, b) < radius_m and not leads_away(a, b, at, at) for a, b in segments(line)
+    )

@@ -19,7 +19,14 @@ import scipy
 from numpy.typing import ArrayLike, NDArray
 
 from muster.core.floor.config import TRACK_M, FloorConfig
-from muster.core.floor.geometry import Floats, Points, between_all, feet, leads_away, to_line
+from muster.core.floor.geometry import (
+    Floats,
+    Points,
+    between_all,
+    enters,
+    feet,
+    to_line,
+)
 from muster.core.floor.kernels.arrays import Network
 from muster.core.floor.kernels.intervals import descend
 from muster.core.floor.kernels.shapes import TOLERANCE_M
@@ -27,6 +34,7 @@ from muster.core.floor.messages import Footprint, Strip
 from muster.core.floor.moves import MOVE_M, Moves, moves_off_lanes
 from muster.core.floor.spots import ROOM_M, Ints, LanePieces, as_xy, beside_lanes, least_along
 from muster.core.floor.walls import Walls
+from muster.core.site.local_rules import RADIO_MARGIN_M
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane
 from muster.core.site.sizes import whole_cm
@@ -38,7 +46,7 @@ ON_LANE_S = 60.0
 NEAR_LANE_S = 3.0
 """[s] likewise for each metre, in order to leave a second track beside a lane free."""
 NEVER_S = 1e4
-"""The cost of waiting in a zone or at its mouth."""
+"""The cost of waiting in a zone, at its mouth, or where there is no radio."""
 BARRED_M = 1e7
 """[m] that an arc past a robot which stays costs: more than any route that avoids all such."""
 
@@ -52,9 +60,9 @@ ZONE_EDGE_M = 0.3
 """[m] that a move off the lanes keeps from zones."""
 
 
-def meets(a: complex, b: complex, obstacle: complex) -> bool:
+def meets(a: complex, b: complex, obstacle: complex, reach_m: float = OBSTACLE_M) -> bool:
     """Whether a walk from one point to another leads to an obstacle."""
-    return to_line(obstacle, (a, b)) < OBSTACLE_M and not leads_away(a, b, obstacle, obstacle)
+    return enters((a, b), (obstacle, reach_m))
 
 
 class Arc(NamedTuple):
@@ -264,14 +272,14 @@ class FloorGraph:
             at_spot[own] = self._room(level, points[own] - self._shift(level))
         return np.repeat(self._moves.clear_m, 2), at_spot[self._tails]
 
-    def arcs_meeting(self, obstacle: complex) -> list[int]:
+    def arcs_meeting(self, obstacle: complex, reach_m: float = OBSTACLE_M) -> list[int]:
         """The numbers of the arcs that lead to an obstacle."""
-        moves = (key for key in self.conflicts(obstacle, obstacle, OBSTACLE_M) if key < self.moves)
+        moves = (key for key in self.conflicts(obstacle, obstacle, reach_m) if key < self.moves)
         return [
             arc
             for move in moves
             for arc in (2 * move, 2 * move + 1)
-            if meets(self.spots[self._tails[arc]], self.spots[self._heads[arc]], obstacle)
+            if meets(self.spots[self._tails[arc]], self.spots[self._heads[arc]], obstacle, reach_m)
         ]
 
     def distances(
@@ -322,6 +330,11 @@ class FloorGraph:
         moves = list(itertools.chain.from_iterable(self._zone_moves.values()))
         reach_m = np.full(len(moves), spacing_m - TOLERANCE_M)
         costs[self.spots_near(self._a[moves], self._b[moves], reach_m)] = NEVER_S
+        for level, region in (
+            x for one in self.rulebook.without_radio for x in one.regions.items()
+        ):
+            numbers, points = self.spots_on(level)
+            costs[numbers[region.distances(points) <= RADIO_MARGIN_M]] = NEVER_S
         return costs
 
     @cached_property

@@ -47,10 +47,24 @@ class Holder:
     is_disputed: bool = False
     """Its first pose is not accepted, so its request still says where the ledger has it."""
     is_recalled: bool = False
+    granted_aside: tuple[Strip, ...] = ()
+    """The floor beside `granted` that it has not acknowledged, such as the exit of a lift."""
+    retreat_m: float = 0.0
+    is_crossing: bool = False
+    """The ledger gives it the longer lease for an area without radio."""
+    may_move: bool = False
+    """It may walk on its floor although it is silent."""
+
+    @property
+    def kept(self) -> tuple[Strip, ...]:
+        """The floor on which it may walk into radio coverage."""
+        return self.request.kept + self.granted_aside
 
     @property
     def hold(self) -> Hold:
-        return Hold(self.number, self.strips, self.doubt, self.footprint)
+        return Hold(
+            self.number, self.strips, self.doubt, self.footprint, self.kept, self.retreat_m
+        )
 
     @property
     def margin_m(self) -> float:

@@ -14,6 +14,7 @@ import msgspec
 
 from muster.core.floor.geometry import length
 from muster.core.queues import TeamQueues, Urgency
+from muster.core.radio import RadioReport
 from muster.core.types import Blocker, Pose2D, RobotId, TaskId
 from muster.core.waits import Wait, WaitKind
 
@@ -25,6 +26,7 @@ UNKNOWN_LEVEL = '?'
 """The level in the ledger's record of a robot that may be anywhere, as after a restore."""
 Centimetres = Annotated[int, msgspec.Meta(ge=-(2**40), le=2**40)]
 RadiusCm = Annotated[int, msgspec.Meta(ge=0, le=1000)]
+Metres = Annotated[float, msgspec.Meta(ge=0.0, le=1e3)]
 Seconds = Annotated[float, msgspec.Meta(ge=0.0, le=1e9)]
 
 
@@ -133,6 +135,11 @@ class Hold(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
     strips: tuple[Strip, ...]
     doubt: Doubt | None = None
     footprint: Footprint = Footprint()
+    kept: tuple[Strip, ...] = ()
+    retreat_m: Metres = 0.0
+    """Both as in `FloorRequest`."""
+    is_cleared: bool = False
+    """An operator has cleared it. It stays until the robot cannot be moving any more."""
 
 
 class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
@@ -175,6 +182,14 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     radius_cm: RadiusCm = 0
     """By which the body reaches beyond its strip; 0 for the team's default."""
     load: Load | None = None
+    kept: Annotated[tuple[Strip, ...], msgspec.Meta(max_length=MOST_PLACES)] = ()
+    """Further floor that it holds, as its route into radio coverage."""
+    retreat_m: Metres = 0.0
+    """That it would walk back if it lost its radio."""
+    lift_exit: Strip | None = None
+    """The floor on another level that it needs to leave a lift without radio."""
+    dead_spot: Pose2D | None = None
+    """From which it has just retreated."""
 
 
 class Intent(msgspec.Struct, frozen=True, array_like=True):
@@ -272,6 +287,8 @@ class Obstruction(msgspec.Struct, frozen=True, array_like=True):
     """The zone that it keeps."""
     barrier: Blocker | None = None
     """Where it lies, if it is no robot. It then has no floor."""
+    dead_spot: Strip | None = None
+    """A circle in the graph's plane that robots may only leave."""
 
     @property
     def shapes(self) -> list[tuple[list[complex], float]]:
@@ -306,6 +323,7 @@ class FloorReport(msgspec.Struct, frozen=True, array_like=True):
     obstructions: Annotated[tuple[RobotId, ...], msgspec.Meta(max_length=MOST_OBSTRUCTIONS)] = ()
     """Those of its last grant, for a new leader."""
     failing: FailingTask | None = None
+    radio: RadioReport | None = None
 
 
 class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
@@ -347,6 +365,13 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     """Sent now and then, in a team of several squads."""
     is_followed: bool = True
     """Another robot waits for the floor that this one returns, so it is to report often."""
+    may_retreat: bool = False
+    lift_exit: Strip | None = None
+    """Granted together with `strip`."""
+    ends_crossing: float | None = None
+    """`Crossing.since` of a record that the robot is to give up."""
+    refusal: Wait | None = None
+    """Why it may not enter an area without radio."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

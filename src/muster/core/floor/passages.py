@@ -30,7 +30,7 @@ class PassageUse:
                     continue
                 shapes = [(walker.line[:1], 0.0)]
             else:
-                strips = (request.held, *walker.granted)
+                strips = (request.held, *walker.granted, *walker.kept)
                 self._unheard += strips
                 shapes = [(graph.line(strip), strip.room_m) for strip in strips]
             zone = '' if walker.is_silent else request.zone

@@ -9,12 +9,13 @@
 3. Floor becomes free only when its robot reports that it has left it, or by `forget`. A robot gets
    no grant until it has acknowledged the last, so its report accounts for every grant before it.
 4. If a robot turns out to be elsewhere, larger or less certain, the floor around it is recalled.
+5. A silent robot that may retreat, or is crossing, may be anywhere on its floor and on the move.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Container, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from typing import Generic, TypeVar
 
 from msgspec.structs import replace
@@ -27,6 +28,7 @@ from muster.core.floor.holder import Holder
 from muster.core.floor.messages import Doubt, FloorRequest, Footprint, Hold, Strip
 from muster.core.floor.uncertainty import FirstPoses, shapes_of, with_earlier_places
 from muster.core.floor.work import Work
+from muster.core.radio import retreat_s
 from muster.core.site.sizes import whole_cm
 from muster.core.types import RobotId
 
@@ -42,21 +44,40 @@ class Claim:
 
     def __init__(self, reservations: Reservations[H], holder: Holder) -> None:
         self.free: geometry.Shape | None = None
-        self._blocker, self._holder, self._line = reservations.blocker, holder, holder.line
+        self.aside: tuple[Strip, ...] = ()
+        self._reservations, self._holder, self._line = reservations, holder, holder.line
 
     def extend(self, points: Sequence[complex], room_m: float, spare_m: float = 0.0) -> RobotId:
         """Continue the held line. A piece with spare room is the last: another replaces it."""
         more = [self._line[-1], *points]
-        if not (name := self._blocker(self._holder, more, room_m + spare_m, not spare_m)):
+        if not (name := self._blocker(more, room_m + spare_m, not spare_m)):
             self.free = [*self._line, *points], room_m
             self._line = self._line if spare_m else self.free[0]
         return name
 
     def replace(self, line: list[complex], room_m: float) -> RobotId:
         """Claim a whole new strip, which begins on the held one."""
-        if not (name := self._blocker(self._holder, line, room_m, room_m == TRACK_M)):
+        if not (name := self._blocker(line, room_m, room_m == TRACK_M)):
             self.free = line, room_m
         return name
+
+    def reserve(self, strip: Strip) -> RobotId:
+        """Claim a second strip, on another level."""
+        if not (name := self._blocker(self._reservations.line(strip), strip.room_m, False)):
+            self.aside = (strip,)
+        return name
+
+    def cut(self, points: int) -> None:
+        """Keep only the first points of the claimed line."""
+        self.free = (self.free[0][:points], self.free[1]) if self.free and points > 1 else None
+        self.aside = ()
+
+    def _blocker(self, line: list[complex], room_m: float, escapes: bool) -> str:
+        spots = {} if self._holder.is_vehicle else self._reservations.dead_spots
+        entered = (
+            k for k, x in spots.items() if k != self._holder.name and geometry.enters(line, x)
+        )
+        return self._reservations.blocker(self._holder, line, room_m, escapes) or next(entered, '')
 
 
 class Reservations(Generic[H]):
@@ -68,6 +89,8 @@ class Reservations(Generic[H]):
         self.holders: dict[RobotId, H] = {}
         self.unplaced: RobotId = ''
         """A robot that may be anywhere, so that no strip is granted."""
+        self.dead_spots: Mapping[str, geometry.Circle] = {}
+        self.line = graph.line
         self._graph, self._first_poses, self._work, self._changed = graph, poses, work, changed
 
     def try_grant(self, holder: H, choose: Callable[[H, Claim], None]) -> bool:
@@ -79,6 +102,7 @@ class Reservations(Generic[H]):
         if claim.free is None or (strip := self._graph.strip(held.level, *claim.free)) == held:
             return False
         holder.number, holder.granted = holder.number + 1, (strip,)
+        holder.granted_aside = claim.aside
         self._update(holder)
         return True
 
@@ -100,7 +124,7 @@ class Reservations(Generic[H]):
         """A robot that could be touched from a strip; empty if there is none."""
         self._work.add(CHECK_US)
         near: Iterable[Holder] = self.holders.values()
-        if one.pair is None and not self._graph.is_lift_zone(one.request.zone):
+        if one.pair is None and not one.request.zone:
             reach_m = room_m + one.margin_m + one.extra_m + self._graph.config.apart_m
             near = conflicts.in_box(geometry.box_of([(line, reach_m)]), near)
         others = list(kept_apart(one, near))
@@ -111,6 +135,7 @@ class Reservations(Generic[H]):
         self.holders[holder.name], holder.was_recorded = holder, is_recorded
         holder.number, holder.granted = hold.number, hold.strips
         holder.doubt, holder.footprint = hold.doubt, hold.footprint
+        holder.granted_aside, holder.retreat_m = hold.kept, hold.retreat_m
         self._update(holder)
 
     def heard(self, holder: H, request: FloorRequest, now: float) -> None:
@@ -126,11 +151,12 @@ class Reservations(Generic[H]):
             holder.is_recalled = False  # A vehicle cannot return what was released to it.
         was_silent, holder.is_silent, known = holder.is_silent, False, holder.shapes
         if holder.is_acknowledged:
-            holder.number, holder.granted = request.number, ()
+            holder.number, holder.granted, holder.granted_aside = request.number, (), ()
         elif not holder.granted:  # it has restarted, and the last grant is not for this process
             holder.granted = (before.held,)
         has_changed = (before.held, before.number) != (request.held, request.number)
-        if has_changed or was_silent or not known:
+        holder.retreat_m = request.retreat_m
+        if has_changed or before.kept != request.kept or was_silent or not known:
             self._update(holder)
             beyond_m = (geometry.to_line(holder.line[0], line) - room_m for line, room_m in known)
             may_be_off = len(holder.line) == 1 or (holder.is_vehicle and bool(known))
@@ -143,12 +169,21 @@ class Reservations(Generic[H]):
         if not holder.footprint.mate or request.load is None or request.is_fallen:
             self._note_footprint(holder, Footprint(request.radius_cm, request.is_fallen))
 
-    def begin_round(self, now: float) -> None:
+    def begin_round(self, now: float, crossing: Container[RobotId] = ()) -> None:
         """Find the robots that are silent, or that may be anywhere."""
         self.unplaced = next((x.name for x in self.holders.values() if x.may_be_anywhere), '')
         for holder in self.holders.values():
-            if not holder.is_silent and now - holder.heard_at > SILENT_S:
-                holder.is_silent = True
+            silent_s, before = (
+                now - holder.heard_at - SILENT_S,
+                (holder.is_silent, holder.may_move),
+            )
+            holder.is_crossing = holder.name in crossing
+            may_retreat = holder.retreat_m > 0 and silent_s <= retreat_s(holder.retreat_m)
+            holder.may_move = holder.is_crossing or may_retreat
+            if holder.is_crossing:  # Its plan stays for as long as the walk should take.
+                silent_s -= holder.strips[-1].length_m / holder.request.speed
+            holder.is_silent |= silent_s > 0.0
+            if holder.is_silent and before != (True, holder.may_move):
                 self._update(holder)
 
     def uncleared(self, recorded: Container[RobotId]) -> Iterator[H]:
@@ -234,7 +269,7 @@ class Reservations(Generic[H]):
         if pair is not None:
             pair.follow()
         for one in (pair.mate_of(holder), holder) if pair else (holder,):
-            one.shapes = shapes_of(graph, one.strips, one.doubt, one.extra_m)
+            one.shapes = shapes_of(graph, one.strips + one.kept, one.doubt, one.extra_m)
             if one.pair is not None and not one.is_towed:
                 for strip in one.strips:
                     one.shapes += one.pair.load_floor(one, graph.line(strip), strip.room_m)

@@ -84,7 +84,7 @@ class FirstPoses:
             if is_aligned and abs(at - origin) < ORIGIN_M and origin not in near:
                 return False
         spare_m = CREEPS_M + 2 * graph.config.pose_error_m + holder.margin_m
-        shapes = shapes_of(graph, holder.strips, None, 0.0)
+        shapes = shapes_of(graph, holder.strips + holder.kept, None, 0.0)
         return any(geometry.to_line(at, line) <= room_m + spare_m for line, room_m in shapes)
 
     def origins_at(self, robot: RobotId, strip: Strip) -> list[complex]:

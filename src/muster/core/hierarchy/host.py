@@ -14,7 +14,7 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from itertools import starmap
 
@@ -33,6 +33,7 @@ from muster.core.coordinator.base.events import (
     KernelsLoading,
     ModelTrained,
     Persisted,
+    ProcessEnded,
     RequestReceived,
     SearchEnded,
     StorageFailed,
@@ -57,6 +58,7 @@ from muster.core.coordinator.base.views import (
 from muster.core.coordinator.base.wire import HelpReport, PeerMessage, decode_message, unpack
 from muster.core.coordinator.floor_service import KINDS, FloorService
 from muster.core.coordinator.machine import Coordinator
+from muster.core.coordinator.radio.own_crossing import motion_bounds
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.occurrences import schedule_statuses
 from muster.core.coordinator.status.outlook import FloorUse, draw_floor
@@ -138,7 +140,7 @@ class Host:
         rng: random.Random,
         now: Instant,
     ) -> None:
-        self.config = config
+        self.config = config = replace(config, ended_processes={})
         self.time = TeamTime()
         """By which all machines here go. Drivers give moments on the robot's own clocks."""
         self.time.read(now)
@@ -171,6 +173,7 @@ class Host:
                 if config.vehicles
                 else None,
                 self.explain,
+                self._groups,
             )
         own = tuple(records.get('', ()))
         if not above:
@@ -224,7 +227,14 @@ class Host:
 
     def step(self, event: Event, now: Instant) -> tuple[Effect, ...]:
         """Take one event; ProtocolError when it is an envelope that no correct peer sends."""
-        traffic = self.traffic
+        traffic, ended = self.traffic, self.config.ended_processes
+        if isinstance(event, ProcessEnded):
+            ended[event.robot] = event.incarnation
+            return ()
+        if isinstance(event, EnvelopeReceived) and event.incarnation > ended.get(
+            event.sender, math.inf
+        ):
+            del ended[event.sender]
         if isinstance(event, KernelsLoading):
             if traffic is not None:
                 traffic.is_loading = event.is_loading
@@ -311,6 +321,10 @@ class Host:
         """The machine that has the highest of this robot's ledgers."""
         above = (floor.station for floor in reversed(self._floors))
         return next(filter(None, above), None) or self.coordinator
+
+    def _groups(self) -> dict[GroupId, Replica | None]:
+        """Return the robot's squad and the groups above it, each with its replica if any."""
+        return {name: self.replicas.get(name) for name in (self.squad, *self._floor_named)}
 
     def _vehicle_watch(self) -> Watch | None:
         """Where the leader of several squads looks for the state of vehicles."""
@@ -769,5 +783,6 @@ def _board(
             sites=replica.ledger.duty.sites,
             vehicles=vehicles,
             alerts=alerts,
+            without_radio=motion_bounds(replica.ledger),
         ),
     )

@@ -69,7 +69,13 @@ def ledger_beneath(saved: Ledger) -> Ledger:
     ledger.turns_taken = saved.turns_taken + TURNS_APART
     ledger.closed_lanes = saved.closed_lanes
     ledger.duty = replace(
-        saved.duty, help=(), leaving={}, left={}, heirs={}, number=saved.duty.number + TURNS_APART
+        saved.duty,
+        help=(),
+        crossings={},
+        leaving={},
+        left={},
+        heirs={},
+        number=saved.duty.number + TURNS_APART,
     )
     ledger.time_steps, ledger.last_stamp = saved.time_steps, saved.last_stamp
     return ledger

@@ -12,6 +12,7 @@ from muster.core.types import Blocker
 CAUSES = {
     'lost': '{} is silent there',
     'fallen': '{} has fallen there',
+    'no_radio': '{} has lost its radio there',
     'standing': '{} cannot move from there',
 }
 

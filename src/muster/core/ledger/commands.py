@@ -19,6 +19,8 @@ from muster.core.types import (
     UNREADABLE,
     Blocker,
     Cargo,
+    Crossing,
+    DeadSpot,
     Delivery,
     Duty,
     GroupId,
@@ -709,13 +711,29 @@ class RecordLog(msgspec.Struct, frozen=True, tag='record_log'):
     mark: int
 
 
-class LoseRobot(msgspec.Struct, frozen=True, tag='lose'):
+class LoseRobot(msgspec.Struct, frozen=True, tag='lose', omit_defaults=True):
     """A robot has been silent for so long that it holds no authority any more."""
 
     robot: RobotId
     incarnation: int
     reason: str
     at: float
+    keeps_work: bool = False
+    """It keeps the tasks of `KeepWork`, and its tools, until a second such command."""
+
+
+class KeepWork(msgspec.Struct, frozen=True, tag='keep_work'):
+    """If a member falls silent, the team waits so long [s] before it takes these tasks away."""
+
+    robot: RobotId
+    waits: dict[TaskId, float]
+
+
+class SetRadio(msgspec.Struct, frozen=True, tag='radio'):
+    """Record who crosses an area without radio, and the dead spots that robots have found."""
+
+    crossings: dict[RobotId, Crossing]
+    dead_spots: tuple[DeadSpot, ...]
 
 
 class DissolveUnit(msgspec.Struct, frozen=True, tag='dissolve'):
@@ -836,6 +854,8 @@ Command: TypeAlias = (
     | EnableFeatures
     | RecordLog
     | LoseRobot
+    | KeepWork
+    | SetRadio
     | DissolveUnit
     | MergeUnit
     | SplitUnit

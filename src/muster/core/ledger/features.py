@@ -58,6 +58,8 @@ class Feature(enum.IntFlag):
     """`VehicleRecord.load`, which `PauseRobot` clears."""
     ALERTS = enum.auto()
     """The command `SetAlerts`."""
+    RADIO = enum.auto()
+    """The commands `KeepWork` and `SetRadio`, `LoseRobot.keeps_work`, and retreats."""
 
 
 _ALL = sum(Feature)

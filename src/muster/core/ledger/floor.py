@@ -8,6 +8,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import ClearFloor, SetFloor, SetVehicle
+from muster.core.ledger.features import Feature
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.work import release_all
@@ -21,6 +22,8 @@ def set_floor(state: LedgerState, command: SetFloor) -> Applied:
     for robot, hold in command.holds.items():
         if hold.strips and state.may_hold_floor(robot):
             state.floor[robot] = hold
+        elif robot in state.floor and state.floor[robot].is_cleared:
+            del state.floor[robot]
     return Applied()
 
 
@@ -44,9 +47,16 @@ def set_vehicle(state: LedgerState, command: SetVehicle) -> Applied:
 
 
 def clear_floor(state: LedgerState, command: ClearFloor) -> Applied:
-    """Remove the record of one robot. A vehicle also loses its order and its tasks."""
-    if state.floor.pop(command.robot, None) is None:
+    """Remove the record of one robot. A vehicle also loses its order and its tasks.
+
+    The record of a robot that may move without radio is only marked. The leader removes it later.
+    """
+    if (hold := state.floor.pop(command.robot, None)) is None:
         return reject(state, command.request_id, _holds_no_floor(state, command.robot))
+    if command.robot in state.duty.crossings or (hold.retreat_m and state.all_have(Feature.RADIO)):
+        state.floor[command.robot] = replace(hold, is_cleared=True)
+    if (kept := state.kept_work.get(command.robot)) is not None:
+        state.kept_work[command.robot] = replace(kept, waits={})
     cleared, released = Change('floor_cleared', robot=command.robot), []
     if (record := state.vehicles.get(command.robot)) is not None:
         record = replace(record, revision=record.revision + 1, order=None, work=None, load=None)

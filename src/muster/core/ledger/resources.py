@@ -27,6 +27,7 @@ from muster.core.ledger.state import (
     AISLE,
     DOCK,
     SPOT,
+    TOOL,
     ZONE,
     Applied,
     Change,
@@ -75,9 +76,15 @@ def free(state: LedgerState, command: FreeResources) -> Applied:
     return Applied(tuple(_settle(state)))
 
 
-def free_all(state: LedgerState, holder: RobotId | GroupId) -> list[Change]:
+def free_all(
+    state: LedgerState, holder: RobotId | GroupId, keeps_tools: bool = False
+) -> list[Change]:
     """A robot, or a whole group beneath, is gone or remembers nothing."""
-    theirs = [number for number, one in state.reservations.items() if one.holder == holder]
+    theirs = [
+        number
+        for number, one in state.reservations.items()
+        if one.holder == holder and not (keeps_tools and one.kind == TOOL and one.is_granted)
+    ]
     for number in theirs:
         del state.reservations[number]
     return list(_settle(state)) if theirs else []

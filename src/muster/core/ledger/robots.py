@@ -22,11 +22,13 @@ from muster.core.ledger.commands import (
 )
 from muster.core.ledger.features import names
 from muster.core.ledger.homes import forget_squad
+from muster.core.ledger.radio import is_crossing, kept_tasks
 from muster.core.ledger.resources import free_all
 from muster.core.ledger.state import (
     AFTERLIFE,
     Applied,
     Change,
+    KeptWork,
     LedgerState,
     RosterEntry,
 )
@@ -82,6 +84,7 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
     state.tickets.pop(robot, None)
     state.features.pop(robot, None)
     state.files.pop(robot, None)
+    state.kept_work.pop(robot, None)
     state.floor.pop(robot, None)
     state.leaving -= {robot}
     if robot in state.moving:  # to another squad; the group above says who waits at home
@@ -144,6 +147,8 @@ def join(state: LedgerState, command: JoinRobot) -> Applied:
         changes += release_all(state, robot, f'{robot} has restarted', command.at)
         changes += free_all(state, robot)
     state.roster[robot] = RosterEntry(command.incarnation, True)
+    if robot in state.kept_work:
+        state.kept_work[robot] = KeptWork(kept_tasks(state, robot))
     state.tickets.pop(robot, None)
     return Applied(tuple(changes))
 
@@ -163,14 +168,22 @@ def record_log(state: LedgerState, command: RecordLog) -> Applied:
 
 
 def lose(state: LedgerState, command: LoseRobot) -> Applied:
-    """A robot takes part no more; what it held is free."""
-    robot = command.robot
-    if state.roster.get(robot) != RosterEntry(command.incarnation, True):
+    """A silent member takes part no more, and what it held is free. It may keep some tasks until
+    a second command. Nothing is taken from one whose lease a crossing has extended."""
+    robot, known = command.robot, state.roster.get(command.robot)
+    if known is None or known.incarnation != command.incarnation or is_crossing(state, robot):
         return Applied()
+    kept = kept_tasks(state, robot) if command.keeps_work else {}
+    state.kept_work.pop(robot, None)
+    if kept:
+        state.kept_work[robot] = KeptWork(kept, command.at)
     state.roster[robot] = RosterEntry(command.incarnation, False)
-    lost = Change('robot_lost', robot=robot, detail=command.reason)
-    released = release_all(state, robot, f'{robot} is lost: {command.reason}', command.at)
-    return Applied((lost, *released, *free_all(state, robot)))
+    changes = [Change('robot_lost', robot=robot, detail=command.reason)] * known.is_present
+    for task_id, seconds in kept.items():
+        detail = f'{robot} may resume it within {seconds:g} s of its last report'
+        changes.append(Change('task_kept', task_id, state.tasks[task_id].attempt, robot, detail))
+    changes += release_all(state, robot, f'{robot} is lost: {command.reason}', command.at, kept)
+    return Applied((*changes, *free_all(state, robot, keeps_tools=bool(kept))))
 
 
 def dissolve(state: LedgerState, command: DissolveUnit) -> Applied:
@@ -178,6 +191,8 @@ def dissolve(state: LedgerState, command: DissolveUnit) -> Applied:
     former life, and counts for nothing (`join`)."""
     unit = command.unit
     if not state.is_of_units or state.is_present(unit) or state.is_dissolved(unit):
+        return Applied()
+    if unit in state.kept_work:
         return Applied()
     state.roster[unit] = RosterEntry(AFTERLIFE, False)
     forget_squad(state, unit)

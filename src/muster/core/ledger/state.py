@@ -101,6 +101,14 @@ class RosterEntry(msgspec.Struct, frozen=True):
     is_present: bool
 
 
+class KeptWork(msgspec.Struct, frozen=True):
+    """For how long [s] a member keeps some tasks if it falls silent."""
+
+    waits: dict[TaskId, float]
+    lost_at: float | None = None
+    """[s] team time at which it lost the others; None while it is present."""
+
+
 class Reservation(msgspec.Struct, frozen=True, array_like=True):
     """What one robot has to itself, or waits for: all of it or nothing."""
 
@@ -238,6 +246,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     stated: dict[TaskId, dict[str, Stated]] | msgspec.UnsetType = msgspec.UNSET
     jobs: tuple[SavedJob, ...] | msgspec.UnsetType = msgspec.UNSET
     alerts: tuple[OpenAlert, ...] | msgspec.UnsetType = msgspec.UNSET
+    kept_work: dict[RobotId, KeptWork] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -261,6 +270,7 @@ class LedgerState:
         self.files: dict[RobotId, dict[str, int]] = {}
         """Digests of each member's skills, tools, docks and costs."""
         self.roster: dict[RobotId, RosterEntry] = {}
+        self.kept_work: dict[RobotId, KeptWork] = {}
         self.features: dict[RobotId, int] = {}
         """Bits of `Feature` by member. A snapshot of release 0.1 drops them, so replicas may
         differ here until a leader records them again: no rule may depend on them."""
@@ -372,6 +382,7 @@ class LedgerState:
             deliveries=self.deliveries or msgspec.UNSET,
             vehicles=dict(self.vehicles) or msgspec.UNSET,
             stated=dict(self.stated) or msgspec.UNSET,
+            kept_work=dict(self.kept_work) or msgspec.UNSET,
             jobs=self.jobs or msgspec.UNSET,
         )
 
@@ -384,6 +395,7 @@ class LedgerState:
         self.outcomes = contents.outcomes or None
         self.files = dict(contents.files or {})
         self.roster = dict(contents.roster)
+        self.kept_work = dict(contents.kept_work or {})
         self.features = dict(contents.features or {})
         self.enabled = contents.enabled or 0
         self.logs = dict(contents.logs or {})

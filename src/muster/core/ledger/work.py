@@ -10,7 +10,7 @@ be awarded again (invariants I1 and I6).
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 
 import msgspec
 
@@ -29,7 +29,7 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.missions import next_attempt
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task, wants_credit
-from muster.core.types import MEET, Outcome, RobotId, TaskState
+from muster.core.types import MEET, Outcome, RobotId, TaskId, TaskState
 
 
 def award(state: LedgerState, command: AwardTasks) -> Applied:
@@ -213,10 +213,13 @@ def send_back(state: LedgerState, command: ReturnTask) -> Applied:
     return Applied(tuple(changes))
 
 
-def release_all(state: LedgerState, robot: RobotId, reason: str, at: float) -> Iterable[Change]:
-    """A robot has nothing to do with any task any more, and its body is at none."""
+def release_all(
+    state: LedgerState, robot: RobotId, reason: str, at: float, kept: Container[TaskId] = ()
+) -> Iterable[Change]:
+    """Take all tasks but the kept ones from a robot, whose body is at none."""
     for task in state.held_by(robot):
-        yield from _leave(state, task, robot, reason, at).changes
+        if task.id not in kept:
+            yield from _leave(state, task, robot, reason, at).changes
 
 
 def _give(state: LedgerState, task: Task, one: Award, at: float, auction: bytes) -> Change:

@@ -84,8 +84,12 @@ class MembershipConfig:
         Where the member is a squad, its leader grants leases for as long as it has one itself, so
         the last of them ends `beneath_s` later (docs/leases.md).
         """
+        return self.outlasting(self.authority_s)
+
+    def outlasting(self, lease_s: float) -> float:
+        """Return the wait [s] after which a body with some lease has stopped, on any clocks."""
         slack = (1.0 + self.clock_drift) / (1.0 - self.clock_drift)
-        return self.authority_s * slack + self.grace_s
+        return lease_s * slack + self.grace_s
 
     @property
     def authority_s(self) -> float:

@@ -22,7 +22,9 @@ class AuthorityLease:
     """Collects grants; a grant counts when the ledger has been applied as far as it says."""
 
     def __init__(self) -> None:
-        self._expires_at = -math.inf
+        self.granted_until = -math.inf
+        """The end of the ordinary lease."""
+        self._extended_until = -math.inf
         self._waiting: list[Grant] = []
 
     def granted(self, grant: Grant, applied_index: int, now: float) -> None:
@@ -42,17 +44,30 @@ class AuthorityLease:
             if grant.commit_index > applied_index:
                 still_waiting.append(grant)
             else:
-                self._expires_at = max(self._expires_at, grant.heard_at + grant.lease_s)
+                self.granted_until = max(self.granted_until, grant.heard_at + grant.lease_s)
         self._waiting = still_waiting[-MAX_WAITING:]
+
+    def extend(self, until: float, now: float) -> bool:
+        """Take a crossing that the robot's ledger records. Returns False if the ordinary lease
+        has lapsed, because a group above may then have taken the robot's work already."""
+        if now >= self.granted_until:
+            return False
+        self._extended_until = until
+        return True
+
+    def end_extension(self) -> None:
+        """Go by the ordinary lease again."""
+        self._extended_until = -math.inf
 
     def give_up(self, now: float) -> None:
         """End the lease at once."""
-        self._expires_at = min(self._expires_at, now)
+        self.granted_until = min(self.granted_until, now)
+        self.end_extension()
         self._waiting.clear()
 
     def remaining(self, now: float) -> float:
         """[s] of authority left; 0 when it has lapsed."""
-        return max(0.0, self._expires_at - now)
+        return max(0.0, self.expires_at() - now)
 
     def expires_at(self) -> float:
-        return self._expires_at
+        return max(self.granted_until, self._extended_until)

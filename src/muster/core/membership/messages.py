@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import msgspec
 
-from muster.core.types import Moment, Outlook, Pose2D, RobotReport
+from muster.core.types import Moment, Outlook, Pose2D, RobotReport, TaskId
 
 
 class Heartbeat(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
@@ -27,6 +27,8 @@ class Heartbeat(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """[s] the sender's steady clock when its process started: no other process has the same."""
     features: int = 0
     """The ledger features that the sender's release has, as bits."""
+    waits: dict[TaskId, float] = {}
+    """[s] for which the sender is to keep these tasks if it falls silent."""
 
 
 class Grant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):

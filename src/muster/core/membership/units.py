@@ -78,6 +78,8 @@ class Summary(msgspec.Struct, frozen=True, array_like=True):
     """Those of `Duty.leaving` that have neither work nor a vote in the unit."""
     can_dismiss: bool = False
     """All robots that are present have `Feature.SQUADS`."""
+    waits: dict[TaskId, float] = {}
+    """[s] for which the unit is to keep these tasks if it falls silent."""
 
 
 class Stage(enum.IntEnum):

@@ -17,7 +17,7 @@ import msgspec
 from muster.core.membership.config import MembershipConfig
 from muster.core.membership.messages import Heartbeat
 from muster.core.model_versions import ModelReport
-from muster.core.types import HelpRequest, Outlook, RobotId, RobotReport
+from muster.core.types import HelpRequest, Outlook, RobotId, RobotReport, TaskId
 
 FRESH_REPORTS = 3
 """Heartbeats that may be due before the last one is too old to bid by."""
@@ -37,6 +37,7 @@ class Sighting(msgspec.Struct, frozen=True):
     is_predictable: bool = False
     began_at: float = 0.0
     features: int = 0
+    waits: dict[TaskId, float] = {}
 
 
 class Watch:
@@ -75,6 +76,7 @@ class Watch:
             beat.is_predictable,
             beat.began_at,
             beat.features,
+            beat.waits,
         )
         return True
 

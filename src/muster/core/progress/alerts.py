@@ -22,7 +22,10 @@ from muster.core.waits import LANE_MARK, Wait, WaitKind
 UNHEARD_S = 10.0
 """[s] that a robot gets for its first report."""
 KEEPS_FAILING = 'task_keeps_failing'
+KEEPS_RESTARTING, DEAD_SPOT = 'task_keeps_restarting', 'dead_spot'
 CODES = (
+    KEEPS_RESTARTING,
+    DEAD_SPOT,
     KEEPS_FAILING,
     'floor_blocked',
     'robot_down',
@@ -58,6 +61,7 @@ _AFTER_WAITS = {
     WaitKind.OBSTACLE: 'take the obstacle away, or close the lane',
     WaitKind.INPUT: 'check that input, or take its task back',
     WaitKind.AREA: 'remove the area, or take its task back',
+    WaitKind.RADIO: 'switch more members on, or take its task back',
     WaitKind.ROUTE: 'open that lane',
     WaitKind.OTHER: 'remove that cause, or move the robot',
     WaitKind.DOOR: 'check the door, or close its lane',

@@ -75,6 +75,8 @@ class ProgressMonitor:
         self.idle: Collection[RobotId] = ()
         """The vehicles that have no task."""
         self.table = DEFAULT_TABLE
+        self.dead_spots: Mapping[str, geometry.Circle] = {}
+        """Those that are closed, by their name or by the robot that is silent there."""
         self.is_loading = False
         """The traffic controller plans no routes yet."""
         self.stuck: set[RobotId] = set()
@@ -151,6 +153,11 @@ class ProgressMonitor:
             if stall.cause in NEEDS_A_PERSON
         }
         obstructions = tuple(map(self._obstruction, self._immobile))
+        for name in sorted(self.dead_spots.keys() - walkers.keys()):
+            obstructions += (
+                Obstruction(name, Immobility.WAITING, (), '', None, self._circle(name)),
+            )
+            known.add(name)
         self._barred = dict(self._find_barred(obstructions, known, lanes.closed))
         walking = (x for x in walkers.values() if x.path and not (x.is_silent or x.is_vehicle))
         unbarred = {x.name: self._stalls[x.name] for x in walking if x.name not in self._barred}
@@ -194,7 +201,8 @@ class ProgressMonitor:
     def is_unhindered(self, robot: RobotId) -> bool:
         """Whether a robot is heard, and can move."""
         walker = self.walkers.get(robot)
-        return walker is not None and not walker.is_silent and robot not in self._immobile
+        is_heard = walker is not None and (walker.is_crossing or not walker.is_silent)
+        return is_heard and robot not in self._immobile
 
     def _follow(
         self, vehicle: Walker, halt: Immobility | None, now: float
@@ -234,6 +242,8 @@ class ProgressMonitor:
         table, after_s = self.table, self.table.teammate.reroute_s
         # A robot that is down stays so when it is switched off or on, although it counts anew.
         down_s = int(now - self._down_since.get(walker.name, now))
+        if walker.is_crossing and silent_s >= SETTLES_S - 1:
+            return None
         if silent_s >= after_s or (is_known and silent_s >= SETTLES_S - 1):
             return Stall(max(silent_s, down_s), Immobility.SILENT)
         if down_s and stall.cause in NEEDS_A_PERSON:
@@ -265,12 +275,22 @@ class ProgressMonitor:
         walker, cause = self.walkers[robot], self._immobile[robot].cause
         shapes = walker.shapes
         heard = (one for one in self.walkers.values() if not one.is_silent)
-        if walker.is_silent and not walker.is_vehicle and walker.doubt is None:
+        if (
+            walker.is_silent
+            and not (walker.is_vehicle or walker.may_move)
+            and walker.doubt is None
+        ):
             is_seen = all(one.request.senses_others for one in heard)
             shapes = [(shapes[0][0][:1], TRACK_M)] if is_seen else shapes
         strips = tuple(Strip.of('', line, room_m) for line, room_m, *_ in shapes)
         zone = walker.request.shut_in or ('' if walker.is_silent else walker.request.zone)
-        return Obstruction(robot, cause or Immobility.WAITING, strips, zone)
+        return Obstruction(
+            robot, cause or Immobility.WAITING, strips, zone, None, self._circle(robot)
+        )
+
+    def _circle(self, name: str) -> Strip | None:
+        circle = self.dead_spots.get(name)
+        return circle and Strip.of('', circle[:1], circle[1])
 
     def _find_barred(
         self,
@@ -311,6 +331,8 @@ class ProgressMonitor:
     def _is_root(self, robot: RobotId) -> bool:
         """Whether a body is an obstruction, makes progress, or has a cause of its own."""
         one, stall = self.walkers[robot], self._stalls[robot]
+        if one.is_crossing and one.is_silent:
+            return True
         is_busy = not one.is_silent and (one.is_vehicle or one.makes_room or not one.can_make_room)
         waits = stall.kind in IN_TRAFFIC or (stall.kind is WaitKind.PARTNER and one.footprint.mate)
         return robot in self._immobile or (is_busy and not (waits and stall.seconds >= QUEUE_S))
@@ -338,4 +360,5 @@ def _is_behind(stall: Stall) -> bool:
 
 
 def _gap_m(point: complex, obstruction: Obstruction) -> float:
-    return min(geometry.to_line(point, line) - room_m for line, room_m in obstruction.shapes)
+    strips = filter(None, (*obstruction.floor, obstruction.dead_spot))
+    return min(geometry.to_line(point, one.line) - one.room_m for one in strips)

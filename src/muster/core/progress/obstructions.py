@@ -30,14 +30,14 @@ _STATES = {
 
 def wait_for(obstruction: Obstruction) -> Wait:
     """The wait of a robot or a task that an obstruction blocks."""
-    if obstruction.barrier is not None:
+    if not obstruction.floor:
         return Wait(WaitKind.ROUTE, detail=f'{obstruction.robot} blocks it')
     return Wait(WaitKind.FLOOR, obstruction.robot, _STATES[obstruction.cause])
 
 
 def refusal_for(obstruction: Obstruction) -> str:
     """Why a robot does not bid for a task that an obstruction blocks."""
-    state = '' if obstruction.barrier else f': {_STATES[obstruction.cause]}'
+    state = f': {_STATES[obstruction.cause]}' if obstruction.floor else ''
     return f'{obstruction.robot} blocks the way to it{state}'
 
 

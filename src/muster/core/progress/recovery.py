@@ -109,7 +109,7 @@ class RecoveryTable:
                 return self.building_fault if wait.detail else self.lift
             case WaitKind.SKILL | WaitKind.CONFIRMATION if is_over_estimate:
                 return self.work
-            case WaitKind.INPUT | WaitKind.AREA | WaitKind.HELP | WaitKind.OTHER:
+            case WaitKind.INPUT | WaitKind.AREA | WaitKind.HELP | WaitKind.RADIO | WaitKind.OTHER:
                 return self.other
         return self.other if wait.kind is WaitKind.ROUTE and wait.blocked_by else Recovery()
 

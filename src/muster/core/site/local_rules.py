@@ -38,6 +38,8 @@ ADJOINS_M = 1.1
 """[m] between two keep-out areas that leave no room for a route."""
 ESCAPE_FACTOR = 3.0
 """What a metre on forbidden floor adds to a route, so that a robot leaves it by a short way."""
+RADIO_MARGIN_M = 0.45
+"""[m] from an area without radio within which a robot may have none either."""
 
 NextCron = Callable[[str, str, float], float]
 
@@ -79,6 +81,8 @@ class Rule:
     max_width_m: float = math.inf
     description: str = ''
     """The words for a rule that the world file does not name."""
+    silence_s: float = 0.0
+    """For which a robot may stay in a slow area that has no radio; 0 where there is radio."""
 
     @property
     def is_restriction(self) -> bool:
@@ -90,6 +94,8 @@ class Rule:
         """The rule as operators are told of it."""
         if self.description:
             return self.description
+        if self.silence_s:
+            return f'{self.name}, which has no radio'
         if not self.is_restriction:
             return f'the {"slow" if self.speed else "keep-out"} area {self.name}'
         demands = [*self.requires]
@@ -157,6 +163,7 @@ class Rulebook:
         self.areas = tuple(rule for rule in self._rules if not rule.is_restriction)
         self.permanent = frozenset(rule.name for rule in self.areas if rule.period == Period())
         """The areas that are always in force."""
+        self.without_radio = tuple(rule for rule in self.areas if rule.silence_s)
         self._named = lru_cache(64)(self._find)
         self._adjoin, self._joined = lru_cache(1 << 16)(_adjoin), lru_cache(256)(_joined)
 
@@ -182,6 +189,14 @@ class Rulebook:
             groups = [group for group in groups if group not in near]
             groups.append([*itertools.chain(*near), rule])
         return [*(self._joined(tuple(group)) for group in groups), *others]
+
+    def without_radio_at(self, level: str, at: complex, margin_m: float) -> Rule | None:
+        """Return an area or lift without radio that is within a distance of a point."""
+        for rule in self.without_radio:
+            region = rule.regions.get(level)
+            if region and region.may_be_near([at], margin_m) and region.distance(at) <= margin_m:
+                return rule
+        return None
 
     def areas_at(self, now: float, next_cron: NextCron) -> tuple[frozenset[str], float]:
         """The areas in force at a team time, and a time before which they do not change."""

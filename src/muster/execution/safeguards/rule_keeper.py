@@ -16,7 +16,7 @@ from msgspec import structs
 
 from muster.core.coordinator.execution.right_of_way import way_out_of
 from muster.core.floor.config import FloorConfig
-from muster.core.site.local_rules import InForce, Rule, in_words
+from muster.core.site.local_rules import InForce, Rule, Rulebook, in_words
 from muster.core.site.regions import TOLERANCE_M, Region
 from muster.core.site.rules import RouteConditions
 from muster.core.site.sizes import excess_m
@@ -51,7 +51,9 @@ class RuleKeeper:
         """The rules in force, for the traffic controller."""
         self._world = world
         has_rules = world.areas or world.restrictions or excess_m(self._body.radius_m)
+        has_rules = has_rules or any(lift.no_radio for lift in world.lifts.values())
         self._roadmap = roadmap_of(world) if has_rules else None
+        self.book = self._roadmap.rules.local if self._roadmap is not None else Rulebook()
         self._conditions = RouteConditions()
         self._rules: list[Rule] = []
         self._began_at: dict[str, float] = {}

@@ -236,7 +236,7 @@ class CoordinatorNode(PollingNode):
         self._driver.tick(machine, now)
         self._pace()
         lease_s = machine.coordinator.lease_remaining_s(now.steady)
-        self._authority.renew(now.steady, lease_s)
+        self._authority.renew(now.steady, machine.coordinator.body_lease_s(now.steady))
         if is_sensing:
             self.on_sensed()
             own = machine.coordinator

@@ -141,7 +141,7 @@ class Driver:
         if not node.get_parameter('use_sim_time').value:
             self._wall_ahead_s = self._node_now() - steady_now()
         self._config = config
-        authority.recovery = config.recovery
+        authority.recovery, authority.suspends = config.recovery, True
         authority.asks_for_help = bool(config.help.when)
         self._event_log = event_log
         event_log.team_now = self._team_now

@@ -21,6 +21,8 @@ from muster.runtime.files.yaml_values import Angle
 Point = tuple[float, float]
 LEAST_SPEED = 0.1
 """[m/s] of a slow area. A slower robot would take itself for stuck."""
+CROSSING_SPEED, CROSSING_S, LONGEST_AREA_M = 0.5, 180.0, 30.0
+"""The default bounds [m/s] and [s] without radio, and the largest area that one grant crosses."""
 
 
 class Wall(Strict):
@@ -66,6 +68,8 @@ class Lift(Strict):
     """[s] from one level to the next."""
     width: float = Field(default=2.0, gt=0)
     """[m] of the cabin."""
+    no_radio: bool = False
+    """Robots ride it on one grant, and cannot hear a stop meanwhile."""
 
 
 class SpeedLimit(Strict):
@@ -81,16 +85,17 @@ class SpeedLimit(Strict):
 
 
 class Area(Strict):
-    """A polygon that robots keep out of, or cross slowly: always, until a time, or by schedule."""
+    """A polygon that robots keep out of, or cross slowly: always, until a time, or by schedule.
+    One of the kind `no_radio` is permanent, and is crossed on one grant."""
 
     model_config = ConfigDict(allow_inf_nan=False)
 
-    kind: Literal['keep_out', 'slow']
+    kind: Literal['keep_out', 'slow', 'no_radio']
     polygon: tuple[Point, ...] = Field(min_length=3, max_length=MAX_CORNERS)
     """Its corners in turn."""
     level: str = ''
     speed: float | None = Field(default=None, ge=LEAST_SPEED)
-    """[m/s] in a slow area."""
+    """[m/s] in a slow area, or in one without radio."""
     until: str = ''
     """The moment at which it ends for good, with its offset from UTC."""
     cron: str = ''
@@ -98,6 +103,8 @@ class Area(Strict):
     duration_s: float | None = Field(default=None, gt=0, le=366 * 86400)
     time_zone: str = 'UTC'
     """Of `cron`: an IANA name."""
+    max_silence_s: float | None = Field(default=None, ge=30, le=3600)
+    """For which a robot may stay in an area without radio."""
 
     @field_validator('until')
     @classmethod
@@ -111,6 +118,10 @@ class Area(Strict):
             raise ValueError('it is slow, but has no speed: give one in m/s')
         if self.kind == 'keep_out' and self.speed is not None:
             raise ValueError('it has a speed, but robots keep out: remove it, or use kind: slow')
+        if self.kind == 'no_radio':
+            self._check_crossing()
+        elif self.max_silence_s is not None:
+            raise ValueError('max_silence_s applies only to kind: no_radio; remove it')
         if bool(self.cron) != (self.duration_s is not None):
             raise ValueError('a schedule needs both cron and duration_s: give the other, too')
         if self.cron:
@@ -118,6 +129,24 @@ class Area(Strict):
         elif self.time_zone != 'UTC':
             raise ValueError('time_zone applies only to cron: remove it, and give until an offset')
         return self
+
+    def _check_crossing(self) -> None:
+        if self.until or self.cron:
+            raise ValueError('an area without radio is permanent: remove until and cron')
+        metres = max(math.dist(a, b) for a in self.polygon for b in self.polygon)
+        if metres > LONGEST_AREA_M:
+            raise ValueError(
+                f'it measures {metres:.0f} m, but a robot crosses at most {LONGEST_AREA_M:g} m '
+                'without radio: add an access point, and mark what is left'
+            )
+
+    @model_validator(mode='before')
+    @classmethod
+    def _fill_in_bounds(cls, given: object) -> object:
+        if not (isinstance(given, dict) and given.get('kind') == 'no_radio'):
+            return given
+        defaults = {'speed': CROSSING_SPEED, 'max_silence_s': CROSSING_S}
+        return given | {key: one for key, one in defaults.items() if given.get(key) is None}
 
     @property
     def period(self) -> Period:

@@ -25,6 +25,7 @@ from muster.core.learning.own_models import MAX_MODELS
 from muster.core.progress.recovery import (
     DEFAULT_TABLE,
 )
+from muster.core.radio import RadioConfig
 from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.site.sizes import RADIUS, radius_of
 from muster.core.squads.forming import form_squads
@@ -258,6 +259,10 @@ class Coordination(Strict):
     seat_patience_s: float = Field(default=30.0, gt=0)
     bid_timeout_s: float = Field(default=1.0, gt=0)
     schedule_capacity: int = Field(default=8, ge=1)
+    work_wait_s: float = Field(default=RadioConfig.work_wait_s, ge=0, le=3600)
+    load_wait_s: float = Field(default=RadioConfig.load_wait_s, ge=0, le=3600)
+    retreat_m: float = Field(default=RadioConfig.retreat_m, ge=0, le=20)
+    dead_spot_m: float = Field(default=RadioConfig.dead_spot_m, ge=0, le=10)
 
     @model_validator(mode='before')
     @classmethod

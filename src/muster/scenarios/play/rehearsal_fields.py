@@ -35,6 +35,7 @@ HONOURED: Mapping[str, str] = {
     'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below',
     'SkillEntry': 'requires stops duration_s power_w needs tools interruptible',
     'Coordination': 'timing heartbeat_s election_min_s election_max_s report_s detection_s '
+    'work_wait_s load_wait_s retreat_m dead_spot_m '
     'lease_s clock_drift lease_grace_s seat_patience_s bid_timeout_s schedule_capacity',
     'BetweenSquads': 'most_squads report_s detection_s lease_s dissolve_after_s fewest_robots '
     'most_robots resize_after_s',
@@ -52,9 +53,9 @@ HONOURED: Mapping[str, str] = {
     'Place': 'x y yaw kind level',
     'ZoneEntry': 'lanes width kind',
     'Level': 'elevation',
-    'Lift': 'places wait_s travel_s width',
+    'Lift': 'places wait_s travel_s width no_radio',
     'SpeedLimit': 'speed lanes directed',
-    'Area': 'kind polygon level speed until cron duration_s time_zone',
+    'Area': 'kind polygon level speed until cron duration_s time_zone max_silence_s',
     'Restriction': 'lanes lifts stairs requires max_width_m',
     'OccupancyMap': 'level resolution origin png',
     'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '

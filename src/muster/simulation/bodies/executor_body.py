@@ -206,7 +206,7 @@ class ExecutorBody(SimulatedBody):
         config = self._config
         self._halt()
         self._link = link
-        self._authority.recovery = config.recovery
+        self._authority.recovery, self._authority.suspends = config.recovery, True
         self._authority.asks_for_help = bool(config.help.when)
         self.executor = SkillExecutor(
             self._terrain.world,
@@ -294,8 +294,10 @@ class ExecutorBody(SimulatedBody):
         if output.execution is not None and step.outcome is not None:
             output.execution.cancel()
             self._ending = (output.execution, step)
+        elif output.execution is not None and not self._is_at_work(output.execution):
+            self._vacate()
         elif self._work is not None and self._occupying is None and self._ending is None:
-            self._occupy(self._work)  # the attempt has outlived a stall
+            self._occupy(self._work)  # the attempt has outlived a stall or a suspension
         self._obey(step)
         if self._ending is not None and not self._ending[0].running:
             self._end(self._ending[1])
@@ -373,6 +375,9 @@ class ExecutorBody(SimulatedBody):
         self.tell(executor.sensed(state))
 
     # What the checkers are told
+
+    def _is_at_work(self, execution: Execution) -> bool:
+        return not execution.is_suspended or bool(execution.running)
 
     def _occupy(self, start: StartTask) -> None:
         self._occupying = start

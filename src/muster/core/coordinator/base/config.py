@@ -25,6 +25,7 @@ from muster.core.progress.recovery import (
     RecoveryTable,
 )
 from muster.core.queues import KnownQueues
+from muster.core.radio import RadioConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
@@ -163,6 +164,9 @@ class CoordinatorConfig:
     team_queues: KnownQueues = field(default_factory=KnownQueues, compare=False)
     """The queues of all squads. Each coordinator has its own."""
     recovery: RecoveryTable = DEFAULT_TABLE
+    radio: RadioConfig = field(default_factory=RadioConfig)
+    ended_processes: dict[RobotId, int] = field(default_factory=dict, compare=False)
+    """The incarnations of teammates that are known to have ended. Each host has its own."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

@@ -82,6 +82,19 @@ class ClearZone(msgspec.Struct, frozen=True):
     """Why the body may not walk anywhere."""
 
 
+class OfflinePermit(msgspec.Struct, frozen=True):
+    """The bounds within which a body may move without radio. Times are steady."""
+
+    contact_at: float
+    """When the robot was last in touch with the team."""
+    until: float
+    metres: float
+    """That it may walk back."""
+    speed: float
+    is_crossing: bool = False
+    """It goes on with its work, and walks back only when that needs more floor or time."""
+
+
 class GrantFloor(msgspec.Struct, frozen=True):
     """The body may move only on floor that it holds."""
 
@@ -89,6 +102,7 @@ class GrantFloor(msgspec.Struct, frozen=True):
     """The traffic controller's newest answer."""
     until: float
     """Steady time at which the body returns the floor ahead, unless another answer has come."""
+    offline: OfflinePermit | None = None
 
 
 class TellVehicle(msgspec.Struct, frozen=True):

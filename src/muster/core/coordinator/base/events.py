@@ -100,6 +100,17 @@ class BodySensed(msgspec.Struct, frozen=True):
     """What the attempt under way waits for."""
     cause: Wait | None = None
     """What has just held the body back, even too briefly for a wait."""
+    is_holding: bool = False
+    interrupted_calls: int = 0
+    """How often a suspension has cancelled what the attempt's skill had running."""
+
+
+class ProcessEnded(msgspec.Struct, frozen=True):
+    """A teammate's process has ended while its computer had radio. It is therefore in no dead
+    spot, and will resume nothing. No guarantee rests on this event. Only a `Host` takes it."""
+
+    robot: RobotId
+    incarnation: int
 
 
 class FloorRequested(msgspec.Struct, frozen=True):
@@ -199,6 +210,7 @@ Event: TypeAlias = (
     | SkillEnded
     | SearchEnded
     | KernelsLoading
+    | ProcessEnded
     | ModelsSensed
     | ModelTrained
     | RecordsRead

@@ -49,6 +49,10 @@ class Running:
     """Where the body set out, which is what its progress counts from."""
     worked_s: float = 0.0
     """[s] since the body last had a goal to walk to."""
+    has_worked: bool = False
+    """It has worked on the spot, which another attempt would have to repeat."""
+    is_suspended: bool = False
+    """The lease has lapsed, and the robot has not yet decided that the attempt goes on."""
 
     @property
     def is_charging(self) -> bool:

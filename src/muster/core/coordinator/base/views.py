@@ -12,6 +12,7 @@ import msgspec
 
 from muster.core.alerts import OpenAlert
 from muster.core.ledger.task import Task
+from muster.core.radio import MotionBound
 from muster.core.site_versions import SiteHistory
 from muster.core.types import (
     WITNESS,
@@ -232,6 +233,8 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     vehicles: tuple[VehicleView, ...] = ()
     alerts: tuple[OpenAlert, ...] | None = None
     """Those of the leader; None from a leader of release 0.4 or older."""
+    without_radio: dict[RobotId, MotionBound] = {}
+    """How each robot may move while it hears no stop. Those with an `area` are crossing it."""
 
     def acknowledgement(
         self, robot: RobotId, code: str, at: float, alert_id: str | None = None

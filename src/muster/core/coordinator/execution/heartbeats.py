@@ -84,6 +84,7 @@ class Heartbeats:
             is_predictable=self._is_predictable(now),
             began_at=self._began_at,
             features=self._config.features,
+            waits=self._state.suspension.waits,
         )
         self._beats.append(beat.sent_at)
         # Answers to the leader's signs of life wait for this one if they can. Otherwise it waits

@@ -53,6 +53,8 @@ class MissionRun:
             return None
         if running.stopping_because:
             return self._end(Outcome.STOPPED, running.stopping_because)
+        if running.is_suspended:
+            return None
         task, step = self._ledger.tasks[running.task_id], self._steps[self._index]
         known = task.progress
         if known is not None and known.is_cleared and is_same_step(self._progress(), known):

@@ -5,8 +5,8 @@
 of it.
 
 The body is at one attempt at a time. It may be at an exclusive one only while the ledger says that
-the attempt is this robot's and the authority lease runs (invariants I1 and I6); when either ends,
-the body is told to stop.
+the attempt is this robot's and the authority lease runs (invariants I1 and I6); without a lease,
+the attempt is suspended, and it is stopped once it is this robot's no more.
 """
 
 from __future__ import annotations
@@ -34,6 +34,7 @@ from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.make_room import MakeRoom
 from muster.core.coordinator.execution.mission import MissionRun
 from muster.core.coordinator.execution.right_of_way import RightOfWay
+from muster.core.coordinator.execution.suspension import LAPSED
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.unloading import Unloading
 from muster.core.coordinator.execution.waiting import Waiting
@@ -70,7 +71,6 @@ from muster.core.types import (
 
 PAUSED = 'the team is paused'
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
-LAPSED = 'its authority has lapsed: no leader with a quorum answers'
 NO_WORK = Prospect()
 EVACUATION_ERRANDS = (Errand.EVACUATE, Errand.WAY_OUT, Errand.MAKE_ROOM, Errand.SET_DOWN)
 IDLE_LOOK_S = 0.35
@@ -244,6 +244,8 @@ class Performer:
         if detail == RAN_LOW and self.state.charging.ran_low_again(event.task_id):
             outcome = Outcome.TASK_FAILED  # a task that outlasts every charge must not loop
         self.state.rest.ended(outcome, now)
+        if outcome is Outcome.STOPPED and (running.is_suspended or not self.state.has_lease):
+            self.state.suspension.count_restart(event.task_id)
         if outcome is Outcome.ROBOT_FAILED:
             self.waiting.failures.note(event.task_id, detail, now)
         if outcome is not Outcome.SUCCEEDED:
@@ -340,6 +342,7 @@ class Performer:
 
     def _would_work_alone(self, now: Instant) -> bool:
         is_paused = self.state.evacuation.must_stand or bool(self._replica.ledger.duty.team_pause)
+        is_paused |= self.is_crossing(now.steady)
         return not (is_paused or self._way.is_stuck or self.state.unwilling(now))
 
     def next_tick(self) -> float:
@@ -401,6 +404,10 @@ class Performer:
                 running.stopping_because = reason
                 running.activity = f'stopping: {reason}'
                 self._outbox.stop(StopTask(running.task_id, running.attempt, reason))
+            elif state.has_lease:
+                running.is_suspended = False
+        if self.is_crossing(now.steady):
+            return  # It would not have heard of a pause or a cancellation, so it begins nothing.
         if state.evacuation.is_on:
             self._evacuate(work_now)
             return
@@ -571,9 +578,19 @@ class Performer:
             return 'the ledger has taken it back'
         if ledger.tasks[running.task_id].trouble:
             return ledger.tasks[running.task_id].trouble
-        reason = lapse if running.spec.exclusive else ''
+        reason = (
+            self._reason_to_give_up(running, prospect.has_work)
+            if lapse and running.spec.exclusive
+            else ''
+        )
         reason = '' if is_waiting else reason or self.state.reason_to_rest()
         return reason or self.state.charging.reason_to_break_off(self.state.report, running)
+
+    def _reason_to_give_up(self, running: Running, has_work: bool) -> str:
+        state, now = self.state, self._time.now
+        silent_s = now.steady - self.lease.granted_until + self._config.membership.lease_s
+        has_work = has_work or self.alone.next_task(now) is not None
+        return state.suspension.reason_to_give_up(running, has_work, silent_s)
 
     def _reason_to_end_errand(self, errand: Errand, has_work: bool) -> str:
         if errand is Errand.CHARGE:
@@ -615,8 +632,21 @@ class Performer:
 
     # The lease
 
+    def is_crossing(self, now: float) -> bool:
+        """Whether the robot has only the longer lease of a crossing."""
+        return self.lease.granted_until <= now < self.lease.expires_at()
+
+    def body_lease_s(self, now: float) -> float:
+        """Return the lease [s] for the body. A stop reaches it later than a new lease would, so
+        a suspended attempt gets none until it is known to go on."""
+        running = self.state.running
+        return 0.0 if running is not None and running.is_suspended else self.lease.remaining(now)
+
     def _note_lease(self, now: Instant) -> None:
         has_lease = now.steady < self.lease.expires_at()
+        running = self.state.running
+        if not has_lease and running is not None and running.spec.exclusive:
+            running.is_suspended = True
         if has_lease != self.state.has_lease:
             self.state.has_lease = has_lease
             self._outbox.report(
@@ -625,5 +655,5 @@ class Performer:
                 subject=self._config.me,
                 detail=''
                 if has_lease
-                else 'no leader with a quorum answers: exclusive work stops',
+                else 'no leader with a quorum answers: exclusive work is suspended',
             )

@@ -21,6 +21,7 @@ from muster.core.coordinator.execution.hold_up import LACKS_TOOL, HoldUp
 from muster.core.coordinator.execution.pledges import Pledges
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.coordinator.execution.returns import Returns
+from muster.core.coordinator.execution.suspension import Suspension
 from muster.core.coordinator.execution.way_home import WayHome
 from muster.core.coordinator.peers.accord import Accord
 from muster.core.coordinator.planning.needed_tools import tools_for
@@ -58,6 +59,7 @@ class WorkState:
         self.evacuation = Evacuation(config, replica.ledger, outbox, replica.incarnation)
         self.help = Help(config, replica.ledger, outbox)
         self.hold_up = HoldUp()
+        self.suspension = Suspension(config, replica.ledger)
         self.pledges = Pledges()
         self.rest = Rest()
         self.returns = Returns()

@@ -17,7 +17,16 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.watch import Watch
 from muster.core.site.rules import Lane
-from muster.core.types import FALLEN, LOST, OBSTACLE, Blocker, Pose2D, RobotId, separation
+from muster.core.types import (
+    FALLEN,
+    LOST,
+    NO_RADIO,
+    OBSTACLE,
+    Blocker,
+    Pose2D,
+    RobotId,
+    separation,
+)
 
 REACH_M = 0.75
 """[m] from a lane within which a body stands on it."""
@@ -73,9 +82,16 @@ class BlockerSearch:
         return self._checked[1]
 
     def _of(self, robot: RobotId, watch: Watch, now: float) -> Iterator[Blocker]:
-        known = [one for one in self._ledger.blockers if one.robot == robot]
+        known = [
+            one for one in self._ledger.blockers if one.robot == robot and one.cause != NO_RADIO
+        ]
+        for spot in self._ledger.duty.dead_spots:
+            if spot.robot == robot:
+                near = self._config.roadmap.lanes_near(spot.at, self._config.radio.dead_spot_m)
+                yield from (Blocker(robot, NO_RADIO, spot.at, (ends,)) for ends, _ in near[:1])
         seen = watch.sighting(robot)
         is_silent = watch.silence(robot, now) > self._config.membership.detection_s
+        is_silent &= robot not in self._ledger.duty.crossings
         if seen is None:
             if is_silent and robot in self._hints:
                 yield from self._body(robot, LOST, self._hints[robot], known)

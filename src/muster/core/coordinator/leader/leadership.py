@@ -355,6 +355,8 @@ class Leadership(LeaderTerm):
             )
 
     def _could_lead(self, robot: RobotId, now: Instant) -> bool:
+        if robot in self._ledger.duty.crossings:
+            return False
         return self.watch.is_alive(robot, now.steady) and not self._ailment(robot)
 
     def _out_of_reach(self, now: Instant) -> tuple[RobotId, RobotId]:

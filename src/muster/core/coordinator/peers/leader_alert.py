@@ -60,9 +60,9 @@ class LeaderAlert:
                 data={'term': term},
             )
 
-    def tick(self, leader: RobotId, now: float) -> None:
+    def tick(self, leader: RobotId, now: float, is_crossing: bool = False) -> None:
         """Raise, update or clear the alert."""
-        if leader:
+        if leader or is_crossing:
             self._led_at = now
             if not self.text:
                 return

@@ -15,6 +15,7 @@ import msgspec
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.peers.absences import lose_key, record_waits, release
 from muster.core.coordinator.peers.accord import Accord
 from muster.core.coordinator.peers.seats import plan_seats
 from muster.core.coordinator.peers.terms import difference, shared_terms, terms_of
@@ -50,7 +51,7 @@ class Registrar:
     def is_at_work(self, robot: RobotId, incarnation: int) -> bool:
         """The ledger knows this life of a robot, and nothing is under way that would end it."""
         is_present = self._ledger.roster.get(robot) == RosterEntry(incarnation, is_present=True)
-        return is_present and not self._replica.is_under_way(_lose_key(robot))
+        return is_present and not self._replica.is_under_way(lose_key(robot))
 
     def tick(self, now: Instant) -> None:
         """Bring the ledger in line with who is heard."""
@@ -150,15 +151,13 @@ class Registrar:
             if is_new or (is_unrecorded and self.is_at_work(robot, seen.incarnation)):
                 join = JoinRobot(robot, seen.incarnation, now.node, seen.features)
                 self._replica.propose(f'join {robot} {seen.incarnation}', join)
+            record_waits(self._replica, robot, seen.waits)
         elif (
-            entry is not None
-            and entry.is_present
-            and not self._accord.trouble  # it might not wait for as long as others have granted
+            not self._accord.trouble  # it might not wait for as long as others have granted
             and self._watch.may_be_released(robot, now.steady, self._accord.lease_of(robot))
         ):
-            reason = f'not heard for {self._watch.silence(robot, now.steady):.1f} s'
-            lose = LoseRobot(robot, entry.incarnation, reason, now.node)
-            self._replica.propose(_lose_key(robot), lose)
+            is_gone = robot in self._config.ended_processes or robot in self._ledger.leaving
+            release(self._replica, self._watch, robot, not is_gone, now)
 
     # Going
 
@@ -170,7 +169,7 @@ class Registrar:
             if self._ledger.is_present(robot):
                 incarnation = self._ledger.roster[robot].incarnation
                 lose = LoseRobot(robot, incarnation, 'it belongs to another squad', now.node)
-                self._replica.propose(_lose_key(robot), lose)
+                self._replica.propose(lose_key(robot), lose)
             self._forget(robot, now)
         elif step is not Parting.FREE and self._leaves_nothing_behind(robot):
             if step is not None:
@@ -207,6 +206,7 @@ class Registrar:
                 robot
                 for robot in present.voters
                 if self._watch.silence(robot, now.steady) > patience
+                and robot not in self._ledger.duty.crossings
             ],
             leader=self._config.me,
             others=[
@@ -221,13 +221,10 @@ class Registrar:
 
     def _could_vote(self, robot: RobotId, now: Instant) -> bool:
         is_heard = self._ledger.is_present(robot) and self._watch.is_alive(robot, now.steady)
+        is_heard &= robot not in self._ledger.duty.crossings
         return is_heard and self._replica.raft.is_up_to_date(robot, now.steady)
 
 
 def later_life(robot: RobotId) -> str:
     """Why a robot whose disk was wiped, or that was replaced, has no part in the team."""
     return f'the team knows a later life of {robot}: this one has lost its memory, or its name'
-
-
-def _lose_key(robot: RobotId) -> str:
-    return f'lose {robot}'

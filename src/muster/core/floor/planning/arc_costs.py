@@ -10,7 +10,7 @@ from functools import lru_cache, partial
 
 import numpy as np
 
-from muster.core.floor.geometry import Floats
+from muster.core.floor.geometry import Circle, Floats
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import FloorRequest
 from muster.core.floor.rule_costs import RuleCosts
@@ -38,7 +38,7 @@ class ArcCosts:
 
     def __init__(self, graph: FloorGraph, work: Work) -> None:
         self._graph, self._work = graph, work
-        self._conditions = RouteConditions()
+        self._conditions, self._dead_spots = RouteConditions(), frozenset[Circle]()
         self._rules = lru_cache(32)(partial(RuleCosts, graph))
         kept = min(64, max(8, CACHED_COSTS // (2 * graph.moves + 1)))
         self._own = lru_cache(kept)(self._costs_of)
@@ -50,12 +50,15 @@ class ArcCosts:
         """The costs of rules and walls for a body of a request's size."""
         return self._rules(0 if request.is_fallen else request.radius_cm)
 
-    def heed(self, conditions: RouteConditions) -> tuple[Ints, bool] | None:
+    def heed(
+        self, conditions: RouteConditions, dead_spots: frozenset[Circle] = frozenset()
+    ) -> tuple[Ints, bool] | None:
         """Go by these conditions from now on. If they are new, returns the arcs that cost more
         than before, and whether any costs less."""
         obstacles = tuple(one for one in conditions.blockers if one.cause == OBSTACLE)
         conditions, before = RouteConditions(conditions.closed, obstacles), self._conditions
-        if conditions == before:
+        old, self._dead_spots = self._dead_spots, dead_spots
+        if conditions == before and dead_spots == old:
             return None
         self._conditions = conditions
         self._own.cache_clear()
@@ -63,8 +66,9 @@ class ArcCosts:
         self._field.cache_clear()
         dearer = [self._graph.arcs_of(conditions.closed - before.closed)]
         dearer += (self._meeting(x) for x in obstacles if x not in before.blockers)
+        dearer += (np.array(self._graph.arcs_meeting(*x), np.intp) for x in dead_spots - old)
         is_lifted = before.closed - conditions.closed or {*before.blockers} - {*obstacles}
-        return np.concatenate(dearer), bool(is_lifted)
+        return np.concatenate(dearer), bool(is_lifted or old - dead_spots)
 
     def of(
         self,
@@ -105,6 +109,8 @@ class ArcCosts:
         metres = self._graph.metres(self._conditions.closed, zone, speed)
         for blocker in self._conditions.blockers:
             metres[self._meeting(blocker)] += BLOCKER_M
+        for circle in self._dead_spots:
+            metres[self._graph.arcs_meeting(*circle)] += BLOCKER_M
         rule_costs.add_to(metres, rules, speed)
         self._work.add(self._graph.distances_us / 4)
         return Costs(metres)

@@ -18,7 +18,7 @@ from dataclasses import replace
 import numpy as np
 
 from muster.core.floor.config import TRACK_M
-from muster.core.floor.geometry import Floats, segments
+from muster.core.floor.geometry import Circle, Floats, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, FloorGraph
 from muster.core.floor.kernels.arrays import MOST_STAGES
 from muster.core.floor.planning import improvement
@@ -79,10 +79,12 @@ class Dispatcher:
         self._pass_at = math.inf
         """When the pass through the queue began, if that has taken more than one round."""
 
-    def heed(self, conditions: RouteConditions) -> None:
+    def heed(
+        self, conditions: RouteConditions, dead_spots: frozenset[Circle] = frozenset()
+    ) -> None:
         """Plan with these closed lanes and obstacles from now on. Plans that they do not touch
         stay."""
-        if (change := self._planner.costs.heed(conditions)) is None:
+        if (change := self._planner.costs.heed(conditions, dead_spots)) is None:
             return
         dearer, has_new_routes = set(change[0].tolist()), change[1]
         for walker in self._walkers.values():

@@ -49,6 +49,7 @@ from muster.core.ledger.commands import (
     TakeOrders,
 )
 from muster.core.ledger.features import Feature
+from muster.core.ledger.radio import kept_tasks
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER, Task, first_attempt
 from muster.core.membership.units import (
@@ -315,6 +316,8 @@ class Agent:
             summary = msgspec.structs.replace(summary, released={})
         self._reported = (now.steady, news)
         raft, ledger = self.unit.replica.raft, self.unit.replica.ledger
+        waits = {k: s for one in ledger.kept_work for k, s in kept_tasks(ledger, one).items()}
+        summary = msgspec.structs.replace(summary, waits=dict([*waits.items()][:MOST_NEWS]))
         moving = ledger.moving.items()
         keepers = (one for one in raft.membership.voters if raft.is_up_to_date(one, now.steady))
         report = UnitReport(

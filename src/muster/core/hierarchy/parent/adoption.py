@@ -67,7 +67,11 @@ class Adoption:
         if ledger.is_dissolved(squad):
             if leader := self._leader_of(home, robot):
                 self._outbox.send(robot, HomeGiven(squad, home, leader))
-        elif ledger.is_present(squad) or self._attendance.is_alive(squad, now):
+        elif (
+            ledger.is_present(squad)
+            or squad in ledger.kept_work
+            or self._attendance.is_alive(squad, now)
+        ):
             self._pleas.pop(squad, None)
         elif home and squad not in ledger.homes.pinned and self._has_waited(squad, now):
             reason = f'{robot} has waited for the others of {squad} for long'

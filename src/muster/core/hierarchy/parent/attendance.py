@@ -9,9 +9,12 @@ roster, whoever leads it.
 
 from __future__ import annotations
 
+from collections.abc import Container
+
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.peers.absences import lose_key, record_waits, release
 from muster.core.hierarchy.base.plan import UpperGroup
-from muster.core.ledger.commands import JoinRobot, LoseRobot
+from muster.core.ledger.commands import JoinRobot
 from muster.core.ledger.features import UNHEARD_S, common
 from muster.core.ledger.ledger import RosterEntry
 from muster.core.membership.messages import Heartbeat
@@ -79,12 +82,12 @@ class Attendance:
         return (
             self._replica.is_settled
             and self._replica.ledger.roster.get(unit) == _HERE
-            and not self._replica.is_under_way(_lose_key(unit))
+            and not self._replica.is_under_way(lose_key(unit))
         )
 
-    def tick(self, now: Instant, may_lose: bool = True) -> None:
+    def tick(self, now: Instant, may_lose: bool = True, ended: Container[RobotId] = ()) -> None:
         """Bring the roster in line with who is heard; with who is not, only if that is for this
-        leader to say."""
+        leader to say. `ended` are the robots whose process is known to have ended."""
         for unit in self.units:
             if self._replica.ledger.is_dissolved(unit):
                 continue
@@ -94,10 +97,7 @@ class Attendance:
                 if not is_present or self._replica.ledger.features.get(unit, 0) != seen.features:
                     join = JoinRobot(unit, 1, now.node, seen.features)
                     self._replica.propose(f'join {unit}', join)
-            elif may_lose and is_present and self._watch.may_be_released(unit, now.steady):
-                reason = f'not heard for {self._watch.silence(unit, now.steady):.1f} s'
-                self._replica.propose(_lose_key(unit), LoseRobot(unit, 1, reason, now.node))
-
-
-def _lose_key(unit: GroupId) -> str:
-    return f'lose {unit}'
+                record_waits(self._replica, unit, self.summaries[unit].waits)
+            elif may_lose and self._watch.may_be_released(unit, now.steady):
+                may_return = self.contacts.get(unit, '') not in ended
+                release(self._replica, self._watch, unit, may_return, now)

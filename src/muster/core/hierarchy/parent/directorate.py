@@ -393,7 +393,9 @@ class Directorate(LeaderTerm):
         )
 
     def _check_members(self, now: Instant) -> None:
-        self.attendance.tick(now, may_lose=self._has_authority(now.steady))
+        self.attendance.tick(
+            now, may_lose=self._has_authority(now.steady), ended=self._config.ended_processes
+        )
         if now.steady >= self._seats_due:
             self._seats_due = now.steady + REVIEW_S
             crews = self.crews().values()

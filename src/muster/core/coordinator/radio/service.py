@@ -1,0 +1,120 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Connects the traffic controller with the ledger's crossings and dead spots, on the leader."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+
+from msgspec.structs import replace
+
+from muster.core.alerts import Subject
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.radio import dead_spots
+from muster.core.coordinator.radio.crossings import CrossingRecords
+from muster.core.floor.config import LAPSE_S
+from muster.core.floor.controller import TrafficController
+from muster.core.floor.messages import FloorGrant, FloorReport
+from muster.core.ledger.commands import SetRadio
+from muster.core.ledger.features import Feature
+from muster.core.ledger.ledger import Ledger
+from muster.core.progress.alerts import DEAD_SPOT, KEEPS_RESTARTING, Line
+from muster.core.remedies import Remedy
+from muster.core.types import LEVEL_MARK, Instant, Pose2D, RobotId, TaskId
+
+PROPOSAL = 'radio'
+REPORTED_RESTARTS = 3
+_MEND = 'improve the coverage there, or mark it as an area of `kind: no_radio`'
+
+
+class RadioService:
+    """Call `prepare` before each round of the controller, and `record` after it."""
+
+    def __init__(self) -> None:
+        self.records = CrossingRecords()
+        self._reports: Mapping[RobotId, FloorReport] = {}
+
+    def prepare(
+        self,
+        config: CoordinatorConfig,
+        ledger: Ledger,
+        controller: TrafficController,
+        reports: Mapping[RobotId, FloorReport],
+        now: Instant,
+    ) -> None:
+        """Tell the controller what the ledger records."""
+        coverage, duty, self._reports = controller.coverage, ledger.duty, reports
+        coverage.radius_m, coverage.ended = config.radio.dead_spot_m, config.ended_processes
+        coverage.take_crossings(duty.crossings, now.work)
+        coverage.ready = self.records.ready(duty.crossings, reports)
+        coverage.found = {
+            f'the dead spot at {_position(one.at)}': (one.at, dead_spots.is_closed(one, now.node))
+            for one in duty.dead_spots
+        }
+
+    def record(
+        self, config: CoordinatorConfig, top: Replica, controller: TrafficController, now: Instant
+    ) -> None:
+        """Propose the changes that follow from the round."""
+        duty, reports = top.ledger.duty, self._reports
+        if top.is_under_way(PROPOSAL) or not top.ledger.all_have(Feature.RADIO):
+            return
+        walkers = controller.walkers.values()
+        heard = [x for x in walkers if x.name in reports and now.work - x.heard_at < LAPSE_S]
+        crossings = self.records.open(duty.crossings, reports, config.membership, now.steady)
+        if config.roadmap.rules.local.without_radio:
+            voters = (one for one in top.raft.membership.voters if one != config.me)
+            absent = {x for x in voters if now.steady - top.raft.answered_at(x) > LAPSE_S}
+            crossings = self.records.renewed(
+                crossings, reports, heard, absent - crossings.keys(), controller.coverage
+            )
+        spots = dead_spots.updated(duty.dead_spots, heard, now.node)
+        spots = tuple(one for one in spots if not controller.coverage.is_marked(one.at))
+        if (crossings, spots) != (duty.crossings, duty.dead_spots):
+            top.propose(PROPOSAL, SetRadio(crossings, spots))
+
+    def complete(self, robot: RobotId, grant: FloorGrant, ledger: Ledger) -> FloorGrant:
+        """Add whether a robot is to end its crossing, and whether it may retreat. It may once
+        every later leader would know that from the ledger."""
+        ending, hold = self.records.ending.get(robot), ledger.floor.get(robot)
+        if ending is not None and ending.life == grant.life:
+            grant = replace(grant, ends_crossing=ending.since)
+        if hold is not None and hold.retreat_m and ledger.all_have(Feature.RADIO):
+            grant = replace(grant, may_retreat=True)
+        return grant
+
+    def alerts(
+        self, config: CoordinatorConfig, ledger: Ledger, controller: TrafficController, now: float
+    ) -> Iterator[Line]:
+        """Yield the lines about dead spots and about tasks that keep starting over."""
+        for spot in ledger.duty.dead_spots:
+            yield _about_spot(config, spot.at, f'{spot.robot} has retreated from there', _MEND)
+        for robot, at in controller.coverage.suspected.items():
+            if now - controller.walkers[robot].heard_at >= config.recovery.teammate.alert_s:
+                what = f'{robot} fell silent while it walked there, so nobody is sent after it'
+                yield _about_spot(config, at, what, f'if {robot} still runs, {_MEND}')
+        restarts = Counter[TaskId]()
+        for report in self._reports.values():
+            restarts.update(report.radio.restarts if report.radio else ())
+        for task_id, count in sorted(restarts.items()):
+            task = ledger.tasks.get(task_id)
+            if count >= REPORTED_RESTARTS and task is not None and not task.state.is_final:
+                text = (
+                    f'{task_id} keeps starting over, because its robots lose their leader; '
+                    'improve the network, or raise `lease_s` above the longest gap'
+                )
+                cancel = Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id})
+                yield Line(KEEPS_RESTARTING, text, (cancel,), subject=Subject('task', task_id))
+
+
+def _about_spot(config: CoordinatorConfig, at: Pose2D, what: str, advice: str) -> Line:
+    where = f'{_position(at)}, near {config.roadmap.name_near(at)}'
+    text = f'there seems to be no radio at {where}: {what}; {advice}'
+    return Line(DEAD_SPOT, text, subject=Subject('area', _position(at)), where=at)
+
+
+def _position(at: Pose2D) -> str:
+    return f'{round(at.x)},{round(at.y)}' + (at.level and f'{LEVEL_MARK}{at.level}')

@@ -1,0 +1,155 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What the traffic controller knows of radio coverage: marked areas, and dead spots."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Collection, Container, Mapping, Sequence
+from functools import lru_cache
+
+import numpy as np
+
+from muster.core.floor import geometry
+from muster.core.floor.config import LAPSE_S, TRACK_M
+from muster.core.floor.graph import FloorGraph
+from muster.core.floor.messages import MOST_POINTS
+from muster.core.floor.reservations import Claim
+from muster.core.floor.walker import Walker
+from muster.core.radio import CROSSING_M
+from muster.core.site.local_rules import RADIO_MARGIN_M, Rule
+from muster.core.types import Crossing, Pose2D, RobotId
+
+LOST_M = 1.2
+"""[m] beyond its last report at which a walking robot is taken to have lost its radio."""
+WANTED_S = 2 * LAPSE_S
+"""[s] for which a robot keeps its claim to a crossing without a new attempt at its floor."""
+
+
+class Coverage:
+    """The leader sets the first four attributes before each round."""
+
+    def __init__(self, graph: FloorGraph) -> None:
+        self.radius_m = 0.0
+        self.ended: Container[RobotId] = ()
+        """The robots that are silent because their process has ended."""
+        self.found: Mapping[str, tuple[Pose2D, bool]] = {}
+        """The dead spots that robots have retreated from, and whether each is closed."""
+        self.ready: Mapping[RobotId, str] = {}
+        """The marked area that each robot has the lease for."""
+        self.refusals: dict[RobotId, tuple[str, str]] = {}
+        """The marked area that each robot may not enter, and why."""
+        self.crossings: Mapping[RobotId, Crossing] = {}
+        self.suspected: dict[RobotId, Pose2D] = {}
+        """Where robots have fallen silent while they walked."""
+        self.closed: dict[str, geometry.Circle] = {}
+        """The circles in which no robot gets nearer to the centre, by robot or by name."""
+        self.avoided: frozenset[geometry.Circle] = frozenset()
+        self._graph, self._areas = graph, {x.name: x for x in graph.rulebook.without_radio}
+        self._wanted: dict[RobotId, tuple[Rule, float]] = {}
+        self._entered = lru_cache(4096)(self._area_entered)
+
+    def take_crossings(self, recorded: Mapping[RobotId, Crossing], now: float) -> None:
+        """Take the ledger's records. Those of an earlier leader count as wanted at first."""
+        for robot, one in recorded.items():
+            if robot not in self.crossings and one.area in self._areas:
+                self._wanted[robot] = self._areas[one.area], now
+        self.crossings = recorded
+        self._wanted = {k: one for k, one in self._wanted.items() if now - one[1] < WANTED_S}
+
+    def update(self, walkers: Collection[Walker]) -> None:
+        """Find the dead spots."""
+        if not self.radius_m:
+            return
+        lost = ((one.name, self._lost_at(one)) for one in walkers if one.is_silent)
+        self.suspected = {name: at for name, at in lost if at is not None}
+        spots = {**self.found, **{name: (at, True) for name, at in self.suspected.items()}}
+        circles = {name: (self._graph.point(at), self.radius_m) for name, (at, _) in spots.items()}
+        self.closed = {name: one for name, one in circles.items() if spots[name][1]}
+        self.avoided = frozenset(circles.values())
+
+    def is_on_path(self, walker: Walker) -> bool:
+        """Whether a skill's path leads to a marked area or a dead spot."""
+        path = walker.path
+        if path and any(geometry.enters(path, one) for one in self.avoided):
+            return True
+        return self._first_entry(walker, path) is not None
+
+    def is_marked(self, at: Pose2D) -> bool:
+        """Whether a pose lies in a marked area."""
+        return self.area_at(at.level, self._graph.point(at), 0.0) is not None
+
+    def area_at(self, level: str, point: complex, margin_m: float = RADIO_MARGIN_M) -> Rule | None:
+        """Return the marked area around a point of the graph's plane."""
+        if not self._areas:
+            return None
+        level, (at,) = self._graph.local(level, [point])
+        return self._graph.rulebook.without_radio_at(level, at, margin_m)
+
+    def area_needed(self, walker: Walker) -> Rule | None:
+        """Return the marked area that a robot is about to enter, walks in or works in."""
+        if walker.name in self._wanted:
+            return self._wanted[walker.name][0]
+        for strip in walker.strips:
+            if entry := self._first_entry(walker, self._graph.line(strip)):
+                return entry[1]
+        level = walker.request.held.level
+        return None if walker.can_make_room else self.area_at(level, walker.line[0], 0.0)
+
+    def limit(self, walker: Walker, claim: Claim, goal: complex, now: float) -> list[complex]:
+        """Cut a claim back to before a marked area, unless it is a whole crossing for which the
+        robot has the lease. Returns a lift's exit if that is what other robots block."""
+        if claim.free is None or not self._areas or walker.is_vehicle:
+            return []
+        line, level = claim.free[0], walker.request.held.level
+        held = len(walker.line) - 1 if line[: len(walker.line)] == walker.line else 0
+        if (entry := self._first_entry(walker, line[held:])) is None:
+            return []
+        (index, area), blocked = entry, list[complex]()
+        is_whole = (
+            abs(line[-1] - goal) < TRACK_M
+            or not self.area_at(level, line[-1])
+            or self.area_at(level, line[0], 0.0) is not None  # It is heard there after all.
+        )
+        is_whole &= len(line) <= MOST_POINTS and geometry.length(line) <= CROSSING_M
+        way_out = walker.request.lift_exit
+        if is_whole and way_out is not None and (other := claim.reserve(way_out)):
+            walker.wait_for(other)
+            is_whole, blocked = False, self._graph.line(way_out)
+        self._wanted.pop(walker.name, None)
+        if is_whole and self.ready.get(walker.name) == area.name:
+            return []
+        if is_whole:
+            self._wanted[walker.name] = area, now
+        claim.cut(held + index + 1)
+        return blocked
+
+    def _lost_at(self, walker: Walker) -> Pose2D | None:
+        if walker.is_vehicle or walker.is_crossing or walker.name in self.ended:
+            return None
+        if walker.retreat_m and not walker.may_move:
+            return None  # It would be back by now, and whoever follows it can retreat.
+        strip = max(walker.strips, key=lambda one: one.length_m)
+        if strip.length_m < TRACK_M:
+            return None
+        return self._graph.pose(strip.level, geometry.prefix(self._graph.line(strip), LOST_M)[-1])
+
+    def _first_entry(self, walker: Walker, line: Sequence[complex]) -> tuple[int, Rule] | None:
+        """Return the first segment of a line that leads into a marked area, and that area."""
+        for index, (a, b) in enumerate(itertools.pairwise(line) if self._areas else ()):
+            if area := self._entered(walker.request.held.level, a, b):
+                return index, area
+        return None
+
+    def _area_entered(self, level: str, a: complex, b: complex) -> Rule | None:
+        level, ends = self._graph.local(level, (a, b))
+        for area in self._areas.values():
+            region = area.regions.get(level)
+            if region is not None and region.may_be_near(ends, RADIO_MARGIN_M):
+                _, approaches = region.walks(
+                    np.array(ends[:1]), np.array(ends[1:]), RADIO_MARGIN_M
+                )
+                if approaches[0] or not region.distance(ends[0]):
+                    return area
+        return None

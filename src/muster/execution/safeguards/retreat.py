@@ -1,0 +1,144 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Walks a body back into radio coverage, on floor that it has kept for that.
+
+The same walk ends a stay in a marked area, and leads out of a marked lift. It executes no task,
+and stays within the distance, speed and time of the coordinator's `OfflinePermit`.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+
+from muster.core.coordinator.base.effects import OfflinePermit
+from muster.core.floor import geometry
+from muster.core.floor.config import LAPSE_S, TRACK_M
+from muster.core.floor.messages import Strip
+from muster.core.radio import RETREAT_AFTER_S, RETREAT_SPEED, SPARE_S
+from muster.core.site.local_rules import RADIO_MARGIN_M, Rulebook
+from muster.core.types import Pose2D, separation
+from muster.execution.held_floor import HeldFloor
+from muster.execution.route_follower import RESTS_M
+from muster.execution.safeguards.trail import Trail
+from muster.execution.skills import BodyView, SkillStep
+
+EARLIER_S = 0.5
+"""[s] before its last answered report to which a body goes back, to be well inside coverage."""
+DONE_S = 1.0
+"""[s] without work or floor after which a body leaves a marked area."""
+EDGE_M = 1.2
+"""[m] from the end of a retreat within which the radio returns if a dead spot was the cause."""
+
+
+class Retreat:
+    """Belongs to one body. Times are steady."""
+
+    def __init__(self) -> None:
+        self.is_on = False
+        self.speed = math.inf
+        """[m/s] that the body may not exceed at present."""
+        self.lift_exit: Strip | None = None
+        """The floor that the body needs to leave the marked lift ahead."""
+        self.dead_spot: Pose2D | None = None
+        """Where the body has just retreated from, until the leader has heard of it."""
+        self._trail = Trail()
+        self._granted_exit: Strip | None = None
+        self._turned_at: Pose2D | None = None
+        self._last_spot: Pose2D | None = None
+        self._walked_at = self._busy_at = self._found_at = -math.inf
+
+    @property
+    def kept(self) -> tuple[Strip, ...]:
+        """The floor that the body keeps besides its strip."""
+        return tuple(filter(None, (self._trail.strip, self._granted_exit)))
+
+    def take_exit(self, strip: Strip | None) -> None:
+        """Take the exit that has come with a new grant."""
+        self._granted_exit = strip or self._granted_exit
+
+    def look_ahead(self, step: SkillStep, level: str, book: Rulebook, has_zone: bool) -> None:
+        """Find the exit of the next lift on a path. Do not call it during a ride."""
+        beyond = list(itertools.dropwhile(lambda at: at.level in ('', level), step.path))
+        self.lift_exit = _exit_along(beyond, book) if beyond and has_zone else None
+        if self.lift_exit is None:
+            self._granted_exit = None
+
+    def update(
+        self,
+        permit: OfflinePermit | None,
+        held: HeldFloor,
+        view: BodyView,
+        book: Rulebook,
+        is_busy: bool,
+        is_riding: bool,
+        now: float,
+    ) -> None:
+        """Follow the body, and begin or end the walk. It then is the line of `held`.
+
+        Parameters
+        ----------
+        is_busy : the body has an attempt that does not wait for floor.
+        """
+        here, at = view.pose, complex(view.pose.x, view.pose.y)
+        is_offline = permit is not None and now >= permit.contact_at + LAPSE_S
+        self.speed = permit.speed if permit and (is_offline or self.is_on) else math.inf
+        if not is_offline and self._turned_at is not None:
+            self._note_contact(self._turned_at, held, view, now)
+        if permit is None or permit.contact_at > self._found_at + LAPSE_S:
+            self.dead_spot = None
+        if permit is None or now >= permit.until or view.is_fallen:
+            self.is_on, self._granted_exit = False, None
+            self._trail.lay(None, now)
+            return
+        if self.is_on:
+            self._walked_at = now
+            self.is_on = len(held.line) > 1 or abs(held.line[0] - at) > 1.5 * RESTS_M
+            return
+        if self._granted_exit is not None and self._granted_exit.level == here.level:
+            self._trail.lay(self._granted_exit, now)
+            self._granted_exit = None
+        since = permit.contact_at - EARLIER_S
+        self._trail.follow(here.level, held.track_point(here), since, permit.metres, now)
+        self._busy_at = now if is_busy else self._busy_at
+        if not is_offline or is_riding or (trail := self._trail.strip) is None:
+            return
+        is_due = now >= permit.contact_at + RETREAT_AFTER_S
+        if permit.is_crossing:
+            is_inside = book.without_radio_at(here.level, at, RADIO_MARGIN_M) is not None
+            needed_s = SPARE_S + trail.length_m / min(RETREAT_SPEED, permit.speed)
+            is_done = now - self._busy_at > (DONE_S if is_inside else RETREAT_AFTER_S)
+            is_due = is_done or now + needed_s >= permit.until
+        if is_due:
+            self.is_on, self._turned_at = True, here
+            held.turn_back(trail)
+            self._trail.lay(None, now)
+
+    def _note_contact(
+        self, turned_at: Pose2D, held: HeldFloor, view: BodyView, now: float
+    ) -> None:
+        """The radio has returned. If that is where it was lost, the place was the cause.
+
+        A gap can look the same by chance, so a body with a load tries a second time.
+        """
+        is_at_edge = geometry.length(held.line) < EDGE_M and now - self._walked_at < LAPSE_S
+        if is_at_edge:
+            last, self._last_spot = self._last_spot, turned_at
+            if not view.is_holding or (
+                last is not None and separation(last, turned_at) < 2 * EDGE_M
+            ):
+                self.dead_spot, self._found_at = turned_at, now
+        self._turned_at = None
+        held.line = Strip.of('', geometry.prefix(held.line, EDGE_M / 2)).line
+
+
+def _exit_along(path: list[Pose2D], book: Rulebook) -> Strip | None:
+    """Return the first part of a path from a lift's cabin, up to where there is radio again."""
+    level = path[0].level
+    line = [complex(x.x, x.y) for x in itertools.takewhile(lambda x: x.level == level, path)]
+    for count in range(math.ceil(geometry.length(line) / RADIO_MARGIN_M) + 1):
+        part = geometry.prefix(line, count * RADIO_MARGIN_M)
+        if book.without_radio_at(level, part[-1], RADIO_MARGIN_M) is None:
+            return Strip.of(level, part, TRACK_M) if count else None
+    return None
