@@ -31,7 +31,7 @@ class RadioConfig:
     """Likewise, if it holds a load. Larger: a robot that has lost power delays its task more."""
     retreat_m: float = 0.0
     """That a robot may walk back into coverage. It cannot hear a stop meanwhile."""
-    dead_spot_m: float = 2.5
+    dead_spot_m: float = 3.0
     """The radius that others keep from where a walking robot has lost its radio."""
 
 

@@ -15,6 +15,7 @@ from muster.core.floor import geometry
 from muster.core.floor.config import LAPSE_S, TRACK_M
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import MOST_POINTS
+from muster.core.floor.planning.arc_costs import Circles
 from muster.core.floor.reservations import Claim
 from muster.core.floor.walker import Walker
 from muster.core.radio import CROSSING_M
@@ -45,7 +46,7 @@ class Coverage:
         """Where robots have fallen silent while they walked."""
         self.closed: dict[str, geometry.Circle] = {}
         """The circles in which no robot gets nearer to the centre, by robot or by name."""
-        self.avoided: frozenset[geometry.Circle] = frozenset()
+        self.avoided: Circles = frozenset()
         self._graph, self._areas = graph, {x.name: x for x in graph.rulebook.without_radio}
         self._wanted: dict[RobotId, tuple[Rule, float]] = {}
         self._entered = lru_cache(4096)(self._area_entered)
@@ -67,12 +68,12 @@ class Coverage:
         spots = {**self.found, **{name: (at, True) for name, at in self.suspected.items()}}
         circles = {name: (self._graph.point(at), self.radius_m) for name, (at, _) in spots.items()}
         self.closed = {name: one for name, one in circles.items() if spots[name][1]}
-        self.avoided = frozenset(circles.values())
+        self.avoided = frozenset((one, name in self.closed) for name, one in circles.items())
 
     def is_on_path(self, walker: Walker) -> bool:
         """Whether a skill's path leads to a marked area or a dead spot."""
         path = walker.path
-        if path and any(geometry.enters(path, one) for one in self.avoided):
+        if path and any(geometry.enters(path, one) for one, _ in self.avoided):
             return True
         return self._first_entry(walker, path) is not None
 

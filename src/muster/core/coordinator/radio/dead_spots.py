@@ -14,8 +14,8 @@ from collections.abc import Collection, Sequence
 from muster.core.floor.walker import Walker
 from muster.core.types import DeadSpot, Pose2D, separation
 
-FIRST_PAUSE_S, LONGEST_PAUSE_S, FORGOTTEN_S = 120.0, 1800.0, 8 * 3600.0
-SAME_M, HEARD_M = 1.5, 0.4
+FIRST_PAUSE_S, LONGEST_PAUSE_S, FORGOTTEN_S = 120.0, 1800.0, 3600.0
+SAME_M, HEARD_M = 2.5, 0.6
 """[m] within which two findings are one spot, and within which a report disproves it."""
 MOST_SPOTS = 16
 

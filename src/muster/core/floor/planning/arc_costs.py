@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import lru_cache, partial
+from typing import TypeAlias
 
 import numpy as np
 
@@ -24,6 +25,8 @@ BLOCKER_M = 200.0
 CACHED_COSTS, CACHED_DISTANCES = 6_000_000, 16_000_000
 """The numbers in each of the two caches. If the second lacks room for the goals of all robots,
 every review of a plan has to measure the site again."""
+Circles: TypeAlias = frozenset[tuple[Circle, bool]]
+"""Dead spots, and whether each is closed or only avoided."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -38,7 +41,8 @@ class ArcCosts:
 
     def __init__(self, graph: FloorGraph, work: Work) -> None:
         self._graph, self._work = graph, work
-        self._conditions, self._dead_spots = RouteConditions(), frozenset[Circle]()
+        self._conditions = RouteConditions()
+        self._dead_spots: Circles = frozenset()
         self._rules = lru_cache(32)(partial(RuleCosts, graph))
         kept = min(64, max(8, CACHED_COSTS // (2 * graph.moves + 1)))
         self._own = lru_cache(kept)(self._costs_of)
@@ -51,7 +55,7 @@ class ArcCosts:
         return self._rules(0 if request.is_fallen else request.radius_cm)
 
     def heed(
-        self, conditions: RouteConditions, dead_spots: frozenset[Circle] = frozenset()
+        self, conditions: RouteConditions, dead_spots: Circles = frozenset()
     ) -> tuple[Ints, bool] | None:
         """Go by these conditions from now on. If they are new, returns the arcs that cost more
         than before, and whether any costs less."""
@@ -66,7 +70,7 @@ class ArcCosts:
         self._field.cache_clear()
         dearer = [self._graph.arcs_of(conditions.closed - before.closed)]
         dearer += (self._meeting(x) for x in obstacles if x not in before.blockers)
-        dearer += (np.array(self._graph.arcs_meeting(*x), np.intp) for x in dead_spots - old)
+        dearer += (np.array(self._graph.arcs_meeting(*x), np.intp) for x, _ in dead_spots - old)
         is_lifted = before.closed - conditions.closed or {*before.blockers} - {*obstacles}
         return np.concatenate(dearer), bool(is_lifted or old - dead_spots)
 
@@ -109,8 +113,10 @@ class ArcCosts:
         metres = self._graph.metres(self._conditions.closed, zone, speed)
         for blocker in self._conditions.blockers:
             metres[self._meeting(blocker)] += BLOCKER_M
-        for circle in self._dead_spots:
-            metres[self._graph.arcs_meeting(*circle)] += BLOCKER_M
+        for (at, radius_m), is_closed in self._dead_spots:
+            arcs = np.array(self._graph.arcs_meeting(at, radius_m), np.intp)
+            tails = self._graph.network.points[self._graph.arc_ends[0][arcs]]
+            metres[arcs] += np.inf if is_closed else BLOCKER_M * (np.abs(tails - at) >= radius_m)
         rule_costs.add_to(metres, rules, speed)
         self._work.add(self._graph.distances_us / 4)
         return Costs(metres)

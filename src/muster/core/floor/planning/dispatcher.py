@@ -18,10 +18,11 @@ from dataclasses import replace
 import numpy as np
 
 from muster.core.floor.config import TRACK_M
-from muster.core.floor.geometry import Circle, Floats, segments
+from muster.core.floor.geometry import Floats, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, FloorGraph
 from muster.core.floor.kernels.arrays import MOST_STAGES
 from muster.core.floor.planning import improvement
+from muster.core.floor.planning.arc_costs import Circles
 from muster.core.floor.planning.long_waits import waiting_query, with_waits_beside_lanes
 from muster.core.floor.planning.planner import HANDOVER_S, Planner
 from muster.core.floor.planning.search import Query
@@ -79,9 +80,7 @@ class Dispatcher:
         self._pass_at = math.inf
         """When the pass through the queue began, if that has taken more than one round."""
 
-    def heed(
-        self, conditions: RouteConditions, dead_spots: frozenset[Circle] = frozenset()
-    ) -> None:
+    def heed(self, conditions: RouteConditions, dead_spots: Circles = frozenset()) -> None:
         """Plan with these closed lanes and obstacles from now on. Plans that they do not touch
         stay."""
         if (change := self._planner.costs.heed(conditions, dead_spots)) is None:

@@ -1,0 +1,80 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Nobody follows a robot into an unmarked dead spot, and it walks back if the files allow."""
+
+import pytest
+from tests.radio.sites import HALL, Site, in_band, places
+
+
+def walk_in(team, robot='r1'):
+    order = team.client.submit('go_to', ['east'], robot='' if robot == 'r1' else robot)
+    team.run_until(lambda: team.is_offline(robot))
+    return order
+
+
+@pytest.mark.parametrize('senses', [False, True])
+def test_nobody_is_sent_after_a_silent_robot(tmp_path, senses):
+    with Site(tmp_path, is_dead=in_band, senses=senses) as team:
+        walk_in(team)
+        team.run(45)
+        assert set(team.offline_s) == {'r1'} and team.fastest < 0.05
+        assert 'middle' in team.alerts('dead_spot')[0].text
+        team.finish(team.client.submit('go_to', ['south']))
+
+
+@pytest.mark.parametrize(('squads', 'leads'), [('aaa', False), ('aaa', True), ('ababab', False)])
+def test_a_robot_retreats_slowly_and_the_spot_is_closed(tmp_path, squads, leads):
+    with Site(tmp_path, is_dead=in_band, squads=squads, retreat_m=4) as team:
+        team.run_until(lambda: team.leader)
+        robot = team.leader if leads else 'r1'
+        walk_in(team, robot)
+        team.run(35)
+        assert set(team.offline_s) == {robot} and team.offline_s[robot] < 15
+        assert 0.1 < team.fastest < 0.33
+        assert len(team.alerts('dead_spot')) == 1
+
+
+def test_a_retreat_is_no_longer_than_the_file_says(tmp_path):
+    with Site(tmp_path, is_dead=in_band, retreat_m=0.5) as team:
+        walk_in(team)
+        team.run(3.5)
+        deepest = team.pose('r1').x
+        team.run(15)
+        assert 0.2 < deepest - team.pose('r1').x < 0.65
+
+
+def test_a_load_is_carried_round_a_dead_spot(tmp_path):
+    world = HALL | {
+        'places': HALL['places'] | places(a=(3, 5), b=(14, 5)),
+        'lanes': [*HALL['lanes'], ['near', 'a'], ['a', 'b'], ['b', 'east']],
+    }
+    with Site(tmp_path, world, lambda at: in_band(at) and at.y < 2, retreat_m=4) as team:
+        order = team.client.submit('carry_parcel', ['near', 'east'])
+        team.finish(order)
+        assert team.offline_s['r1'] > 5
+        assert (team.task(order).attempt, team.count('parcel_left')) == (1, 0)
+
+
+def test_a_spot_is_forgotten_when_its_coverage_has_returned(tmp_path):
+    with Site(tmp_path, is_dead=in_band, retreat_m=4) as team:
+        order = walk_in(team)
+        team.run(20)
+        assert team.alerts('dead_spot')
+        team.is_dead = lambda at: False
+        team.finish(order, timeout=200)
+        assert not team.alerts('dead_spot')
+
+
+def test_cleared_floor_stays_held_while_its_robot_may_retreat(tmp_path):
+    with Site(tmp_path, is_dead=in_band, retreat_m=4) as team:
+        walk_in(team)
+        team.cut.add('r1')
+        team.run(3)
+        team.client.clear_floor('r1')
+        team.run(22)
+        assert 'r1' in team.simulation.ledger.floor
+        team.switch_off('r1')
+        team.move('r1', (9, 5))
+        team.run(15)
+        assert 'r1' not in team.simulation.ledger.floor
