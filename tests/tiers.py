@@ -26,6 +26,7 @@ BACKGROUND = (
     'installation/test_first_run',
     'invariants/',
     'open_rmf/',
+    'radio/',
     'runtime/test_action_chunks',
     'sim/',
     'simulation/',

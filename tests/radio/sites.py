@@ -3,6 +3,7 @@
 
 """Small teams in virtual time, and what their bodies truly do without radio."""
 
+import dataclasses
 import json
 import math
 from collections import defaultdict
@@ -62,7 +63,15 @@ class Site(VirtualTeam):
     """Robots r1, r2 and so on, one for each letter of `squads`, have no radio where `is_dead`."""
 
     def __init__(
-        self, folder, world=HALL, is_dead=None, squads='aaa', senses=False, seed=1, **times
+        self,
+        folder,
+        world=HALL,
+        is_dead=None,
+        squads='aaa',
+        senses=False,
+        seed=1,
+        features=None,
+        **times,
     ):
         team = {
             'team': 'site',
@@ -90,6 +99,11 @@ class Site(VirtualTeam):
             lambda a, b: self.is_offline(a) or self.is_offline(b)
         )
         self._watch({})
+        if features is not None:
+            old = self.simulation.robots['r3']
+            old.crash()
+            old.config = dataclasses.replace(old.config, features=features)
+            old.boot()
 
     def is_offline(self, name):
         robot = self.simulation.robots.get(name)

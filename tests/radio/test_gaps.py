@@ -78,7 +78,7 @@ def test_nobody_waits_for_a_process_that_has_ended(tmp_path):
         assert team.task(order).crew != ('r1',)
 
 
-def test_a_load_is_down_by_the_time_that_its_task_goes_to_another(tmp_path):
+def test_a_robot_gives_its_load_up_when_the_team_stops_waiting(tmp_path):
     with Site(tmp_path, load_wait_s=10) as team:
         order = carrying(team)
         team.cut.add('r1')

@@ -10,6 +10,7 @@ from .awards import AWARDS
 from .execution import EXECUTION
 from .floor import FLOOR
 from .mutant import RAFT, Mutant
+from .radio import RADIO
 from .supervision import SUPERVISION
 
 STORAGE = tuple(
@@ -429,5 +430,6 @@ MUTANTS = (
     *AWARDS,
     *FLOOR,
     *EXECUTION,
+    *RADIO,
     *SUPERVISION,
 )

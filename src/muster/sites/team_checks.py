@@ -27,6 +27,7 @@ from muster.runtime.files.team_file import RobotEntry, Team
 from muster.runtime.files.world_file import WAYPOINT, World
 from muster.runtime.narrow_passages import ACROSS_M, openings
 from muster.sites.connectivity import under_rules
+from muster.sites.radio_checks import radio_problems
 from muster.sites.site import listed
 from muster.sites.waiting_room import check_waiting_room
 from muster.sites.world_checks import Finding, Severity
@@ -46,6 +47,7 @@ def check_team(team: Team, world: World) -> Iterator[Finding]:
             'between teams that share no floor'
         )
         yield Finding(Severity.WARNING, 'team_too_large', message)
+    yield from (Finding(Severity.WARNING, 'no_radio', one) for one in radio_problems(team, world))
     roadmap, body = world.roadmap(), team.body_of()
     starts = {
         robot.name: roadmap.on_level(team.start_pose(robot.name))

@@ -40,6 +40,7 @@ _CAUSES = {
     WaitKind.TURN: Cause.AISLE,
     WaitKind.FLOOR: Cause.BLOCKED,
     WaitKind.LEADER: Cause.BLOCKED,
+    WaitKind.RADIO: Cause.BLOCKED,
     WaitKind.OBSTACLE: Cause.BLOCKED,
     WaitKind.PARTNER: Cause.PARTNERS,
     **{WaitKind(name): Cause(name) for name in ('zone', 'door', 'lift', 'dock', 'tool')},

@@ -389,6 +389,10 @@ class TeamDocument:
             if view is not None and not view.is_witness:
                 row |= self._ways_of(view, steady)
                 self._remember(view, steady)
+            bound = self._controls.without_radio.get(name)
+            if bound is not None and bound.area and row['mode'] == 'lost':
+                doing = f'in {bound.area} without radio, for at most {bound.seconds:.0f} s'
+                row |= {'mode': 'limited', 'reason': doing, 'activity': doing, 'unheard_s': 0}
             rows[name] = row
         return rows
 

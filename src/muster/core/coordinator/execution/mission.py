@@ -111,6 +111,7 @@ class MissionRun:
         if self._index + 1 == len(self._steps):
             return msgspec.structs.replace(self._end(Outcome.SUCCEEDED, detail), result=result)
         self._index += 1
+        self.running.has_worked = False  # The ledger keeps the steps that are done.
         self._waits_since = None
         self._note(result)
         return None

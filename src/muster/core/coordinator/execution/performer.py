@@ -587,6 +587,8 @@ class Performer:
         return reason or self.state.charging.reason_to_break_off(self.state.report, running)
 
     def _reason_to_give_up(self, running: Running, has_work: bool) -> str:
+        if not self._replica.is_awake:
+            return LAPSED
         state, now = self.state, self._time.now
         silent_s = now.steady - self.lease.granted_until + self._config.membership.lease_s
         has_work = has_work or self.alone.next_task(now) is not None

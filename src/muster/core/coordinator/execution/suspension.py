@@ -40,7 +40,8 @@ class Suspension:
         if body.interrupted_calls > before:
             self.count_restart(running.task_id)
         radio, spec = self._config.radio, running.spec
-        if spec.kind != WALK and running.worked_s >= WORKED_S and body.wait is None:
+        is_working = spec.kind != WALK and body.wait is None and body.floor.goals is None
+        if is_working and running.worked_s >= WORKED_S:
             running.has_worked = True
         if body.is_holding or (spec.kind != WALK and self._may_pick_up(running, body)):
             self.waits = {running.task_id: radio.load_wait_s}
@@ -51,12 +52,14 @@ class Suspension:
         """Return why a suspended attempt must end, or nothing.
 
         A load must be down by the time that a teammate is sent for it. Work that needs no leader
-        goes before an attempt that nobody keeps for this robot.
+        goes before an attempt that nobody keeps for this robot. Otherwise it waits for the longer
+        limit, because the whole team may merely lack a leader.
         """
         config = self._config
-        limit_s = kept_tasks(self._ledger, config.me).get(running.task_id, 0.0)
-        is_over = silent_s > max(limit_s, config.membership.release_wait_s)
-        return LAPSED if is_over and (self._is_holding or has_other_work) else ''
+        limit_s = max(config.radio.load_wait_s, config.radio.work_wait_s)
+        if self._is_holding or has_other_work:
+            limit_s = kept_tasks(self._ledger, config.me).get(running.task_id, 0.0)
+        return LAPSED if silent_s > max(limit_s, config.membership.release_wait_s) else ''
 
     def count_restart(self, task_id: TaskId) -> None:
         """Note that a lapsed lease has made work start over."""

@@ -117,6 +117,7 @@ TOLD_AT_THE_TOP = frozenset(
         *('robot_leaving', 'robot_left'),
         *OF_HELP,
         *('model_learned', 'learning_steered', 'floor_cleared', 'time_stepped'),
+        *('crossing_granted', 'crossing_ended'),
     }
 )
 """What concerns operators. That a task is done, its squad has told, unless a person did it."""

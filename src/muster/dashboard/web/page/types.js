@@ -145,7 +145,7 @@
  *
  * @typedef {object} Area
  * @property {string} name
- * @property {'keep_out' | 'slow'} kind
+ * @property {'keep_out' | 'slow' | 'no_radio'} kind
  * @property {number[][]} polygon
  * @property {string} [level]
  * @property {number} [speed]

@@ -24,7 +24,7 @@ export function drawAreas(ink, view, { areas = [] }, colours) {
     const corners = polygon.map(([x, y]) => view.toScreen(x, y));
     const outline = new Path2D(`M${corners.join('L')}Z`);
     ink.save();
-    ink.fillStyle = ink.strokeStyle = kind === 'slow' ? colours.warn : colours.bad;
+    ink.fillStyle = ink.strokeStyle = kind === 'keep_out' ? colours.bad : colours.warn;
     ink.lineWidth = 1.5;
     ink.setLineDash(is_dormant ? [5, 5] : []);
     ink.stroke(outline);
@@ -33,7 +33,8 @@ export function drawAreas(ink, view, { areas = [] }, colours) {
     ink.font = LABEL;
     ink.textAlign = 'center';
     ink.textBaseline = 'bottom';
-    ink.fillText(speed ? `${name}, ${speed} m/s` : name, (Math.min(...highest) + Math.max(...highest)) / 2, top - 2);
+    const label = [name, kind === 'no_radio' && 'no radio', speed && `${speed} m/s`].filter(Boolean).join(', ');
+    ink.fillText(label, (Math.min(...highest) + Math.max(...highest)) / 2, top - 2);
     if (!is_dormant) {
       ink.globalAlpha = 0.13;
       ink.fill(outline);
@@ -75,7 +76,8 @@ export function drawRestrictions(ink, view, { gates = [] }, colours) {
 /** @param {import('../types.js').Area} area */
 export function areaInWords({ kind, speed, until, cron, duration_s, time_zone = 'UTC' }) {
   return [
-    kind === 'slow' ? `at most ${speed} m/s` : 'keep out',
+    kind === 'no_radio' && 'no radio',
+    kind === 'keep_out' ? 'keep out' : speed && `at most ${speed} m/s`,
     cron && `for ${+((duration_s ?? 0) / 60).toFixed(2)} min at ${cron} (${time_zone})`,
     until && `until ${until.replace('T', ' ')}`,
   ]

@@ -101,8 +101,8 @@ export function laneForm({ floor, entries }, lane) {
 /** @param {State} state @param {string} name @param {any} entry @param {string | null} old @returns {Form} */
 export function areaForm(state, name, entry, old) {
   const named = input('name', name, { required: true });
-  const kind = select('kind', [['keep_out', 'Keep out'], ['slow', 'Slow']], entry.kind);
-  const speed = input('speed', entry.speed ?? 0.25, NUMBER);
+  const kind = select('kind', [['keep_out', 'Keep out'], ['slow', 'Slow'], ['no_radio', 'No radio']], entry.kind);
+  const speed = input('speed', entry.speed ?? (entry.kind === 'no_radio' ? 0.5 : 0.25), NUMBER);
   const corners = element('textarea', { name: 'corners', rows: 4, required: true });
   const ends = localTime(entry.until);
   const until = input('until', ends, { type: 'datetime-local' });
@@ -111,7 +111,7 @@ export function areaForm(state, name, entry, old) {
   const zone = input('zone', entry.cron ? (entry.time_zone ?? 'UTC') : Intl.DateTimeFormat().resolvedOptions().timeZone);
   const level = levelField(state, entry.level);
   const limit = field('Speed (m/s)', speed);
-  const showSpeed = () => (limit.hidden = kind.value !== 'slow');
+  const showSpeed = () => (limit.hidden = kind.value === 'keep_out');
   const takeCorners = (/** @type {number[][]} */ all) => (corners.value = all.map((one) => one.join(', ')).join('\n'));
   kind.addEventListener('change', showSpeed);
   showSpeed();
@@ -135,7 +135,8 @@ export function areaForm(state, name, entry, old) {
         kind: kind.value,
         polygon: polygonOf(corners.value),
         level: level.read(),
-        speed: kind.value === 'slow' ? numberOf(speed) : undefined,
+        speed: kind.value === 'keep_out' ? undefined : numberOf(speed),
+        max_silence_s: kind.value === 'no_radio' ? entry.max_silence_s : undefined,
         until: until.value === ends ? entry.until : withOffset(until.value),
         cron: cron.value.trim(),
         duration_s: Number(minutes.value) * 60 || undefined,

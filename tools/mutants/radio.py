@@ -1,0 +1,208 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Faults in suspensions, retreats and crossings."""
+
+from __future__ import annotations
+
+from .mutant import Mutant
+
+RADIO = (
+    Mutant(
+        'gives a suspended attempt the next lease unchecked',
+        'core/coordinator/execution/performer.py',
+        'running is not None and running.is_suspended else',
+        'False else',
+        (
+            (
+                'tests/radio/test_gaps.py::'
+                'test_a_robot_that_only_walks_loses_its_task_at_once_and_does_not_resume_it'
+            ),
+        ),
+    ),
+    Mutant(
+        'steps a suspended skill',
+        'execution/execution.py',
+        'if self.is_suspended:',
+        'if False:',
+        ('tests/execution/test_without_radio.py',),
+    ),
+    Mutant(
+        'leaves background work running in a suspension',
+        'execution/skills.py',
+        'return not self.running',
+        'return True',
+        ('tests/execution/test_without_radio.py',),
+    ),
+    Mutant(
+        'frees the tools of a kept task',
+        'core/ledger/robots.py',
+        'keeps_tools=bool(kept)',
+        'keeps_tools=False',
+        ('tests/radio/test_long_lease.py',),
+    ),
+    Mutant(
+        'takes work from a crossing robot',
+        'core/ledger/robots.py',
+        ' or is_crossing(state, robot)',
+        '',
+        ('tests/radio/test_long_lease.py',),
+    ),
+    Mutant(
+        'takes work from the squad of a crossing robot',
+        'core/ledger/radio.py',
+        'member in one.groups',
+        'False',
+        ('tests/radio/test_long_lease.py',),
+    ),
+    Mutant(
+        'extends a lease that has lapsed',
+        'core/membership/lease.py',
+        'if now >= self.granted_until:',
+        'if False:',
+        ('tests/radio/test_long_lease.py',),
+    ),
+    Mutant(
+        'ends a crossing without drift and grace',
+        'core/coordinator/radio/crossings.py',
+        'times.outlasting(one.seconds)',
+        'one.seconds',
+        ('tests/radio/test_long_lease.py',),
+    ),
+    Mutant(
+        'ends a crossing on the end of an earlier one',
+        'core/coordinator/radio/crossings.py',
+        ' and radio.ended >= record.since',
+        '',
+        ('tests/radio/test_long_lease.py',),
+    ),
+    Mutant(
+        'lets a robot retreat beside an old member',
+        'core/coordinator/radio/service.py',
+        'hold.retreat_m and ledger.all_have(Feature.RADIO)',
+        'hold.retreat_m',
+        ('tests/radio/test_long_lease.py',),
+    ),
+    Mutant(
+        'lets a robot cross beside an old member',
+        'core/coordinator/radio/service.py',
+        ' or not top.ledger.all_have(Feature.RADIO)',
+        '',
+        ('tests/radio/test_long_lease.py',),
+    ),
+    Mutant(
+        'lets the last voter of a majority cross',
+        'core/coordinator/radio/crossings.py',
+        '>= one.needed',
+        '>= one.needed - 1',
+        (
+            (
+                'tests/radio/test_crossings.py::'
+                'test_a_voter_stays_out_if_the_rest_would_be_no_majority'
+            ),
+        ),
+    ),
+    Mutant(
+        'lets a leader cross',
+        'core/coordinator/radio/own_crossing.py',
+        ' and not self._hands_over(coordinator, now)',
+        '',
+        ('tests/radio/test_crossings.py::test_the_leader_hands_over_and_carries_a_load_across',),
+    ),
+    Mutant(
+        'grants the trail of another robot',
+        'core/floor/reservations.py',
+        'one.strips + one.kept',
+        'one.strips',
+        ('tests/core/floor/test_radio.py',),
+    ),
+    Mutant(
+        'forgets trails at an election',
+        'core/floor/reservations.py',
+        '= hold.kept, hold.retreat_m',
+        '= (), hold.retreat_m',
+        ('tests/core/floor/test_radio.py',),
+    ),
+    Mutant(
+        'passes a retreating robot by the senses',
+        'core/floor/conflicts.py',
+        'if silent.may_move:',
+        'if False:',
+        ('tests/core/floor/test_radio.py',),
+    ),
+    Mutant(
+        'grants the zone of a retreating robot',
+        'core/floor/conflicts.py',
+        'if zone and one.may_move',
+        'if False',
+        ('tests/core/floor/test_radio.py',),
+    ),
+    Mutant(
+        'grants a crossing without its lease',
+        'core/floor/coverage.py',
+        ' and self.ready.get(walker.name) == area.name',
+        '',
+        ('tests/core/floor/test_radio.py',),
+    ),
+    Mutant(
+        'grants half a crossing',
+        'core/floor/coverage.py',
+        'or not self.area_at(level, line[-1])',
+        'or True',
+        ('tests/core/floor/test_radio.py',),
+    ),
+    Mutant(
+        "does not reserve a lift's exit",
+        'core/floor/reservations.py',
+        'holder.granted_aside = claim.aside',
+        'pass',
+        ('tests/core/floor/test_radio.py',),
+    ),
+    Mutant(
+        'clears the floor of a retreating robot',
+        'core/coordinator/floor_service.py',
+        'if walker.is_silent and walker.may_move:',
+        'if False:',
+        (
+            (
+                'tests/radio/test_dead_spots.py::'
+                'test_cleared_floor_stays_held_while_its_robot_may_retreat'
+            ),
+        ),
+    ),
+    Mutant(
+        'sends robots after a silent one',
+        'core/floor/coverage.py',
+        'if strip.length_m < TRACK_M:',
+        'if True:',
+        ('tests/radio/test_dead_spots.py::test_nobody_is_sent_after_a_silent_robot',),
+    ),
+    Mutant(
+        'retreats for longer than its bound',
+        'execution/safeguards/retreat.py',
+        ' or now >= permit.until',
+        '',
+        ('tests/execution/test_without_radio.py',),
+    ),
+    Mutant(
+        'retreats faster than its bound',
+        'execution/executor.py',
+        'min(view.top_speed, guard.retreat.speed)',
+        'view.top_speed',
+        ('tests/execution/test_without_radio.py',),
+    ),
+    Mutant(
+        'retreats farther than its bound',
+        'execution/safeguards/retreat.py',
+        'since, permit.metres',
+        'since, math.inf',
+        ('tests/radio/test_dead_spots.py::test_a_retreat_is_no_longer_than_the_file_says',),
+    ),
+    Mutant(
+        'retreats into a person',
+        'execution/executor.py',
+        ' or things_ahead(view, line)',
+        '',
+        ('tests/execution/test_without_radio.py',),
+    ),
+)
