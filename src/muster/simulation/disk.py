@@ -54,7 +54,8 @@ class Disk(Generic[Record]):
         self._rng = rng
         self._bites = bites
         self._writing: list[Write[Record]] = []
-        self._free_at = 0.0
+        self._begins_at = self._free_at = 0.0
+        """When the last sync begins and ends."""
 
     @property
     def is_writing(self) -> bool:
@@ -68,14 +69,16 @@ class Disk(Generic[Record]):
         on_refused: Callable[[], None],
     ) -> None:
         """Append records; they are durable when `on_durable` is called, unless `crash` comes
-        first."""
+        first. A slow disk syncs all that has waited at once, as the real log does."""
         self._writing.append(effect)
         delay = self._rng.uniform(*SYNC_S) + self.sync_s
         if self.sync_s:
             self._bites['slow syncs'] += 1
         if self.held_until > self._agenda.now:
             self._bites['syncs held up'] += 1
-        self._free_at = max(self._free_at, self._agenda.now, self.held_until) + delay
+        if not (self.sync_s and self._begins_at > max(self._agenda.now, self.held_until)):
+            self._begins_at = max(self._free_at, self._agenda.now, self.held_until)
+            self._free_at = self._begins_at + delay
         self._agenda.at(self._free_at, lambda: self._synced(effect, on_durable, on_refused))
 
     def crash(self) -> None:
@@ -91,7 +94,7 @@ class Disk(Generic[Record]):
             self._keep(effect, effect.records[:kept])
             kept -= len(effect.records[:kept])
         self._writing.clear()
-        self._free_at = self._agenda.now
+        self._begins_at = self._free_at = self._agenda.now
 
     def _synced(
         self,

@@ -33,6 +33,7 @@ from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import NODE_TIME_S, draw_clock
 from muster.simulation.faults import BuildingFault, Fault
 from muster.simulation.no_body import NoBody
+from muster.simulation.radios import Radios
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.jobs import JobReferee
@@ -111,6 +112,7 @@ class GivenTeamRun(TeamRun):
             has_operators=False,
             has_zones=bool(first.zones),
         )
+        self.radios = Radios(self.shared, self.terrain.world)
         self._bounds_s = [referee.bound_s for referee in self.progress]
         self.limit_waits(not team.has_clients)
         self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)
@@ -125,7 +127,7 @@ class GivenTeamRun(TeamRun):
     @property
     def leader(self) -> RobotId:
         """Of the whole team; empty when nobody leads."""
-        up = (one for one in self.robots.values() if one.takes_part)
+        up = (one for one in self.robots.values() if one.takes_part and one.has_radio)
         return next((one.name for one in up if one.host is not None and one.host.leads_team), '')
 
     @property

@@ -35,6 +35,8 @@ class Network:
         self.thin: list[ThinNetwork] = []
         self.out_of_reach: list[Callable[[RobotId, RobotId], bool]] = []
         """Each says whether two robots cannot hear each other where they are now."""
+        self.offline: dict[RobotId, float] = {}
+        """The robots that have no radio at all, and since when."""
         self._late_until = 0.0
         self._free_at: dict[ThinNetwork, float] = {}
 
@@ -53,7 +55,7 @@ class Network:
         size_bytes: int = 0,
     ) -> None:
         """Deliver once, twice or never, after some time."""
-        can_be_cut = self.partitions or self.deaf_links or self.out_of_reach
+        can_be_cut = self.partitions or self.deaf_links or self.out_of_reach or self.offline
         if can_be_cut and self.is_cut(sender, recipient):
             return
         rng = self._rng
@@ -90,6 +92,9 @@ class Network:
 
     def is_cut(self, sender: RobotId, recipient: RobotId) -> bool:
         """Whether messages that way are lost now."""
+        if sender in self.offline or recipient in self.offline:
+            self._bites['messages lost without radio'] += 1
+            return True
         for partition in self.partitions:
             if _is_parted(partition, sender, recipient):
                 kind = 'one way' if partition.is_one_way else 'by a partition'

@@ -97,6 +97,8 @@ class Surroundings:
     """Called with the events, alerts and archived records that clients can read."""
     dismissed: set[RobotId] = field(default_factory=set)
     """The robots that an operator has asked to leave the team."""
+    note: Callable[[str], None] = lambda text: None
+    """Adds a line to the trace."""
 
     def replicas(self, group: GroupId) -> list[Replica]:
         """The copies of one group's ledger, on all robots that are up."""
@@ -145,6 +147,8 @@ class SimulatedRobot:
     _lives: int = 0
     _wall_set_by_s: float = 0.0
     _backlog: list[Event] = field(default_factory=list)
+    _unheard: list[Reply | Report | Warn] = field(default_factory=list)
+    """What clients get when the radio returns."""
     _codec: Codec | None = None
     _keyring: Keyring | None = None
     _doorkeeper: Doorkeeper | None = None
@@ -172,6 +176,27 @@ class SimulatedRobot:
             return False
         is_out = self.is_stalled or self.disks[''].is_broken or self.is_shut_out
         return not (is_out or self.has_lost_log)
+
+    @property
+    def has_radio(self) -> bool:
+        return self.name not in self.shared.network.offline
+
+    def lose_radio(self) -> None:
+        """Cut the links to teammates, clients and the broker."""
+        self.shared.network.offline[self.name] = self.shared.agenda.now
+        self._note_radio('has no radio')
+
+    def regain_radio(self) -> None:
+        del self.shared.network.offline[self.name]
+        self._note_radio('has radio again')
+        while self._unheard:
+            self._publish(self._unheard.pop(0))
+
+    def _note_radio(self, words: str) -> None:
+        at = self.body.pose
+        self.shared.note(f'{self.name} {words} at ({at.x:.1f}, {at.y:.1f})')
+        if self.shared.broker is not None:
+            self.shared.broker.set_cut(self.name, not self.has_radio)
 
     def now(self) -> Instant:
         return self.clock.read(self.shared.agenda.now)
@@ -233,6 +258,7 @@ class SimulatedRobot:
         self.host = None
         self.is_stalled = False
         self._backlog.clear()
+        self._unheard.clear()
         self._alarm = 0.0
         for disk in self.disks.values():
             disk.crash()
@@ -299,11 +325,13 @@ class SimulatedRobot:
     def request(self, request: Request) -> None:
         if isinstance(request, Leave):
             self.shared.dismissed.add(request.robot)
-        self._step(RequestReceived(request))
+        if self.has_radio:
+            self._step(RequestReceived(request))
 
     def stop_vehicle(self, vehicle: RobotId, is_stopped: bool) -> None:
         """An operator's emergency stop of a vehicle arrives, or its release."""
-        self._step(VehicleStopAsked(vehicle, is_stopped))
+        if self.has_radio:
+            self._step(VehicleStopAsked(vehicle, is_stopped))
 
     def prepared(self, site: SitePrepared) -> None:
         """The process has read a world file."""
@@ -432,20 +460,28 @@ class SimulatedRobot:
                     self.body.switch_site(effect)
                     if self._codec is not None and isinstance(effect.site.world, World):
                         self._codec.use_site(effect.site.world, effect.former_names)
-                case Reply(response=response):
-                    self.shared.on_response(self.name, response)
+                case Reply():
+                    self._publish(effect)
                 case Report():
                     self.shared.on_report(self.name, effect)
-                    self.shared.on_published(self.name, effect)
+                    self._publish(effect)
                 case Search():
                     self._search(effect)
                 case Warn():
                     if effect.is_active and effect.code in ('files_differ', 'unknown_work'):
                         self.shared.bites[f'alerts: {effect.code}'] += 1
-                    self.shared.on_published(self.name, effect)
+                    self._publish(effect)
                 case Archive():
                     self.shared.on_published(self.name, effect)
         self.shared.referee.observe(self.name)
+
+    def _publish(self, effect: Reply | Report | Warn) -> None:
+        if not self.has_radio:
+            self._unheard.append(effect)
+        elif isinstance(effect, Reply):
+            self.shared.on_response(self.name, effect.response)
+        else:
+            self.shared.on_published(self.name, effect)
 
     def _search(self, effect: Search) -> None:
         """Search for a fixed number of steps, and be done when the time for it is over. Compiled

@@ -251,6 +251,7 @@ class TeamRun:
             self.bites,
             self._on_response,
             self._on_report,
+            note=self._tell,
         )
         if has_aisles:
             has_zones = has_levels = False

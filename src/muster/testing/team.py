@@ -159,7 +159,7 @@ class VirtualTeam:
     def inject(self, failure: str, robot: RobotId = LEADER, **options: Any) -> RobotId:
         """Begin a failure of `muster inject`, and return the robot that it hits.
 
-        Options are `severity`, `duration_s`, `companions` and `lane`.
+        Options are `severity`, `duration_s`, `companions`, `lane`, `center` and `period_s`.
         """
         wanted = Failure(self._robot(robot).name, failure, **options)
         for name in wanted.companions:

@@ -25,7 +25,12 @@ from muster.runtime.faults.failures import (
     offences,
 )
 
-OPTIONS = {'duration_s': '--duration', 'joints': '--joint', 'companions': '--with'}
+OPTIONS = {
+    'duration_s': '--duration',
+    'joints': '--joint',
+    'companions': '--with',
+    'period_s': '--period',
+}
 """Fields of a failure whose option has another name."""
 
 
@@ -58,6 +63,15 @@ def _show_list(context: click.Context, parameter: click.Parameter, is_wanted: bo
     if is_wanted and not context.resilient_parsing:
         echo(failure_list())
         context.exit()
+
+
+def _read_center(
+    context: click.Context, parameter: click.Parameter, text: str
+) -> str | tuple[float, ...]:
+    try:
+        return tuple(map(float, text.split(','))) if ',' in text else text
+    except ValueError:
+        raise click.BadParameter(f'is {text!r}, but must be a place, or X,Y in metres') from None
 
 
 @click.command()
@@ -107,7 +121,24 @@ def _show_list(context: click.Context, parameter: click.Parameter, is_wanted: bo
     '--sensor', type=click.Choice(SENSORS), help=f'The sensor that fails; {SENSORS[0]} by default.'
 )
 @click.option(
-    '--lane', nargs=2, metavar='A B', help='The lane to block, given by the places at its ends.'
+    '--lane',
+    nargs=2,
+    metavar='A B',
+    help='The lane that is affected, given by the places at its ends.',
+)
+@click.option(
+    '--center',
+    default='',
+    callback=_read_center,
+    metavar='PLACE|X,Y',
+    help="The center of a dead spot. Coordinates are on the robot's level.",
+)
+@click.option(
+    '--period',
+    type=Duration(),
+    default=0.0,
+    metavar='SECONDS',
+    help='The time from one roaming gap to the next.',
 )
 @timeout_option('How long to wait for the failure to take effect.')
 @json_option
@@ -121,6 +152,8 @@ def inject(
     joints: tuple[str, ...],
     sensor: str | None,
     lane: tuple[str, str] | None,
+    center: str | tuple[float, ...],
+    period: float,
     timeout: float,
     as_json: bool,
 ) -> None:
@@ -136,9 +169,21 @@ def inject(
       muster inject g1_2 sensor_dropout --sensor odometry --duration 5
       muster inject g1_1 process_kill
       muster inject g1_1 partition --with g1_2 --duration 20
+      muster inject g1_1 dead_spot --center 2,0 --severity 1.5
+      muster inject g1_2 roaming --severity 3 --period 60
     """
     wanted = Failure(
-        robot, failure, severity, direction, duration, joints, companions, sensor or '', lane or ()
+        robot,
+        failure,
+        severity,
+        direction,
+        duration,
+        joints,
+        companions,
+        sensor or '',
+        lane or (),
+        center=center,
+        period_s=period,
     )
     wrong = [f'{option_of(field)} {why}' for field, why in offences(wanted)]
     if wrong:

@@ -73,9 +73,14 @@ class Failure:
     patience_s: float = 0.0
     """[s] of simulated time for which it waits to take effect. Meanwhile it is put off if it
     cannot begin, and renewed whenever its duration runs out."""
+    center: str | tuple[float, ...] = ''
+    """A place, or x and y [m] on the robot's level."""
+    period_s: float = 0.0
+    """[s] from the start of one gap to the start of the next."""
 
 
-MEND = 'mend'
+MEND, DEAD_SPOT, ROAMING = 'mend', 'dead_spot', 'roaming'
+ROAMING_PERIOD_S = 60.0
 SENSORS = ('odometry', 'imu', 'joints', 'battery')
 """Those that can fail; the first is the usual one."""
 SENSOR = frozenset({'sensor'})
@@ -171,6 +176,18 @@ KINDS = (
     ),
     FailureKind('occlusion', 'Walls and shelves block the radio between this robot and others'),
     FailureKind(
+        DEAD_SPOT,
+        'No robot has radio around a center, the middle of a lane, or else where this robot is',
+        severity=Severity('radius', 'm', usual=1.5, most=1000.0),
+        takes=frozenset({'center', 'lane'}),
+    ),
+    FailureKind(
+        ROAMING,
+        f'The radio drops out now, and once in every period; by default {ROAMING_PERIOD_S:g} s',
+        severity=Severity('length of each gap', 's', usual=3.0, most=600.0),
+        takes=frozenset({'period_s'}),
+    ),
+    FailureKind(
         'message_loss',
         'Some messages to and from the robot are lost',
         severity=Severity('share that is lost', '', usual=0.3, most=1.0),
@@ -227,7 +244,9 @@ MOST_PATIENCE_S = 3600.0
 
 ALWAYS = frozenset({'robot', 'failure', 'severity', 'duration_s', 'patience_s'})
 """Fields that every failure may have, or that have checks of their own."""
-PARAMETERS = {'with': 'companions', 'sensor': 'sensor', 'lane': 'lane', 'patience_s': 'patience_s'}
+PARAMETERS = {'with': 'companions'} | {
+    name: name for name in ('sensor', 'lane', 'patience_s', 'center', 'period_s')
+}
 """Fields that travel in the `parameters` of muster_msgs/InjectFailure, by their names there."""
 
 
@@ -255,14 +274,16 @@ def read_parameters(text: str) -> dict[str, Any]:
     given = json.loads(text or '{}')
     if not isinstance(given, dict) or not given.keys() <= PARAMETERS.keys():
         raise ValueError(f'may have the names {", ".join(PARAMETERS)}')
-    if type(given.get('patience_s', 0.0)) not in (int, float):
-        raise ValueError('patience_s must be a number of seconds')
     read: dict[str, Any] = {
         PARAMETERS[name]: tuple(map(str, value)) if isinstance(value, list) else str(value)
         for name, value in given.items()
     }
-    if 'patience_s' in read:
-        read['patience_s'] = float(read['patience_s'])
+    for name in sorted(given.keys() & {'patience_s', 'period_s'}):
+        if type(given[name]) not in (int, float):
+            raise ValueError(f'{name} must be a number of seconds')
+        read[name] = float(given[name])
+    if isinstance(given.get('center'), list):
+        read['center'] = tuple(given['center'])
     return read
 
 
@@ -286,6 +307,23 @@ def offences(wanted: Failure) -> Iterator[tuple[str, str]]:
         yield 'lane', f'is {", ".join(wanted.lane)}, but must be two neighbouring places'
     if wanted.sensor not in ('', *SENSORS):
         yield 'sensor', f'is {wanted.sensor!r}, but sensors are {", ".join(SENSORS)}'
+    yield from _outage_offences(wanted)
+
+
+def _outage_offences(wanted: Failure) -> Iterator[tuple[str, str]]:
+    center, period_s = wanted.center, wanted.period_s or ROAMING_PERIOD_S
+    if center and not (isinstance(center, str) or _is_point(center)):
+        yield 'center', f'is {center}, but must be a place, or x and y in metres'
+    if wanted.failure == DEAD_SPOT and center and wanted.lane:
+        yield 'center', 'is given together with a lane: leave one of them out'
+    if wanted.failure == ROAMING and not (gap_s := severity_of(wanted)) < period_s < math.inf:
+        yield 'period_s', f'is {period_s:g}, but must be more than the gap of {gap_s:g} s'
+
+
+def _is_point(given: object) -> bool:
+    if not (isinstance(given, tuple | list) and len(given) == 2):
+        return False
+    return all(isinstance(one, int | float) and abs(one) < math.inf for one in given)
 
 
 def _severity_offences(kind: FailureKind, given: float) -> Iterator[tuple[str, str]]:

@@ -213,6 +213,8 @@ class Fault(_Timed):
     """How many others share the fate of the target."""
     sensor: str = ''
     lane: tuple[str, ...] = ()
+    center: Annotated[str | tuple[float, float], BeforeValidator(_as_tuple)] = ''
+    period_s: float = 0.0
     restart_after_s: float | None = Field(default=None, gt=0)
     """process_kill: [s] until the robot's process is started again."""
     while_working: bool = False
@@ -231,6 +233,8 @@ class Fault(_Timed):
             companions=companions,
             sensor=self.sensor,
             lane=self.lane,
+            center=self.center,
+            period_s=self.period_s,
         )
 
 
@@ -495,9 +499,16 @@ def _offences_of(fault: Fault, team: Team, world: World) -> Iterator[tuple[str, 
 
 def failure_offences(fault: Failure, team: Team, world: World) -> Iterator[tuple[str, str]]:
     """The fields of a failure that are wrong, also for this team and world, and why."""
-    yield from offences(fault)
+    yield from site_offences(fault, world)
     if team.is_witness(fault.robot) and fault.failure != 'process_kill':
         yield 'target', f'is the witness {fault.robot}, which only process_kill can hit'
+
+
+def site_offences(fault: Failure, world: World) -> Iterator[tuple[str, str]]:
+    """The same without a team."""
+    yield from (wrong := list(offences(fault)))
+    if fault.center and not wrong:
+        yield from _spot_offences('center', fault.center, world)
     if fault.lane and set(fault.lane) not in map(set, world.lanes):
         yield 'lane', f'is {", ".join(fault.lane)}, which is no lane of {world.name}'
 
@@ -508,12 +519,18 @@ def move_offences(
     """The same for a robot that is carried somewhere."""
     if robot not in (names := [one.name for one in team.robots]):
         yield 'robot', f'is {robot!r}, but robots are {", ".join(names)}'
+    yield from _spot_offences('to', to, world)
+
+
+def _spot_offences(
+    field: str, to: str | tuple[float, ...], world: World
+) -> Iterator[tuple[str, str]]:
     x_min, y_min, x_max, y_max = world.bounds
     if isinstance(to, str):
         if to not in world.places:
-            yield 'to', f'is {to!r}, which is no place of {world.name}'
+            yield field, f'is {to!r}, which is no place of {world.name}'
     elif not (x_min <= to[0] <= x_max and y_min <= to[1] <= y_max):
-        yield 'to', f'is {list(to)}, which is outside the bounds {list(world.bounds)}'
+        yield field, f'is {list(to)}, which is outside the bounds {list(world.bounds)}'
 
 
 def stop_of(entry: StopEntry) -> Stop:

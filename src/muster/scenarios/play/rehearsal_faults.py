@@ -19,6 +19,7 @@ from muster.core.site.rules import Lane, lane
 from muster.core.types import Pose2D, RobotId, Stop, separation
 from muster.runtime.faults.failures import MEND, Failure, severity_of
 from muster.runtime.files.scenario_file import Stage
+from muster.simulation.coverage import Outage
 from muster.simulation.faults import BadWeather, Partition, ThinNetwork
 from muster.simulation.given_team import GivenTeamRun
 
@@ -116,6 +117,10 @@ class FaultInjector:
             case 'slow_disk':
                 self._set_disks(robot.name, 1e-3 * severity)
                 return partial(self._set_disks, robot.name, 0.0)
+            case 'dead_spot' | 'roaming':
+                outage = Outage.begin(failure, self._stage.world, robot.body.pose, run.agenda.now)
+                run.radios.begin(outage)
+                return partial(run.radios.end, outage)
             case 'fast_clock' | 'slow_clock':
                 run.bites['clocks changed'] += 1
                 usual, sign = robot.clock.rate, 1 if name == 'fast_clock' else -1

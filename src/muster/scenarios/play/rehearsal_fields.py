@@ -69,7 +69,8 @@ HONOURED: Mapping[str, str] = {
     'again_after_s steps after robot parameters',
     'StepEntry': 'kind stops duration_s parameters timeout_s answer_after_s',
     'RoleEntry': 'name capabilities quantities',
-    'Fault': 'at target failure severity duration_s companions lane restart_after_s while_working',
+    'Fault': 'at target failure severity duration_s companions lane restart_after_s while_working '
+    'center period_s',
 }
 """Names of fields, by model."""
 

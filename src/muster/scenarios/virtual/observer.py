@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Keeps what the robots of a simulation publish. No fault of their radios affects it."""
+"""Keeps what the robots of a simulation publish. It hears all that have any radio."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class VirtualObserver:
     @property
     def hosts(self) -> dict[RobotId, Host]:
         """The processes that would answer now."""
-        robots = self._run.robots.values()
+        robots = (one for one in self._run.robots.values() if one.has_radio)
         return {x.name: x.host for x in robots if x.host is not None and not x.is_stalled}
 
     @property

@@ -59,6 +59,7 @@ class TrueLinks:
         if network.out_of_reach or self._shared.edited_files:
             return set(robots)
         return {
+            *network.offline,
             *(name for one in network.partitions for name in one.side),
             *(name for one in network.weather for name in one.robots or robots),
             *(name for one in network.thin for name in one.robots or robots),

@@ -120,11 +120,11 @@ class ProgressReferee:
         if any(map(_has_unnoticed_disk_fault, robots)):
             return []
         if not network.partitions:
-            everybody = [robot for robot in robots if robot.takes_part]
+            everybody = [robot for robot in robots if robot.takes_part and robot.has_radio]
             return [everybody] if everybody else []
         sides: dict[tuple[bool, ...], list[SimulatedRobot]] = {}
         for robot in robots:
-            if robot.takes_part:
+            if robot.takes_part and robot.has_radio:
                 side = tuple(robot.name in one.side for one in network.partitions)
                 sides.setdefault(side, []).append(robot)
         return list(sides.values())

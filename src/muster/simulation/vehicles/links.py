@@ -60,6 +60,10 @@ class MemberLinks:
         """A member's process has died."""
         self._broker.detach(name)
 
+    def set_cut(self, name: RobotId, is_cut: bool) -> None:
+        """A member has lost its radio, or has it again."""
+        (self._broker.cut if is_cut else self._broker.mend)(name)
+
     def command(self, sender: RobotId, vehicle: RobotId, command: VehicleCommand) -> None:
         """Publish a command."""
         self.on_published(sender, vehicle, command)
