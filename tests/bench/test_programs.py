@@ -91,6 +91,12 @@ SHORT_RUNS = (
         (*REAL_TIME, pytest.mark.physics),
     ),
     short_run(
+        'radio',
+        '--quick --only calm roaming dead_spots',
+        '',
+        ('roaming_vs_calm', 'dead_spots_vs_calm', 'loads_put_down', 'trapped', 'contacts'),
+    ),
+    short_run(
         'recovery',
         '--kills 1 --domain {domain} --folder {folder}',
         'bench.ANSWERS = 100',
