@@ -54,6 +54,11 @@ class ArchiveService:
         if self._writer is not None:
             self._writer.submit(effect)
 
+    def log_compacted(self) -> None:
+        """Write soon what the log no longer holds."""
+        if self._writer is not None:
+            self._writer.log_compacted()
+
     async def find(self, query: Query) -> Found:
         """Answer a query on the archive's thread."""
         executor = self._node.executor

@@ -198,7 +198,7 @@ class Driver:
         self._archive = ArchiveService(node, archive_file, config.archive_s, event_log, copies)
         self._explainer = Explainer(node, config.me, fuse, lambda: self.machine, self._archive)
         self._hands: dict[type[effects.Effect], Callable[[Any], object]] = {
-            effects.Persist: lambda effect: self._writers[effect.group].submit(effect),
+            effects.Persist: self._persist,
             effects.Send: self._mail.send,
             effects.StartTask: self._skills.start,
             effects.StopTask: self._skills.stop,
@@ -250,6 +250,11 @@ class Driver:
         if self._vehicles is not None:
             self._vehicles.destroy()
             self._vehicle_estop.destroy()
+
+    def _persist(self, effect: effects.Persist) -> None:
+        self._writers[effect.group].submit(effect)
+        if effect.is_checkpoint:
+            self._archive.log_compacted()
 
     def archive(self, records: Archive) -> None:
         """Queue records for the archive. Any thread."""

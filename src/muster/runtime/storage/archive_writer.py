@@ -10,7 +10,9 @@ until the file can be used again.
 from __future__ import annotations
 
 import itertools
+import math
 import threading
+import time
 from collections import deque
 from collections.abc import Callable
 from pathlib import Path
@@ -22,6 +24,8 @@ from muster.runtime.storage.archive import BUSY, ArchiveFile, Found, Query
 
 GATHER_S = 1.0
 """[s] between writes. Records lost in a crash are written again when the log is replayed."""
+EVENTS_S = 30.0
+"""[s] for which mere events wait for other records, because each write costs several pages."""
 MOST_WAITING = 20_000
 """Batches of records in the queue; beyond that the oldest are dropped."""
 MOST_AT_ONCE = 256
@@ -51,12 +55,17 @@ class ArchiveWriter:
         self._queries: deque[tuple[Query, Callable[[Found], None]]] = deque()
         self._wake = threading.Event()
         self._is_stopping = False
+        self._written_at = self._compacted_at = -math.inf
         self._thread = threading.Thread(target=self._run, name='archive', daemon=True)
         self._thread.start()
 
     def submit(self, effect: Archive) -> None:
         """Queue records."""
         self._waiting.append(effect)
+
+    def log_compacted(self) -> None:
+        """Let no events wait: after a crash, the log could not give them again."""
+        self._compacted_at = time.monotonic()
 
     def find(self, query: Query, then: Callable[[Found], None]) -> None:
         """Have `then` called with the answer, which includes all records submitted so far."""
@@ -79,12 +88,25 @@ class ArchiveWriter:
             self._wake.clear()
             is_last = self._is_stopping
             queries = [self._queries.popleft() for _ in range(len(self._queries))]
-            self._write()
+            if queries or is_last or self._is_due():
+                self._write()
             for query, then in queries:
                 then(self._answer(query))
         self._close()
 
+    def _is_due(self) -> bool:
+        waiting = self._waiting.copy()
+        return (
+            bool(self._trouble)
+            or len(waiting) >= MOST_AT_ONCE
+            or any(one.tasks or one.actions for one in waiting)
+            # The records of a step are submitted after its checkpoint.
+            or self._written_at <= self._compacted_at + GATHER_S
+            or time.monotonic() >= self._written_at + EVENTS_S
+        )
+
     def _write(self) -> None:
+        self._written_at = time.monotonic()
         self._unwritten.extend([self._waiting.popleft() for _ in range(len(self._waiting))])
         trouble = ''
         try:

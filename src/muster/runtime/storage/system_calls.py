@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import fcntl
 import os
+from contextlib import suppress
 from pathlib import Path
 
 
@@ -42,6 +43,11 @@ class SystemCalls:
         """Contents, and the size that reading them needs, survive a power cut. Not a smaller
         size: nothing needs that to be read."""
         os.fdatasync(descriptor)
+
+    def uncache(self, descriptor: int) -> None:
+        """Advise the kernel to drop the file's clean pages. It never fails."""
+        with suppress(OSError):
+            os.posix_fadvise(descriptor, 0, 0, os.POSIX_FADV_DONTNEED)
 
     def ftruncate(self, descriptor: int, size: int) -> None:
         os.ftruncate(descriptor, size)

@@ -84,6 +84,8 @@ class WriteAheadLog:
         self._used = 0
         self._size = 0
         self._closed_bytes = 0
+        self._uncached = (0, 0)
+        """The segment and its size when its pages were last dropped."""
         self._next_frame = 1
         self._synced = 0
         self._is_sealed = True
@@ -219,6 +221,10 @@ class WriteAheadLog:
 
     def _sync(self) -> None:
         self._calls.fdatasync(self._file)
+        if self._used < self._size and self._uncached != (self._segment, self._size):
+            # Linux caches the zeros in one piece, and would count all of it for each small frame.
+            self._calls.uncache(self._file)
+            self._uncached = (self._segment, self._size)
         self._synced = self._next_frame - 1
 
     def _begin_segment(self, checkpoint: Sequence[bytes] | None = None) -> None:
