@@ -264,7 +264,7 @@ MUTANTS = (
     Mutant(
         'goes on with a disk that hangs',
         f'{RAFT}/leader.py',
-        'if now - self._state.durability.oldest_write() > self._state.config.disk_stall_s:',
+        'if waited_s > stall_s and not self.transfer_to:',
         'if False:',
     ),
     Mutant(

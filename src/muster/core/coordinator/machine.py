@@ -69,6 +69,7 @@ from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.leader.leadership import Leadership
 from muster.core.coordinator.peers.accord import Accord
 from muster.core.coordinator.peers.clock_reporter import ClockReporter
+from muster.core.coordinator.peers.disk_alert import DiskAlert
 from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, LeaderAlert
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.name_watch import NameWatch
@@ -231,6 +232,7 @@ class Coordinator:
         parts = (config, self.replica, self._outbox)
         self._lookout = Lookout(*parts, lambda: self.peers, rng, now.steady)
         self._leader_alert = LeaderAlert(*parts, self._lookout, now.steady)
+        self._disk_alert = DiskAlert(self.replica.raft.state.durability, self._outbox, now.steady)
         self.release_alert = ReleaseAlert(self._outbox)
         self._models = RolloutAgent(config.me, config.profile.squad)
         self._forecast = Forecast(self._performer.state, self.departure)
@@ -459,6 +461,8 @@ class Coordinator:
         self._lookout.tick(self.watch, self.slowdown, now.steady)
         self._name_watch.tick(now.steady, self.config.poll_scale)
         self.release_alert.tick(now.steady)
+        if self.replica.is_awake:
+            self._disk_alert.tick(now.steady)
         self._leader_alert.tick(self._leader, now.steady, self._performer.is_crossing(now.steady))
         if self._leader:
             if self.ledger.duty.sites or self.ledger.closed_lanes or self._site_alerts.raised:

@@ -43,8 +43,7 @@ class RaftConfig:
     compact_every: int = 4096
     """Entries after which a snapshot takes the place of the log."""
     disk_stall_s: float = 1.0
-    """A leader whose disk has not answered for so long hands over to a member that is up to
-    date."""
+    """A leader whose disk has not answered for so long hands over to a voter with a faster one."""
     min_message_bytes: int = 1000
     """After losses, appends and pieces shrink as far as this. It fits one frame of a network."""
 

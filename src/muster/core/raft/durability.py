@@ -33,17 +33,32 @@ class Durability:
         """Entries up to here are durable and still those of the log."""
         self.write_times = LatencyWindow()
         """From the decision to the durable record."""
+        self._last_write_s = 0.0
         self._written = hard
         self._entries: list[Entry] = []
         self._checkpoint: Snapshot | None = None
         self._sequence = 0
         self._saved = 0
+        self._vote_sequence = 0
         self._writing: deque[tuple[int, int, float]] = deque()
         self._promises: deque[tuple[int, RobotId, Message]] = deque()
 
     def oldest_write(self) -> float:
         """When the oldest write that is not durable began [s, steady]; inf when all are."""
         return self._writing[0][2] if self._writing else math.inf
+
+    def pending_s(self, now: float) -> float:
+        """How long the oldest write that is not durable has waited; 0 when all are."""
+        return now - self._writing[0][2] if self._writing else 0.0
+
+    def delay_s(self, now: float) -> float:
+        """How long a write takes at present, by the last one and those under way."""
+        return max(self._last_write_s, self.pending_s(now))
+
+    @property
+    def has_vote(self) -> bool:
+        """No term or vote is on its way to the disk."""
+        return self._saved >= self._vote_sequence
 
     def is_clean(self, hard: HardState) -> bool:
         """Whether everything decided so far is durable."""
@@ -96,6 +111,8 @@ class Durability:
                 records.append(hard)
             records.extend(self._entries)
             reach = self._entries[-1].index if self._entries else reach
+        if hard != self._written:
+            self._vote_sequence = self._sequence + 1
         self._written = hard
         self._entries = []
         self._checkpoint = None
@@ -109,6 +126,7 @@ class Durability:
         while self._writing and self._writing[0][0] <= sequence:
             _, self.index, began = self._writing.popleft()
             self.write_times.add(now - began)
+            self._last_write_s = now - began
         released = []
         while self._promises and self._promises[0][0] <= sequence:
             _, peer, message = self._promises.popleft()

@@ -7,6 +7,9 @@ A member that has lost patience first polls (pre-vote, section 9.6), which binds
 a quorum behind it does it raise its term and ask for votes. A member that hears from a leader
 supports nobody else (section 4.2.3). Two members that poll in the same instant would split the
 vote, so the one with less in its log, or the smaller name, gives way at once.
+
+A vote must be written first by the candidate and then by the voter. Members allow for the time
+that they have seen this take, or slow disks would make every election time out.
 """
 
 from __future__ import annotations
@@ -17,6 +20,9 @@ import random
 from muster.core.raft.messages import RaftRole, Vote, VoteReply
 from muster.core.raft.state import MemberState
 from muster.core.types import RobotId
+
+MOST_ALLOWANCE_S = 10.0
+"""[s] by which slow disks lengthen an election timeout at most."""
 
 
 class Outcome(enum.Enum):
@@ -50,6 +56,11 @@ class Elections:
         self._leader_heard_at = now
         self._led_until = now
         self._ballot: dict[RobotId, bool] = {}
+        self.is_successor = False
+        """It last stood because a leader handed over."""
+        self._stood_at = now
+        self._late_s = 0.0
+        """How long a vote took that came after this candidate had given up."""
         self.be_patient(now)
 
     def be_patient(self, now: float) -> None:
@@ -57,16 +68,26 @@ class Elections:
         config = self._state.config
         self.due = now + self._rng.uniform(config.election_min_s, config.election_max_s)
 
+    def is_writing_vote(self, now: float) -> bool:
+        """Whether an election waits for this member's disk."""
+        state = self._state
+        return not state.leader and not state.durability.has_vote and state.waits_for_disk(now)
+
+    def vote_written(self, now: float) -> None:
+        """Wait for the disks of the others. Each may have to end another sync first."""
+        if delay_s := max(self._state.disk_delay_s(now), self._late_s):
+            self.be_patient(now + min(2 * delay_s, MOST_ALLOWANCE_S))
+
     def excuse_silence(self, seconds: float, now: float) -> None:
         """Wait so much longer for a leader."""
         self.due = min(self.due + seconds, now + self._state.config.election_max_s)
 
     def leader_heard(self, now: float) -> None:
-        self._leader_heard_at = now
+        self._leader_heard_at, self._late_s = now, 0.0
 
     def stepped_down(self, now: float) -> None:
         """Until now this member was part of its own quorum."""
-        self._led_until = now
+        self._led_until, self._late_s = now, 0.0
 
     @property
     def leaderless_since(self) -> float:
@@ -91,6 +112,7 @@ class Elections:
         state.enter(RaftRole.CANDIDATE, '', cause, term=state.term + 1)
         state.vote_for(state.config.me)
         self.stood += 1
+        self._stood_at, self.is_successor = now, is_handover
         self._ballot = {}
         self.others_until = self.leaderless_since
         self._request_votes(self._vote(state.term, is_handover=is_handover))
@@ -183,6 +205,8 @@ class Elections:
             if is_mine and reply.is_granted:
                 leaderless_since = now - state.config.at_least(reply.leaderless_s)
                 self.others_until = max(self.others_until, leaderless_since)
+            elif reply.is_granted and reply.term == state.term and not state.leader:
+                self._late_s = now - self._stood_at
         return self._count(sender, reply.is_granted) if is_mine else Outcome.OPEN
 
     def _count(self, voter: RobotId, is_granted: bool) -> Outcome:

@@ -55,7 +55,7 @@ class Follower:
                 decode_membership(entry.data)
             term = entry.term
 
-    def append(self, sender: RobotId, message: Append) -> None:
+    def append(self, sender: RobotId, message: Append, now: float) -> None:
         """Take the entries of this term's leader."""
         state = self._state
         prev_index, entries = message.prev_index, message.entries
@@ -75,7 +75,8 @@ class Follower:
             state.commit(min(message.commit_index, last_new))
         if message.entries:
             state.promise(sender, self._acceptance(message.round, last_new))
-        else:
+        # A busy leader sends entries in place of heartbeats.
+        if not message.entries or state.waits_for_disk(now):
             durable = min(last_new, state.durability.index)
             state.send(sender, self._acceptance(message.round, durable))
 

@@ -33,6 +33,11 @@ from muster.core.raft.state import MemberState
 from muster.core.types import MusterError, RobotId
 
 ROUNDS_REMEMBERED = 4096
+FASTER = 3
+"""Factor by which a successor's disk must be faster. Equal disks may differ by two, because a
+write waits for the sync that is under way."""
+SUCCESSOR_PATIENCE = 5
+"""Factor on `disk_stall_s` after a hand-over, so that disks that stall in turn cause only one."""
 _ANSWERED_AT, _ANSWERED_ROUND = attrgetter('answered_at'), attrgetter('answered_round')
 _MATCH_INDEX, _ANSWER_ARRIVED_AT = attrgetter('match_index'), attrgetter('answer_arrived_at')
 
@@ -71,6 +76,7 @@ class Leader:
         self._state = state
         self._log = state.log
         self._commit_times = commit_times
+        self._last_commit_s = 0.0
         self._proposed: deque[tuple[int, float]] = deque()
         """(last index, time) of each proposal that is not committed."""
         self._progress: dict[RobotId, Progress] = {}
@@ -78,6 +84,8 @@ class Leader:
         self._round_sent_at: OrderedDict[int, float] = OrderedDict()
         self._shared_append: tuple[tuple[int, int, int], Append, int] | None = None
         self._reads = Reads()
+        self._overtaken: tuple[float, dict[RobotId, float]] = (math.inf, {})
+        """When the oldest write began, and after how long each follower had its entries."""
         self._snapshot_checksum = (-1, 0)
         self._follow_membership()
 
@@ -341,7 +349,8 @@ class Leader:
         is_awaited = state.commit_index < self._awaited_index
         state.commit(index)
         while self._proposed and self._proposed[0][0] <= index:
-            self._commit_times.add(now - self._proposed.popleft()[1])
+            self._last_commit_s = now - self._proposed.popleft()[1]
+            self._commit_times.add(self._last_commit_s)
         if is_awaited:
             self._notice_due = min(self._notice_due, now + state.config.commit_notice_s)
         return True
@@ -448,6 +457,8 @@ class Leader:
             raise TransferRefusedError(f'leadership is on its way to {self.transfer_to}')
         self.transfer_to = target
         self._transfer_until = now + self._state.config.election_max_s
+        # The successor must write the rest of the log and then its vote.
+        self._transfer_until += 3 * min(self._last_commit_s, self._state.disk_delay_s(now))
         self._maybe_hand_over()
 
     def best_successor(self, now: float, among: Collection[RobotId] | None = None) -> RobotId:
@@ -462,11 +473,21 @@ class Leader:
         ]
         return max(live)[1] if live else ''
 
-    def watch_disk(self, now: float) -> None:
-        """A leader that cannot write hands over to one that can."""
-        if now - self._state.durability.oldest_write() > self._state.config.disk_stall_s:
-            successor = self.best_successor(now)
-            if successor and not self.transfer_to:
+    def watch_disk(self, now: float, is_successor: bool) -> None:
+        """Hand over if this disk has stalled on entries that a voter has written much sooner."""
+        disk = self._state.durability
+        if not (waited_s := disk.pending_s(now)):
+            return
+        if self._overtaken[0] != disk.oldest_write():
+            self._overtaken = (disk.oldest_write(), {})
+        took_s = self._overtaken[1]
+        for robot, progress in self._progress.items():
+            if progress.match_index > disk.index:
+                took_s.setdefault(robot, waited_s)
+        stall_s = self._state.config.disk_stall_s * (SUCCESSOR_PATIENCE if is_successor else 1)
+        if waited_s > stall_s and not self.transfer_to:
+            faster = [robot for robot in took_s if FASTER * took_s[robot] < waited_s]
+            if successor := self.best_successor(now, faster):
                 self.transfer(successor, now)
 
     def end_transfer_if_late(self, now: float) -> None:

@@ -250,7 +250,9 @@ class RaftNode:
             self._lead_on(self._leading, now, early_s)
         elif now >= self._elections.due:
             cause = f'nothing heard from {self.leader or "any leader"}'
-            if self._state.may_stand:
+            if self._elections.is_writing_vote(now):
+                self._elections.be_patient(now)
+            elif self._state.may_stand:
                 self._act_on(self._elections.poll(now, cause), now)
             else:
                 self._state.enter(RaftRole.FOLLOWER, '', cause)
@@ -305,7 +307,10 @@ class RaftNode:
         """Everything up to `Ready.sequence` is durable."""
         self._now = now
         state = self._state
+        had_vote = state.durability.has_vote
         state.outbox += state.durability.saved(sequence, now)
+        if not (had_vote or state.leader):
+            self._elections.vote_written(now)
         if state.role is RaftRole.CANDIDATE and state.durability.is_clean(state.hard):
             self._act_on(self._elections.own_vote_durable(), now)
         self._advance()
@@ -489,6 +494,8 @@ class RaftNode:
     # Changing role
 
     def _on_vote(self, sender: RobotId, request: Vote, now: float) -> None:
+        if request.is_poll and self._elections.is_writing_vote(now):
+            return  # The answer would leave with the vote, and help to depose the winner.
         if self._elections.is_disturbance(sender, request, now):
             self._elections.refuse(sender, request)
             return
@@ -531,7 +538,7 @@ class RaftNode:
             self._following.refuse(sender, message)
             return
         self._hear_leader(sender, message.term, now)
-        self._following.append(sender, message)
+        self._following.append(sender, message, now)
 
     def _on_chunk(self, sender: RobotId, chunk: SnapshotChunk, now: float) -> None:
         if chunk.term < self.term:
@@ -568,7 +575,7 @@ class RaftNode:
         if now - heard_at > self.config.election_max_s:
             self._follow(self.term, '', now, 'no quorum answers')
         elif now + early_s >= leading.next_due:
-            leading.watch_disk(now)
+            leading.watch_disk(now, self._elections.is_successor)
             leading.attend(now, early_s)
 
     def _advance(self) -> None:

@@ -65,6 +65,15 @@ class MemberState:
         is_voter = any(one.is_voter(self.config.me) for one in possible)
         return is_voter and not self.is_forgetful
 
+    def disk_delay_s(self, now: float) -> float:
+        """How long a write takes; 0 if that is so short that the timeouts allow for it."""
+        delay_s = self.durability.delay_s(now)
+        return delay_s if delay_s > self.config.heartbeat_s else 0.0
+
+    def waits_for_disk(self, now: float) -> bool:
+        """Whether a write has been under way for longer than the timeouts allow for."""
+        return self.durability.pending_s(now) > self.config.heartbeat_s
+
     def enter(self, role: RaftRole, leader: RobotId, cause: str, term: int = 0) -> None:
         """Take a role; a newer term brings a new vote."""
         before = (self.term, self.role, self.leader)
