@@ -12,8 +12,10 @@ import pytest
 from muster.core.types import ConfigurationError
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.text_file import InputWarning
-from muster.runtime.processes.addresses import NoAddressError
+from muster.runtime.processes.addresses import Addresses, AddressWatch, NoAddressError
 from muster.runtime.processes.dds_profile import client_environment, robot_environment
+from muster.runtime.processes.dds_sockets import relay_port
+from muster.runtime.processes.dds_xml import fast_dds_profile
 from muster.runtime.processes.isolation import simulation_environment
 from muster.runtime.processes.process_specs import process_specs
 
@@ -28,6 +30,7 @@ witnesses:
   - {name: laptop, interface: wlp2s0}
 skills: {go_to: {}}
 """
+PEER = '10.83.0.2'
 CYCLONE = {'RMW_IMPLEMENTATION': 'rmw_cyclonedds_cpp'}
 
 
@@ -42,8 +45,10 @@ def file(tmp_path, monkeypatch):
 
 
 def profile(variables):
+    """Its text, with the relay replaced by where that leads."""
     values = variables.values()
-    return ''.join(one if one.startswith('<') else Path(one).read_text() for one in values)
+    text = ''.join(one if one.startswith('<') else Path(one).read_text() for one in values)
+    return text.replace(f'<port>{relay_port((PEER,))}</port>', PEER)
 
 
 @pytest.mark.parametrize('inherited', [{}, {'ROS_DISTRO': 'humble'}, CYCLONE])
@@ -92,6 +97,33 @@ def test_a_member_on_the_wrong_computer_is_told_what_that_has(file):
     with pytest.raises(ConfigurationError, match='wlp2s0') as raised:
         robot_environment({}, team, 'laptop')
     assert not isinstance(raised.value, NoAddressError)
+
+
+def test_a_printed_profile_is_completed_unless_it_was_edited(tmp_path):
+    path = tmp_path / 'fastdds.xml'
+    inherited = {'FASTDDS_DEFAULT_PROFILES_FILE': str(path)}
+    path.write_text(fast_dds_profile(Addresses('10.83.0.1', (PEER,))))
+    text = profile(client_environment(inherited))
+    assert 'non_blocking_send' in text and PEER in text
+    path.write_text(path.read_text().replace('32', '64'))
+    assert not client_environment(inherited)
+
+
+@pytest.mark.parametrize(
+    ('interface', 'now', 'restarts'),
+    [
+        ('wlan0', ['10.83.0.77'], True),
+        ('wlan0', [], False),
+        ('wlan0', ['169.254.3.4'], False),
+        ('wlan0', ['10.83.0.77', '10.83.0.1'], False),
+        ('eth0', ['192.168.123.9'], False),
+    ],
+)
+def test_only_a_replaced_address_needs_a_restart(file, monkeypatch, interface, now, restarts):
+    monkeypatch.setattr('muster.runtime.processes.addresses.CHECK_S', 0.0)
+    watch = AddressWatch('10.83.0.1')
+    psutil.net_if_addrs()[interface] = [SimpleNamespace(family=2, address=one) for one in now]
+    assert bool(watch.change()) == restarts
 
 
 def test_a_wrong_team_file_does_not_stop_a_client(tmp_path):

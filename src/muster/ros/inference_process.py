@@ -33,7 +33,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     from muster.ros.base.spinning import autostart, executor_for
     from muster.ros.inference.inference_node import InferenceNode
     from muster.runtime.files.share import find_config
-    from muster.runtime.processes.dds_profile import client_environment, robot_environment
+    from muster.runtime.processes.dds_profile import (
+        address_watch,
+        client_environment,
+        robot_environment,
+        stays_local,
+    )
+    from muster.runtime.processes.dds_sockets import SocketRenewal
 
     command_line = list(sys.argv if arguments is None else ['muster_inference', *arguments])
     options = _parser().parse_args(remove_ros_args(command_line)[1:])
@@ -45,6 +51,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     stopping = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: stopping.set())
+    address, change = address_watch(os.environ), ''
+    renewal = SocketRenewal(is_local=stays_local(os.environ))
     # Camera images are too large for UDP's default buffers.
     os.environ.update(client_environment(os.environ, shares_memory=True))
     os.environ.update(robot_environment(os.environ, shares_memory=True))
@@ -57,11 +65,17 @@ def main(arguments: Sequence[str] | None = None) -> int:
         print(error, file=sys.stderr)
         return os.EX_CONFIG
     with executor_for(node) as executor:
+        renewal.start()
         autostart(node)
-        while not (stopping.is_set() or node.refusal):
+        while not (stopping.is_set() or node.refusal or change):
             executor.spin_once(timeout_sec=0.1)
+            change = address.change()
+        renewal.stop()
         node.trigger_shutdown()
     rclpy.shutdown()
+    if change:
+        print(change, file=sys.stderr)
+        return os.EX_TEMPFAIL
     return os.EX_CONFIG if node.refusal else os.EX_OK
 
 

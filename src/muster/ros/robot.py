@@ -49,7 +49,13 @@ from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.text_file import decode, read_bytes
-from muster.runtime.processes.dds_profile import obstacle, robot_environment
+from muster.runtime.processes.dds_profile import (
+    address_watch,
+    obstacle,
+    robot_environment,
+    stays_local,
+)
+from muster.runtime.processes.dds_sockets import SocketRenewal
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""
@@ -131,6 +137,9 @@ class Robot:
         setting = obstacle(os.environ) if team_model.names_network else ''
         squads = {*(one.squad for one in team_model.robots), *(one.name for one in groups)}
         lists = _task_lists(command_line, squads)
+        self._address = address_watch(os.environ, team_model, robot)
+        self._address_change = ''
+        self._renewal = SocketRenewal(is_local=stays_local(os.environ))
         os.environ.update(robot_environment(os.environ, team_model, robot, lists))
         rclpy.init(
             args=_with_shipped_parameters(command_line),
@@ -164,6 +173,7 @@ class Robot:
             key_file,
             verifier=verifier,
             vehicles=vehicles,
+            addresses=self._address.addresses,
         )
         names.require_own_namespace(self._coordinator, robot)
         sites = SitePublisher(self._coordinator, team_model, world, robot, own_site, authority)
@@ -231,12 +241,13 @@ class Robot:
         gc.freeze()
         # The log's thread needs the interpreter for a moment after each sync, and a commit waits.
         sys.setswitchinterval(SWITCH_S)
+        self._renewal.start()
         threads = [threading.Thread(target=run, name=name) for name, run in self._threads.items()]
         for thread in threads:
             thread.start()
         with executor_for(self._coordinator) as executor:
             if autostart(self._coordinator):
-                self._spin(executor, self._coordinator.keep_time)
+                self._spin(executor, self._between_callbacks)
             self._stopping.set()
             for thread in threads:
                 thread.join()
@@ -244,16 +255,26 @@ class Robot:
                 self._coordinator.event_log.warn(
                     Warn('internal_error', True, f'{self._fuse.cause}; the robot restarts')
                 )
+            self._renewal.stop()
             self._coordinator.trigger_shutdown()
         rclpy.shutdown()
         return self._exit_status()
+
+    def _between_callbacks(self) -> None:
+        self._coordinator.keep_time()
+        change = self._address.change()
+        if change and (self._address.is_named or not self._coordinator.has_lease):
+            self._address_change = change
+            self._stopping.set()
 
     def _run_body(self) -> None:
         try:
             with executor_for(self._skills) as executor:
                 if autostart(self._skills):
                     self._spin(executor)
-                self._skills.halt(self._fuse.cause or 'the robot was told to stop')
+                self._skills.halt(
+                    self._fuse.cause or self._address_change or 'the robot was told to stop'
+                )
                 self._skills.trigger_shutdown()
         except Exception as error:
             self._fuse.blow(error)
@@ -277,6 +298,9 @@ class Robot:
         if self._coordinator.refusal:
             print(self._coordinator.refusal, file=sys.stderr)
             return os.EX_IOERR
+        if self._address_change:
+            print(self._address_change, file=sys.stderr)
+            return os.EX_TEMPFAIL
         return os.EX_SOFTWARE if self._fuse.is_blown else os.EX_OK
 
 

@@ -8,7 +8,7 @@ a coordinator that hangs cannot keep the body from being held still. It ends wit
 
 - 0 after SIGINT or SIGTERM,
 - `EX_CONFIG` (78) when a file or an argument is wrong: starting it again would not help,
-- `EX_TEMPFAIL` (75) while its computer lacks its address: start it again until Wi-Fi is there,
+- `EX_TEMPFAIL` (75) while its computer lacks its address, or when that changes: start it again,
 - `EX_IOERR` (74) when its log cannot be used,
 - `EX_SOFTWARE` (70) after an error that nobody foresaw: it is safe to start it again at once.
 """

@@ -27,7 +27,8 @@ from rclpy.signals import SignalHandlerOptions
 from muster.client.ros.executor import ClientExecutor
 from muster.core.types import ConfigurationError
 from muster.ros.base.nodes import BaseNode
-from muster.runtime.processes.dds_profile import client_environment
+from muster.runtime.processes.dds_profile import client_environment, stays_local
+from muster.runtime.processes.dds_sockets import SocketRenewal
 from muster.runtime.processes.stop_signals import ctrl_c_deferred
 
 SLICE_S = 0.05
@@ -66,6 +67,7 @@ class RosSession:
         variables = {**self._environment, **client_environment(whole, is_urgent=self._is_urgent)}
         self._before = {name: os.environ.get(name) for name in variables}
         os.environ.update(variables)
+        self._renewal = SocketRenewal(is_local=stays_local(os.environ))
         rclpy.init(context=self._context, signal_handler_options=SignalHandlerOptions.NO)
         self.node: Node = BaseNode(
             self._name,
@@ -75,6 +77,7 @@ class RosSession:
             start_parameter_services=False,
             parameter_overrides=[Parameter('use_sim_time', value=self._use_sim_time)],
         )
+        self._renewal.start()
         self._executor = ClientExecutor(self._context)
         self._executor.add_node(self.node)
         return self
@@ -85,6 +88,7 @@ class RosSession:
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
+        self._renewal.stop()
         self._executor.remove_node(self.node)
         self._executor.shutdown()
         self.node.destroy_node()

@@ -42,6 +42,7 @@ from muster.ros.coordinator.vehicle_link import VehicleFiles
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
 from muster.runtime.backup.generation import read_generation
+from muster.runtime.processes.addresses import LOOPBACK
 
 TICK_RATE = Number('tick_rate_hz', 50.0, 10.0, 500.0, '[Hz] how often time is let pass, at most.')
 SENSE_RATE = Number('sense_rate_hz', 10.0, 1.0, 50.0, '[Hz] how often a busy body is looked at.')
@@ -69,6 +70,7 @@ class CoordinatorNode(PollingNode):
     key_file : of the team, if it has keys.
     verifier : of operators' signatures, if the team requires them.
     vehicles : what the files say about vehicles, if the team has any.
+    addresses : of this computer, at which teammates reach it.
     """
 
     def __init__(
@@ -83,6 +85,7 @@ class CoordinatorNode(PollingNode):
         key_file: KeyFile | None = None,
         verifier: Verifier | None = None,
         vehicles: VehicleFiles | None = None,
+        addresses: tuple[str, ...] = (LOOPBACK,),
     ) -> None:
         read_generation(log_folder.parent)  # refuses superseded data
         self.fuse = fuse
@@ -90,6 +93,8 @@ class CoordinatorNode(PollingNode):
         self._key_file = key_file
         self._verifier = verifier
         self._vehicles = vehicles
+        self._addresses = addresses
+        self.has_lease = False
         self.archive: Callable[[Archive], None] = lambda records: None
         """Queues records for the archive, once the node is configured. Any thread."""
         self.roster: frozenset[RobotId] = frozenset()
@@ -177,6 +182,7 @@ class CoordinatorNode(PollingNode):
             verifier=self._verifier,
             vehicles=self._vehicles,
             roster=lambda: self.roster,
+            addresses=self._addresses,
         )
         self.archive = self._driver.archive
 
@@ -236,6 +242,7 @@ class CoordinatorNode(PollingNode):
         self._driver.tick(machine, now)
         self._pace()
         lease_s = machine.coordinator.lease_remaining_s(now.steady)
+        self.has_lease = lease_s > 0.0
         self._authority.renew(now.steady, machine.coordinator.body_lease_s(now.steady))
         if is_sensing:
             self.on_sensed()

@@ -67,6 +67,7 @@ from muster.runtime.backup.generation import (
     write_generation,
 )
 from muster.runtime.backup.ledger_copies import LedgerCopies
+from muster.runtime.processes.addresses import LOOPBACK
 from muster.runtime.searcher import Searcher
 from muster.runtime.storage.afresh import open_afresh, place_of_log
 from muster.runtime.storage.archive import FILE_NAME
@@ -98,6 +99,7 @@ class Driver:
     verifier : of operators' signatures, if the team requires them.
     vehicles : what the files say about vehicles, if the team has any.
     roster : those that answer an emergency stop.
+    addresses : of this computer, at which teammates reach it.
 
     Raises
     ------
@@ -120,6 +122,7 @@ class Driver:
         verifier: Verifier | None = None,
         vehicles: VehicleFiles | None = None,
         roster: Callable[[], Collection[RobotId]] = frozenset,
+        addresses: tuple[str, ...] = (LOOPBACK,),
     ) -> None:
         self.machine: Host | None = None
         """None until it belongs to a team."""
@@ -166,7 +169,7 @@ class Driver:
         if key_file is not None:
             self._keys = KeyWatch(node, key_file, fuse, event_log)
         doorkeeper = self._keys.doorkeeper if self._keys is not None else None
-        self._mail = Mail(node, config, fuse, event_log, self._hear, doorkeeper)
+        self._mail = Mail(node, config, fuse, event_log, self._hear, doorkeeper, addresses)
         self._mail.on_other_release = self._on_other_release
         self._mail.generation = read_generation(self._folder)
         self._mail.on_later_generation = self._on_later_generation
@@ -365,6 +368,8 @@ class Driver:
                 self._mail.serve(self._peers)
         if machine.is_about_to_plan:
             self._searcher.prepare()
+        for ended in self._mail.ended_processes(now.steady):
+            self._perform(machine.step(ended, now))
         self._skills.tick()
         self._computer.tick()
         self._surveyor.tick(machine.coordinator, now.steady)

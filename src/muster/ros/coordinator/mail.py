@@ -23,7 +23,7 @@ from rclpy.subscription import Subscription
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Report, Send
-from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.events import EnvelopeReceived, ProcessEnded
 from muster.core.coordinator.base.wire import (
     NAMESAKE,
     OLDEST_VERSION,
@@ -40,11 +40,16 @@ from muster.ros.base.names import ROBOT_NAME
 from muster.ros.base.steady import steady_now
 from muster.ros.faults.simulated_radio import SimulatedRadio
 from muster.runtime.backup.generation import generation_in, team_label
+from muster.runtime.processes.addresses import LOOPBACK
+from muster.runtime.processes.exit_watch import ExitWatch
 
 NOTICE = 'generation'
-"""The kind of an empty envelope that only tells an earlier generation of the team of this one."""
+"""The kind of an empty envelope that only tells an earlier generation of the team of this one.
+With a payload it is an invitation of `ExitWatch`, which release 0.4.0 ignores under this kind."""
 NOTICE_S = 0.5
 """[s] between two of them to one robot."""
+EXITS_S = 0.1
+"""[s] between looks for teammates whose processes have ended."""
 MOST_STRANGERS = 8
 """Robots outside the team that are answered at one time."""
 MAX_PAYLOAD_BYTES = 256 * 1024
@@ -60,6 +65,7 @@ class Mail:
     on_envelope : called with every envelope that is addressed well; raises ProtocolError when its
         payload makes no sense.
     doorkeeper : signs envelopes, and knows who of the team has; None in a team without keys.
+    addresses : of this computer, at which teammates reach it.
     """
 
     def __init__(
@@ -70,6 +76,7 @@ class Mail:
         event_log: EventLog,
         on_envelope: Callable[[EnvelopeReceived], None],
         doorkeeper: Doorkeeper | None = None,
+        addresses: tuple[str, ...] = (LOOPBACK,),
     ) -> None:
         self.doorkeeper = doorkeeper
         self.version = OLDEST_VERSION
@@ -95,6 +102,8 @@ class Mail:
         self._on_envelope = on_envelope
         self._fuse = fuse
         self._radio = SimulatedRadio(node, config.me, event_log.tell, fuse.guard)
+        self._exits = ExitWatch(addresses, lambda to, what: self.send(Send(to, NOTICE, what)))
+        self._exits_due = 0.0
         self._offenders: set[RobotId] = set()
         self._publishers: dict[RobotId, Publisher] = {}
         mine = config.profile.squad
@@ -104,6 +113,7 @@ class Mail:
 
     def destroy(self) -> None:
         self._radio.destroy()
+        self._exits.close()
         for publisher in self._publishers.values():
             self._node.destroy_publisher(publisher)
         self._node.destroy_subscription(self._inbox)
@@ -112,6 +122,7 @@ class Mail:
     def begin_life(self, incarnation: int, squad: GroupId) -> None:
         """The robot says from now on who it is; call it before the first envelope is sent."""
         self._incarnation = incarnation
+        self._exits.begin_life(incarnation)
         if squad != self._squad:
             self._tune_out()
             self._tune_in(squad)
@@ -139,6 +150,16 @@ class Mail:
                 self._close(robot)
             for robot in self._served:
                 self._way_to(robot)
+        self._exits.serve(self._served - {self._config.me})
+
+    def ended_processes(self, now: float) -> list[ProcessEnded]:
+        """Those of teammates, each once. Call it at every tick."""
+        if now < self._exits_due:
+            return []
+        self._exits_due = now + EXITS_S
+        self._exits.tick(now)
+        reached = list(filter(self._radio.reaches, self._exits.ended))
+        return [ProcessEnded(robot, self._exits.ended.pop(robot)) for robot in reached]
 
     def _way_to(self, robot: RobotId) -> Publisher:
         """One to a stranger is opened when it is first answered, and the oldest of these closed.
@@ -203,7 +224,11 @@ class Mail:
             self.on_later_generation(generation, message.sender)
         elif generation < self.generation:
             self._turn_away(message)
-        if generation != self.generation or message.kind == NOTICE:
+        if generation != self.generation:
+            return
+        self._exits.heard(message.sender, message.incarnation)
+        if message.kind == NOTICE:
+            self._exits.accept(message.sender, payload, steady_now())
             return
         group, _, kind = message.kind.rpartition('/')
         event = EnvelopeReceived(

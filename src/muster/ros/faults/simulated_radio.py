@@ -83,6 +83,10 @@ class SimulatedRadio:
         if self._timer is not None:
             self._node.destroy_timer(self._timer)
 
+    def reaches(self, peer: RobotId) -> bool:
+        """Whether a message that is repeated until it arrives would get through now."""
+        return self._links.lost_share(self._me, peer) < 1.0
+
     def carry(self, peer: RobotId, size_bytes: int, deliver: Callable[[], None]) -> None:
         """A message is on its way from a robot, or to it: deliver it now, later or never."""
         links = self._links

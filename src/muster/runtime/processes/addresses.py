@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import socket
+import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -16,6 +17,10 @@ from muster.core.types import ConfigurationError
 if TYPE_CHECKING:
     from muster.runtime.files.member_entry import MemberEntry
     from muster.runtime.files.team_file import Team
+
+LOOPBACK = '127.0.0.1'
+CHECK_S = 2.0
+"""[s] between looks for a changed address."""
 
 
 class NoAddressError(ConfigurationError):
@@ -31,6 +36,10 @@ class Addresses:
     peers: tuple[str, ...] = ()
     """Computers to contact without waiting for multicast."""
 
+    @property
+    def others(self) -> tuple[str, ...]:
+        return tuple(one for one in self.peers if one != self.own)
+
 
 def addresses_of(team: Team, member: str = '') -> Addresses:
     """For the process of a member, or for any other program on this computer.
@@ -41,10 +50,7 @@ def addresses_of(team: Team, member: str = '') -> Addresses:
         if this computer does not have the member's interface or address.
     """
     peers = tuple(dict.fromkeys(one.address for one in team.members if one.address))
-    local = {
-        name: [one.address for one in found if one.family == socket.AF_INET]
-        for name, found in psutil.net_if_addrs().items()
-    }
+    local = _interfaces()
     entry = next((one for one in team.members if one.name == member), None)
     if entry is not None and (entry.address or entry.interface):
         return Addresses(_of_member(entry, local), peers)
@@ -52,6 +58,49 @@ def addresses_of(team: Team, member: str = '') -> Addresses:
     routed = filter(None, map(_source_for, peers))
     named = (address for one in team.members for address in local.get(one.interface, ()))
     return Addresses(next(here, '') or next(routed, '') or next(named, ''), peers)
+
+
+class AddressWatch:
+    """Notices that an address which this process announces has been replaced. DDS cannot announce
+    another, so the process must start again. An address that is only missing may come back.
+
+    Parameters
+    ----------
+    own : as in `Addresses`.
+    """
+
+    def __init__(self, own: str) -> None:
+        self.is_named = bool(own)
+        """If not, a changed address may belong to an interface that the team does not use."""
+        self._interface_of = {
+            one: name
+            for name, found in _interfaces().items()
+            for one in found
+            if (one == own if own else not one.startswith('127.'))
+        }
+        self.addresses = tuple(self._interface_of) or (LOOPBACK,)
+        self._before = _interfaces()
+        self._checked_at = time.monotonic()
+
+    def change(self) -> str:
+        """Describes the change; empty if there is none, or if no look is due."""
+        if self.addresses == (LOOPBACK,) or time.monotonic() - self._checked_at < CHECK_S:
+            return ''
+        self._checked_at, local = time.monotonic(), _interfaces()
+        for old, name in self._interface_of.items():
+            found = local.get(name, [])
+            for new in () if old in found else found:
+                # A computer gives itself such an address while it reaches no DHCP server.
+                if new not in self._before.get(name, ()) and not new.startswith('169.254.'):
+                    return f'the address of {name} has changed from {old} to {new}: start again'
+        return ''
+
+
+def _interfaces() -> dict[str, list[str]]:
+    return {
+        name: [one.address for one in found if one.family == socket.AF_INET]
+        for name, found in psutil.net_if_addrs().items()
+    }
 
 
 def _of_member(entry: MemberEntry, local: dict[str, list[str]]) -> str:

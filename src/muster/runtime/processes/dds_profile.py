@@ -9,6 +9,8 @@ limited to its computer is never told of peers.
 
 from __future__ import annotations
 
+import atexit
+import contextlib
 import hashlib
 import os
 import sys
@@ -19,8 +21,9 @@ from typing import TYPE_CHECKING
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
 from muster.runtime.files.text_file import warn
-from muster.runtime.processes.addresses import Addresses, addresses_of
-from muster.runtime.processes.dds_xml import cyclone_profile, fast_dds_profile
+from muster.runtime.processes.addresses import LOOPBACK, Addresses, AddressWatch, addresses_of
+from muster.runtime.processes.dds_sockets import relay_port
+from muster.runtime.processes.dds_xml import cyclone_profile, fast_dds_profile, printed_addresses
 from muster.runtime.processes.isolation import (
     CYCLONE_VARIABLE,
     PROFILE_VARIABLES,
@@ -38,6 +41,7 @@ DEFAULT_FILES = ('DEFAULT_FASTDDS_PROFILES.xml', 'DEFAULT_FASTRTPS_PROFILES.xml'
 """Fast DDS reads these from the working directory."""
 DISCOVERY_BUFFER_BYTES = 4 * 2**20
 """Asked for by an urgent client; the system may grant less."""
+_LIMITS = {RANGE: ('LOCALHOST', 'OFF'), 'ROS_LOCALHOST_ONLY': ('1',)}
 
 
 def robot_environment(
@@ -59,10 +63,13 @@ def robot_environment(
         if this computer does not have the member's interface or address, or the profile with the
         team's addresses cannot be written.
     """
-    if obstacle(inherited, ignores_range=True):
+    printed = _printed(inherited)
+    if printed is None and obstacle(inherited, ignores_range=True):
         return {}
-    is_local = bool(obstacle(inherited))
-    addresses = Addresses() if is_local or team is None else addresses_of(team, member)
+    is_local = stays_local(inherited)
+    addresses = printed or (
+        Addresses() if is_local or team is None else addresses_of(team, member)
+    )
     if _uses_cyclone(inherited):
         return {CYCLONE_VARIABLE: cyclone_profile(addresses)} if addresses != Addresses() else {}
     is_chosen = bool(inherited.get('FASTDDS_BUILTIN_TRANSPORTS')) and addresses == Addresses()
@@ -72,6 +79,8 @@ def robot_environment(
         shares_memory=shares_memory,
         keeps_transports=(is_local and not is_urgent) or is_chosen,
         discovery_buffer_bytes=DISCOVERY_BUFFER_BYTES if is_urgent else 0,
+        never_blocks=not shares_memory,  # An image is larger than the send buffer.
+        relay_port=relay_port(addresses.others) if addresses.others else 0,
     )
     try:
         path = _store(profile, run_folder(inherited))
@@ -82,7 +91,32 @@ def robot_environment(
                 'folder'
             ) from error
         path = simulation_profile()
-    return dict.fromkeys(_profile_variables(inherited), str(path))
+    if addresses.others:  # No later process has the same relay.
+        atexit.register(path.unlink, missing_ok=True)
+    given = filter(inherited.get, PROFILE_VARIABLES)
+    return dict.fromkeys((*_profile_variables(inherited), *given), str(path))
+
+
+def address_watch(
+    inherited: Mapping[str, str], team: Team | None = None, member: str = ''
+) -> AddressWatch:
+    """For a process that is about to get its variables from `robot_environment`, or without a team
+    from `client_environment`. Raises as the former does."""
+    if obstacle(inherited):
+        return AddressWatch(LOOPBACK if stays_local(inherited) else '')
+    team = team or _named_team(inherited)
+    return AddressWatch(addresses_of(team, member).own if team else '')
+
+
+def _printed(inherited: Mapping[str, str]) -> Addresses | None:
+    """A profile that `muster doctor` has printed lacks the relay: only its addresses are used."""
+    files = set(filter(None, map(inherited.get, PROFILE_VARIABLES)))
+    if len(files) == 1 and not obstacle({**inherited, **dict.fromkeys(PROFILE_VARIABLES, '')}):
+        with contextlib.suppress(OSError, UnicodeError):
+            return (
+                None if _uses_cyclone(inherited) else printed_addresses(Path(*files).read_text())
+            )
+    return None
 
 
 def client_environment(
@@ -98,7 +132,7 @@ def client_environment(
     if is_urgent:
         simulated = {(name, str(simulation_profile())) for name in PROFILE_VARIABLES}
         inherited = dict(inherited.items() - simulated)
-    if team is None and not is_urgent:
+    if team is None and not is_urgent and _printed(inherited) is None:
         return {}
     try:
         return robot_environment(inherited, team, shares_memory=shares_memory, is_urgent=is_urgent)
@@ -147,9 +181,13 @@ def obstacle(inherited: Mapping[str, str], *, ignores_range: bool = False) -> st
     else:
         own += [name for name in DEFAULT_FILES if Path(name).exists()]
     if not ignores_range:
-        limits = {RANGE: ('LOCALHOST', 'OFF'), 'ROS_LOCALHOST_ONLY': ('1',)}
-        own += [name for name, values in limits.items() if inherited.get(name) in values]
+        own += [name for name, values in _LIMITS.items() if inherited.get(name) in values]
     return own[0] if own else ''
+
+
+def stays_local(inherited: Mapping[str, str]) -> bool:
+    """Whether discovery is limited to this computer."""
+    return any(inherited.get(name) in values for name, values in _LIMITS.items())
 
 
 def _uses_cyclone(inherited: Mapping[str, str]) -> bool:

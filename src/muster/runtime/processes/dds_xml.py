@@ -5,18 +5,20 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from xml.etree.ElementTree import Element, indent, tostring
 
-from muster.runtime.processes.addresses import Addresses
+from muster.runtime.processes.addresses import LOOPBACK, Addresses
 
-LOOPBACK = '127.0.0.1'
 DISCOVERY_GROUP = '239.255.0.1'
 PROCESSES = 32
 """A peer is contacted at the ports of so many ROS processes, as ROS does on its own computer."""
 PART_BYTES = 4096
 """A datagram that is longer than the queue of a slow link is lost each time it is repeated. Parts
 are repeated singly."""
+SEND_BUFFER_BYTES = 212992
+"""The most that Linux grants by default."""
 
 
 def fast_dds_profile(
@@ -26,6 +28,8 @@ def fast_dds_profile(
     shares_memory: bool = False,
     keeps_transports: bool = False,
     discovery_buffer_bytes: int = 0,
+    never_blocks: bool = False,
+    relay_port: int = 0,
 ) -> str:
     """The default profile of a process.
 
@@ -43,12 +47,17 @@ def fast_dds_profile(
         sent all copies of that, so a flow controller moves the sending to another thread. The
         receive buffer, of this size, then takes all their endpoints. Without these, it waits for
         the peers' next announcements (3 s) and repetitions (1 s).
+    never_blocks : drop what does not fit into the send buffer.
+    relay_port : if not 0, announcements reach the peers through this port; see `dds_sockets`.
     """
     transports, rtps, builtin = [], [], []
     if not keeps_transports:
         udp = [_tag('maxInitialPeersRange', str(PROCESSES))]
         if discovery_buffer_bytes:
             udp.append(_tag('receiveBufferSize', str(discovery_buffer_bytes)))
+        if never_blocks:
+            udp.append(_tag('sendBufferSize', str(SEND_BUFFER_BYTES)))
+            udp.append(_tag('non_blocking_send', 'true'))
         kinds = {'UDPv4': udp, 'SHM': []} if shares_memory else {'UDPv4': udp}
         described = (
             _tag('transport_descriptor', _tag('transport_id', kind), _tag('type', kind), *more)
@@ -64,9 +73,12 @@ def fast_dds_profile(
         # then ignores computers with the same /etc/machine-id, as those of one disk image have.
         builtin.append(_locators('metatrafficUnicastLocatorList', addresses.own))
         builtin.append(_locators('metatrafficMulticastLocatorList', DISCOVERY_GROUP))
-    if addresses.peers:
-        others = (one for one in addresses.peers if one != addresses.own)
-        builtin.append(_locators('initialPeersList', *others, LOOPBACK))
+    if relay_port:
+        relay = _tag('udpv4', _tag('address', LOOPBACK), _tag('port', str(relay_port)))
+        builtin.append(_locators('initialPeersList', LOOPBACK))
+        builtin[-1].insert(0, _tag('locator', relay))
+    elif addresses.peers:
+        builtin.append(_locators('initialPeersList', *addresses.others, LOOPBACK))
     if builtin:
         rtps.append(_tag('builtin', *builtin))
     if discovery_buffer_bytes:
@@ -81,6 +93,14 @@ def fast_dds_profile(
     return _text(
         _tag('profiles', *transports, participant, *writers, xmlns='http://www.eprosima.com')
     )
+
+
+def printed_addresses(text: str) -> Addresses | None:
+    """The addresses in an unchanged profile from `muster doctor`; None for any other text."""
+    found = dict.fromkeys(re.findall(r'<address>([\d.]+)</address>', text))
+    peers = tuple(one for one in found if one not in (LOOPBACK, DISCOVERY_GROUP))
+    addresses = Addresses(peers[0], peers) if peers else None
+    return addresses if addresses and fast_dds_profile(addresses) == text else None
 
 
 def cyclone_profile(addresses: Addresses) -> str:
