@@ -134,7 +134,7 @@ def saved_jobs(op):
     op.is_refused('remove_job', name='Früh 1')
 
 
-@covers('pause hold resume evacuate end_evacuation')
+@covers('pause hold resume shutdown evacuate end_evacuation')
 def pauses(op):
     op.do('pause')
     op.sees(lambda now: now.team.pause is Pause.FINISHING)
@@ -142,8 +142,13 @@ def pauses(op):
     op.sees(lambda now: now.team.pause is Pause.HOLDING)
     op.do('resume')
     op.sees(lambda now: now.team.pause is Pause.NONE)
+    op.do('shutdown')
+    op.sees(lambda now: now.is_shut_down and now.team.pause is Pause.FINISHING)
+    op.do('resume')
+    op.sees(lambda now: not now.is_shut_down and now.team.pause is Pause.NONE)
     op.do('evacuate')
     op.sees(lambda now: now.is_evacuating)
+    op.is_refused('shutdown')
     op.is_refused('resume')
     op.do('end_evacuation')
     op.sees(lambda now: not now.is_evacuating)

@@ -21,7 +21,7 @@ import msgspec
 from muster.client.jobs.alerts import active_alerts
 from muster.client.jobs.link import FIND_S, Job, Link
 from muster.client.transport import Alert
-from muster.core.alerts import OF_THE_LEADER, TEAM, alert_id
+from muster.core.alerts import OF_THE_LEADER, SHUT_DOWN, TEAM, alert_id
 from muster.core.ledger.history import Event
 from muster.core.types import Delivery, RobotId
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
@@ -34,6 +34,8 @@ STALE_S = 12.0
 STOP, LOSS, TEAM_SILENT = '#stop', '#loss', 'team_silent'
 Key: TypeAlias = tuple[RobotId, str]
 """A subject, and the code of an alert, `STOP` or `LOSS`."""
+_OF_VEHICLES = ('vehicle_unfit', 'broker_unreachable', 'broker_disconnected')
+"""Vehicles and their broker may be switched off with the robots."""
 _POSTED = ('code', 'level', 'remedies', 'id', 'subject', 'subject_kind', 'since')
 _BEGINS = {'robot_stopped': STOP, 'robot_lost': LOSS}
 _ENDS = {STOP: 'robot_released', LOSS: 'robot_joined'}
@@ -71,6 +73,8 @@ class Look:
     stopped: frozenset[RobotId] = frozenset()
     fit: frozenset[RobotId] = frozenset()
     deliveries: tuple[Delivery, ...] = ()
+    is_shut_down: bool = False
+    is_absence_planned: bool = False
 
 
 class Listener:
@@ -106,6 +110,8 @@ class Listener:
             stopped=frozenset(one.robot for one in views if one.unfit_reason == STOPPED),
             fit=frozenset(one.robot for one in views if one.is_fit),
             deliveries=observer.controls.deliveries,
+            is_shut_down=observer.controls.is_shut_down,
+            is_absence_planned=observer.controls.is_absence_planned,
         )
 
     def _hear(self, record: Record) -> None:
@@ -127,6 +133,8 @@ class Conditions:
         self._commanded_at: dict[RobotId, float] = {}
         self._clock_offset = math.nan
         self._has_heard = False
+        self._is_shut_down = False
+        """By the last word of the team, which a new link has not heard."""
         self._position: tuple[int, int] | None = None
 
     @property
@@ -142,6 +150,11 @@ class Conditions:
             self._clock_offset = look.now - time.monotonic()
         notices = [notice for record in look.records for notice in self._of_record(record)]
         alerts = {_key(x): x for x in look.alerts if look.is_led or x.code not in OF_THE_LEADER}
+        alerts = {key: one for key, one in alerts.items() if not _is_planned(one, look)}
+        if look.is_led:
+            self._is_shut_down = look.is_shut_down
+        else:
+            self._is_shut_down |= any(one.code == SHUT_DOWN for one in look.alerts)
         stopped = sorted(filter(self._is_status_fresh, look.stopped))
         changes: list[tuple[Key, object]] = [
             *((key, x.at) for key, x in alerts.items() if self._raised_at.get(key) != x.at),
@@ -199,7 +212,8 @@ class Conditions:
 
     @property
     def _is_silent(self) -> bool:
-        return self._has_heard and self.look.is_settled and not self.look.heard
+        is_expected = self._has_heard and not self._is_shut_down
+        return is_expected and self.look.is_settled and not self.look.heard
 
     def _is_status_fresh(self, robot: RobotId) -> bool:
         return time.monotonic() - self._commanded_at.get(robot, -math.inf) > STALE_S
@@ -258,6 +272,10 @@ class Conditions:
     def _close(self, key: Key) -> Notice:
         self._raised_at.pop(key, None)
         return self.active.pop(key)
+
+
+def _is_planned(alert: Alert, look: Look) -> bool:
+    return alert.code == SHUT_DOWN or (look.is_absence_planned and alert.code in _OF_VEHICLES)
 
 
 def _key(alert: Alert) -> Key:

@@ -321,7 +321,7 @@ async def get_time(call: Call) -> wire.Time:
 @_route('GET', '/alerts', wire.Alerts)
 async def list_alerts(call: Call) -> wire.Alerts:
     """List the active alerts."""
-    return wire.Alerts((await call.team.status()).alerts)
+    return wire.Alerts(tuple(await call.team.alerts()))
 
 
 @_route(

@@ -42,6 +42,7 @@ GROUPS = {
     ),
     'Control the team': (
         *('pause', 'resume', 'estop', 'evacuate', 'locate', 'get-up', 'home', 'lane', 'floor'),
+        'shutdown',
         *('assist', 'site', 'squads', 'leave', 'robot'),
     ),
     'Watch the team': (

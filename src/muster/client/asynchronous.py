@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
 import os
 import time
@@ -38,6 +39,7 @@ from muster.client.sites import (
 from muster.client.transport import (
     ANSWER_S,
     Alert,
+    AlertSource,
     CameraPicture,
     Closure,
     DriveCommand,
@@ -48,6 +50,7 @@ from muster.client.transport import (
     StopReport,
     Survey,
     Transport,
+    whom_to_switch_on,
 )
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
@@ -57,7 +60,16 @@ from muster.core.model_versions import RolloutAction
 from muster.core.operations.table import OPERATIONS
 from muster.core.remedies import Remedy
 from muster.core.rollout.status import Models
-from muster.core.types import Pause, Request, Response, RobotId, Stop, TaskId, TaskState
+from muster.core.types import (
+    MusterError,
+    Pause,
+    Request,
+    Response,
+    RobotId,
+    Stop,
+    TaskId,
+    TaskState,
+)
 from muster.core.vehicles.messages import VehicleView
 from muster.runtime.site_listing import PlaceRecord, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
@@ -198,12 +210,18 @@ class AsyncClient:
         if response is None:
             raise OutcomeUnknownError(
                 f'no answer within {timeout or self._timeout:g} s: the outcome of request '
-                f'{request.request_id} is unknown',
+                f'{request.request_id} is unknown{await self._lack_of_leader()}',
                 request.request_id,
             )
         if not response.accepted:
             raise RefusedError(f'refused: {response.reason}')
         return response
+
+    async def _lack_of_leader(self) -> str:
+        with contextlib.suppress(MusterError):
+            if isinstance(self._transport, AlertSource):
+                return whom_to_switch_on(await self._transport.alerts(waits=False))
+        return ''
 
     async def perform(
         self, operation: str, /, *, request_id: str | None = None, **arguments: Any
@@ -389,8 +407,12 @@ class AsyncClient:
         return await self.request(types.SetPause(_id(request_id), pause))
 
     async def resume(self, *, request_id: str | None = None) -> Response:
-        """End a pause."""
+        """End a pause or a shutdown."""
         return await self.request(types.SetPause(_id(request_id), Pause.NONE))
+
+    async def shutdown(self, *, request_id: str | None = None) -> Response:
+        """Prepare for switching the robots off. Work resumes when they are switched on again."""
+        return await self.request(types.ShutDown(_id(request_id)))
 
     async def pause_robot(self, robot: RobotId, *, request_id: str | None = None) -> Response:
         """Have one robot stop walking. It keeps its tasks, and gets no more."""
@@ -579,7 +601,9 @@ class AsyncClient:
         return await self._transport.expected_ends()
 
     async def alerts(self) -> list[Alert]:
-        """The active alerts, and who has acknowledged each."""
+        """The active alerts, and who has acknowledged each. It needs no leader."""
+        if isinstance(self._transport, AlertSource):
+            return list(await self._transport.alerts())
         return list((await self.status()).alerts)
 
     async def vehicles(self) -> list[VehicleView]:

@@ -168,6 +168,7 @@ class Client:
     pause_robot = _blocking(AsyncClient.pause_robot)
     resume_robot = _blocking(AsyncClient.resume_robot)
     evacuate = _blocking(AsyncClient.evacuate)
+    shutdown = _blocking(AsyncClient.shutdown)
     end_evacuation = _blocking(AsyncClient.end_evacuation)
     acknowledge = _blocking(AsyncClient.acknowledge)
     answer_help = _blocking(AsyncClient.answer_help)

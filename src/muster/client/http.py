@@ -25,6 +25,7 @@ from muster.client import errors, wire
 from muster.client.identity import account
 from muster.client.sites import S_PER_MB, SiteChange, SiteEdit, SiteFile, SiteRecord
 from muster.client.transport import (
+    Alert,
     CameraPicture,
     DriveCommand,
     DriveState,
@@ -251,6 +252,13 @@ class HttpTransport:
 
     async def now(self) -> float:
         return (await self._read('/time', wire.Time)).now
+
+    async def alerts(self, waits: bool = True) -> tuple[Alert, ...]:
+        reading = self._read('/alerts', wire.Alerts)
+        try:
+            return tuple((await asyncio.wait_for(reading, None if waits else 1.0)).alerts)
+        except asyncio.TimeoutError:
+            return ()
 
     async def status(self) -> Status:
         return await self._read('/team', Status)

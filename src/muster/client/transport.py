@@ -5,12 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from typing import Protocol
+from collections.abc import Callable, Iterable, Sequence
+from typing import Protocol, runtime_checkable
 
 import msgspec
 
 from muster.client.sites import SiteChange, SiteEdit, SiteSource
+from muster.core.alerts import NO_LEADER, SHUT_DOWN, UNHEARD
 from muster.core.coordinator.base.views import ResourceView, RobotView, SquadView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
@@ -88,6 +89,8 @@ class Status(msgspec.Struct, frozen=True, kw_only=True):
     help: tuple[HelpRequest, ...] = ()
     """The open requests for help, oldest first."""
     vehicles: tuple[VehicleView, ...] = ()
+    is_shut_down: bool = False
+    """The robots may be switched off; see `Client.shutdown`."""
 
 
 class Condition(msgspec.Struct, frozen=True):
@@ -233,3 +236,24 @@ class Transport(SiteSource, Protocol):
 
     async def help_picture(self, robot: RobotId) -> CameraPicture:
         """NotFoundError if the robot does not ask for help, or has no picture."""
+
+
+@runtime_checkable
+class AlertSource(Protocol):
+    """A transport that has the robots' alerts also while nobody leads."""
+
+    async def alerts(self, waits: bool = True) -> tuple[Alert, ...]:
+        """The active alerts. Without `waits`, only those that are known at once."""
+
+
+def missing_voters(alerts: Iterable[Alert]) -> list[RobotId]:
+    """Return the members that the robots without a leader miss."""
+    found = [one for one in alerts if one.code in (NO_LEADER, SHUT_DOWN)]
+    named = {name for one in found for name in one.text.partition(UNHEARD)[2].split(', ')}
+    return sorted(named - {'', *(one.robot for one in found)})
+
+
+def whom_to_switch_on(alerts: Iterable[Alert]) -> str:
+    """Return the end of an error message that names those members, if there are any."""
+    missing = missing_voters(alerts)
+    return f'; to get a leader, switch on or reconnect {", ".join(missing)}' if missing else ''

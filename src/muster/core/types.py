@@ -465,6 +465,12 @@ class SetPause(msgspec.Struct, frozen=True, tag='set_pause'):
     pause: Pause
 
 
+class ShutDown(msgspec.Struct, frozen=True, tag='shut_down'):
+    """The robots are about to be switched off, such as for the night."""
+
+    request_id: RequestId
+
+
 class SetHome(msgspec.Struct, frozen=True, tag='set_home'):
     """A robot is to go home and stay there, or may work again."""
 
@@ -703,6 +709,7 @@ Request: TypeAlias = (
     | NoteDelivery
     | AnswerHelp
     | SkipDelivery
+    | ShutDown
     | SaveJob
     | RemoveJob
 )
@@ -803,6 +810,22 @@ class DeadSpot(msgspec.Struct, frozen=True):
     """For which it is closed from then on."""
 
 
+class PlannedAbsence(msgspec.Struct, frozen=True):
+    """Lasts from a shutdown until the robots are back."""
+
+    since: float
+    """[s] team time of the shutdown, or of the start-up once that has begun."""
+    ends_pause: bool = False
+    """The team's pause is only that of the shutdown."""
+    is_starting: bool = False
+    back: tuple[RobotId, ...] = ()
+    """The members that have been heard during the start-up."""
+
+    def starting(self, at: float) -> PlannedAbsence:
+        """Return the record of the start-up, which begins at a team time unless it has begun."""
+        return self if self.is_starting else PlannedAbsence(at, is_starting=True)
+
+
 class Duty(_Sparse, frozen=True):
     """Who works at present, by order of operators; it holds until they say otherwise."""
 
@@ -827,6 +850,16 @@ class Duty(_Sparse, frozen=True):
     """For each squad that has no robots any more, the one that admits newcomers in its place."""
     crossings: dict[RobotId, Crossing] = {}
     dead_spots: tuple[DeadSpot, ...] = ()
+    shutdown: PlannedAbsence | None = None
+
+    @property
+    def is_shut_down(self) -> bool:
+        """The team has been shut down, and has not begun to start up."""
+        return self.shutdown is not None and not self.shutdown.is_starting
+
+    def may_be_off(self, robot: RobotId) -> bool:
+        """Whether a shutdown explains a robot's silence."""
+        return self.shutdown is not None and robot not in self.shutdown.back
 
     @property
     def inbox(self) -> tuple[HelpRequest, ...]:

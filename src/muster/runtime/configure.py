@@ -195,6 +195,7 @@ def _membership(times: Coordination) -> MembershipConfig:
         clock_drift=times.clock_drift,
         grace_s=times.lease_grace_s,
         seat_patience_s=times.seat_patience_s,
+        voters=times.voters,
     )
 
 

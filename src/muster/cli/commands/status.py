@@ -116,6 +116,8 @@ def _control_lines(controls: Controls | Status) -> list[Text]:
     lines = [f'{one.robot} asks for help: see `muster assist list`' for one in controls.help]
     if controls.paused:
         lines.append(f'paused by an operator: {", ".join(controls.paused)}')
+    if controls.is_shut_down:
+        lines.insert(0, 'SHUT DOWN: work resumes when the robots restart, or with `muster resume`')
     if controls.is_evacuating:
         lines.insert(0, 'EVACUATION: `muster evacuate --end` lets work resume')
     return [Text(line, style='bold yellow') for line in lines]

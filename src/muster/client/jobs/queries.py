@@ -21,7 +21,7 @@ from muster.client.jobs.archive_reader import (
     read_tasks,
 )
 from muster.client.jobs.link import FIND_S, Job, Link
-from muster.client.transport import Closure, EventPage, Status
+from muster.client.transport import Alert, Closure, EventPage, Status, whom_to_switch_on
 from muster.core.ledger.history import Action, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
@@ -51,10 +51,25 @@ def status(link: Link) -> Job[Status]:
         alerts=active_alerts(observer),
         is_evacuating=told.is_evacuating,
         paused=told.paused,
+        is_shut_down=told.is_shut_down,
         help=told.help,
         closed_lanes=tuple(Closure(*lane) for lane in told.closed_lanes),
         vehicles=told.vehicles,
     )
+
+
+def alerts(link: Link, waits: bool) -> Job[tuple[Alert, ...]]:
+    """The active alerts. Without a leader, the robots' own tell why there is none."""
+    known = active_alerts(link.observer)
+    unled_s = min(link.silence, link.monotonic() - link.observer.subscribed_at)
+    if not waits or (unled_s > FIND_S and whom_to_switch_on(known)):
+        return known
+    try:
+        return (yield from status(link)).alerts
+    except NoTeamError:
+        if link.observer.heard and (known := active_alerts(link.observer)):
+            return known
+        raise
 
 
 def expected_ends(link: Link) -> Job[dict[TaskId, float]]:

@@ -11,6 +11,7 @@ from muster.client.jobs import queries, site_change
 from muster.client.jobs.runner import JobRunner, SomeLink
 from muster.client.sites import SiteChange, SiteEdit, SiteFile, SiteRecord
 from muster.client.transport import (
+    Alert,
     EventPage,
     Status,
 )
@@ -74,6 +75,9 @@ class JobTransport(JobRunner[SomeLink]):
 
     async def now(self) -> float:
         return await self.run(queries.now)
+
+    async def alerts(self, waits: bool = True) -> tuple[Alert, ...]:
+        return await self.run(lambda link: queries.alerts(link, waits))
 
     async def status(self) -> Status:
         return await self.run(queries.status)

@@ -25,6 +25,7 @@ from muster.client.errors import (
     OutcomeUnknownError,
     RefusedError,
 )
+from muster.client.jobs.alerts import active_alerts
 from muster.client.jobs.link import (
     FIND_S as FIND_S,
 )
@@ -48,6 +49,7 @@ from muster.client.ros.observer import TeamObserver
 from muster.client.ros.request_desk import RequestDesk
 from muster.client.ros.requester import Requester
 from muster.client.ros.ros_session import RosSession
+from muster.client.transport import whom_to_switch_on
 from muster.core.coordinator.base.views import Controls, TeamView
 from muster.core.coordinator.status.expected_ends import ExpectedEnds
 from muster.core.ledger.receipts import task_number
@@ -160,6 +162,7 @@ class TeamLink(Link):
                 else f'no robot was heard within {timeout:g} s; is the team running, and in this '
                 'domain?'
             )
+            heard += whom_to_switch_on(active_alerts(observer))
             others = '  '.join(f'MUSTER_NAMESPACE={one}' for one in sorted(self.other_teams))
             hint = f'. There are others; choose one:\n  {others}' if others else ''
             raise NoTeamError(f'ROS domain {self.domain}: {heard}{hint}')

@@ -231,7 +231,7 @@ class Coordinator:
         self._role = LeaderRole(config.me, self._outbox, self._begin_term)
         parts = (config, self.replica, self._outbox)
         self._lookout = Lookout(*parts, lambda: self.peers, rng, now.steady)
-        self._leader_alert = LeaderAlert(*parts, self._lookout, now.steady)
+        self.leader_alert = LeaderAlert(*parts, self._lookout, now.steady)
         self._disk_alert = DiskAlert(self.replica.raft.state.durability, self._outbox, now.steady)
         self.release_alert = ReleaseAlert(self._outbox)
         self._models = RolloutAgent(config.me, config.profile.squad)
@@ -463,7 +463,7 @@ class Coordinator:
         self.release_alert.tick(now.steady)
         if self.replica.is_awake:
             self._disk_alert.tick(now.steady)
-        self._leader_alert.tick(self._leader, now.steady, self._performer.is_crossing(now.steady))
+        self.leader_alert.tick(self._leader, now.steady, self._performer.is_crossing(now.steady))
         if self._leader:
             if self.ledger.duty.sites or self.ledger.closed_lanes or self._site_alerts.raised:
                 self._site_alerts.tick(now.steady)
@@ -475,7 +475,7 @@ class Coordinator:
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
         if not self.replica.is_awake:
-            has_to_clear = self.replica.has_left and self._leader_alert.text
+            has_to_clear = self.replica.has_left and self.leader_alert.text
             patience_s = 0.0 if has_to_clear else NO_LEADER_S
             return min(self.time.now.steady + patience_s, self._performer.next_tick())
         return min(
@@ -882,6 +882,6 @@ class Coordinator:
         """Another robot leads, or nobody."""
         replica = self.replica
         self._role.follow(replica, now)
-        self._leader_alert.changed(self._leader, replica.leader)
+        self.leader_alert.changed(self._leader, replica.leader)
         self._leader = replica.leader
         self._revision += 1

@@ -95,6 +95,8 @@ class ProgressService:
             ),
         )
         lines += self._tasks.lines(config, ledger, robots, now.work, now.node)
+        if ledger.duty.shutdown is not None:
+            lines = [one for one in lines if not _is_planned(one, walkers, ledger)]
         alerts, undecided = [], self._undecided(robots, ledger)
         for code in CODES:
             text, remedies = merged(lines, code)
@@ -133,6 +135,14 @@ class ProgressService:
             if (name := line.partition(' ')[0]) in walkers
         )
         return Warn(EVACUATION, bool(text), text, True, remedies, causes)
+
+
+def _is_planned(line: Line, walkers: Mapping[RobotId, Walker], ledger: Ledger) -> bool:
+    """Whether a shutdown explains an alert. A robot that is heard and in trouble keeps its own."""
+    if line.code == TASKS_BLOCKED:
+        return True
+    names = [one.subject.name for one in line.causes]
+    return all(x in walkers and walkers[x].is_silent and ledger.duty.may_be_off(x) for x in names)
 
 
 def _is_at_work(walker: Walker) -> bool:

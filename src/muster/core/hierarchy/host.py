@@ -14,7 +14,7 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import starmap
 
@@ -58,6 +58,7 @@ from muster.core.coordinator.base.views import (
 from muster.core.coordinator.base.wire import HelpReport, PeerMessage, decode_message, unpack
 from muster.core.coordinator.floor_service import KINDS, FloorService
 from muster.core.coordinator.machine import Coordinator
+from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, describe_loss
 from muster.core.coordinator.radio.own_crossing import motion_bounds
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.occurrences import schedule_statuses
@@ -88,6 +89,7 @@ from muster.core.membership.units import (
 )
 from muster.core.membership.watch import Watch
 from muster.core.model_versions import ModelFile
+from muster.core.raft.membership import Membership
 from muster.core.raft.messages import Append, AppendReply
 from muster.core.types import (
     GroupId,
@@ -103,6 +105,8 @@ from muster.core.vehicles.messages import VehicleView
 FROM_UNITS = (UnitReport, Prices, HomeAsked, ClockReport, HelpReport)
 """What leaders of units say, and their robots: any of them, also one that joined later."""
 _OF_VEHICLES = (BrokerLinked, VehicleHeard, VehicleStopAsked)
+NO_LEADER_ABOVE_S = 3 * NO_LEADER_S
+"""[s] without a leader above the squad, after which operators are alerted."""
 POLL_S = 0.05
 """After so long, any event lets the leader of a group above look at its timers."""
 
@@ -117,6 +121,9 @@ class _Floor:
     """If it has a seat there."""
     agent: Agent | None = None
     """While it leads the unit beneath."""
+    led_at: float = math.inf
+    heard_at: dict[RobotId, float] = field(default_factory=dict)
+    """[s] steady times at which the group last had a leader, and each robot last spoke in it."""
 
     def has_authority(self, now: float) -> bool:
         return self.agent is not None and self.agent.remaining(now) > 0
@@ -384,8 +391,30 @@ class Host:
         if not is_for_floors or now.steady >= self._residence.next_tick(now.steady):
             above = [one.ledger for one in self.stations.values()]
             self.coordinator.file_check.ledgers_above = above
+            losses = [self._lack_of_voters(floor, now.steady) for floor in self._floors]
+            self.coordinator.leader_alert.above = next(filter(None, losses), '')
             effects += self._residence.tick(now)
         return self._finish(effects, now, concerns_orphan=True)
+
+    def _lack_of_voters(self, floor: _Floor, now: float) -> str:
+        """Name the robots without which a group above the squad elects no leader."""
+        replica, me = floor.station.replica if floor.station else None, self.config.me
+        is_voter = replica is not None and replica.is_awake and replica.raft.state.may_stand
+        # Only voters and the leaders of units ask the others, and so know who answers.
+        is_asking = is_voter or floor.agent is not None
+        if not is_asking or (replica is not None and replica.leader) or floor.has_authority(now):
+            floor.led_at = now
+        floor.led_at = min(floor.led_at, now)
+        if now - floor.led_at <= NO_LEADER_ABOVE_S:
+            return ''
+        heard = {me, *(k for k, at in floor.heard_at.items() if now - at < NO_LEADER_ABOVE_S)}
+        if replica is not None and is_voter:
+            group = replica.raft.membership
+        else:
+            group = Membership(floor.agent.seats if floor.agent else (), ())
+            if heard.intersection(group.voters):
+                return ''
+        return describe_loss(group, heard.__contains__)
 
     def _next_tick(self) -> float:
         if not self._floors:
@@ -628,6 +657,7 @@ class Host:
             return
         self._lives[event.sender] = event.incarnation
         floor.outbox.talk.heard(letters)
+        floor.heard_at[event.sender] = now.steady
         for message in messages:
             self._deliver(floor, event.sender, message, now)
 
@@ -776,6 +806,8 @@ def _board(
         controls=Controls(
             is_evacuating=replica.ledger.duty.is_evacuating,
             paused=replica.ledger.duty.paused,
+            is_shut_down=replica.ledger.duty.is_shut_down,
+            is_absence_planned=replica.ledger.duty.shutdown is not None,
             help=replica.ledger.duty.inbox,
             closed_lanes=tuple(sorted(replica.ledger.closed_lanes)),
             acknowledgements=replica.ledger.acknowledgements,

@@ -75,6 +75,7 @@ def ledger_beneath(saved: Ledger) -> Ledger:
         leaving={},
         left={},
         heirs={},
+        shutdown=None,
         number=saved.duty.number + TURNS_APART,
     )
     ledger.time_steps, ledger.last_stamp = saved.time_steps, saved.last_stamp

@@ -736,6 +736,16 @@ class SetRadio(msgspec.Struct, frozen=True, tag='radio'):
     dead_spots: tuple[DeadSpot, ...]
 
 
+class NoteStartUp(msgspec.Struct, frozen=True, tag='start_up'):
+    """These members are back after a shutdown."""
+
+    since: float
+    """Of the record that the leader has judged; a newer shutdown voids the command."""
+    back: tuple[RobotId, ...]
+    is_over: bool
+    at: float
+
+
 class DissolveUnit(msgspec.Struct, frozen=True, tag='dissolve'):
     """A squad that is lost takes part never again, whoever of it comes back."""
 
@@ -856,6 +866,7 @@ Command: TypeAlias = (
     | LoseRobot
     | KeepWork
     | SetRadio
+    | NoteStartUp
     | DissolveUnit
     | MergeUnit
     | SplitUnit

@@ -60,6 +60,8 @@ class Feature(enum.IntFlag):
     """The command `SetAlerts`."""
     RADIO = enum.auto()
     """The commands `KeepWork` and `SetRadio`, `LoseRobot.keeps_work`, and retreats."""
+    SHUTDOWN = enum.auto()
+    """The request `ShutDown` and the command `NoteStartUp`."""
 
 
 _ALL = sum(Feature)

@@ -61,6 +61,9 @@ def follow_duty(state: LedgerState, command: FollowDuty) -> Applied:
     dismissed = state.members.keys() & {*command.duty.leaving, *missed}
     state.leaving |= dismissed
     state.moving = {robot: step for robot, step in state.moving.items() if robot not in dismissed}
+    new, old = command.duty.shutdown, state.duty.shutdown
+    if new is None or old is None or new.since != old.since:
+        state.restarted = {}
     state.duty = command.duty
     carry_renames_over(state)
     return Applied((Change('duty_followed', detail=in_words(command.duty)),))

@@ -272,7 +272,10 @@ def set_pause(state: LedgerState, command: SetPause) -> Applied:
     if state.duty.is_evacuating and command.pause is Pause.NONE:
         reason = 'the site is being evacuated; `muster evacuate --end` lets work resume'
         return reject(state, command.request_id, reason)
-    state.change_duty(pause=command.pause)
+    if (shutdown := state.duty.shutdown) is not None:
+        shutdown = msgspec.structs.replace(shutdown, ends_pause=False)
+        shutdown = shutdown if command.pause else shutdown.starting(command.at)
+    state.change_duty(pause=command.pause, shutdown=shutdown)
     return accept(state, command.request_id, '', _TOLD_OF[command.pause])
 
 

@@ -24,6 +24,7 @@ from muster.core.ledger.features import names
 from muster.core.ledger.homes import forget_squad
 from muster.core.ledger.radio import is_crossing, kept_tasks
 from muster.core.ledger.resources import free_all
+from muster.core.ledger.shutdown import note_loss
 from muster.core.ledger.state import (
     AFTERLIFE,
     Applied,
@@ -146,6 +147,8 @@ def join(state: LedgerState, command: JoinRobot) -> Applied:
     if known is not None and command.incarnation > known.incarnation:
         changes += release_all(state, robot, f'{robot} has restarted', command.at)
         changes += free_all(state, robot)
+    if state.duty.is_shut_down and (known is None or command.incarnation > known.incarnation):
+        state.restarted[robot] = command.at
     state.roster[robot] = RosterEntry(command.incarnation, True)
     if robot in state.kept_work:
         state.kept_work[robot] = KeptWork(kept_tasks(state, robot))
@@ -178,7 +181,8 @@ def lose(state: LedgerState, command: LoseRobot) -> Applied:
     if kept:
         state.kept_work[robot] = KeptWork(kept, command.at)
     state.roster[robot] = RosterEntry(command.incarnation, False)
-    changes = [Change('robot_lost', robot=robot, detail=command.reason)] * known.is_present
+    kind = 'robot_switched_off' if note_loss(state, robot, command.at) else 'robot_lost'
+    changes = [Change(kind, robot=robot, detail=command.reason)] * known.is_present
     for task_id, seconds in kept.items():
         detail = f'{robot} may resume it within {seconds:g} s of its last report'
         changes.append(Change('task_kept', task_id, state.tasks[task_id].attempt, robot, detail))

@@ -247,6 +247,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     jobs: tuple[SavedJob, ...] | msgspec.UnsetType = msgspec.UNSET
     alerts: tuple[OpenAlert, ...] | msgspec.UnsetType = msgspec.UNSET
     kept_work: dict[RobotId, KeptWork] | msgspec.UnsetType = msgspec.UNSET
+    restarted: dict[RobotId, float] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -270,6 +271,8 @@ class LedgerState:
         self.files: dict[RobotId, dict[str, int]] = {}
         """Digests of each member's skills, tools, docks and costs."""
         self.roster: dict[RobotId, RosterEntry] = {}
+        self.restarted: dict[RobotId, float] = {}
+        """[s] team time at which robots have restarted during the newest shutdown."""
         self.kept_work: dict[RobotId, KeptWork] = {}
         self.features: dict[RobotId, int] = {}
         """Bits of `Feature` by member. A snapshot of release 0.1 drops them, so replicas may
@@ -382,6 +385,7 @@ class LedgerState:
             deliveries=self.deliveries or msgspec.UNSET,
             vehicles=dict(self.vehicles) or msgspec.UNSET,
             stated=dict(self.stated) or msgspec.UNSET,
+            restarted=dict(self.restarted) or msgspec.UNSET,
             kept_work=dict(self.kept_work) or msgspec.UNSET,
             jobs=self.jobs or msgspec.UNSET,
         )
@@ -395,6 +399,7 @@ class LedgerState:
         self.outcomes = contents.outcomes or None
         self.files = dict(contents.files or {})
         self.roster = dict(contents.roster)
+        self.restarted = dict(contents.restarted or {})
         self.kept_work = dict(contents.kept_work or {})
         self.features = dict(contents.features or {})
         self.enabled = contents.enabled or 0

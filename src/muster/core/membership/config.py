@@ -6,8 +6,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import Literal, TypeAlias
 
 from muster.core.types import ConfigurationError
+
+Voters: TypeAlias = Literal['auto', 'all', 'witnesses']
 
 
 @dataclass(frozen=True)
@@ -39,6 +42,8 @@ class MembershipConfig:
     beneath_s: float = 0.0
     """Of groups of squads: for how long robots beneath a member may go on after the member's own
     lease has ended, because it let them until then."""
+    voters: Voters = 'auto'
+    """Who votes: robots that are heard, or always all members, or always the witnesses."""
 
     def __post_init__(self) -> None:
         for name in ('report_s', 'seat_patience_s', 'dissolve_after_s'):

@@ -188,6 +188,8 @@ class UnitReport(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """`Rollouts.number`, as far as it knows."""
     models: tuple[ModelReport, ...] = ()
     """Of its robots, while a roll-out is under way."""
+    restarts: tuple[int, int] | None = None
+    """During a shutdown: how many of its robots have restarted, and how many were left on."""
 
 
 class OrderGiven(msgspec.Struct, frozen=True, array_like=True):

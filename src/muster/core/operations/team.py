@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Operations on the whole team: pauses, evacuations, time and the progress of webhooks."""
+"""Operations on the whole team: pauses, shutdowns, evacuations, time and webhooks."""
 
 from __future__ import annotations
 
@@ -41,6 +41,22 @@ ROWS = (
         fixed={'pause': types.Pause.HOLDING},
         ros=Ros('HOLD'),
         cli=Cli('pause --hold', _PAUSED.format('robots stop, and stand still')),
+    ),
+    Operation(
+        'shutdown',
+        types.ShutDown,
+        Role.OPERATOR,
+        feature=Feature.SHUTDOWN,
+        http=Http('POST', '/shutdown', 'Prepare the team for being switched off.'),
+        cli=Cli(
+            'shutdown',
+            'the team shuts down: switch each robot off once it has finished its task. Work '
+            'resumes when they are switched on again, or with `muster resume`',
+            'Prepare the team for being switched off, such as for the night.\n\n'
+            'Robots finish their current tasks and begin no others. The votes stay where they '
+            'are, and a robot that is switched off raises no alert. Work resumes by itself when '
+            'the robots are switched on again; `muster resume` ends the shutdown at any time.',
+        ),
     ),
     _evacuation(
         'evacuate',

@@ -21,6 +21,7 @@ from muster.client.ros.injector import Bite, Injector
 from muster.client.ros.team_link import Job, TeamLink, until
 from muster.client.ros.transport import RosTransport
 from muster.client.transport import ANSWER_S
+from muster.core.alerts import SHUT_DOWN
 from muster.dashboard.markers import MarkerStream
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.parcels import ParcelObserver
@@ -172,7 +173,7 @@ class Follower:
         shown = self._site_watch.add_to(shown, survey.resources)
         # A former leader's latched status would set the counters back.
         self._was_led |= heard.is_current
-        self._metrics.alerts = alerts
+        self._metrics.alerts = tuple(one for one in alerts if one.code != SHUT_DOWN)
         if self._was_led:
             self._metrics.update(heard, link.now, steady, document.waited_s, document.capacities)
         self._parcels.listen_to(document.parcel_watchers() if self._audience.size else [])

@@ -39,7 +39,7 @@ from typing import Any, Protocol
 
 import msgspec
 
-from muster.client.transport import Alert
+from muster.client.transport import Alert, missing_voters
 from muster.core.alerts import OF_THE_LEADER
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
@@ -315,7 +315,7 @@ class TeamDocument:
         traffic = self._traffic.write(bodies, heard.heard_at, queues or {}, self._now, steady)
         return {
             'now': round(self._now, 1),
-            'sight': _sight(heard, steady),
+            'sight': _sight(heard, steady, self._told_alerts.values()),
             'team': team_row(team, steady - heard.team_heard_at) if team is not None else {},
             'floor': self._floor_drawn,
             'closed': self._closed,
@@ -517,7 +517,7 @@ def _phase(status: LadderStatus) -> str:
     return status.phase.value if status.phase else ''
 
 
-def _sight(heard: Heard, steady: float) -> Document:
+def _sight(heard: Heard, steady: float, alerts: Iterable[Alert]) -> Document:
     """Whether there is a team, somebody leads it, and it still says something."""
     times = [*heard.heard_at.values()]
     if heard.team is not None:
@@ -528,4 +528,6 @@ def _sight(heard: Heard, steady: float) -> Document:
     if silent_s > UNHEARD_S:
         return {'state': 'silent', 'silent_s': int(silent_s)}
     is_led = heard.team is not None and steady - heard.team_heard_at <= UNHEARD_S
+    if not is_led and (missing := missing_voters(alerts)):
+        return {'state': 'leaderless', 'switch_on': missing}
     return {'state': 'led' if is_led else 'leaderless'}

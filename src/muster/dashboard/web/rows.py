@@ -84,6 +84,7 @@ def controls_row(controls: Controls) -> Document:
     """What operators have set."""
     return {
         'is_evacuating': controls.is_evacuating,
+        **({'is_shut_down': True} if controls.is_shut_down else {}),
         'paused': list(controls.paused),
         'help': [{name: getattr(one, name) for name in _OF_HELP} for one in controls.help],
         'sites': [

@@ -536,7 +536,7 @@ def warning_to_msg(warning: Warn, robot: RobotId, stamp: Time) -> ros.Alert:
         stamp=stamp,
         robot=robot,
         code=warning.code,
-        level=ros.Alert.CRITICAL if warning.is_critical else ros.Alert.WARNING,
+        level=warning.level,
         is_active=warning.is_active,
         text=text_to_msg(warning.text),
     )

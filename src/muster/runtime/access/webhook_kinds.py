@@ -20,7 +20,7 @@ schedule_skipped site_changed squad_dissolved squad_merges squad_splits step_sta
 task_awarded task_cancelled task_confirmed task_done task_failed task_interrupted task_released
 task_resumed task_started task_submitted task_taken_back task_troubled tasks_traded team_paused
 team_recovered team_restored team_resumed time_stepped trade_void vehicle_released vehicle_stopped
-webhook_skipped crossing_ended crossing_granted task_kept
+robot_switched_off webhook_skipped crossing_ended crossing_granted task_kept
 """
 LEDGER_KINDS = frozenset(_OF_LEDGER.split())
 """The changes of the team's ledger."""

@@ -22,6 +22,7 @@ from pydantic import AfterValidator, ConfigDict, Field, model_validator
 from muster.core.floor.config import FloorConfig
 from muster.core.hierarchy.base.plan import MOST_UNITS
 from muster.core.learning.own_models import MAX_MODELS
+from muster.core.membership.config import Voters
 from muster.core.progress.recovery import (
     DEFAULT_TABLE,
 )
@@ -257,6 +258,7 @@ class Coordination(Strict):
     clock_drift: float = Field(default=0.01, ge=0, lt=0.5)
     lease_grace_s: float = Field(default=0.6, gt=0)
     seat_patience_s: float = Field(default=30.0, gt=0)
+    voters: Voters = 'auto'
     bid_timeout_s: float = Field(default=1.0, gt=0)
     schedule_capacity: int = Field(default=8, ge=1)
     work_wait_s: float = Field(default=RadioConfig.work_wait_s, ge=0, le=3600)
@@ -560,6 +562,14 @@ def read_team(path: Path, world_file: Path | None = None) -> tuple[Team, World]:
         if one.squad not in ('', *squads)
     ]:
         raise file_error(path, mistakes)
+    witnessed = {squad for name, squad in team.member_squads().items() if team.is_witness(name)}
+    if team.coordination.voters == 'witnesses' and (bare := sorted({*squads} - witnessed)):
+        who = f'squad {bare[0]}' if witnessed else 'the team'
+        mistake = (
+            f'coordination.voters is witnesses, but {who} has no witness; add one to `witnesses` '
+            'for each squad, or write all or auto'
+        )
+        raise file_error(path, [mistake])
     world_file = find_config(team.world, 'worlds', beside=path.parent)
     world = read_world(world_file)
     if mistakes := list(_unknown_to_the_world(team, world)):

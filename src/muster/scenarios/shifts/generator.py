@@ -323,7 +323,10 @@ def _troubles(rng: random.Random, work: _Work, seconds: float) -> Iterator[Event
         yield event(Happening.REQUEST, 'leave', robot=rng.choice(robots))
     lanes = [(a, b) for a, b in work.site.world.lanes]
     subjects = Subjects(robots, work.squads, lanes, work.task, NODE_TIME_S + seconds)
-    for name in rng.choices(sorted(OPERATIONS), k=rng.randint(0, MOST_REQUESTS)):
+    # A shutdown stops work without an alert, so the shift's operator would never end it.
+    for name in rng.choices(
+        sorted(OPERATIONS.keys() - {'shutdown'}), k=rng.randint(0, MOST_REQUESTS)
+    ):
         yield event(Happening.REQUEST, name, **draw_arguments(rng, OPERATIONS[name], subjects))
     if 'crates' in features and (long := _long_lanes(work.site)):
         yield event(Happening.CRATES, lane=rng.choice(long))

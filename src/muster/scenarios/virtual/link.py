@@ -13,10 +13,11 @@ from functools import partial
 from typing import Any
 
 from muster.client.errors import NoTeamError, NotFoundError
+from muster.client.jobs.alerts import active_alerts
 from muster.client.jobs.link import FIND_S, Job, Link, Result
 from muster.client.jobs.runner import TURN_S, WINDOW, step_job, typed_request
 from muster.client.ros.request_desk import RESEND_S
-from muster.client.transport import OnAnswer
+from muster.client.transport import OnAnswer, whom_to_switch_on
 from muster.core import kernel
 from muster.core.coordinator.base.effects import Effect, Report, Warn
 from muster.core.coordinator.base.views import TeamView
@@ -157,6 +158,7 @@ class VirtualLink(Link):
     def found(self) -> Job[TeamView]:
         if not (yield from self.until(lambda: self.observer.tasks_are_current, FIND_S)):
             running = ', '.join(self.observer.hosts) or 'none'
+            running += whom_to_switch_on(active_alerts(self.observer))
             raise NoTeamError(f'the team has no majority, so nobody leads; running: {running}')
         assert self.observer.team is not None
         return self.observer.team

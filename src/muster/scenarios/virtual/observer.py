@@ -75,7 +75,7 @@ class VirtualObserver:
             for listener in self._listeners:
                 listener(Record(at=at, steady=steady, robot=robot, **asdict(told)))
         elif told.is_active:
-            key, data = (robot, told.code), {'code': told.code, 'level': 1 + told.is_critical}
+            key, data = (robot, told.code), {'code': told.code, 'level': told.level}
             self.end_orphaned_alerts()
             self._by_subject[key] = renewed(self.by_subject(*key), told.alerts(robot, at))
             self.alerts[key] = Record(

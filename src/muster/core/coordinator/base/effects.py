@@ -17,7 +17,7 @@ import msgspec
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.core.alerts import MOST_NAMED, Cause, OpenAlert, Subject
+from muster.core.alerts import MOST_NAMED, SHUT_DOWN, Cause, OpenAlert, Subject
 from muster.core.allocation.problem import Problem
 from muster.core.allocation.search import Plan
 from muster.core.coordinator.base.sites import SitePrepared
@@ -174,11 +174,17 @@ class Warn(msgspec.Struct, frozen=True):
         remedies = tuple(x for one in found[:MOST_NAMED] for x in one.remedies)
         return cls(code, bool(found), text, is_critical, remedies, found, frozenset(undecided))
 
+    @property
+    def level(self) -> int:
+        """As in muster_msgs/Alert."""
+        return 0 if self.code == SHUT_DOWN else 1 + self.is_critical
+
     def alerts(self, robot: RobotId, at: float) -> list[OpenAlert]:
         """One for each subject, as if a robot raised them at a team time."""
         causes = self.causes or (Cause(Subject('robot', robot), self.text, self.remedies),)
-        level = 1 + self.is_critical
-        return [OpenAlert(self.code, x, robot, level, at, at) for x in causes if self.is_active]
+        return [
+            OpenAlert(self.code, x, robot, self.level, at, at) for x in causes if self.is_active
+        ]
 
 
 class Note(msgspec.Struct, frozen=True):

@@ -86,10 +86,11 @@ class Boot(msgspec.Struct, frozen=True, tag='boot', omit_defaults=True):
     """Tells this start from any other with the same number; 0 before release 0.2."""
 
 
-class Told(msgspec.Struct, frozen=True, tag='told'):
+class Told(msgspec.Struct, frozen=True, tag='told', omit_defaults=True):
     """The ledger was applied up to here, so a leader had told the world of it."""
 
     index: int
+    is_shut_down: bool = False
 
 
 class DoneAlone(msgspec.Struct, frozen=True, tag='done_alone'):
@@ -247,7 +248,10 @@ class Replica:
         boots = [record for record in stored if isinstance(record, Boot)]
         self.incarnation = max((boot.incarnation for boot in boots), default=0) + 1
         self._squad = boots[0].squad if boots else ''
-        self._told = max((one.index for one in stored if isinstance(one, Told)), default=0)
+        told = [Told(0), *(one for one in stored if isinstance(one, Told))]
+        self._told = max(one.index for one in told)
+        self.is_shut_down = told[-1].is_shut_down
+        """As the ledger last said. After a restart, no entry is applied until somebody leads."""
         self.owed = {
             one.credit.task_id: one.credit for one in stored if isinstance(one, DoneAlone)
         }
@@ -561,6 +565,9 @@ class Replica:
         if ready.snapshot is not None:
             self._restore(ready.snapshot)
         self._apply(ready.committed)
+        if self.ledger.duty.is_shut_down != self.is_shut_down and self.applied_index >= self._told:
+            self._told, self.is_shut_down = self.applied_index, not self.is_shut_down
+            self._persist((Told(self._told, self.is_shut_down),))
         self._known_logs.clear()
         self._is_own_log_in_order = False
         if self.ledger.enabled & ~self._features and shortfall(
@@ -606,7 +613,7 @@ class Replica:
             records += map(DoneAlone, self.owed.values())
         if self.applied_index > self._told or ready.is_checkpoint:
             self._told = max(self._told, self.applied_index)
-            records.append(Told(self._told))
+            records.append(Told(self._told, self.is_shut_down))
         self._saving[self._persist(records, ready.is_checkpoint)] = ready.sequence
 
     def _restore(self, snapshot: Snapshot) -> None:

@@ -235,6 +235,9 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     """Those of the leader; None from a leader of release 0.4 or older."""
     without_radio: dict[RobotId, MotionBound] = {}
     """How each robot may move while it hears no stop. Those with an `area` are crossing it."""
+    is_shut_down: bool = False
+    is_absence_planned: bool = False
+    """From a shutdown until all robots are back, or have been awaited for long enough."""
 
     def acknowledgement(
         self, robot: RobotId, code: str, at: float, alert_id: str | None = None

@@ -36,15 +36,17 @@ from muster.core.ledger.commands import (
     AdvanceRollout,
     EnableFeatures,
     NoteHelp,
+    NoteStartUp,
     SetBlockers,
     SetModel,
 )
 from muster.core.ledger.controls import is_help_news
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
+from muster.core.ledger.shutdown import START_UP_S, Restarts, count_restarts
 from muster.core.model_versions import ModelReport
 from muster.core.rollout.stages import StagePlanner
-from muster.core.types import Blocker, Instant, Pose2D, Request, RobotId, Severity
+from muster.core.types import Blocker, Instant, PlannedAbsence, Pose2D, Request, RobotId, Severity
 
 MAX_DETAIL_LENGTH = 500
 """Of what a skill says about an attempt: the ledger keeps it."""
@@ -201,6 +203,8 @@ class LeaderTerm(abc.ABC):
     def _keep_house_for_the_team(self, now: Instant) -> None:
         if added := self.common_features(now) & ~self._ledger.enabled:
             self._replica.propose('features', EnableFeatures(added, now.node))
+        if self._ledger.duty.shutdown is not None:
+            self._follow_start_up(self._ledger.duty.shutdown, now)
         if self._rescue is not None:
             fallen = self.fallen(now)
             standing = set(self._heard_robots(now)) - fallen.keys()
@@ -224,6 +228,21 @@ class LeaderTerm(abc.ABC):
             self._close_round(now)
         if old := self._oblivion.due(now):
             self._replica.propose('forget tasks', old)
+
+    def restarts(self, now: Instant) -> Restarts | None:
+        """Count the group's robots that are on during a shutdown; None while that is unknown."""
+        return count_restarts(self._ledger)
+
+    def _follow_start_up(self, shutdown: PlannedAbsence, now: Instant) -> None:
+        if not shutdown.is_starting:
+            count = self.restarts(now)
+            if count is None or count.restarted <= count.left_on:
+                return
+        back = tuple(sorted({*shutdown.back, *self._heard_robots(now)}))
+        is_late = shutdown.is_starting and abs(now.node - shutdown.since) > START_UP_S
+        is_over = is_late or len(back) >= self._count_robots()
+        if is_over or back != shutdown.back:
+            self._replica.propose('start up', NoteStartUp(shutdown.since, back, is_over, now.node))
 
     def _close_round(self, now: Instant) -> None:
         before, self._round = self._round, int(now.node // ROUND_S)

@@ -6,13 +6,18 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Callable
 
+from muster.core.alerts import NO_LEADER, SHUT_DOWN, UNHEARD
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.peers.disk_alert import SLOW_S
 from muster.core.coordinator.peers.lookout import Lookout
+from muster.core.ledger.shutdown import START_UP_S
 from muster.core.membership.admission import RollCall
+from muster.core.raft.membership import Membership
 from muster.core.types import RobotId, Severity
 
 NO_LEADER_S = 5.0
@@ -32,6 +37,11 @@ class LeaderAlert:
     ) -> None:
         self.text = ''
         """Of the alert; empty while there is none."""
+        self.above = ''
+        """Why a group above the squad has no leader; empty while all have one."""
+        self._code = NO_LEADER
+        self._planned_until = now + START_UP_S
+        """A robot switched on after a shutdown waits so long. One left on waits all night."""
         self._config = config
         self._replica = replica
         self._outbox = outbox
@@ -64,22 +74,43 @@ class LeaderAlert:
         """Raise, update or clear the alert."""
         if leader or is_crossing:
             self._led_at = now
-            if not self.text:
-                return
         has_left = self._replica.has_left
-        is_missing = not has_left and now - self._led_at > NO_LEADER_S
-        if is_missing and now >= self._roll_call_due:
-            self._roll_call_due = now + NO_LEADER_S
-            self._outbox.send('', RollCall(now - self._led_at, self._config.features))
-        text = self._describe_loss() if is_missing else ''
-        if text != self.text:
-            self.text = text
+        text = '' if has_left or is_crossing else self.above
+        if not has_left and now - self._led_at > NO_LEADER_S:
+            if now >= self._roll_call_due:
+                self._roll_call_due = now + NO_LEADER_S
+                self._outbox.send('', RollCall(now - self._led_at, self._config.features))
+            raft = self._replica.raft
+            is_slow = raft.state.durability.delay_s(now) > SLOW_S
+            text = describe_loss(raft.membership, self._lookout.answers, is_slow)
+        if not self._replica.is_shut_down:
+            self._planned_until = math.inf
+        code = NO_LEADER
+        if text and self._replica.is_shut_down and now < self._planned_until:
+            code, text = SHUT_DOWN, f'the team was shut down, and has {text}'
+        if text == self.text:
+            return
+        if self.text and not (text and code == self._code):
             is_over = 'it has left the team' if has_left else 'led again'
-            self._outbox.warn(Warn('no_leader', is_missing, text or is_over))
+            self._outbox.warn(Warn(self._code, False, text or is_over))
+        if text:
+            self._outbox.warn(Warn(code, True, text))
+        self.text, self._code = text, code
 
-    def _describe_loss(self) -> str:
-        membership = self._replica.raft.membership
-        quorum, size = membership.quorum, len(membership.voters)
-        text = f'no leader: {quorum} of the {size} robots must be able to talk to each other'
-        missing = [robot for robot in membership.voters if not self._lookout.answers(robot)]
-        return f'{text}; nothing is heard of {", ".join(missing)}' if missing else text
+
+def describe_loss(
+    group: Membership, is_heard: Callable[[RobotId], bool], has_slow_disk: bool = False
+) -> str:
+    """Say why a group has no leader, and whom to switch on."""
+    missing = [robot for robot in group.voters if not is_heard(robot)]
+    quorum, size = group.quorum, len(group.voters)
+    text = f'no leader: {quorum} of the {size} robots must be able to talk to each other'
+    if size - len(missing) >= quorum:
+        if has_slow_disk:
+            return 'no leader: a majority is heard, but slow disks delay the election'
+        # A robot that was off does not know where the votes have gone since.
+        if missing := [robot for robot in group.everyone if not is_heard(robot)]:
+            text = 'no leader: the votes may have moved to robots that ran for longer'
+    if not missing:
+        return text
+    return f'{text}; switch on or reconnect what is missing: {UNHEARD}{", ".join(sorted(missing))}'

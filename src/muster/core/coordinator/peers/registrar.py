@@ -17,7 +17,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.peers.absences import lose_key, record_waits, release
 from muster.core.coordinator.peers.accord import Accord
-from muster.core.coordinator.peers.seats import plan_seats
+from muster.core.coordinator.peers.seats import fixed_voters, plan_fixed_seats, plan_seats
 from muster.core.coordinator.peers.terms import difference, shared_terms, terms_of
 from muster.core.ledger.commands import (
     AdmitRobot,
@@ -197,27 +197,26 @@ class Registrar:
         """Begin a change of voters, if one is due."""
         present = self._replica.raft.membership
         staying = self._roster.staying() or {self._config.me: self._config.profile}
-        patience = self._config.membership.seat_patience_s
-        planned = plan_seats(
-            present,
-            robots=tuple(staying),
-            ready=[robot for robot in staying if self._could_vote(robot, now)],
-            lost=[
-                robot
-                for robot in present.voters
-                if self._watch.silence(robot, now.steady) > patience
-                and robot not in self._ledger.duty.crossings
-            ],
-            leader=self._config.me,
-            others=[
-                # Who has just left is told of it by the log, until it falls silent.
-                robot
-                for robot in present.everyone
-                if robot in self._ledger.leaving
-                or (robot not in self._roster and self._watch.is_alive(robot, now.steady))
-            ],
-        )
+        ready = [robot for robot in staying if self._could_vote(robot, now)]
+        others = [
+            # Who has just left is told of it by the log, until it falls silent.
+            robot
+            for robot in present.everyone
+            if robot in self._ledger.leaving
+            or (robot not in self._roster and self._watch.is_alive(robot, now.steady))
+        ]
+        if fixed := fixed_voters(self._config.membership.voters, staying):
+            planned = plan_fixed_seats(present, fixed, staying, ready, others)
+        else:
+            lost = [robot for robot in present.voters if self._is_lost(robot, now)]
+            planned = plan_seats(present, tuple(staying), ready, lost, self._config.me, others)
         self._replica.change_members(planned, now.steady)
+
+    def _is_lost(self, robot: RobotId, now: Instant) -> bool:
+        duty = self._ledger.duty
+        if robot in duty.crossings or duty.may_be_off(robot):
+            return False
+        return self._watch.silence(robot, now.steady) > self._config.membership.seat_patience_s
 
     def _could_vote(self, robot: RobotId, now: Instant) -> bool:
         is_heard = self._ledger.is_present(robot) and self._watch.is_alive(robot, now.steady)

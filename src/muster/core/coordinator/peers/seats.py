@@ -15,10 +15,11 @@ by `muster.core.raft` (joint consensus).
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
+from muster.core.membership.config import Voters
 from muster.core.raft.membership import Membership
-from muster.core.types import RobotId
+from muster.core.types import RobotId, RobotProfile
 
 MOST_VOTERS = 7
 """Three losses at once are survived."""
@@ -54,6 +55,31 @@ def plan_seats(
             seated.append(gone[0])
         elif len(seated) > 2:
             seated.pop()
+    followers = [robot for robot in (*robots, *others) if robot not in seated]
+    return Membership(_as(present.voters, seated), _as(present.learners, followers))
+
+
+def fixed_voters(rule: Voters, members: Mapping[RobotId, RobotProfile]) -> list[RobotId]:
+    """Return the members that are always to vote. With none, `plan_seats` decides."""
+    if rule == 'auto':
+        return []
+    return [name for name, has in members.items() if rule == 'all' or has.is_witness]
+
+
+def plan_fixed_seats(
+    present: Membership,
+    fixed: Sequence[RobotId],
+    robots: Collection[RobotId],
+    ready: Collection[RobotId],
+    others: Collection[RobotId] = (),
+) -> Membership:
+    """The next membership on the way to fixed voters; see `plan_seats`.
+
+    Each gets its seat when it has the log. Other voters keep theirs until all have one.
+    """
+    seated = [robot for robot in fixed if robot in present.voters or robot in ready]
+    if len(seated) < len(fixed):
+        seated += [robot for robot in present.voters if robot in robots and robot not in fixed]
     followers = [robot for robot in (*robots, *others) if robot not in seated]
     return Membership(_as(present.voters, seated), _as(present.learners, followers))
 

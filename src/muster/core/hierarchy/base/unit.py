@@ -12,6 +12,7 @@ from muster.core.allocation.messages import Lot
 from muster.core.coordinator.base.replica import Replica
 from muster.core.learning.model import Update
 from muster.core.ledger.commands import NoteHelp
+from muster.core.ledger.shutdown import Restarts
 from muster.core.membership.clocks import Reading
 from muster.core.membership.units import Headcount, Summary
 from muster.core.model_versions import ModelReport
@@ -57,6 +58,9 @@ class Unit(Protocol):
 
     def clock_readings(self) -> tuple[Reading, ...]:
         """What the wall clocks of the robots beneath show."""
+
+    def restarts(self, now: Instant) -> Restarts | None:
+        """Count its robots that are on during a shutdown; None while that is unknown."""
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Robots beneath that are not heard."""

@@ -348,6 +348,7 @@ class Agent:
             steps=self._uncleared(),
             rollouts=ledger.rollouts.number,
             models=self.unit.model_reports(now),
+            restarts=self.unit.restarts(now) if ledger.duty.is_shut_down else None,
         )
         if ledger.all_have(Feature.LEARNING):
             report = self._with_learning(report, now)

@@ -26,6 +26,7 @@ from muster.core.hierarchy.base.summary import merge
 from muster.core.learning.model import Update
 from muster.core.ledger.commands import NoteHelp
 from muster.core.ledger.features import Feature, common
+from muster.core.ledger.shutdown import Restarts, count_restarts
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
 from muster.core.membership.clocks import Reading
@@ -162,6 +163,9 @@ class Squad:
 
     def clock_readings(self) -> tuple[Reading, ...]:
         return self._coordinator.clock_readings()
+
+    def restarts(self, now: Instant) -> Restarts | None:
+        return count_restarts(self.replica.ledger)
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Who of it is not heard."""

@@ -70,6 +70,7 @@ class Adoption:
         elif (
             ledger.is_present(squad)
             or squad in ledger.kept_work
+            or ledger.duty.shutdown is not None
             or self._attendance.is_alive(squad, now)
         ):
             self._pleas.pop(squad, None)

@@ -59,6 +59,7 @@ from muster.core.ledger.commands import (
 )
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
+from muster.core.ledger.shutdown import Restarts
 from muster.core.membership.clocks import Reading
 from muster.core.membership.units import (
     LearningGrant,
@@ -267,6 +268,15 @@ class Directorate(LeaderTerm):
     def clock_readings(self) -> tuple[Reading, ...]:
         return self.timekeeper.readings()
 
+    def restarts(self, now: Instant) -> Restarts | None:
+        restarted = left_on = 0
+        for unit in filter(self._ledger.is_present, self.attendance.units):
+            report = self._reports.get(unit)
+            if report is None or report.restarts is None or report.duty < self._ledger.duty.number:
+                return None
+            restarted, left_on = restarted + report.restarts[0], left_on + report.restarts[1]
+        return Restarts(restarted, left_on)
+
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """As the units told last, and all robots of units that tell nothing."""
         heard = self._heard(now)
@@ -400,11 +410,12 @@ class Directorate(LeaderTerm):
         if now.steady >= self._seats_due:
             self._seats_due = now.steady + REVIEW_S
             crews = self.crews().values()
-            self._seating.tick(now, {x for crew in crews for x in crew if crew[x].is_witness})
+            self._seating.tick(now, {name: has for crew in crews for name, has in crew.items()})
             duty = self._ledger.duty
             if duty.leaving or duty.left or duty.heirs:
                 self._departures.tick({x: self._crews_of(x) for x in self.attendance.units}, now)
-        self._sizing.tick(now)
+        if self._ledger.duty.shutdown is None:
+            self._sizing.tick(now)
 
     def _allocate(self, now: Instant) -> None:
         self._dealer.tick(now)

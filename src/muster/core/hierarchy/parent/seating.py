@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 
 import msgspec
 
@@ -21,11 +21,12 @@ from muster.core.coordinator.base.log_identity import LIVES_SKIPPED
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.leader.leadership import HANDOVER_RETRY_S
-from muster.core.coordinator.peers.seats import plan_seats
+from muster.core.coordinator.peers.seats import fixed_voters, plan_fixed_seats, plan_seats
 from muster.core.hierarchy.base.plan import MOST_SEATS, UpperGroup
 from muster.core.membership.admission import Admission
 from muster.core.membership.units import SeatGiven, UnitReport
-from muster.core.types import GroupId, Instant, RobotId
+from muster.core.raft.membership import Membership
+from muster.core.types import GroupId, Instant, RobotId, RobotProfile
 
 REPEAT_S = 0.5
 """Between words to a robot that has been given a seat and does not follow yet."""
@@ -50,9 +51,10 @@ class Seating:
             self._unit_of[robot] = report.unit
             self._named_at[robot] = now.steady
 
-    def tick(self, now: Instant, witnesses: Collection[RobotId]) -> None:
+    def tick(self, now: Instant, members: Mapping[RobotId, RobotProfile]) -> None:
         """Begin a change of seats if one is due, and see those through that have begun."""
         present, me, duty = self._raft.membership, self._raft.config.me, self._replica.ledger.duty
+        witnesses = {name for name, has in members.items() if has.is_witness}
         gone = duty.leaving | duty.left
         lost = [robot for robot in present.voters if self._is_lost(robot, now)]
         staying = [robot for robot in present.voters if robot not in (*lost, *gone)]
@@ -62,6 +64,16 @@ class Seating:
                 self._handover_due = now.steady + HANDOVER_RETRY_S
                 return
         well = {robot: unit for robot, unit in self._well(now).items() if robot not in gone}
+        if fixed := fixed_voters(self._group.membership.voters, members):
+            # Nothing is known of the members of a unit that has not reported to this leader.
+            fixed += [robot for robot in present.voters if robot not in members]
+            fixed = [robot for robot in fixed if robot not in gone]
+            robots = [x for x in dict.fromkeys((*present.everyone, *fixed)) if x not in gone]
+            ready = [robot for robot in fixed if self._raft.is_up_to_date(robot, now.steady)]
+            self._change(plan_fixed_seats(present, fixed, robots, ready), well, now)
+            return
+        if self._group.membership.voters != 'auto' and not members:  # No unit has reported yet.
+            return
         spares = choose_spares(
             staying,
             {robot: unit for robot, unit in well.items() if robot not in present.voters},
@@ -82,6 +94,9 @@ class Seating:
                 and not self._raft.is_up_to_date(robot, now.steady)
             ][-MOST_SEATS:],
         )
+        self._change(planned, well, now)
+
+    def _change(self, planned: Membership, well: Mapping[RobotId, GroupId], now: Instant) -> None:
         self._replica.change_members(planned, now.steady)
         if now.steady - self._told_at >= REPEAT_S and not self._raft.is_changing:
             self._told_at = now.steady
@@ -106,7 +121,7 @@ class Seating:
                 self._outbox.send(robot, SeatGiven(own))
 
     def _is_lost(self, robot: RobotId, now: Instant) -> bool:
-        if robot == self._raft.config.me:
+        if robot == self._raft.config.me or self._replica.ledger.duty.may_be_off(robot):
             return False
         heard_at = max(self._raft.answered_at(robot), self._raft.elected_at)
         return now.steady - heard_at > self._group.membership.seat_patience_s

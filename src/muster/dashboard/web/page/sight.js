@@ -44,6 +44,11 @@ export function sight(team, choose, offer) {
     if (!isLive) {
       return ['The page has lost its server.', 'This is the last that it heard. It tries again by itself.'];
     }
+    const needed = seen.switch_on ? ` Switch on or reconnect ${seen.switch_on.join(', ')}.` : '';
+    if (team.now.controls.is_shut_down && !team.now.controls.is_evacuating) {
+      const next = seen.state === 'led' ? ' Switch each robot off once it has finished its task.' : needed;
+      return ['The team is shut down.', `Work resumes when the robots are switched on again.${next}`];
+    }
     if (seen.state === 'silent') {
       return ['The team is silent.', 'This is the last that was heard of it. It may have been stopped.'];
     }
@@ -51,7 +56,7 @@ export function sight(team, choose, offer) {
       const since = leadership.silent_s ? ` for ${duration(leadership.silent_s)}` : '';
       return [
         `Nobody has led the team${since}.`,
-        'Robots end what they may, and hold. A majority must be able to talk to each other.',
+        `Robots end what they may, and hold. A majority must be able to talk to each other.${needed}`,
       ];
     }
     if (team.now.controls.is_evacuating) {

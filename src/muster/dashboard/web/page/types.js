@@ -248,7 +248,7 @@
  *
  * @typedef {object} Document
  * @property {number} now
- * @property {{state: 'waiting' | 'nobody' | 'silent' | 'leaderless' | 'led', advice?: string, silent_s?: number}} sight
+ * @property {{state: 'waiting' | 'nobody' | 'silent' | 'leaderless' | 'led', advice?: string, switch_on?: string[], silent_s?: number}} sight
  * @property {Leadership} team
  * @property {Floor} floor
  * @property {Record<string, [string, string]>} closed
@@ -267,7 +267,8 @@
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Alert>} alerts by id
- * @property {{is_evacuating?: boolean, paused?: string[], help?: HelpRequest[], sites?: SiteVersion[]}} controls
+ * @property {{is_evacuating?: boolean, is_shut_down?: boolean, paused?: string[],
+ *   help?: HelpRequest[], sites?: SiteVersion[]}} controls
  * @property {Record<string, Event>} events
  * @property {Record<string, Record<string, Point>>} walked
  * @property {Record<string, Record<string, number>>} charge

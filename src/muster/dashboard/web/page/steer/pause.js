@@ -19,7 +19,10 @@ export function pause(team, steering) {
 
   begin.addEventListener('click', async () => {
     const text = 'Nothing new is begun until you let the team go on. What robots are at, they end, or stop.';
-    const answer = await choice('Pause the team?', text, { FINISHING: 'End work first', HOLDING: 'Stand still' });
+    const night = 'Shut down before you switch the robots off: work then resumes when you switch them on.';
+    const acts = { SHUTDOWN: 'Shut down', FINISHING: 'End work first', HOLDING: 'Stand still' };
+    const answer = await choice('Pause the team?', `${text} ${night}`, acts);
+    if (answer === 'SHUTDOWN') await steering.ask({ type: 'shut_down' }, () => 'The team shuts down.');
     if (answer === 'FINISHING') await ask(answer, 'The team is paused. Robots end what they are at.');
     if (answer === 'HOLDING') await ask(answer, 'The team is paused. Robots stand still.');
   });
