@@ -35,6 +35,7 @@ from muster.core.types import (
     SetLane,
     SetPause,
     SetSchedule,
+    ShutDown,
     SteerLearning,
     SteerRollout,
     Step,
@@ -212,6 +213,12 @@ def test_the_team_pauses_as_the_operator_chooses_and_goes_on(page: Any, stage: P
     expect(page.locator('.message').last).to_contain_text('The team goes on.')
     pauses = [one.pause for one in stage.contact.asked if isinstance(one, SetPause)]
     assert pauses == [Pause.HOLDING, Pause.NONE]
+    show.team.pause = Pause.NONE
+    show.go_on()
+    page.get_by_text('Pause …').click()
+    page.get_by_role('button', name='Shut down').click()
+    expect(page.locator('.message').last).to_contain_text('The team shuts down.')
+    assert isinstance(stage.contact.asked[-1], ShutDown)
 
 
 def test_a_robot_is_sent_home_and_called_back(page: Any, stage: PageStage) -> None:

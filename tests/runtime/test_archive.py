@@ -17,6 +17,7 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.ledger.history import Action, Archive
 from muster.core.ledger.task import Task
 from muster.core.types import StorageError, TaskSpec, TaskState
+from muster.runtime.storage import archive_writer
 from muster.runtime.storage.archive import SCHEMA_VERSION, ArchiveFile, Found, Query
 from muster.runtime.storage.archive_writer import ArchiveWriter
 
@@ -87,3 +88,25 @@ def test_a_damaged_file_raises_an_alert_and_no_record_is_lost(tmp_path: Path) ->
     ]
     with closing(ArchiveFile(path, 100.0)) as file:
         assert len(file.find(Query()).tasks) == 2
+
+
+@pytest.mark.parametrize('cause', ['task', 'checkpoint'])
+def test_events_wait_until_a_task_ends_or_the_log_drops_them(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, cause: str
+) -> None:
+    written: queue.Queue[list[Archive]] = queue.Queue()
+    monkeypatch.setattr(archive_writer, 'GATHER_S', 0.001)
+    monkeypatch.setattr(ArchiveFile, 'add', lambda _, batches: written.put(batches))
+    writer, events = ArchiveWriter(tmp_path / 'archive', 100.0, print), Archive(span=(0, 1))
+    try:
+        ask(writer)
+        writer.submit(events)
+        with pytest.raises(queue.Empty):
+            written.get(timeout=0.05)
+        if cause == 'task':
+            writer.submit(ended(1, 10.0))
+        else:
+            writer.log_compacted()
+        assert written.get(timeout=10)[0] == events
+    finally:
+        writer.stop()

@@ -244,3 +244,15 @@ def test_a_folder_that_cannot_be_made_is_named(tmp_path: Path) -> None:
     (tmp_path / 'file').write_text('in the way')
     with pytest.raises(StorageError, match=r'file/log: the disk refused \(Not a directory\)'):
         WriteAheadLog(tmp_path / 'file' / 'log', OWNER)
+
+
+def test_a_small_frame_dirties_a_page_and_not_all_the_zeros_ahead(tmp_path: Path) -> None:
+    def written() -> int:
+        return int(Path('/proc/thread-self/io').read_text().split('write_bytes:')[1].split()[0])
+
+    with WriteAheadLog(tmp_path, OWNER) as log:
+        log.append([b'first'])
+        before = written()
+        for _ in range(20):
+            log.append([b'entry'])
+        assert written() - before <= 20 * 4 * resource.getpagesize()

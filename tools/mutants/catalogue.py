@@ -7,6 +7,7 @@ those of the other areas, which have a module each."""
 from __future__ import annotations
 
 from .awards import AWARDS
+from .disks_and_night import DISKS_AND_NIGHT
 from .execution import EXECUTION
 from .floor import FLOOR
 from .mutant import RAFT, Mutant
@@ -431,5 +432,6 @@ MUTANTS = (
     *FLOOR,
     *EXECUTION,
     *RADIO,
+    *DISKS_AND_NIGHT,
     *SUPERVISION,
 )

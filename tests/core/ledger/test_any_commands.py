@@ -63,6 +63,7 @@ from muster.core.ledger.commands import (
     NoteDelivery,
     NoteDepartures,
     NoteHelp,
+    NoteStartUp,
     NoteStep,
     Order,
     PauseRobot,
@@ -118,6 +119,7 @@ from muster.core.types import (
     ProtocolError,
     RobotProfile,
     Schedule,
+    ShutDown,
     Standing,
     Step,
     Stop,
@@ -228,7 +230,10 @@ class Dice:
             FollowRollouts: lambda: FollowRollouts(Rollouts(number(0, 3)), at),
             SetModel: lambda: SetModel(TeamModel(number=number(0, 3), version=number(0, 2)), at),
             SteerLearning: lambda: SteerLearning(request, one(('freeze', 'thaw', 'reset')), at),
-            ApplyRequest: lambda: ApplyRequest(request, Leave(request, robot), at),
+            ApplyRequest: lambda: ApplyRequest(
+                request, (Leave(request, robot), ShutDown(request))[attempt % 2], at
+            ),
+            NoteStartUp: lambda: NoteStartUp(at, (robot,), one((True, False)), at),
             RefuseRequest: lambda: RefuseRequest(request, why, at),
             TakeOrders: lambda: TakeOrders(self.orders(one(TASKS), number(1, 3)), at),
             ReturnTask: lambda: ReturnTask(task, number(0, 3), why, at),

@@ -248,7 +248,8 @@
  *
  * @typedef {object} Document
  * @property {number} now
- * @property {{state: 'waiting' | 'nobody' | 'silent' | 'leaderless' | 'led', advice?: string, switch_on?: string[], silent_s?: number}} sight
+ * @property {{state: 'waiting' | 'nobody' | 'silent' | 'leaderless' | 'led', advice?: string,
+ *   switch_on?: string[], silent_s?: number}} sight
  * @property {Leadership} team
  * @property {Floor} floor
  * @property {Record<string, [string, string]>} closed
