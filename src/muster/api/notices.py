@@ -150,11 +150,13 @@ class Conditions:
             self._clock_offset = look.now - time.monotonic()
         notices = [notice for record in look.records for notice in self._of_record(record)]
         alerts = {_key(x): x for x in look.alerts if look.is_led or x.code not in OF_THE_LEADER}
-        alerts = {key: one for key, one in alerts.items() if not _is_planned(one, look)}
         if look.is_led:
             self._is_shut_down = look.is_shut_down
         else:
             self._is_shut_down |= any(one.code == SHUT_DOWN for one in look.alerts)
+        is_planned = self._is_shut_down or look.is_absence_planned
+        unposted = (SHUT_DOWN, *(_OF_VEHICLES if is_planned else ()))
+        alerts = {key: one for key, one in alerts.items() if one.code not in unposted}
         stopped = sorted(filter(self._is_status_fresh, look.stopped))
         changes: list[tuple[Key, object]] = [
             *((key, x.at) for key, x in alerts.items() if self._raised_at.get(key) != x.at),
@@ -272,10 +274,6 @@ class Conditions:
     def _close(self, key: Key) -> Notice:
         self._raised_at.pop(key, None)
         return self.active.pop(key)
-
-
-def _is_planned(alert: Alert, look: Look) -> bool:
-    return alert.code == SHUT_DOWN or (look.is_absence_planned and alert.code in _OF_VEHICLES)
 
 
 def _key(alert: Alert) -> Key:

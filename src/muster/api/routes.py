@@ -29,6 +29,7 @@ from muster.client.transport import (
     StopReport,
     Survey,
     Transport,
+    read_alerts,
 )
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
@@ -321,7 +322,7 @@ async def get_time(call: Call) -> wire.Time:
 @_route('GET', '/alerts', wire.Alerts)
 async def list_alerts(call: Call) -> wire.Alerts:
     """List the active alerts."""
-    return wire.Alerts(tuple(await call.team.alerts()))
+    return wire.Alerts(await read_alerts(call.team))
 
 
 @_route(

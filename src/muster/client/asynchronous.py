@@ -50,6 +50,7 @@ from muster.client.transport import (
     StopReport,
     Survey,
     Transport,
+    read_alerts,
     whom_to_switch_on,
 )
 from muster.core import types
@@ -602,9 +603,7 @@ class AsyncClient:
 
     async def alerts(self) -> list[Alert]:
         """The active alerts, and who has acknowledged each. It needs no leader."""
-        if isinstance(self._transport, AlertSource):
-            return list(await self._transport.alerts())
-        return list((await self.status()).alerts)
+        return list(await read_alerts(self._transport))
 
     async def vehicles(self) -> list[VehicleView]:
         """The wheeled vehicles that the team commands or watches."""

@@ -246,6 +246,13 @@ class AlertSource(Protocol):
         """The active alerts. Without `waits`, only those that are known at once."""
 
 
+async def read_alerts(transport: Transport) -> tuple[Alert, ...]:
+    """Return the active alerts, without a leader if the transport can."""
+    if isinstance(transport, AlertSource):
+        return await transport.alerts()
+    return (await transport.status()).alerts
+
+
 def missing_voters(alerts: Iterable[Alert]) -> list[RobotId]:
     """Return the members that the robots without a leader miss."""
     found = [one for one in alerts if one.code in (NO_LEADER, SHUT_DOWN)]
