@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from functools import cache
 
 from muster.core import types
+from muster.core.alerts import NO_LEADER, SHUT_DOWN
 from muster.core.coordinator import progress_service
 from muster.dashboard import recorder
 from muster.invariants import record
@@ -72,6 +73,7 @@ def test_every_alert_is_described_with_a_remedy() -> None:
     codes = said({'Warn': 0, 'about': 0, 'leave': 0}) | {
         *progress_service.ALERTS,
         *input_watch.REMEDIES,
+        *(NO_LEADER, SHUT_DOWN),
     }
     assert 'storage_failed' in codes
     assert set(described('Alerts', 'code')) == codes

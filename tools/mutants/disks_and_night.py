@@ -108,14 +108,14 @@ DISKS_AND_NIGHT = (
     ),
     Mutant(
         "takes the evening's restart for the morning",
-        'core/ledger/shutdown.py',
+        'core/ledger/controls.py',
         ' if at - when < SETTLE_S',
         '',
         (f'{NIGHT}::test_a_robot_that_restarted_in_the_evening_does_not_begin_the_morning',),
     ),
     Mutant(
         "ends an operator's pause in the morning",
-        'core/ledger/shutdown.py',
+        'core/ledger/controls.py',
         'is_own_pause or not duty.pause',
         'True',
         (f'{NIGHT}::test_an_operators_pause_outlasts_the_night',),

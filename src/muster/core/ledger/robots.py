@@ -20,11 +20,11 @@ from muster.core.ledger.commands import (
     RecordLog,
     RecoverTeam,
 )
+from muster.core.ledger.controls import note_loss
 from muster.core.ledger.features import names
 from muster.core.ledger.homes import forget_squad
 from muster.core.ledger.radio import is_crossing, kept_tasks
 from muster.core.ledger.resources import free_all
-from muster.core.ledger.shutdown import note_loss
 from muster.core.ledger.state import (
     AFTERLIFE,
     Applied,
@@ -181,8 +181,11 @@ def lose(state: LedgerState, command: LoseRobot) -> Applied:
     if kept:
         state.kept_work[robot] = KeptWork(kept, command.at)
     state.roster[robot] = RosterEntry(command.incarnation, False)
-    kind = 'robot_switched_off' if note_loss(state, robot, command.at) else 'robot_lost'
-    changes = [Change(kind, robot=robot, detail=command.reason)] * known.is_present
+    is_planned = note_loss(state, robot, command.at)
+    loss = Change(
+        'robot_switched_off' if is_planned else 'robot_lost', robot=robot, detail=command.reason
+    )
+    changes = [loss] * known.is_present
     for task_id, seconds in kept.items():
         detail = f'{robot} may resume it within {seconds:g} s of its last report'
         changes.append(Change('task_kept', task_id, state.tasks[task_id].attempt, robot, detail))

@@ -40,10 +40,9 @@ from muster.core.ledger.commands import (
     SetBlockers,
     SetModel,
 )
-from muster.core.ledger.controls import is_help_news
+from muster.core.ledger.controls import START_UP_S, Restarts, count_restarts, is_help_news
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
-from muster.core.ledger.shutdown import START_UP_S, Restarts, count_restarts
 from muster.core.model_versions import ModelReport
 from muster.core.rollout.stages import StagePlanner
 from muster.core.types import Blocker, Instant, PlannedAbsence, Pose2D, Request, RobotId, Severity

@@ -15,7 +15,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.peers.disk_alert import SLOW_S
 from muster.core.coordinator.peers.lookout import Lookout
-from muster.core.ledger.shutdown import START_UP_S
+from muster.core.ledger.controls import START_UP_S
 from muster.core.membership.admission import RollCall
 from muster.core.raft.membership import Membership
 from muster.core.types import RobotId, Severity

@@ -12,7 +12,7 @@ from muster.core.allocation.messages import Lot
 from muster.core.coordinator.base.replica import Replica
 from muster.core.learning.model import Update
 from muster.core.ledger.commands import NoteHelp
-from muster.core.ledger.shutdown import Restarts
+from muster.core.ledger.controls import Restarts
 from muster.core.membership.clocks import Reading
 from muster.core.membership.units import Headcount, Summary
 from muster.core.model_versions import ModelReport

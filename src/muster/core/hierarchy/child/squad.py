@@ -25,8 +25,8 @@ from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.hierarchy.base.summary import merge
 from muster.core.learning.model import Update
 from muster.core.ledger.commands import NoteHelp
+from muster.core.ledger.controls import Restarts, count_restarts
 from muster.core.ledger.features import Feature, common
-from muster.core.ledger.shutdown import Restarts, count_restarts
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
 from muster.core.membership.clocks import Reading

@@ -57,9 +57,9 @@ from muster.core.ledger.commands import (
     NoteHelp,
     NoteStep,
 )
+from muster.core.ledger.controls import Restarts
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
-from muster.core.ledger.shutdown import Restarts
 from muster.core.membership.clocks import Reading
 from muster.core.membership.units import (
     LearningGrant,
