@@ -25,14 +25,14 @@ EXECUTION = (
     Mutant(
         'walks on floor that was recalled',
         'execution/floor_guard.py',
-        'must_stand = self._has_lapsed or self._is_recalled',
-        'must_stand = self._has_lapsed',
+        'self.retreat.is_on) or self._is_recalled',
+        'self.retreat.is_on)',
         ('tests/execution/test_floor_guard.py',),
     ),
     Mutant(
         'takes a grant that has lapsed',
         'execution/floor_guard.py',
-        'grant.strip is not None and not self._has_lapsed',
+        'grant.strip is not None and not (self._has_lapsed or self.retreat.is_on)',
         'grant.strip is not None',
         ('tests/execution/test_floor_guard.py',),
     ),

@@ -50,7 +50,7 @@ RADIO = (
     ),
     Mutant(
         'takes work from the squad of a crossing robot',
-        'core/ledger/radio.py',
+        'core/ledger/robots.py',
         'member in one.groups',
         'False',
         ('tests/radio/test_long_lease.py',),

@@ -17,6 +17,8 @@ RETREAT_SPEED = 0.3
 """[m/s] at most, in a retreat."""
 SPARE_S = 10.0
 """[s] that a walk back may take for turning and waiting."""
+CROSSING_SPEED, CROSSING_S = 0.5, 180.0
+"""[m/s] and [s] in a marked area, unless the world file says otherwise."""
 CROSSING_M = 40.0
 """[m] of one grant into an area without radio at most. The robot may walk as far back."""
 

@@ -219,7 +219,8 @@ class SkillExecutor:
         """A report of the body, with what the coordinator needs to know of the executor."""
         waits = self.wait, self._access.ride or self._standstill.cause
         execution = self.execution
-        work = self._is_holding, execution.interrupted_calls if execution is not None else 0
+        calls = execution.interrupted_calls if execution is not None else 0
+        work = self._is_holding, calls, self._authority.suspends
         return BodySensed(report, self.whereabouts, self.cargo, self.floor_request, *waits, *work)
 
     @property

@@ -14,10 +14,10 @@ from typing import Any
 import numpy as np
 
 from muster.core.floor.lane_floor import lane_floor
+from muster.core.radio import CROSSING_SPEED
 from muster.core.site.local_rules import Rule, Rulebook
 from muster.core.site.regions import Region
 from muster.core.site.rules import Lane, lane
-from muster.runtime.files.site_entries import CROSSING_SPEED
 from muster.runtime.narrow_passages import Clearance, narrow_rule
 
 CABIN_SHARE = 0.7

@@ -55,6 +55,12 @@ def test_a_marked_area_is_granted_whole_and_only_with_its_lease(is_ready, other)
     assert metres > 9.4 if is_ready and other == 20 else metres < 1.6
 
 
+def test_a_skill_that_must_steer_gets_the_whole_crossing_too():
+    desk = Desk(MARKED)
+    desk.controller.coverage.ready = {'me': 'store'}
+    assert 9.4 < reach(desk.ask(0, 16)) < 11
+
+
 @pytest.mark.parametrize('is_free', [False, True])
 def test_a_lift_is_granted_with_its_exit(is_free):
     desk, way_out = Desk(LIFT), strip(10 + 3j, 8 + 3j, level='high')

@@ -56,6 +56,7 @@ from muster.core.ledger.commands import (
     FreeResources,
     InterruptTask,
     JoinRobot,
+    KeepWork,
     LetGo,
     LoseRobot,
     MergeUnit,
@@ -84,6 +85,7 @@ from muster.core.ledger.commands import (
     SetLane,
     SetModel,
     SetPause,
+    SetRadio,
     SetSchedule,
     SetSite,
     SetTime,
@@ -107,6 +109,7 @@ from muster.core.time_steps import Cause, TimeStep
 from muster.core.types import (
     Blocker,
     Cargo,
+    Crossing,
     Delivery,
     Duty,
     HelpAction,
@@ -273,7 +276,11 @@ class Dice:
             JoinRobot: lambda: JoinRobot(robot, number(1, 3), at, attempt % 4),
             RecordLog: lambda: RecordLog(robot, attempt, 7),
             EnableFeatures: lambda: EnableFeatures(number(0, 3), at),
-            LoseRobot: lambda: LoseRobot(robot, number(1, 3), why, at),
+            LoseRobot: lambda: LoseRobot(robot, number(1, 3), why, at, one((False, True))),
+            KeepWork: lambda: KeepWork(robot, {task: 30.0}),
+            SetRadio: lambda: SetRadio(
+                one(({}, {robot: Crossing('lift', 0.5, at, 60.0, 1, 1, ())})), ()
+            ),
             DissolveUnit: lambda: DissolveUnit(robot, why, at),
             MergeUnit: lambda: MergeUnit(robot, one(ROBOTS), why, at),
             SplitUnit: lambda: SplitUnit(robot, one(DOCKS), (robot,), why, at),
@@ -351,7 +358,8 @@ def check_task(ledger: Ledger, task: Task) -> None:
     assert task.ended != task.crew or task.state.is_final or not task.crew
     if task.is_held:
         assert task.robot == task.crew[0]
-        assert all(map(ledger.is_present, set(task.crew) - set(task.ended)))
+        for robot in set(task.crew) - set(task.ended):
+            assert ledger.is_present(robot) or task.id in ledger.kept_work[robot].waits
     if task.state is TaskState.AWARDED and set(task.ready) == set(task.crew):
         assert any(
             set(mate.ready) != set(mate.crew) or not mate.crew
@@ -363,7 +371,10 @@ def check_resources(ledger: Ledger) -> None:
     own = [one for one in ledger.reservations.values() if not one.is_shared]
     granted = [(one.kind, name) for one in own if one.is_granted for name in one.names]
     assert len(set(granted)) == len(granted), 'two robots have the same'
-    assert all(ledger.is_present(one.robot) for one in ledger.reservations.values())
+    for one in ledger.reservations.values():
+        assert ledger.is_present(one.robot) or (
+            one.kind == 'tool' and one.robot in ledger.kept_work
+        )
     assert not own or granted, 'everybody waits'
 
 

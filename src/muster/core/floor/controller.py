@@ -533,14 +533,15 @@ class TrafficController:
         _, anchor = geometry.nearest(path[0], walker.line)
         narrow = path if abs(anchor - path[0]) <= held.room_m - TRACK_M else [anchor, *path[1:]]
         rooms_m = (TRACK_M,) if walker.pair else (*OWN_ROOM_M, TRACK_M)
-        for metres, room_m in itertools.product(OWN_PATH_M, rooms_m):
+        lengths_m = self.coverage.crossing_m(walker, OWN_PATH_M[0]), *OWN_PATH_M[1:]
+        for metres, room_m in itertools.product(lengths_m, rooms_m):
             line = geometry.prefix(path if room_m > TRACK_M else narrow, metres)
             blocker = claim.replace(graph.line(graph.strip(held.level, line, room_m)), room_m)
             if not blocker:
                 break
             walker.wait_for(blocker)
         if walker.waits_for:
-            self.dispatcher.clear_way(walker, geometry.prefix(path, OWN_PATH_M[0]))
+            self.dispatcher.clear_way(walker, geometry.prefix(path, lengths_m[0]))
             walker.state.schedule(walker.state.plans_at + 2 * OWN_GRANT_S)
 
 

@@ -77,6 +77,14 @@ class Coverage:
             return True
         return self._first_entry(walker, path) is not None
 
+    def crossing_m(self, walker: Walker, metres: float) -> float:
+        """Lengthen a part of a skill's path until it ends outside all marked areas."""
+        path, level = walker.path, walker.request.held.level
+        most_m = min(CROSSING_M, geometry.length(path)) if self._areas else 0.0
+        while metres < most_m and self.area_at(level, geometry.prefix(path, metres)[-1]):
+            metres += RADIO_MARGIN_M
+        return metres
+
     def is_marked(self, at: Pose2D) -> bool:
         """Whether a pose lies in a marked area."""
         return self.area_at(at.level, self._graph.point(at), 0.0) is not None

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from muster.core.ledger.commands import ClearFloor, SetFloor, SetVehicle
+from muster.core.ledger.commands import ClearFloor, SetFloor, SetRadio, SetVehicle
 from muster.core.ledger.features import Feature
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState
@@ -25,6 +25,23 @@ def set_floor(state: LedgerState, command: SetFloor) -> Applied:
         elif robot in state.floor and state.floor[robot].is_cleared:
             del state.floor[robot]
     return Applied()
+
+
+def set_radio(state: LedgerState, command: SetRadio) -> Applied:
+    """Replace the crossings and the dead spots. The groups below follow the duty."""
+    before, after = state.duty.crossings, command.crossings
+    state.change_duty(crossings=after, dead_spots=command.dead_spots)
+    ended = (
+        Change('crossing_ended', robot=k, detail=x.area)
+        for k, x in before.items()
+        if k not in after
+    )
+    new = (
+        Change('crossing_granted', robot=k, detail=x.area)
+        for k, x in after.items()
+        if k not in before
+    )
+    return Applied((*ended, *new))
 
 
 def set_vehicle(state: LedgerState, command: SetVehicle) -> Applied:

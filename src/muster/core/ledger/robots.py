@@ -15,6 +15,7 @@ from muster.core.ledger.commands import (
     ForgetRobot,
     FoundGroup,
     JoinRobot,
+    KeepWork,
     LoseRobot,
     NoteDepartures,
     RecordLog,
@@ -23,7 +24,6 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.controls import note_loss
 from muster.core.ledger.features import names
 from muster.core.ledger.homes import forget_squad
-from muster.core.ledger.radio import is_crossing, kept_tasks
 from muster.core.ledger.resources import free_all
 from muster.core.ledger.state import (
     AFTERLIFE,
@@ -34,6 +34,7 @@ from muster.core.ledger.state import (
     RosterEntry,
 )
 from muster.core.ledger.work import release_all
+from muster.core.types import RobotId, TaskId
 
 
 def found(state: LedgerState, command: FoundGroup) -> Applied:
@@ -168,6 +169,34 @@ def record_log(state: LedgerState, command: RecordLog) -> Applied:
     if command.incarnation > state.logs.get(command.robot, (0, 0))[0]:
         state.logs[command.robot] = (command.incarnation, command.mark)
     return Applied()
+
+
+def keep_work(state: LedgerState, command: KeepWork) -> Applied:
+    """Replace the tasks that a member is to keep if it falls silent."""
+    if state.is_present(command.robot):
+        state.kept_work[command.robot] = KeptWork(command.waits)
+    return Applied()
+
+
+def kept_tasks(state: LedgerState, member: RobotId) -> dict[TaskId, float]:
+    """Return the waits [s] for those of the recorded tasks that a member could resume."""
+    record = state.kept_work.get(member)
+    return resumable(state, member, record.waits) if record is not None else {}
+
+
+def resumable(
+    state: LedgerState, member: RobotId, waits: dict[TaskId, float]
+) -> dict[TaskId, float]:
+    """Leave out the tasks that a member does not hold, or has to stop."""
+    tasks = filter(None, map(state.tasks.get, waits))
+    return {x.id: waits[x.id] for x in tasks if x.is_at_work(member) and not x.trouble}
+
+
+def is_crossing(state: LedgerState, member: RobotId) -> bool:
+    """Whether a robot, or any robot of a group, may have the longer lease of a crossing."""
+    if state.is_of_units:
+        return any(member in one.groups for one in state.duty.crossings.values())
+    return member in state.duty.crossings
 
 
 def lose(state: LedgerState, command: LoseRobot) -> Applied:

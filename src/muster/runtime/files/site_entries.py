@@ -11,6 +11,7 @@ from typing import Literal
 
 from pydantic import ConfigDict, Field, field_validator, model_validator
 
+from muster.core.radio import CROSSING_S, CROSSING_SPEED
 from muster.core.site.local_rules import Period
 from muster.runtime.cron import date_at, next_cron
 from muster.runtime.files.limits import MAX_CORNERS
@@ -21,8 +22,8 @@ from muster.runtime.files.yaml_values import Angle
 Point = tuple[float, float]
 LEAST_SPEED = 0.1
 """[m/s] of a slow area. A slower robot would take itself for stuck."""
-CROSSING_SPEED, CROSSING_S, LONGEST_AREA_M = 0.5, 180.0, 30.0
-"""The default bounds [m/s] and [s] without radio, and the largest area that one grant crosses."""
+LONGEST_AREA_M = 30.0
+"""[m] of an area without radio, which leaves room for bends in one grant."""
 
 
 class Wall(Strict):

@@ -103,6 +103,8 @@ class BodySensed(msgspec.Struct, frozen=True):
     is_holding: bool = False
     interrupted_calls: int = 0
     """How often a suspension has cancelled what the attempt's skill had running."""
+    can_suspend: bool = False
+    """The body stops its work by itself when the lease lapses. Any other is told to stop."""
 
 
 class ProcessEnded(msgspec.Struct, frozen=True):

@@ -34,7 +34,6 @@ from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.make_room import MakeRoom
 from muster.core.coordinator.execution.mission import MissionRun
 from muster.core.coordinator.execution.right_of_way import RightOfWay
-from muster.core.coordinator.execution.suspension import LAPSED
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.unloading import Unloading
 from muster.core.coordinator.execution.waiting import Waiting
@@ -43,6 +42,7 @@ from muster.core.coordinator.execution.work_state import LEAVES, WorkState
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.coordinator.leaderless.alone_prices import price_alone
 from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.peers.suspension import LAPSED
 from muster.core.coordinator.planning.file_check import file_digests, with_site
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import (
@@ -587,7 +587,7 @@ class Performer:
         return reason or self.state.charging.reason_to_break_off(self.state.report, running)
 
     def _reason_to_give_up(self, running: Running, has_work: bool) -> str:
-        if not self._replica.is_awake:
+        if not (self._replica.is_awake and self.waiting.body.can_suspend):
             return LAPSED
         state, now = self.state, self._time.now
         silent_s = now.steady - self.lease.granted_until + self._config.membership.lease_s

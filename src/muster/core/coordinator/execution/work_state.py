@@ -21,9 +21,9 @@ from muster.core.coordinator.execution.hold_up import LACKS_TOOL, HoldUp
 from muster.core.coordinator.execution.pledges import Pledges
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.coordinator.execution.returns import Returns
-from muster.core.coordinator.execution.suspension import Suspension
 from muster.core.coordinator.execution.way_home import WayHome
 from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.peers.suspension import Suspension
 from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.coordinator.planning.own_costs import OwnCosts
 from muster.core.coordinator.planning.planner import Planner

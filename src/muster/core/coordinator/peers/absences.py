@@ -11,7 +11,7 @@ from __future__ import annotations
 from muster.core.coordinator.base.replica import Replica
 from muster.core.ledger.commands import KeepWork, LoseRobot
 from muster.core.ledger.features import Feature
-from muster.core.ledger.radio import is_crossing, kept_tasks, resumable
+from muster.core.ledger.robots import is_crossing, kept_tasks, resumable
 from muster.core.membership.watch import Watch
 from muster.core.types import Instant, RobotId, TaskId
 

@@ -11,7 +11,7 @@ from typing import TypeAlias
 
 import numpy as np
 
-from muster.core.floor.geometry import Circle, Floats
+from muster.core.floor.geometry import Circle, Floats, enters
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import FloorRequest
 from muster.core.floor.rule_costs import RuleCosts
@@ -73,6 +73,10 @@ class ArcCosts:
         dearer += (np.array(self._graph.arcs_meeting(*x), np.intp) for x, _ in dead_spots - old)
         is_lifted = before.closed - conditions.closed or {*before.blockers} - {*obstacles}
         return np.concatenate(dearer), bool(is_lifted or old - dead_spots)
+
+    def enters_dead_spot(self, *line: complex) -> bool:
+        """Whether a walk off the graph leads into a closed dead spot."""
+        return any(is_closed and enters(line, one) for one, is_closed in self._dead_spots)
 
     def of(
         self,

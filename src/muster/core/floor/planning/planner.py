@@ -124,9 +124,11 @@ class Planner:
     def _links(self, walker: Walker, point: complex, is_start: bool) -> Sequence[int]:
         """The spots that a robot may join to a point, and its follower too."""
         spots = self.costs.rules(walker.request).links(walker.request, point, is_start)
+        order, at = 1 if is_start else -1, self.graph.spots
+        spots = [x for x in spots if not self.costs.enters_dead_spot(*(point, at[x])[::order])]
         if walker.pair is None or walker.pair.follower.request.rules == walker.request.rules:
             return spots
-        behind, order = walker.pair.follower.request, 1 if is_start else -1
+        behind = walker.pair.follower.request
         allows = partial(self.costs.rules(behind).allows, behind)
         return [spot for spot in spots if allows(*(point, self.graph.spots[spot])[::order])]
 

@@ -49,7 +49,7 @@ from muster.core.ledger.commands import (
     TakeOrders,
 )
 from muster.core.ledger.features import Feature
-from muster.core.ledger.radio import kept_tasks
+from muster.core.ledger.robots import kept_tasks
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER, Task, first_attempt
 from muster.core.membership.units import (

@@ -9,7 +9,7 @@ from muster.core.coordinator.base.config import WALK, CoordinatorConfig
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.coordinator.base.running import Running
 from muster.core.ledger.ledger import Ledger
-from muster.core.ledger.radio import kept_tasks
+from muster.core.ledger.robots import kept_tasks
 from muster.core.types import TaskId, separation
 
 LAPSED = 'its authority has lapsed: no leader with a quorum answers'
@@ -35,7 +35,9 @@ class Suspension:
         """Take the body's newest report."""
         self._is_holding, self.waits = body.is_holding, {}
         before, self._interrupted_calls = self._interrupted_calls, body.interrupted_calls
-        if running is None or running.errand or running.is_alone or body.floor is None:
+        if running is None or running.errand or running.is_alone:
+            return
+        if body.floor is None or not body.can_suspend:
             return
         if body.interrupted_calls > before:
             self.count_restart(running.task_id)
