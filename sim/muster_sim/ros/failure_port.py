@@ -20,7 +20,8 @@ from rclpy.callback_groups import CallbackGroup
 from rclpy.node import Node
 
 from muster.core.types import RobotId
-from muster.runtime.faults.failures import MEND, Failure, offences, read_parameters
+from muster.runtime.faults.failures import DEAD_SPOT, MEND, Failure, offences, read_parameters
+from muster.runtime.files.scenario_file import site_offences
 from muster.runtime.files.world_file import World
 from muster_sim.ros.computer_port import OF_COMPUTERS, ComputerPort
 from muster_sim.ros.patience import await_effect
@@ -46,6 +47,7 @@ class FailurePort:
     ----------
     group : reentrant.
     physics : does, or refuses, all that is not in `WITHOUT_PHYSICS`, and its share of `MEND`.
+    site : see `Radio`.
     """
 
     def __init__(
@@ -55,7 +57,9 @@ class FailurePort:
         world: World,
         group: CallbackGroup,
         physics: Callable[[Failure], Verdict],
+        site: World | None = None,
     ) -> None:
+        self._site = site or world
         self._log = node.get_logger()
         self._robots = robots
         self._physics = physics
@@ -65,7 +69,7 @@ class FailurePort:
             node.create_subscription(
                 RobotStatus, f'/{name}/status', keep, LATCHED, callback_group=group
             )
-        self._radio = RadioPort(node, robots, Radio(robots, world), group)
+        self._radio = RadioPort(node, robots, Radio(robots, world, site), group)
         self._computers = ComputerPort(node, group)
         self._pauses = Pauses()
         self._now_s = 0.0
@@ -114,7 +118,10 @@ class FailurePort:
         )
         if wanted.robot not in self._robots:
             return refusal(f'no robot {wanted.robot!r}; there are {", ".join(self._robots)}')
-        wrong = '; '.join(f'{field} {why}' for field, why in offences(wanted))
+        found = (
+            site_offences(wanted, self._site) if wanted.failure == DEAD_SPOT else offences(wanted)
+        )
+        wrong = '; '.join(f'{field} {why}' for field, why in found)
         if wrong:
             return refusal(wrong)
         if wanted.failure == MEND:

@@ -17,7 +17,7 @@ from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from std_msgs.msg import String
 
 from muster.core.types import RobotId
-from muster.runtime.faults.failures import Failure, renewed_duration
+from muster.runtime.faults.failures import DEAD_SPOT, Failure, renewed_duration
 from muster.runtime.faults.links import Links
 from muster_sim.ros.patience import await_effect
 from muster_sim.scene.radio import Radio
@@ -111,8 +111,9 @@ class RadioPort:
         troubled = self._troubled(number)
         if wanted.failure == 'partition':
             return bool(troubled.keys() & side and troubled.keys() - side)
-        others = troubled.items()
-        return any(wanted.robot == name or wanted.robot in of for name, of in others)
+        if wanted.failure == DEAD_SPOT and self._state is not None:
+            side = set(self._radio.silenced(wanted, self._state))
+        return any(name in side or side & of for name, of in troubled.items())
 
     def _on_event(self, event: Event) -> None:
         if event.kind == 'links_cut':

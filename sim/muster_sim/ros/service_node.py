@@ -61,7 +61,7 @@ class ServiceNode(Node):
                     callback_group=at_once,
                 )
         self._passages = PassagePort(self, robots, Passages(setup.world), at_once, link.ask)
-        self._failures = FailurePort(self, robots, setup.world, at_once, self._break)
+        self._failures = FailurePort(self, robots, setup.world, at_once, self._break, setup.site)
 
     def tick(self, state: Snapshot) -> None:
         """Let time pass for what is wrong outside the bodies."""

@@ -10,28 +10,42 @@ import math
 
 import numpy as np
 
-from muster.core.types import RobotId
-from muster.runtime.faults.failures import Failure, severity_of
+from muster.core.types import Pose2D, RobotId
+from muster.runtime.faults.failures import DEAD_SPOT, ROAMING, Failure, severity_of
 from muster.runtime.faults.links import Links
 from muster.runtime.files.floor import Floor
 from muster.runtime.files.world_file import World
+from muster.simulation.coverage import APPROACH_M, Outage, marks_of
+from muster_sim.scene.levels import LevelLayout
 from muster_sim.snapshot import Whereabouts
 
 Pair = tuple[RobotId, RobotId]
 CUTS = frozenset({'partition', 'radio_range', 'occlusion'})
-OF_RADIO = CUTS | {'message_loss', 'message_delay', 'low_bandwidth'}
+OUTAGES = frozenset({DEAD_SPOT, ROAMING})
+OF_RADIO = CUTS | OUTAGES | {'message_loss', 'message_delay', 'low_bandwidth'}
 """Names in `muster.runtime.faults.failures` that are the business of radios."""
 
 
 class Radio:
-    """Those of a team. As long as nothing is wrong, everybody hears everybody."""
+    """Those of a team. Outside marked areas and lifts, all hear each other unless one fails.
 
-    def __init__(self, names: tuple[RobotId, ...], world: World) -> None:
+    Parameters
+    ----------
+    site : the world as it was given, if `world` has its levels side by side.
+    """
+
+    def __init__(
+        self, names: tuple[RobotId, ...], world: World, site: World | None = None
+    ) -> None:
         self._names = names
         self._floor = Floor(world)
         self._present: list[tuple[float, Failure]] = []
         """Each with the time [s] at which it ends."""
         self._begun = 0
+        self._site = site or world
+        self._layout, self._marks = LevelLayout.of(self._site), marks_of(self._site)
+        self._outages: dict[int, Outage] = {}
+        """By the identity of their failure."""
 
     def begin(self, wanted: Failure, now_s: float) -> None:
         """Let something go wrong. A failure with patience lasts until `end_at` is called."""
@@ -57,7 +71,7 @@ class Radio:
         for _, wanted in self._present:
             if wanted.failure in CUTS:
                 cut |= self.severed(wanted, state).keys()
-            else:
+            elif wanted.failure not in OUTAGES:
                 severity, so_far = severity_of(wanted), worst[wanted.failure]
                 choose = min if wanted.failure == 'low_bandwidth' else max
                 so_far[wanted.robot] = choose(so_far.get(wanted.robot, severity), severity)
@@ -67,7 +81,34 @@ class Radio:
             delay_s={robot: ms / 1e3 for robot, ms in worst['message_delay'].items()},
             bytes_per_s={robot: 1e3 * kb for robot, kb in worst['low_bandwidth'].items()},
             failures=self._begun,
+            offline=self._offline(state),
         )
+
+    def silenced(self, wanted: Failure, state: Whereabouts) -> list[RobotId]:
+        """The robots that a dead spot or a gap leaves without radio at present."""
+        one = self._outages.get(id(wanted))
+        return [
+            k for k, at in self._poses(state).items() if one and one.silences(k, at, state.time_s)
+        ]
+
+    def _poses(self, state: Whereabouts) -> dict[RobotId, Pose2D]:
+        rows = zip(self._names, state.position[:, :2].tolist(), strict=False)
+        return {name: self._layout.in_site(Pose2D(*at)) for name, at in rows}
+
+    def _offline(self, state: Whereabouts) -> dict[RobotId, tuple[str, ...]]:
+        failures = [one for _, one in self._present if one.failure in OUTAGES]
+        poses = self._poses(state) if failures or self._marks else {}
+        self._outages = {
+            id(x): self._outages.get(id(x))
+            or Outage.begin(x, self._site, poses[x.robot], state.time_s)
+            for x in failures
+        }
+        silenced = {name for one in failures for name in self.silenced(one, state)}
+        return {
+            name: tuple(one.name for one in self._marks if one.covers(at, APPROACH_M))
+            for name, at in poses.items()
+            if name in silenced or any(one.covers(at) for one in self._marks)
+        }
 
     def told(self, wanted: Failure, state: Whereabouts) -> str:
         """Which links a failure cuts at present, for people; empty when it cuts none."""
@@ -75,6 +116,8 @@ class Radio:
             side = (wanted.robot, *wanted.companions)
             others = (name for name in self._names if name not in side)
             return f'{", ".join(side)} | {", ".join(others)}'
+        if wanted.failure == DEAD_SPOT:
+            return f'in the dead spot now: {", ".join(self.silenced(wanted, state)) or "nobody"}'
         severed = self.severed(wanted, state).items() if wanted.failure in CUTS else ()
         return ', '.join(f'{a} | {b} ({reason})' for (a, b), reason in severed)
 

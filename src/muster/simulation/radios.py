@@ -22,12 +22,15 @@ class Radios:
     def __init__(self, shared: Surroundings, world: World) -> None:
         self.marks = marks_of(world)
         self.outages: list[Outage] = []
+        self.unfelt: list[Outage] = []
+        """Those that have not taken any robot's radio so far."""
         self._shared = shared
         self._is_looking = False
         self._update()
 
     def begin(self, outage: Outage) -> None:
         self.outages.append(outage)
+        self.unfelt.append(outage)
         self._update()
 
     def end(self, outage: Outage) -> None:
@@ -54,7 +57,8 @@ class Radios:
     def _cause(self, robot: SimulatedRobot) -> str:
         if robot.config.profile.is_witness:
             return ''
-        for one in self.outages:
-            if one.silences(robot.name, robot.body.pose, self._shared.agenda.now):
-                return IN_DEAD_SPOT if one.failure.failure == DEAD_SPOT else IN_GAP
+        state = robot.name, robot.body.pose, self._shared.agenda.now
+        if causes := [one for one in self.outages if one.silences(*state)]:
+            self.unfelt = [one for one in self.unfelt if one not in causes]
+            return IN_DEAD_SPOT if causes[0].failure.failure == DEAD_SPOT else IN_GAP
         return IN_MARK if any(one.covers(robot.body.pose) for one in self.marks) else ''

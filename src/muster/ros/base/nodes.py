@@ -16,6 +16,8 @@ from typing import Any
 import rclpy.node
 from rclpy.lifecycle import LifecycleNode
 
+from muster.ros.base import uplink
+
 
 class BaseNode(rclpy.node.Node):
     """A node without rclpy's default event handlers. Explicit `event_callbacks` still work."""
@@ -25,12 +27,18 @@ class BaseNode(rclpy.node.Node):
     def create_publisher(self, *args: Any, **options: Any) -> Any:
         none = rclpy.node.PublisherEventCallbacks(use_default_callbacks=False)
         options['event_callbacks'] = options.get('event_callbacks') or none
-        return super().create_publisher(*args, **options)
+        publisher: Any = super().create_publisher(*args, **options)
+        if uplink.can_be_cut(self, publisher.topic):
+            publisher.publish = uplink.outgoing(self, publisher)
+        return publisher
 
     def create_subscription(self, *args: Any, **options: Any) -> Any:
         none = rclpy.node.SubscriptionEventCallbacks(use_default_callbacks=False)
         options['event_callbacks'] = options.get('event_callbacks') or none
-        return super().create_subscription(*args, **options)
+        subscription: Any = super().create_subscription(*args, **options)
+        if '/team/' in subscription.topic and uplink.can_be_cut(self, subscription.topic):
+            subscription.callback = uplink.incoming(self, subscription.callback)
+        return subscription
 
 
 class BaseLifecycleNode(LifecycleNode, BaseNode):

@@ -4,10 +4,10 @@
 """A radio that loses and delays messages on purpose, in simulation.
 
 Everything that robots say to each other goes through it, envelopes as well as questions to each
-other's models, so for their processes this is a real network that is split, lossy or slow; what
-people see of the robots is not affected. A robot listens to the simulator's word
-(`muster.runtime.faults.links`) only while it follows simulated time: a real one cannot be cut off
-so.
+other's models, so for their processes this is a real network that is split, lossy or slow. A
+robot without any radio is also cut off from clients (`muster.ros.base.uplink`). A robot listens to
+the simulator's word (`muster.runtime.faults.links`) only while it follows simulated time: a real
+one cannot be cut off so.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Report
 from muster.core.types import RobotId, Severity
-from muster.ros.base import names, qos
+from muster.ros.base import names, qos, uplink
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.runtime.faults.links import Links
@@ -129,6 +129,7 @@ class SimulatedRadio:
 
     def _hear(self, message: String) -> None:
         self._links = msgspec.json.decode(message.data, type=Links)
+        uplink.set_cut(self._node, self._me in self._links.offline)
         if self._links.are_slow and self._timer is None:
             self._timer = steady_timer(self._node, PERIOD_S, self._guard(self._release))
         if self._links.are_whole and (self._missed or self._late):

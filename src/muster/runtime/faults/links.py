@@ -33,11 +33,13 @@ class Links(msgspec.Struct, frozen=True, omit_defaults=True):
     """That the radios of these robots carry, each way."""
     failures: int = 0
     """How many there have been so far: who misses something says so after each of them."""
+    offline: dict[RobotId, tuple[str, ...]] = {}
+    """The robots that have no radio at all, each with the marked areas and lifts near it."""
 
     @property
     def are_whole(self) -> bool:
         """Nobody misses anything."""
-        return not (self.cut or self.loss or self.delay_s or self.bytes_per_s)
+        return not (self.cut or self.offline or self.loss or self.delay_s or self.bytes_per_s)
 
     @property
     def are_slow(self) -> bool:
@@ -46,7 +48,7 @@ class Links(msgspec.Struct, frozen=True, omit_defaults=True):
 
     def lost_share(self, a: RobotId, b: RobotId) -> float:
         """[0..1] of what two robots say to each other, 1 where the link is cut."""
-        if (a, b) in self.cut or (b, a) in self.cut:
+        if (a, b) in self.cut or (b, a) in self.cut or a in self.offline or b in self.offline:
             return 1.0
         return 1.0 - (1.0 - self.loss.get(a, 0.0)) * (1.0 - self.loss.get(b, 0.0))
 

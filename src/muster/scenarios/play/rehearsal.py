@@ -268,6 +268,8 @@ class Rehearsal:
                 yield f'{task.id} ({names.get(task.id, task.spec.kind)}) is {task.state.name}{why}'
         if failed := ledger.forgotten.ends.get(TaskState.FAILED):
             yield f'{failed} earlier tasks FAILED'
+        for at in (one.center for one in self._run.radios.unfelt):
+            yield f'no robot entered the dead spot at ({at.x:g}, {at.y:g}): put it on a route'
         if not self._is_played:
             yield 'the scenario was not played to its end'
 
