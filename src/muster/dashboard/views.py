@@ -30,6 +30,7 @@ from muster.dashboard.tables import event_line, robots_table, tasks_table, team_
 from muster.invariants.record import (
     COMMANDS_MEASURED,
     LEDGER_TASK,
+    OFFLINE_MOTION_JUDGED,
     REQUEST_ANSWERED,
     REQUEST_SENT,
     SEPARATION_MEASURED,
@@ -40,6 +41,7 @@ from muster.invariants.retelling import Retelling
 QUIET_KINDS = {
     ROBOT_POSE,
     SEPARATION_MEASURED,
+    OFFLINE_MOTION_JUDGED,
     COMMANDS_MEASURED,
     LEDGER_TASK,
     REQUEST_SENT,

@@ -75,6 +75,10 @@ SEPARATION_MEASURED = 'separation_measured'
 """How near the simulated bodies came; data holds the fields of `Separation`."""
 COMMANDS_MEASURED = 'commands_measured'
 """When commands reached the simulated bodies; data holds the fields of `Commands`."""
+OFFLINE_MOTION_JUDGED = 'offline_motion_judged'
+"""How the simulated bodies moved without radio; data holds the fields of a `Verdict`."""
+RADIO_CHANGED = 'radio_changed'
+"""data: each robot that the simulator now leaves without radio, with the marks near it."""
 LEDGER_TASK = 'ledger_task'
 """A task as the ledger has it at the end of the run; data holds the fields of `LedgerTask`."""
 

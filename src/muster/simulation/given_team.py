@@ -112,7 +112,7 @@ class GivenTeamRun(TeamRun):
             has_operators=False,
             has_zones=bool(first.zones),
         )
-        self.radios = Radios(self.shared, self.terrain.world)
+        self.radios = Radios(self.shared, self.terrain)
         self._bounds_s = [referee.bound_s for referee in self.progress]
         self.limit_waits(not team.has_clients)
         self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)

@@ -5,9 +5,15 @@
 
 from __future__ import annotations
 
+import math
+
+from muster.core.types import RobotId
 from muster.runtime.faults.failures import DEAD_SPOT
-from muster.runtime.files.world_file import World
-from muster.simulation.coverage import Outage, marks_of
+from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.coverage import APPROACH_M, Outage, marks_of
+from muster.simulation.referees.offline_motion import INVARIANT, Stay
+from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 LOOK_S = 0.1
@@ -19,12 +25,14 @@ IN_GAP = 'roaming gaps'
 class Radios:
     """Those of one run. Witnesses, vehicles, doors and lifts always keep their links."""
 
-    def __init__(self, shared: Surroundings, world: World) -> None:
-        self.marks = marks_of(world)
+    def __init__(self, shared: Surroundings, terrain: Terrain) -> None:
+        self.marks = terrain.marks
         self.outages: list[Outage] = []
         self.unfelt: list[Outage] = []
         """Those that have not taken any robot's radio so far."""
-        self._shared = shared
+        self.stays: dict[RobotId, Stay] = {}
+        """Of the robots that have no radio."""
+        self._shared, self._terrain = shared, terrain
         self._is_looking = False
         self._update()
 
@@ -40,6 +48,25 @@ class Radios:
     def _look(self) -> None:
         self._is_looking = False
         self._update()
+        for name, stay in self.stays.items():
+            self._check(self._shared.robots[name], stay)
+
+    def _check(self, robot: SimulatedRobot, stay: Stay) -> None:
+        """The marks are those of the robot's version of the site. Without marks and retreats, a
+        robot that senses its neighbours may do non-exclusive work alone."""
+        body, now = robot.body, self._shared.agenda.now
+        if not isinstance(body, KinematicBody) or body.executor is None:
+            return
+        world = body.executor.world
+        marks = self.marks if world is self._terrain.world else marks_of(world)
+        may_be_alone = self._terrain.shows_neighbours and not (
+            marks or robot.config.radio.retreat_m
+        )
+        is_free = may_be_alone and not (body.work and body.work.spec.exclusive)
+        speed = 0.0 if is_free else math.hypot(body.legs.velocity.vx, body.legs.velocity.vy)
+        near = (one for one in marks if speed and one.covers(body.pose, APPROACH_M))
+        if offence := stay.offence(now, speed, near):
+            raise InvariantViolationError(INVARIANT, now, f'{robot.name} {offence}')
 
     def _update(self) -> None:
         shared = self._shared
@@ -47,8 +74,10 @@ class Radios:
             cause = self._cause(robot)
             if cause and robot.has_radio:
                 shared.bites[cause] += 1
+                self.stays[robot.name] = Stay(shared.agenda.now, robot.config.radio.retreat_m)
                 robot.lose_radio()
             elif not (cause or robot.has_radio):
+                del self.stays[robot.name]
                 robot.regain_radio()
         if (self.marks or self.outages) and not self._is_looking:
             self._is_looking = True

@@ -31,13 +31,21 @@ from muster.invariants.record import (
     ALERT_RAISED,
     COMMANDS_MEASURED,
     LEDGER_TASK,
+    OFFLINE_MOTION_JUDGED,
     SEPARATION_MEASURED,
 )
 from muster.invariants.retelling import Retelling
 from muster.runtime.files.world_file import World
 
 STYLE = Path(__file__).with_name('style.css')
-UNTOLD = {ROBOT_POSE, COMMANDS_MEASURED, SEPARATION_MEASURED, LEDGER_TASK, MODEL_CHANGED}
+UNTOLD = {
+    ROBOT_POSE,
+    COMMANDS_MEASURED,
+    SEPARATION_MEASURED,
+    OFFLINE_MOTION_JUDGED,
+    LEDGER_TASK,
+    MODEL_CHANGED,
+}
 """Kinds of records that are charts and tables, not news."""
 
 

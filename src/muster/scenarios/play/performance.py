@@ -25,10 +25,11 @@ from muster.dashboard.views import Board, View, view_of
 from muster.invariants.record import RUN_ENDED, RUN_READY, RUN_STARTED
 from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
 from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions
 from muster.runtime.processes.stop_signals import StopSignals
 from muster.scenarios.play.director import Director, random_kill
-from muster.scenarios.play.ground_truth import note_ground_truth
+from muster.scenarios.play.ground_truth import note_ground_truth, note_offline_motion
 from muster.scenarios.play.judgement import judge_folder, plain
 from muster.scenarios.play.player import Player
 from muster.scenarios.play.report import report
@@ -148,6 +149,8 @@ def _play(run: TeamRun, board: Board, view: View, director: Director) -> None:
         ending = str(error)
     run.recorder.note_ledger(run.observer.tasks, run.capable)
     note_ground_truth(run.recorder, run.plan.team, run.plan.simulator.film)
+    simulator, world = run.plan.simulator, read_team(run.plan.team_file)[1]
+    note_offline_motion(run.recorder, run.plan.team, world, simulator.film, simulator.rate)
     run.recorder.note(RUN_ENDED, detail=ending)
 
 

@@ -13,12 +13,21 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 import msgspec
+from std_msgs.msg import String
 
 from muster.client.ros.injector import Bite, Injector
 from muster.client.ros.request_desk import RequestDesk
 from muster.client.ros.requester import Requester
 from muster.core.types import Request, RequestId, Response, RobotId, Submit
-from muster.invariants.record import FAULT_INJECTED, REQUEST_ANSWERED, REQUEST_PLAYED, REQUEST_SENT
+from muster.invariants.record import (
+    FAULT_INJECTED,
+    RADIO_CHANGED,
+    REQUEST_ANSWERED,
+    REQUEST_PLAYED,
+    REQUEST_SENT,
+)
+from muster.ros.base import names, qos
+from muster.runtime.faults.links import Links
 from muster.scenarios.play.activity import Activity
 from muster.scenarios.play.director import Ask, Break, Director, Restart, Scene
 from muster.scenarios.play.requests import requests_over_ros
@@ -59,6 +68,10 @@ class Player:
         self._confirmations: set[RequestId] = set()
         self._requests = run.keep(requests_over_ros(director, run.live.environment))
         run.observer.hear_responses(self._note_answer)
+        self._links, node = Links(), run.session.node
+        node.create_subscription(
+            String, names.of_team(node, names.LINKS), self._note_links, qos.STATE
+        )
 
     @property
     def has_asked_all(self) -> bool:
@@ -195,6 +208,12 @@ class Player:
             FAULT_INJECTED, subject=action.robot, detail=bite.detail, severity=2, data=data
         )
         self._director.broke(action, self._run.now - self._ready_at)
+
+    def _note_links(self, message: String) -> None:
+        before, self._links = self._links, msgspec.json.decode(message.data, type=Links)
+        if self._links.offline != before.offline:
+            detail = f'without radio: {", ".join(self._links.offline) or "nobody"}'
+            self._run.recorder.note(RADIO_CHANGED, detail=detail, data=self._links.offline)
 
     def _note_sending(self, request: Request, is_repeat: bool) -> None:
         data = {

@@ -19,6 +19,7 @@ from muster.invariants import History, ProgressBounds, Record, Verdict, check_al
 from muster.invariants.record import (
     ALERT_RAISED,
     FAULT_INJECTED,
+    OFFLINE_MOTION_JUDGED,
     PROCESS_EXITED,
     PROCESS_GIVEN_UP,
     PROCESS_STARTED,
@@ -186,6 +187,9 @@ def summarise(history: History) -> RunSummary:
     returns = tuple(_returns(history))
     verdicts = check_all(history, facts.bounds)
     verdicts += tuple(check_separation(one) for one in history if one.kind == SEPARATION_MEASURED)
+    verdicts += tuple(
+        msgspec.convert(x.data, Verdict) for x in history if x.kind == OFFLINE_MOTION_JUDGED
+    )
     fallbacks = fallbacks_in(history)
     return RunSummary(
         facts=facts,

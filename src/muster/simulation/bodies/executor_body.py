@@ -54,6 +54,7 @@ from muster.simulation.bodies.base import (
 )
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.bodies.watched_skill import SkillWatch
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.referee import Referee
 from muster.simulation.referees.traffic import TrafficReferee
@@ -116,6 +117,7 @@ class ExecutorBody(SimulatedBody):
         self._ending: tuple[Execution, SkillStep] | None = None
         """An attempt that has ended, while its skill still has something running."""
         self._is_keeping_place = False
+        self._watch = SkillWatch()
         self._due = math.inf
         self._zones = config.zones
         """Those of the version of the site that the body works on."""
@@ -210,7 +212,7 @@ class ExecutorBody(SimulatedBody):
         self._authority.asks_for_help = bool(config.help.when)
         self.executor = SkillExecutor(
             self._terrain.world,
-            self._skills(),
+            {kind: partial(self._watch.build, one) for kind, one in self._skills().items()},
             self._authority,
             config.zones,
             spots=config.spots,
@@ -291,13 +293,14 @@ class ExecutorBody(SimulatedBody):
         output = executor.step(self._view(), now)
         self._terrain.building.ask(self.robot, output.needs)
         step, self._is_keeping_place = output.step, output.is_keeping_place
+        if output.execution is not None and self._work is not None:
+            if not self._is_at_work(self._work, step):
+                self._vacate()
+            elif self._occupying is None:
+                self._occupy(self._work)  # the attempt has outlived a stall or a suspension
         if output.execution is not None and step.outcome is not None:
             output.execution.cancel()
             self._ending = (output.execution, step)
-        elif output.execution is not None and not self._is_at_work(output.execution):
-            self._vacate()
-        elif self._work is not None and self._occupying is None and self._ending is None:
-            self._occupy(self._work)  # the attempt has outlived a stall or a suspension
         self._obey(step)
         if self._ending is not None and not self._ending[0].running:
             self._end(self._ending[1])
@@ -376,8 +379,14 @@ class ExecutorBody(SimulatedBody):
 
     # What the checkers are told
 
-    def _is_at_work(self, execution: Execution) -> bool:
-        return not execution.is_suspended or bool(execution.running)
+    def _is_at_work(self, work: StartTask, step: SkillStep) -> bool:
+        """Whether the skill has run, or the body gets a command that no retreat explains."""
+        if self._watch.has_worked() or step.grip or step.joints:
+            return True
+        if work.spec.kind == DRIVE:
+            return step.outcome is None
+        walks = bool(step.command.vx or step.command.vy) and not self._is_keeping_place
+        return walks and not (self._config.radio.retreat_m or self._terrain.marks)
 
     def _occupy(self, start: StartTask) -> None:
         self._occupying = start

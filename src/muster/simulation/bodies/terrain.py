@@ -20,6 +20,7 @@ from muster.simulation.bodies.building import TICK_S, Building, distance_to
 from muster.simulation.bodies.lifts import Transfer
 from muster.simulation.bodies.parcels import Parcels
 from muster.simulation.bodies.pedestrians import Pedestrians
+from muster.simulation.coverage import marks_of
 from muster.skills.inspect import HALF_VIEW
 from muster.skills.sightings import SIGHT_M
 
@@ -61,6 +62,7 @@ class Terrain:
         is_there: Callable[[RobotId], bool] = lambda robot: True,
     ) -> None:
         self.world = world
+        self.marks = marks_of(world)
         self.bodies: dict[RobotId, Occupant] = {}
         self.parcels = Parcels(world, lambda: agenda.now, spare_parcels)
         self.building = Building(world, agenda, self._transfer, self._changed)

@@ -1,0 +1,50 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Tells the referees when a skill is truly stepped, whatever its executor says."""
+
+from __future__ import annotations
+
+from muster.core.types import TaskSpec
+from muster.execution.skills import BackgroundSkill, BodyView, Skill, SkillFactory, SkillStep
+from muster.runtime.files.world_file import World
+
+
+class SkillWatch:
+    """Wraps the skills of one body."""
+
+    def __init__(self) -> None:
+        self._newest: _Watched | None = None
+
+    def build(self, factory: SkillFactory, spec: TaskSpec, world: World) -> Skill:
+        self._newest = _Watched(factory(spec, world))
+        return self._newest
+
+    def has_worked(self) -> bool:
+        """Whether the newest skill was stepped since the last call, or has something running."""
+        if (skill := self._newest) is None:
+            return False
+        was_stepped, skill.was_stepped = skill.was_stepped, False
+        return was_stepped or bool(skill.running)
+
+
+class _Watched(BackgroundSkill):
+    def __init__(self, skill: Skill) -> None:
+        self.was_stepped = False
+        self._skill = skill
+        self._background = skill if isinstance(skill, BackgroundSkill) else None
+
+    def step(self, body: BodyView) -> SkillStep:
+        self.was_stepped = True
+        return self._skill.step(body)
+
+    def cancel(self) -> None:
+        if self._background is not None:
+            self._background.cancel()
+
+    def suspend(self) -> bool:
+        return self._background is None or self._background.suspend()
+
+    @property
+    def running(self) -> str:
+        return '' if self._background is None else self._background.running
