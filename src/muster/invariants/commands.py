@@ -16,6 +16,8 @@ from muster.core.types import RobotId
 
 GAP_S = 0.5
 """[s] without a command that ends a span."""
+KEEPS_PLACE_S = 5.0
+"""[s] of commands to move that may only bring a drifting body back."""
 
 Span: TypeAlias = tuple[float, float]
 """[s] the arrivals of the first and the last command of an unbroken series."""
@@ -32,6 +34,13 @@ class Commands(msgspec.Struct, frozen=True):
     """All commands, including those to stand."""
     moving: dict[RobotId, list[Span]] = {}
     """The commands to move."""
+    may_retreat: bool = False
+    """The team file lets a body walk while its attempt is suspended."""
+
+    def walks_between(self, robot: RobotId, begin: float, end: float) -> bool:
+        """Whether a body was told to walk in a period, other than in a retreat."""
+        spans = () if self.may_retreat else self.moving.get(robot, ())
+        return any(min(last, end) - max(first, begin) > KEEPS_PLACE_S for first, last in spans)
 
     def last_at_work(self, robot: RobotId, begin: float, admitted: float, end: float) -> float:
         """The arrival of the last command of an execution that was reported to end at `end`.

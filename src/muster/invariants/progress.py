@@ -25,6 +25,7 @@ from muster.invariants.record import (
     FAULT_INJECTED,
     PROCESS_EXITED,
     PROCESS_STARTED,
+    RADIO_CHANGED,
     History,
     LedgerTask,
     Record,
@@ -33,6 +34,8 @@ from muster.invariants.record import (
 from muster.invariants.verdict import Offence, Verdict
 
 IMMOBILISING = ('partition', 'message_loss', 'process_pause', 'sensor_dropout')
+DEAD_SPOT = 'the dead spot at '
+"""Begins the name of a blocker that is no robot."""
 
 
 @dataclass(frozen=True)
@@ -79,6 +82,9 @@ class _Team:
     unfit: set[RobotId] = field(default_factory=set)
     down_until: dict[RobotId, float] = field(default_factory=dict)
     """The node time at which the injected fault that keeps each robot from moving ends."""
+    offline: set[RobotId] = field(default_factory=set)
+    """Robots that the simulator leaves without radio."""
+    has_dead_spot: bool = False
     at_home: set[RobotId] = field(default_factory=set)
     """Robots that an operator has sent there."""
     paused: set[RobotId] = field(default_factory=set)
@@ -90,11 +96,14 @@ class _Team:
     over: set[TaskId] = field(default_factory=set)
 
     def is_down(self, robot: RobotId, node_time: float) -> bool:
+        if robot in self.offline or (self.has_dead_spot and robot.startswith(DEAD_SPOT)):
+            return True
         return robot in self.dead or node_time < self.down_until.get(robot, -math.inf)
 
     def room(self, robot: RobotId, capacity: int) -> bool:
         held = sum(robot in crew for crew in self.holds.values())
-        return robot in self.alive - self.unfit - self.at_home - self.paused and held < capacity
+        away = self.unfit | self.at_home | self.paused | self.offline
+        return robot in self.alive - away and held < capacity
 
 
 def check_progress(history: History, bounds: ProgressBounds) -> Verdict:
@@ -148,13 +157,14 @@ class _Replay:
             'evacuation_ended': lambda record: self._team.halts.discard('evacuation'),
             'site_changed': lambda record: self._team.halts.add('site'),
             FAULT_INJECTED: self._hit,
+            RADIO_CHANGED: self._radio_changed,
             PROCESS_EXITED: self._died,
             PROCESS_STARTED: self._started,
         }
 
     def elapse(self, node_time: float, seconds: float) -> None:
         """Time passes between two records; it counts for those tasks that the team could award."""
-        alive = self._team.alive.intersection(self._bounds.robots)
+        alive = self._team.alive.intersection(self._bounds.robots) - self._team.offline
         if 2 * len(alive) <= len(self._bounds.robots) or self._team.closed_lanes:
             return
         for wait in self._waits.values():
@@ -247,7 +257,11 @@ class _Replay:
         if task_id in self._waits and self._team.is_down(robot, node_time):
             self._waits[task_id].blocker = robot
 
+    def _radio_changed(self, record: Record) -> None:
+        self._team.offline = set(record.data)
+
     def _hit(self, record: Record) -> None:
+        self._team.has_dead_spot |= record.data.get('failure') == 'dead_spot'
         if record.detail.endswith(', fell'):
             self._team.down_until[record.subject] = math.inf
         elif record.data.get('has_bitten') and record.data.get('failure') in IMMOBILISING:
@@ -280,6 +294,8 @@ class _Replay:
         self._team.alive.discard(record.subject)
         # It says so itself when its next life begins unfit.
         self._team.unfit.discard(record.subject)
+        if record.subject in self._team.offline:
+            return  # Nobody can know of this death, so its tasks are timed from their release.
         orphaned = [task for task, crew in self._team.holds.items() if record.subject in crew]
         for task_id in orphaned:
             del self._team.holds[task_id]

@@ -39,6 +39,7 @@ def note_ground_truth(recorder: Recorder, team: Team, film: Path | None) -> None
     timeout_s = team.coordination.command_timeout_s
     try:
         commands = measure_commands(*_read('command_ages', film), timeout_s)
+        commands = msgspec.structs.replace(commands, may_retreat=team.coordination.retreat_m > 0)
         recorder.note(COMMANDS_MEASURED, data=msgspec.to_builtins(commands))
     except ConfigurationError as error:
         recorder.note(COMMANDS_MEASURED, detail=str(error))
