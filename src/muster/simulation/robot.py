@@ -58,7 +58,16 @@ from muster.core.hierarchy.host import Host
 from muster.core.ledger.history import Archive
 from muster.core.rollout.agent import LadderStatus
 from muster.core.trust.keyring import Cover, Keyring
-from muster.core.types import GroupId, Instant, Leave, Request, Response, RobotId, StrangerError
+from muster.core.types import (
+    GroupId,
+    Instant,
+    Leave,
+    Request,
+    Response,
+    RobotId,
+    StrangerError,
+    TaskId,
+)
 from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import ProcessLink, SimulatedBody
@@ -99,6 +108,8 @@ class Surroundings:
     """The robots that an operator has asked to leave the team."""
     note: Callable[[str], None] = lambda text: None
     """Adds a line to the trace."""
+    longer_wait_s: Callable[[str, TaskId], float] = lambda holder, task_id: 0.0
+    """See `Absences.wait_s`."""
 
     def replicas(self, group: GroupId) -> list[Replica]:
         """The copies of one group's ledger, on all robots that are up."""
@@ -130,6 +141,8 @@ class SimulatedRobot:
     """Its keys were revoked."""
     is_away: bool = False
     """It was taken off the site, and cannot be started."""
+    is_known_dead: bool = False
+    """Its process has ended, and every process that runs was told so."""
     has_lost_log: bool = False
     """Its disk was wiped or restored, and it does not vote and work again yet."""
     search_steps: int = SEARCH_STEPS
@@ -214,6 +227,8 @@ class SimulatedRobot:
         if self.host is not None or self.applicant is not None or self.is_away:
             return
         self._lives += 1
+        for one in self.shared.robots.values():
+            one.is_known_dead = False
         self.clock = replace(self.clock, skew_s=self.clock.skew_s + self._wall_set_by_s)
         self._wall_set_by_s = 0.0
         self.sent = self.sent_bytes = 0
@@ -252,8 +267,11 @@ class SimulatedRobot:
             return
         self.shared.bites['crashes'] += 1
         ended = ProcessEnded(self.name, self.host.coordinator.incarnation)
+        self.is_known_dead = not loses_power
         for other in () if loses_power else self.shared.robots.values():
-            if other.host is not None and not self.shared.network.is_cut(self.name, other.name):
+            if other.host is not None and self.shared.network.is_cut(self.name, other.name):
+                self.is_known_dead = False
+            elif other.host is not None:
                 other.host.step(ended, other.now())
         self.host = None
         self.is_stalled = False

@@ -96,6 +96,7 @@ from muster.simulation.operators.releases import ReleaseManager
 from muster.simulation.operators.repair_shop import RepairShop
 from muster.simulation.operators.turnover import Turnover
 from muster.simulation.operators.workload import PLACES, Operators
+from muster.simulation.referees.absences import Absences
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.jobs import JobReferee
@@ -265,6 +266,11 @@ class TeamRun:
         self._turnover = Turnover(self.agenda, self.robots, self.bites, self._newest)
         self._repairs = RepairShop(self.shared, self._turnover.is_in_a_path)
         self._build((*names, *guests), timing)
+        if self.traffic.crowd is not None:
+            self.absences = Absences(self.shared, self.links, self.terrain)
+            self.links.marks, self.links.on_look = self.terrain.marks, self.absences.look
+            self.shared.longer_wait_s = self.absences.wait_s
+            self.traffic.crowd.is_held_up = self.absences.hold_up
         self._locksmith = None
         if any(isinstance(fault, Revocation) for fault in self.faults):
             self._locksmith = Locksmith(self.robots, self._stream('keys'))

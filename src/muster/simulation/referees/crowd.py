@@ -77,6 +77,8 @@ class Crowd:
         linked_s: Callable[[RobotId], float] = lambda robot: 0.0,
     ) -> None:
         self.linked_s = linked_s
+        self.is_held_up: Callable[[Sequence[Pose2D]], bool] = lambda route: False
+        """Whether a route must wait for a robot that has lost its radio."""
         self.exemptions: Counter[Exemption] = Counter()
         self.longest_standstill_s = 0.0
         self.contacts = 0
@@ -179,6 +181,9 @@ class Crowd:
         if walk.advances(at, path) or (stood_s > STILL_S and self._is_behind_work(at, path)):
             walk.since = now
             return
+        if stood_s > STANDSTILL_S / 2 and self.is_held_up((at, *path)):
+            self.exemptions[Exemption.BEHIND_SILENCE] += 1
+            walk.since = now
         self.longest_standstill_s = max(self.longest_standstill_s, stood_s)
         if stood_s > STANDSTILL_S:
             where = f'({at.x:.1f}, {at.y:.1f})'

@@ -12,6 +12,7 @@ class Exemption(enum.Enum):
     """The value is the name in a summary, and ends with the unit of its count."""
 
     DISTURBED = 'I4, I10: a fault or an order was in force, so I15 and I16 applied (s)'
+    BEHIND_SILENCE = 'I10: a robot stood before a crossing, or where one fell silent (waits)'
 
     OVERLAP_AT_START = 'I9: bodies overlapped when they were put down (pairs)'
     TAKEN_AWAY = 'I9: a body passed the spot of one that had been taken away (passes)'
@@ -33,11 +34,14 @@ class Exemption(enum.Enum):
     CRATES_ON_ROUTE = 'I15: crates lay, or had lately lain, near every route (task s)'
     BUILDING_ON_ROUTE = 'I15: every route had a door or lift that had lately failed (task s)'
     RULE_ON_ROUTE = 'I15: closed lanes, areas or restrictions barred every route (task s)'
+    SILENCE_ON_ROUTE = 'I15: a robot had lately fallen silent near every route (task s)'
+    NO_CROSSING = 'I15: every route had no radio, and a member was absent (task s)'
     NO_DOCK = 'I15: no free route led from the task to a dock (task s)'
 
     WORK_ON_THE_SPOT = 'I16: a skill worked on the spot, within its ordered duration (robot s)'
     OLD_NEWS = 'I16: a robot that was cut off stated a cause that had ended (robot s)'
     TEAM_UNSETTLED = 'I16: no alert named a robot that was down, as links had changed (robot s)'
+    MAY_BE_CROSSING = 'I16: no alert named a robot that was down during a crossing (robot s)'
     BEHIND_PROGRESS = 'I16: a task waited for work that got on, or for a set time (task s)'
     BEHIND_ALERT = 'I16: a task waited for something that a true alert named (task s)'
     TEAM_SILENT = 'I16: no robot ran, so only an API server could raise an alert (s)'

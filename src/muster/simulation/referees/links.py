@@ -5,10 +5,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
+
 from muster.core.types import RobotId
+from muster.simulation.coverage import Mark
 from muster.simulation.robot import Surroundings
 
 LOOK_S = 0.5
+EDGE_M = 0.2
+"""[m] that a body may walk out of a marked area before its radio returns."""
 
 
 class TrueLinks:
@@ -17,6 +22,10 @@ class TrueLinks:
     def __init__(self, shared: Surroundings) -> None:
         self.changed_at = 0.0
         """When a process last started, stopped or froze, or a fault of a link began or ended."""
+        self.marks: Sequence[Mark] = ()
+        self.crossing: set[RobotId] = set()
+        """The robots without radio in those. That is no change if the team can spare them."""
+        self.on_look: Callable[[], None] = lambda: None
         self._shared = shared
         self._state: object = None
         self._linked: set[RobotId] = set()
@@ -33,6 +42,7 @@ class TrueLinks:
     def _look(self) -> None:
         self._shared.agenda.after(LOOK_S, self._look)
         self.update()
+        self.on_look()
 
     def update(self) -> None:
         """Look now, since a fault may have struck after the last look."""
@@ -51,7 +61,13 @@ class TrueLinks:
         above = {group.name for name in sound for group in robots[name].groups}
         has_top = above <= {group for _, group in votes} - lost
         self._linked = {name for name in sound if has_top and robots[name].squad not in lost}
-        if (state := (hosts, disturbed, self._linked)) != self._state:
+        self.crossing = {
+            name
+            for name in shared.network.offline
+            if any(one.covers(robots[name].body.pose, EDGE_M) for one in self.marks)
+        }
+        state = hosts, disturbed - self.crossing, self._linked | self.crossing
+        if state != self._state:
             self._state, self.changed_at = state, shared.agenda.now
 
     def _disturbed(self) -> set[RobotId]:

@@ -66,11 +66,13 @@ class ProgressReferee:
             self._stuck_since.clear()
         self._able = able
         if able is not None:
-            stuck = self._standstills(self._newest_ledger(able[0]), *able)
+            ledger = self._newest_ledger(able[0])
+            stuck = self._standstills(ledger, *able)
             self._stuck_since = {key: self._stuck_since.get(key, now) for key in stuck}
             for key, since in self._stuck_since.items():
-                self.worst_s = max(self.worst_s, now - since)
-                if now - since > self.bound_s:
+                late_s = now - since - self._longer_wait_s(key, ledger)
+                self.worst_s = max(self.worst_s, late_s)
+                if late_s > self.bound_s:
                     raise InvariantViolationError(
                         'I4',
                         now,
@@ -78,6 +80,13 @@ class ProgressReferee:
                         f'{", ".join(sorted(able[1]))} could have helped',
                     )
         self._shared.agenda.after(self._period_s, self.check)
+
+    def _longer_wait_s(self, key: Hashable, ledger: Ledger) -> float:
+        """[s] for which a task may stay with a robot that is cut off, beyond the usual bound."""
+        task = ledger.tasks.get(key[0]) if isinstance(key, tuple) else None
+        if task is None or not task.is_held:
+            return 0.0
+        return max(self._shared.longer_wait_s(one, task.id) for one in task.crew)
 
     def _standstills(
         self, ledger: Ledger, group: frozenset[RobotId], fit: frozenset[RobotId]

@@ -153,8 +153,8 @@ class AdoptionProgress(ProgressReferee):
             robot: self._stranded_since.get(robot, now) for robot in sorted(stranded)
         }
         for robot, since in self._stranded_since.items():
-            if now - since > self.bound_s:
-                squad = self._shared.robots[robot].squad
+            squad = self._shared.robots[robot].squad
+            if now - since > self.bound_s + self._shared.longer_wait_s(squad, ''):
                 raise InvariantViolationError(
                     'I4', now, f'{robot} is left alone in {squad} since {since:.2f} s'
                 )

@@ -69,7 +69,7 @@ class Alerts:
     def check(self) -> Iterator[Finding]:
         self.named = set()
         for (sender, code), alert in self._observer.alerts.items():
-            if self._truth.run.robots[sender].is_stalled:
+            if (robot := self._truth.run.robots[sender]).is_stalled or not robot.has_radio:
                 continue  # Clients end the alerts of a robot that is silent.
             for line in alert.detail.split('. ') if code in LISTS else (alert.detail,):
                 self.named |= (subjects := self._subjects(sender, code, line))

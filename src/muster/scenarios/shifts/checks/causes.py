@@ -84,6 +84,7 @@ class Causes:
             case WaitKind.FLOOR if not wait.detail:
                 named = others & {by} if by else others
                 found = {one for one in named if self.is_in_the_way(one, robot)}
+                found |= only_if(by in others and self._take_turns(by, robot), by)
                 return found | only_if(is_cut_off and not by, LEADER)
             case WaitKind.ZONE | WaitKind.DOCK | WaitKind.TOOL:
                 return (self._users(wait) - {robot}) | only_if(is_cut_off, LEADER)
@@ -205,7 +206,16 @@ class Causes:
             spots += self._route_of(other)
         for strip in truth.ledger.floor[other].strips if other in truth.ledger.floor else ():
             spots += (Pose2D(at.real, at.imag, 0.0, strip.level) for at in strip.line)
-        return any(to_path(at, x) < IN_THE_WAY_M for x in (route, *lanes) for at in spots)
+        if any(to_path(at, x) < IN_THE_WAY_M for x in (route, *lanes) for at in spots):
+            return True
+        absences = truth.run.absences
+        closed = (at for name, at in absences.closed_spots(STALE_S) if name == other)
+        return any(to_path(at, route) < absences.reach_m for at in closed)
+
+    def _take_turns(self, *robots: RobotId) -> bool:
+        """Whether some robots are all at marked areas, of which the team may spare only one."""
+        truth = self._truth
+        return all(any(map(truth.run.absences.is_near_mark, truth.spots_of(x))) for x in robots)
 
     def _route_of(self, name: RobotId) -> list[Pose2D]:
         truth = self._truth

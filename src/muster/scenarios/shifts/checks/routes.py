@@ -13,7 +13,7 @@ import itertools
 from collections.abc import Callable, Iterator, Sequence
 
 from muster.core.types import Pose2D, RobotId, separation
-from muster.scenarios.shifts.checks.truth import UNSEEN_S, Fact, Truth
+from muster.scenarios.shifts.checks.truth import STALE_S, UNSEEN_S, Fact, Truth
 from muster.scenarios.shifts.orders import lane_name
 from muster.simulation.floors.rule_referee import polygon_distance
 from muster.simulation.referees.exemptions import Exemption
@@ -58,6 +58,8 @@ class TrueRoutes:
             (Exemption.BUILDING_ON_ROUTE, self._building()),
             (Exemption.CRATES_ON_ROUTE, self._crates()),
             (Exemption.BODY_ON_ROUTE, self._bodies(robot)),
+            (Exemption.SILENCE_ON_ROUTE, self._silent_spots()),
+            (Exemption.NO_CROSSING, self._marks()),
         ):
             found += more
             if not all(self._connects(a, b, found) for a, b in itertools.pairwise(way)):
@@ -116,6 +118,16 @@ class TrueRoutes:
     def _crates(self) -> Iterator[Blocks]:
         truth = self._truth
         return (_near(at, AROUND_M) for at, x in truth.crates.items() if truth.now - x < RETRIES_S)
+
+    def _silent_spots(self) -> Iterator[Blocks]:
+        absences = self._truth.run.absences
+        return (_near(at, absences.reach_m) for _, at in absences.closed_spots(STALE_S))
+
+    def _marks(self) -> Iterator[Blocks]:
+        truth = self._truth
+        for mark in truth.run.terrain.marks if truth.subjects(Fact.CUT_OFF) else ():
+            corners = [(at.real, at.imag) for at in mark.region.polygons[0].tolist()]
+            yield functools.partial(crosses_area, mark.level, corners)
 
     def _bodies(self, robot: RobotId) -> Iterator[Blocks]:
         truth = self._truth

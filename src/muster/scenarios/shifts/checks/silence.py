@@ -35,7 +35,7 @@ class Silence:
 
     def check(self) -> Iterator[Finding]:
         robots = self._truth.run.robots.values()
-        if all(one.is_stalled or not one.is_up for one in robots):
+        if all(one.is_stalled or not (one.is_up and one.has_radio) for one in robots):
             self._truth.exemptions[Exemption.TEAM_SILENT] += 1
             self._excused_at.clear()
         yield from self._robots_down()
@@ -46,7 +46,9 @@ class Silence:
         truth, now = self._truth, self._truth.now
         on_floor = (name for name in truth.bodies if not truth.holds(name, Fact.OFF_THE_FLOOR))
         self._down_since = {
-            x: self._down_since.get(x, now) for x in on_floor if truth.holds(x, *DOWN)
+            x: self._down_since.get(x, now)
+            for x in on_floor
+            if truth.holds(x, *DOWN, Fact.NO_RADIO)
         }
         settled_s = max(map(truth.run.links.linked_s, truth.run.robots))
         for name, since in self._down_since.items():
@@ -54,6 +56,8 @@ class Silence:
                 continue
             if settled_s <= ALERT_S:
                 truth.exemptions[Exemption.TEAM_UNSETTLED] += 1
+            elif truth.held(name, Fact.CROSSING):
+                truth.exemptions[Exemption.MAY_BE_CROSSING] += 1
             elif not self._alerts.is_shown(name):
                 yield Finding(SILENT_STALL, name, f'{name} is down, and no alert names it')
 

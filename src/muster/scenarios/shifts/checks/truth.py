@@ -43,6 +43,10 @@ class Fact(enum.Enum):
     """Its process is off or frozen; a vehicle has no link to the broker."""
     CUT_OFF = enum.auto()
     """It cannot reach a majority, or the links have only just changed."""
+    NO_RADIO = enum.auto()
+    CROSSING = enum.auto()
+    """It is cut off at a marked area or lift, and not yet overdue."""
+    SLOW_DISK = enum.auto()
     FALLEN = enum.auto()
     STOPPED = enum.auto()
     DEFECTIVE = enum.auto()
@@ -101,6 +105,8 @@ class Truth:
         """When any fault or order was last in force."""
         self.failures: Counter[TaskId] = Counter()
         """The attempts at each task that have failed on a body."""
+        self.restarts: Counter[TaskId] = Counter()
+        """Those that were stopped while a robot was cut off."""
         self._seen: dict[tuple[Fact, str], float] = {}
         run.on_ended = self._note_end
 
@@ -176,6 +182,8 @@ class Truth:
     def _note_end(self, start: StartTask, last: SkillStep) -> None:
         if last.outcome is Outcome.ROBOT_FAILED:
             self.failures[start.task_id] += 1
+        elif last.outcome is Outcome.STOPPED and self.subjects(Fact.CUT_OFF):
+            self.restarts[start.task_id] += 1
 
     def _of_robot(self, name: RobotId) -> dict[Fact, bool]:
         body, robot, track = self.bodies[name], self.run.robots[name], self.tracks[name]
@@ -199,6 +207,9 @@ class Truth:
         check = body.executor.pose_check if body.executor else None
         return {
             Fact.SILENT: not robot.is_up or robot.is_stalled,
+            Fact.NO_RADIO: not robot.has_radio,
+            Fact.CROSSING: self.run.absences.is_crossing(name),
+            Fact.SLOW_DISK: bool(robot.disks[''].sync_s),
             Fact.FALLEN: body.has_fallen,
             Fact.STOPPED: body.is_stopped,
             Fact.DEFECTIVE: bool(body.defects) or not body.battery.level,

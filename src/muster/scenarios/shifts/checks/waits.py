@@ -15,6 +15,7 @@ from muster.scenarios.shifts.checks.causes import (
     EVACUATION,
     LEADER,
     PAUSE,
+    TIME,
     Causes,
     only_if,
 )
@@ -68,6 +69,7 @@ class StatedWaits:
         truth, robot = self._truth, self._truth.run.robots[name]
         is_cut_off = truth.holds(name, Fact.CUT_OFF)
         self.blockers[name] = only_if(is_cut_off, LEADER)
+        self.blockers[name] |= only_if(truth.holds(name, Fact.CROSSING), TIME)
         if robot.host is None or robot.is_stalled:
             return
         wait = robot.host.robot_view(robot.now()).wait
