@@ -42,7 +42,7 @@ class Radios:
         self._update()
 
     def end(self, outage: Outage) -> None:
-        self.outages.remove(outage)
+        self.outages = [one for one in self.outages if one is not outage]
         self._update()
 
     def _look(self) -> None:

@@ -13,7 +13,7 @@ from typing import Any
 from muster.client.asynchronous import AsyncClient
 from muster.core.remedies import Remedy
 from muster.core.types import MusterError, Pose2D, RobotId, Stop, separation
-from muster.runtime.faults.failures import MEND, Failure
+from muster.runtime.faults.failures import DEAD_SPOT, MEND, Failure
 from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
@@ -33,6 +33,8 @@ START_PATIENCE_S = 120.0
 """[s] that the crew waits for a free start before it puts a robot down elsewhere."""
 CLEAR_M = 3.5
 """[m] from every walking body at which a robot may be put down. A standing one needs half."""
+CARRY_OUT_S = 5.0
+"""[s] in which they carry a robot out of a marked area."""
 SPILL_M = 1.0
 SIGHT_M = 8.0
 """[m] from the place or the robot that an alert names within which crates are found."""
@@ -143,8 +145,34 @@ class Crew:
         if isinstance(one.body, KinematicBody) and not one.body.battery.level:
             self._run.bites['batteries swapped'] += 1
             one.body.battery.lose(-1.0)
+        if not one.has_radio:
+            self.mend_coverage([robot])
+        is_crossing = (
+            one.is_up and not one.body.unfit_reason and self._run.absences.is_crossing(robot)
+        )
+        if self._is_marked(one.body.pose) and not is_crossing:
+            self.take_away(robot, CARRY_OUT_S)
+            return
         one.is_away = False
         one.boot()
+
+    def mend_coverage(self, names: Collection[str]) -> None:
+        """End the dead spots around some places or bodies."""
+        radios = self._run.radios
+        for one in [x for x in radios.outages if x.failure.failure == DEAD_SPOT]:
+            if self._is_in_sight(one.center, names):
+                self._run.note('the dead spot gets an access point')
+                self._run.bites['dead spots mended'] += 1
+                radios.end(one)
+
+    def _is_marked(self, at: Pose2D) -> bool:
+        return any(one.covers(at) for one in self._run.terrain.marks)
+
+    def _is_in_sight(self, at: Pose2D, names: Collection[str]) -> bool:
+        world, terrain = self._stage.world, self._run.terrain
+        spots = [world.pose_of(x) for x in names if x in world.places]
+        spots += (terrain.bodies[x].pose for x in names if x in terrain.bodies)
+        return any(separation(at, spot) < SIGHT_M for spot in spots)
 
     def see_to(self, vehicle: RobotId, unloads: bool) -> None:
         """End a vehicle's lasting troubles, and perhaps take its load off."""
@@ -245,7 +273,7 @@ class Crew:
             starts += map(world.pose_of, world.places)
         for start in starts:
             at = run.robots[robot].config.roadmap.on_level(start)
-            if _is_clear(at, others):
+            if _is_clear(at, others) and not self._is_marked(at):
                 self._move(robot, at)
                 then()
                 return
@@ -264,11 +292,9 @@ class Crew:
 
     def clear_crates(self, names: Collection[str]) -> None:
         """Take away the crates that can be seen from some places or bodies."""
-        world, terrain = self._stage.world, self._run.terrain
-        spots = [world.pose_of(x) for x in names if x in world.places]
-        spots += (terrain.bodies[x].pose for x in names if x in terrain.bodies)
+        terrain = self._run.terrain
         for at in list(terrain.obstacles):
-            if any(separation(at, spot) < SIGHT_M for spot in spots):
+            if self._is_in_sight(at, names):
                 self._run.note('the crates are taken away')
                 self._run.bites['crates taken away'] += 1
                 terrain.remove(at)

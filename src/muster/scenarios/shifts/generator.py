@@ -18,6 +18,7 @@ from muster.core.types import CONFIRM, MISSION, Pose2D, Step, Stop, TaskSpec, se
 from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.world_file import DOCK, EVACUATION
 from muster.scenarios.play.rehearsal_faults import middle
+from muster.scenarios.shifts import radio_generator
 from muster.scenarios.shifts.measuring import MEASURE
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
@@ -34,10 +35,12 @@ FEATURES = (
     *('parcels', 'missions', 'coalitions', 'pairs', 'priorities', 'named robots'),
     *('falls', 'kills', 'defects', 'network', 'spill', 'power cut', 'carried', 'drill', 'stops'),
     *('crates', 'door', 'building faults', 'slow lift', 'measuring', 'dismissal', 'wifi', 'fast'),
+    *radio_generator.SHARES,
 )
 SHARE = 0.3
 """Of the runs that have each feature."""
 SHARES = {
+    **radio_generator.SHARES,
     'parcels': 0.5,
     'missions': 0.5,
     'falls': 0.5,
@@ -87,6 +90,8 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
         return random.Random(f'{seed}/shift/{name}')
 
     features = tuple(x for x in FEATURES if stream(x).random() < SHARES.get(x, SHARE))
+    if 'pairs' in features:  # A pair with a load enters no marked area.
+        features = tuple(one for one in features if one != 'marks')
     count = robots or stream('robots').choice(TEAM_SIZES)
     homes, spare = [home_of(CART)] * ('vehicles' in features), 'evacuation places' in features
     draws = range(stream('extent').choice(SITE_DRAWS))
@@ -105,10 +110,15 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
         world['doors'] = [{**door, 'automatic': True, 'has_controller': True}]
     for lift in world.get('lifts', {}).values() if 'slow lift' in features else ():
         lift['wait_s'] = stream('lift').choice(SLOW_LIFT_S)
+    if 'marks' in features:
+        radio_generator.mark(stream('marked'), world, site, _long_lanes(site))
     has_squads = count >= LEAST_FOR_SQUADS and stream('squads').random() < SHARE
     team = _team(stream('team'), seed, site, count, features, 1 + has_squads)
     work = _Work(stream('work'), site, team, features)
     events = [*work.first_orders(), *_troubles(stream('trouble'), work, seconds)]
+    events += radio_generator.radio_troubles(
+        stream('radio'), features, work.robots, _long_lanes(site), work.moments, seconds
+    )
     vehicles = {}
     if 'vehicles' in features:
         vehicles[CART], dialect = with_habits(stream('habits'), VehicleSetup())
@@ -209,6 +219,8 @@ def _team(
     }
     if 'wifi' in features:
         team['coordination'] = {'timing': 'wifi'}
+    if 'retreat' in features:
+        team.setdefault('coordination', {})['retreat_m'] = radio_generator.RETREAT_M
     if 'fast' in features:
         team['motion']['speed'] = FAST_M_S
     if 'witness' in features:
@@ -231,6 +243,8 @@ class _Work:
         self.site, self.features = site, features
         self.robots = [one['name'] for one in team['robots']]
         self.squads = sorted({one['squad'] for one in team['robots']})
+        special = [x for name, x in MOMENTS.items() if name in (*features, *site.features)]
+        self.moments = [Moment.WALKS, Moment.LEADS, *special, *special]
         self._rng = rng
 
     def first_orders(self) -> Iterator[Event]:
@@ -299,9 +313,7 @@ def _troubles(rng: random.Random, work: _Work, seconds: float) -> Iterator[Event
         at, is_fault = round(rng.uniform(2.0, seconds), 1), kind in STRIKES or operation in STOPS
         return Event(at, kind, arguments, operation, rng.choice(moments) if is_fault else None)
 
-    features, robots = work.features, work.robots
-    special = [x for name, x in MOMENTS.items() if name in (*features, *work.site.features)]
-    moments = [Moment.WALKS, Moment.LEADS, *special, *special]
+    features, robots, moments = work.features, work.robots, work.moments
     for feature in filter(FAILURES.__contains__, features):
         failure = rng.choice(FAILURES[feature])
         heals = feature == 'network' or rng.random() < 0.3

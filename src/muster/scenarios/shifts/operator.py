@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 from functools import partial
 
-from muster.core.progress.alerts import KEEPS_FAILING
+from muster.core.progress.alerts import DEAD_SPOT, KEEPS_FAILING, KEEPS_RESTARTING
 from muster.core.remedies import Remedy
 from muster.core.types import RobotId
 from muster.scenarios.shifts.crew import Crew
@@ -77,14 +77,16 @@ class Operator:
                 self._crew.see_to(name, unloads=code == 'vehicle_loaded')
                 if code == 'floor_blocked' and 'make room' in alert.detail:
                     self._crew.tow_home(name)
+            if code == DEAD_SPOT:
+                self._crew.mend_coverage(words)
             self._crew.clear_crates(words)
             self._crew.repair_building(words)
             is_in_the_way = code in ('tasks_blocked', 'robot_stuck')
             areas = self._crew.areas if is_in_the_way else {*self._crew.spills}
-            for area in sorted(words & areas):
+            for area in sorted(words & areas - {one.name for one in self._run.terrain.marks}):
                 self._crew.wipe_up(area)
             # Cancelling a task that keeps failing would hide that it is never done.
-            for remedy in remedies if code != KEEPS_FAILING else ():
+            for remedy in remedies if code not in (KEEPS_FAILING, KEEPS_RESTARTING) else ():
                 self._follow(remedy)
 
     def _follow(self, remedy: Remedy) -> None:

@@ -210,6 +210,9 @@ class ShiftRun:
                 for robot in [one for one in team.robots.values() if one.is_up]:
                     robot.crash()
                     team.agenda.after(arguments['seconds'], robot.boot)
+            case Happening.POWER_LOSS:
+                team.note(f'fault: {arguments["robot"]} loses its power')
+                team.robots[arguments['robot']].crash(loses_power=True)
             case Happening.VEHICLE_FAULT:
                 self._trouble_vehicle(msgspec.convert(arguments, FleetFault))
             case Happening.CARRIED:

@@ -26,6 +26,8 @@ class Happening(str, enum.Enum):
     """`place`, around which a keep-out area is drawn."""
     POWER_CUT = 'power_cut'
     """`seconds` for which all members are off."""
+    POWER_LOSS = 'power_loss'
+    """`robot`, which goes off. Its teammates cannot tell that from lost radio."""
     CARRIED = 'carried'
     """`robot`, which somebody carries to a free start."""
     VEHICLE_FAULT = 'vehicle_fault'
@@ -89,6 +91,14 @@ class Situation(str, enum.Enum):
     SENT_HOME = 'a robot is sent home'
     VEHICLE_DOWN = 'a vehicle goes down at work'
     VEHICLE_HELD_UP = 'a vehicle is held up'
+    UNTOLD_DEATH = 'a robot dies at work, and its teammates are not told'
+    RESUMED = 'an attempt goes on after a gap in the radio'
+    RESUMED_WITH_LOAD = 'a robot keeps its load through a gap in the radio'
+    IN_DEAD_SPOT = 'a robot at work is in a dead spot'
+    RETREAT = 'a robot retreats without radio'
+    AREA_CROSSED = 'a robot walks without radio in a marked area'
+    LIFT_CROSSED = 'a robot is without radio in a marked lift'
+    SLOW_DISK = 'a robot works with a slow disk'
 
 
 class Event(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):

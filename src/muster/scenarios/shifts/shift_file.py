@@ -12,8 +12,8 @@ import msgspec
 
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import ConfigurationError, TaskSpec
-from muster.runtime.faults.failures import FAILURES, Failure
-from muster.runtime.files.scenario_file import Sensors
+from muster.runtime.faults.failures import DEAD_SPOT, FAILURES, ROAMING, Failure
+from muster.runtime.files.scenario_file import Sensors, site_offences
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.files.world_file import World
@@ -56,7 +56,8 @@ def read_shift(path: Path) -> Shift:
 
 def _check(event: Event, world: World, team: Team) -> None:
     given = event.arguments
-    if 'robot' in given or event.kind is Happening.CARRIED or event.operation == 'estop':
+    is_about_robot = event.kind in (Happening.CARRIED, Happening.POWER_LOSS)
+    if 'robot' in given or is_about_robot or event.operation == 'estop':
         _require(given['robot'], team.member_names)
     match event.kind:
         case Happening.ORDER:
@@ -65,6 +66,9 @@ def _check(event: Event, world: World, team: Team) -> None:
             _require(event.operation, (*OPERATIONS, 'estop'))
         case Happening.FAILURE:
             _require(Failure(**given).failure, FAILURES)
+            if given['failure'] in (DEAD_SPOT, ROAMING):
+                for field, why in site_offences(Failure(**given), world):
+                    raise ConfigurationError(f'{field} {why}')
         case Happening.SPILL:
             _require(given['place'], world.places)
         case Happening.CRATES:

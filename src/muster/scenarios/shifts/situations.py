@@ -15,6 +15,7 @@ from collections.abc import Iterator
 from muster.core.types import RobotId, TaskId, separation
 from muster.core.waits import WaitKind
 from muster.execution.pilot import STANDING
+from muster.runtime.faults.failures import DEAD_SPOT
 from muster.scenarios.shifts.checks.causes import CRATES
 from muster.scenarios.shifts.checks.routes import AROUND_M
 from muster.scenarios.shifts.checks.truth import DOWN, Fact, Truth
@@ -23,6 +24,7 @@ from muster.scenarios.shifts.shift import Moment, Situation
 from muster.simulation.bodies.base import is_charge
 from muster.simulation.floors.rule_referee import IN_CABIN_M
 
+RETREATED_M = 0.3
 STRUCK = {
     Moment.WALKS: Situation.DOWN_WHILE_WALKING,
     Moment.CARRIES: Situation.DOWN_WITH_LOAD,
@@ -84,11 +86,14 @@ class SituationWatch:
         """The last robot of each open task, and whether it had got past a mission's first step."""
         self._areas = truth.crew.areas
         self._carriers: dict[TaskId, RobotId] = {}
+        self._cut_off_in: dict[RobotId, object] = {}
+        """The attempt in which each robot last stood without radio."""
 
     def look(self) -> None:
         truth = self._truth
         for name in truth.bodies:
             self.reached.update(self._faults(name), self._takeovers(name), self._blockers(name))
+            self.reached.update(self._radio(name))
             self.moments[name] = moments_of(name, truth)
             self.reached.update(self._work(name))
         self.reached.update(self._of_team())
@@ -103,6 +108,33 @@ class SituationWatch:
             )
             if not truth.run.links.is_linked(name):
                 yield Situation.CUT_OFF_AT_WORK
+
+    def _radio(self, name: RobotId) -> Iterator[Situation]:
+        truth, run, body = self._truth, self._truth.run, self._truth.bodies[name]
+        robot, track = run.robots[name], truth.tracks[name]
+        if self.moments[name] and not (robot.is_up or robot.is_known_dead):
+            yield Situation.UNTOLD_DEATH
+        if body.work is None:
+            return
+        if (stay := run.radios.stays.get(name)) is None:
+            if track.advanced_at == truth.now and self._cut_off_in.pop(name, None) is body.work:
+                yield Situation.RESUMED
+                yield from [Situation.RESUMED_WITH_LOAD] * truth.holds(name, Fact.LOADED)
+            if truth.holds(name, Fact.SLOW_DISK) and run.bites['slow syncs']:
+                yield Situation.SLOW_DISK
+        elif mark := next((x for x in run.terrain.marks if x.covers(body.pose)), None):
+            if mark.name not in truth.world.areas:
+                yield Situation.LIFT_CROSSED
+            elif track.moved_at == truth.now:
+                yield Situation.AREA_CROSSED
+        else:
+            if body.last.command == STANDING:
+                self._cut_off_in[name] = body.work
+            spots = (x for x in run.radios.outages if x.failure.failure == DEAD_SPOT)
+            if any(one.silences(name, body.pose, truth.now) for one in spots):
+                yield Situation.IN_DEAD_SPOT
+            if stay.walked_m > RETREATED_M and not truth.holds(name, Fact.CROSSING):
+                yield Situation.RETREAT
 
     def _work(self, name: RobotId) -> Iterator[Situation]:
         truth, body, moments = self._truth, self._truth.bodies[name], self.moments[name]

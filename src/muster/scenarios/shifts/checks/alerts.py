@@ -26,14 +26,23 @@ from muster.scenarios.shifts.checks.causes import (
 )
 from muster.scenarios.shifts.checks.finding import FALSE_ALERT, JAM, Finding
 from muster.scenarios.shifts.checks.neglect import Neglect
-from muster.scenarios.shifts.checks.truth import IMMOBILE, Fact, Truth
+from muster.scenarios.shifts.checks.truth import IMMOBILE, STALE_S, Fact, Truth
 from muster.scenarios.shifts.checks.waits import StatedWaits
 from muster.scenarios.shifts.orders import lane_name
 from muster.scenarios.virtual.observer import VirtualObserver
 from muster.simulation.referees.exemptions import Exemption
 
-LISTS = ('floor_blocked', 'robot_down', 'robot_stuck', 'tasks_blocked', 'evacuation_incomplete')
+LISTS = (
+    'floor_blocked',
+    'robot_down',
+    'robot_stuck',
+    'tasks_blocked',
+    'evacuation_incomplete',
+    'dead_spot',
+)
 """The alerts that have one sentence for each subject."""
+SLOW_DISK_S = 30.0
+"""[s] for which that alert outlasts the last slow write."""
 NAMED_BODIES = {
     'pose_doubted': (Fact.DISPLACED,),
     'member_unheard': (Fact.SILENT, Fact.CUT_OFF),
@@ -120,6 +129,13 @@ class Alerts:
                 return only_if(truth.subjects(Fact.DISMISSED), code, *names & truth.tasks.keys())
             case 'task_keeps_failing':
                 return {name for name in names if truth.failures[name] > 1}
+            case 'task_keeps_restarting':
+                return {name for name in names if truth.restarts[name] > 2}
+            case 'dead_spot':
+                return self._causes.dead_spot(line)
+            case 'slow_disk':
+                is_slow = truth.held(sender, Fact.SLOW_DISK, within_s=SLOW_DISK_S + STALE_S)
+                return only_if(is_slow, code, LEADER)
             case 'clock_differs':
                 return only_if(truth.crew.orders.has('set_time'), code)
         return set()

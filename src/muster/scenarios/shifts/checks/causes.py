@@ -12,12 +12,13 @@ from __future__ import annotations
 import re
 
 from muster.core.ledger.task import Task
-from muster.core.types import Pose2D, RobotId, separation
+from muster.core.types import LEVEL_MARK, Pose2D, RobotId, separation
 from muster.core.waits import Wait, WaitKind
 from muster.runtime.files import world_file
 from muster.runtime.routes import roadmap_of
 from muster.scenarios.shifts.checks.truth import STALE_S, UNSEEN_S, Fact, Truth
 from muster.scenarios.shifts.orders import lane_name
+from muster.simulation.referees.absences import SPOT_ERROR_M
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.geometry import to_path
 
@@ -57,6 +58,9 @@ STATES = {
 }
 """What waits and alerts say of a robot, and the facts of which one must then be true."""
 BARRIER = re.compile(r'(an obstacle|door|lift) (?:(.*?) )?near (.+?) blocks')
+DEAD_SPOT = re.compile(rf'(?:dead spot|no radio) at ((-?\d+),(-?\d+)(?:{LEVEL_MARK}([^\s,]+))?)')
+FORGOTTEN_S = 3600.0
+"""[s] for which a team remembers a spot that a robot has retreated from."""
 
 
 def words_of(text: str) -> set[str]:
@@ -96,6 +100,8 @@ class Causes:
                 return self.lack_of_refuge(robot, wait.detail)
             case WaitKind.LEADER:
                 return only_if(is_cut_off, LEADER)
+            case WaitKind.RADIO:
+                return self._no_crossing(robot, wait)
             case WaitKind.INPUT:
                 is_faulty = truth.held(robot, Fact.DEFECTIVE, Fact.DISPLACED)
                 return only_if(is_faulty, robot) | only_if(is_cut_off, LEADER)
@@ -182,6 +188,31 @@ class Causes:
         truth.exemptions[Exemption.UNSEEN_REPAIR] += bool(found) and not is_there
         return found
 
+    def dead_spot(self, text: str) -> set[str]:
+        """The spot that a text names, if a robot was truly cut off there as the text says."""
+        truth, absences, named = self._truth, self._truth.run.absences, DEAD_SPOT.search(text)
+        if named is None:
+            return set()
+        spot = Pose2D(float(named[2]), float(named[3]), 0.0, named[4] or '')
+        robots, is_silent = words_of(text) & truth.bodies.keys(), 'fell silent' in text
+        is_true = any(
+            separation(at, spot) < SPOT_ERROR_M
+            for one in absences.recent
+            if robots <= {one.robot} and (is_silent or absences.may_have_retreated(one))
+            if truth.now - one.seen_s < STALE_S + (0.0 if is_silent else FORGOTTEN_S)
+            for at in one.spots
+        )
+        return only_if(is_true, f'<dead spot> at {named[1]}', *(robots if is_silent else ()))
+
+    def _no_crossing(self, robot: RobotId, wait: Wait) -> set[str]:
+        """The absent members, or the shared load, for which a robot may not enter a mark."""
+        truth, terrain = self._truth, self._truth.run.terrain
+        if all(one.name != wait.blocked_by for one in terrain.marks):
+            return set()
+        if 'majority' in wait.detail:
+            return truth.subjects(Fact.CUT_OFF) - {robot}
+        return only_if(terrain.parcels.carriers_of(robot), robot)
+
     def lack_of_refuge(self, robot: RobotId, text: str) -> set[str]:
         """The blockers of a robot that is said to have no evacuation place."""
         truth, world = self._truth, self._truth.world
@@ -235,7 +266,7 @@ class Causes:
             case WaitKind.ROUTE if '~' in by:
                 return truth.subjects(Fact.CLOSED) & {lane_name(*by.split('~', 1))}
             case WaitKind.ROUTE:
-                return self.barrier(wait.detail)
+                return self.barrier(wait.detail) or self.dead_spot(wait.detail)
             case WaitKind.PAUSE:
                 return only_if(truth.held(by, Fact.PAUSED, Fact.TEAM_PAUSED), by or PAUSE)
             case WaitKind.EVACUATION:
