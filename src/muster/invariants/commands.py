@@ -37,10 +37,11 @@ class Commands(msgspec.Struct, frozen=True):
     may_retreat: bool = False
     """The team file lets a body walk while its attempt is suspended."""
 
-    def walks_between(self, robot: RobotId, begin: float, end: float) -> bool:
-        """Whether a body was told to walk in a period, other than in a retreat."""
+    def walked_until(self, robot: RobotId, begin: float, end: float) -> float | None:
+        """Until when a body was told to walk in a period, other than in a retreat."""
         spans = () if self.may_retreat else self.moving.get(robot, ())
-        return any(min(last, end) - max(first, begin) > KEEPS_PLACE_S for first, last in spans)
+        within = ((max(first, begin), min(last, end)) for first, last in spans)
+        return max((last for first, last in within if last - first > KEEPS_PLACE_S), default=None)
 
     def last_at_work(self, robot: RobotId, begin: float, admitted: float, end: float) -> float:
         """The arrival of the last command of an execution that was reported to end at `end`.

@@ -9,8 +9,6 @@ out, so its execution ends that long after the process exited.
 
 A report can be late or wrong. If a simulator has recorded the commands that reached the bodies,
 the reports only say which task those belong to, and the commands say when its execution ended.
-
-An attempt that is suspended and never resumed ends when its lease lapses, if the commands agree.
 """
 
 from __future__ import annotations
@@ -41,8 +39,6 @@ from muster.invariants.verdict import Offence, Verdict
 
 _ERRANDS = (way_out_of(''), WAY_AHEAD, WAY_HOME)
 """Prefixes of the walks that a robot starts by itself. Their ids are unique per robot only."""
-STOPS_S = 2.0
-"""[s] from a new lease to the end of a suspended attempt that is no longer the robot's own."""
 
 
 @dataclass(frozen=True)
@@ -112,8 +108,6 @@ def check_single_execution(history: History, command_timeout_s: float = 0.5) -> 
     found = executions(history, command_timeout_s)
     measured = next((one for one in history if one.kind == COMMANDS_MEASURED), None)
     commands = msgspec.convert(measured.data, Commands) if measured else Commands()
-    leases = [one for one in history if one.kind in ('lease_lapsed', 'lease_restored')]
-    found = [_until_suspended(one, leases, commands) for one in found]
     for one in _as_commanded(found, commands, history) if commands.received else found:
         if one.task_id not in ledger or ledger[one.task_id].exclusive:
             owner = one.robot if one.task_id.startswith(_ERRANDS) else ''
@@ -147,21 +141,6 @@ def check_single_execution(history: History, command_timeout_s: float = 0.5) -> 
     )
 
 
-def _until_suspended(one: Execution, leases: list[Record], commands: Commands) -> Execution:
-    """Leave out the suspension in which an execution has ended, unless its body walked in that."""
-    if one.closed_by is not None and one.closed_by.data.get('outcome') == 'SUCCEEDED':
-        return one
-    own = [x for x in leases if x.robot == one.robot and one.begin <= x.at <= one.end]
-    own = [x for x in own if x.kind == 'lease_lapsed' or x.at < one.end - STOPS_S]
-    if not own or (lapse := own[-1]).kind != 'lease_lapsed':
-        return one
-    if commands.walks_between(one.robot, lapse.at, one.end):
-        return one
-    # A process that wakes up notices the lapse only then, and tells its body to stand.
-    admitted = {'last_command_s': lapse.at - STOPS_S}
-    return replace(one, end=lapse.at, closed_by=msgspec.structs.replace(lapse, data=admitted))
-
-
 def _as_commanded(
     found: list[Execution], commands: Commands, history: History
 ) -> Iterator[Execution]:
@@ -174,6 +153,8 @@ def _as_commanded(
             continue
         following = next((x.begin for x in found[index + 1 :] if x.robot == one.robot), math.inf)
         end = commands.driven_on_until(one.robot, one.end, following)
+        if one.closed_by.kind == 'execution_suspended':
+            end = commands.walked_until(one.robot, one.end, following) or end
         if end is None:
             admitted = one.closed_by.data.get('last_command_s', one.closed_by.at)
             last = commands.last_at_work(one.robot, one.begin, admitted, one.end)
