@@ -14,6 +14,7 @@ import pytest
 from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Report
+from muster.ros.base import qos, uplink
 from muster.ros.faults import simulated_radio
 from muster.ros.faults.simulated_radio import SimulatedRadio
 from muster.runtime.faults.links import Links
@@ -117,3 +118,18 @@ def test_what_a_robot_asks_itself_needs_no_radio() -> None:
 
 def test_a_real_robot_cannot_be_cut_off() -> None:
     assert Robot(is_simulated=False)._hear is None
+
+
+def test_without_any_radio_clients_are_not_heard_and_get_the_newest_state_later() -> None:
+    robot, sent, heard = Robot(), list[int](), list[int]()
+    node: Any = SimpleNamespace(get_namespace=lambda: '/')
+    publish = uplink.outgoing(node, SimpleNamespace(publish=sent.append, qos_profile=qos.STATE))
+    hear = uplink.incoming(node, heard.append)
+    robot.is_told(Links(offline={'r1': ()}))
+    for act in (publish, hear):
+        act(1)
+        act(2)
+    meanwhile = [*robot.hears('witness'), *sent]
+    robot.is_told(Links())
+    hear(3)
+    assert (meanwhile, sent, heard) == ([], [2], [3])

@@ -12,12 +12,14 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
+from tests.radio.sites import HOUSE
 
 from muster.core.types import Outcome, Pose2D, Stop, TaskSpec
 from muster.execution.skills import BodyView, Twist2D
 from muster.runtime.faults.failures import FAILURES, MEND, Failure, Lasts
 from muster.runtime.files.floor import Floor
 from muster.runtime.files.world_file import Box
+from muster.runtime.files.world_file import World as SiteFile
 from muster.sites.derivation import derive_roadmap
 from muster.skills.inspect import Inspect
 from muster_sim.failures.injuries import Injuries
@@ -31,7 +33,7 @@ from muster_sim.scene.passages import Passages
 from muster_sim.scene.radio import Radio
 from muster_sim.sensors.suite import SensorSuite
 from muster_sim.simulation_setup import RobotStart, Setup
-from muster_sim.snapshot import Snapshot
+from muster_sim.snapshot import Snapshot, Whereabouts
 from muster_sim.verdict import Verdict
 from muster_sim.world import World
 from muster_sim.worlds.office import office as generate_office
@@ -276,3 +278,19 @@ def test_a_door_jams_in_its_frame() -> None:
     through = [Pose2D(door.x, door.y + side) for side in (-0.8, 0.8)]
     assert Floor(office).is_clear(*through, margin=0.3)
     assert not Floor(jammed).is_clear(*through, margin=0.0)
+
+
+def test_dead_spots_gaps_and_marked_lifts_take_the_radio_on_the_right_level() -> None:
+    setup = Setup(SiteFile.model_validate(HOUSE), ())
+    radio, top = Radio(('a', 'b'), setup.world, setup.site), setup.layout.offset('top')
+
+    def offline(time_s: float, *xs: float) -> set[str]:
+        return set(radio.links(Whereabouts(time_s, np.array([(x, 0, 0) for x in xs]))).offline)
+
+    assert offline(0, 5.9, top + 6.1) == {'b'}
+    radio.begin(Failure('a', 'dead_spot', center='lobby'), 0)
+    assert offline(0, 3, top + 3) == {'b'}
+    radio.begin(Failure('a', 'roaming', period_s=10), 1)
+    assert [offline(at, 0, top) for at in (1, 5, 12)] == [{'a'}, set(), {'a'}]
+    radio.mend('a')
+    assert not offline(12, 3, top + 3)
