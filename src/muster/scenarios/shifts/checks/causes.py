@@ -85,6 +85,8 @@ class Causes:
         others, is_cut_off = truth.tracks.keys() - {robot}, truth.held(robot, Fact.CUT_OFF)
         own = [task for task in truth.tasks.values() if robot in truth.crew_of(task)]
         match wait.kind:
+            case WaitKind.FLOOR if DEAD_SPOT.search(by):
+                return self.dead_spot(by)
             case WaitKind.FLOOR if not wait.detail:
                 named = others & {by} if by else others
                 found = {one for one in named if self.is_in_the_way(one, robot)}
