@@ -18,6 +18,14 @@ def test_one_robot_after_the_other_is_fine():
     assert 'shortest gap 0.00 s (t1)' in verdict.evidence
 
 
+def test_a_suspended_attempt_may_be_taken_over_but_must_not_resume_then():
+    story = Story().began(1, 't1', 'a')
+    story.event(3, 'execution_suspended', 'a', task_id='t1', attempt=1)
+    assert check_single_execution(story.began(4, 't1', 'b', attempt=2).history).holds
+    story.event(5, 'execution_resumed', 'a', task_id='t1', attempt=1)
+    assert not check_single_execution(story.history).holds
+
+
 def test_two_at_once_are_caught_with_their_records():
     story = Story().began(1, 't1', 'a').began(4, 't1', 'b', attempt=2).ended(5, 't1', 'a')
     verdict = check_single_execution(story.history)

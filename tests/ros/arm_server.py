@@ -41,6 +41,9 @@ def work(goal):
     note('started', order, goal.request.spec.stops[0].place, goal.request.attempt)
     while order not in ('cup', 'slippery') and not goal.is_cancel_requested:
         goal.publish_feedback(ExecuteTask.Feedback(progress=50.0, activity='closing'))
+        if LOG.with_name('succeed').exists():
+            goal.succeed()
+            return ExecuteTask.Result()
         legs.publish(TURN)
         time.sleep(0.05)
     if goal.is_cancel_requested:
@@ -54,6 +57,9 @@ def work(goal):
 
 
 def switch(request, response):
+    note('switched')
+    while LOG.with_name('slow').exists():
+        time.sleep(0.05)
     response.success, response.message = request.data, 'lamp'
     return response
 

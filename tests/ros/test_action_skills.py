@@ -193,7 +193,7 @@ def test_the_goal_of_a_frozen_robot_is_cancelled(site: Site) -> None:
     site.until('cancelled', 1)
 
 
-def test_the_goal_is_cancelled_when_the_lease_runs_out(site: Site) -> None:
+def test_a_lapse_repeats_only_a_goal_that_it_has_cancelled(site: Site) -> None:
     site.robots.stop('r1')
     lapse = f"""
 from pathlib import Path
@@ -205,9 +205,37 @@ Authority.renew = lambda self, now, left: renew(self, now, 0.0 if flag.exists() 
     site.wire.until(lambda: site.wire.status['r1'].process_id == site.robots.pid('r1'), 'restart')
     site.wire.until(lambda: site.wire.status['r1'].lease_remaining_s > 0, 'a lease')
     site.begin('a')
-    site.log.with_name('lapse').touch()
+    wire, (flag, slow, succeed) = site.wire, map(site.log.with_name, ('lapse', 'slow', 'succeed'))
+
+    def resume(count: int) -> None:
+        wire.until(lambda: wire.kinds().count('execution_suspended') == count, 'a suspension')
+        flag.unlink()
+
+    flag.touch()
     site.until('cancelled', 1)
-    site.wire.until(lambda: any('lease' in one.detail for one in site.wire.events), 'the reason')
+    resume(1)
+    site.until('started', 2)
+    wire.until_told('execution_resumed')
+    site.cancel('a')
+    site.until('cancelled', 2)
+
+    slow.touch()
+    site.submit('b', 'light', lit=True)
+    site.until('switched', 1)
+    flag.touch()
+    wire.until(lambda: 'leader' in wire.status['r1'].activity, 'a waiting robot')
+    slow.unlink()
+    resume(2)
+    assert site.result('b') == (Task.DONE, 'lamp')
+
+    site.begin('c', 'stubborn')
+    flag.touch()
+    site.until('refused', 1)
+    succeed.touch()
+    resume(3)
+    assert site.result('c')[0] == Task.DONE
+    assert (len(site.events('started')), len(site.events('switched'))) == (3, 1)
+    assert [site.task(name).attempt for name in 'abc'] == [1, 1, 1]
 
 
 def test_the_robot_walks_to_each_stop_and_outlives_a_restart_of_the_server(site: Site) -> None:

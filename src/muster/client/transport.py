@@ -16,6 +16,7 @@ from muster.core.coordinator.base.views import ResourceView, RobotView, SquadVie
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
+from muster.core.radio import MotionBound
 from muster.core.remedies import Remedy
 from muster.core.rollout.status import Models
 from muster.core.types import (
@@ -152,6 +153,8 @@ class StopReport(msgspec.Struct, frozen=True, kw_only=True):
     """Robots that have not answered, and may still move."""
     troubles: tuple[str, ...]
     """Everything that is not as requested, in words."""
+    without_radio: dict[RobotId, MotionBound] = {}
+    """The silent robots that may move without radio, with their bounds."""
 
 
 class EventPage(msgspec.Struct, frozen=True):

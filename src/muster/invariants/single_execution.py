@@ -5,7 +5,8 @@
 
 An execution lasts from the skill server's `execution_started` to its `execution_ended`. A robot
 that is killed never tells the end: its body goes on with the last command until the command times
-out, so its execution ends that long after the process exited.
+out, so its execution ends that long after the process exited. A suspension divides an attempt into
+two executions.
 
 A report can be late or wrong. If a simulator has recorded the commands that reached the bodies,
 the reports only say which task those belong to, and the commands say when its execution ended.
@@ -53,7 +54,7 @@ class Execution:
     """`inf` when the history never closes it."""
     opened_by: Record
     closed_by: Record | None
-    """The `execution_ended`, or the exit of the killed process."""
+    """The `execution_ended` or `execution_suspended`, or the exit of the killed process."""
 
     @property
     def was_cut(self) -> bool:
@@ -78,14 +79,14 @@ def stream_executions(history: History, command_timeout_s: float) -> Iterator[Ex
     exits: dict[RobotId, Record] = {}
     for record in history:
         key = (record.robot, record.incarnation, record.task_id, record.attempt)
-        if record.kind == 'execution_started':
+        if record.kind in ('execution_started', 'execution_resumed'):
             last_exit = exits.get(record.robot)
             if last_exit is not None and record.at <= last_exit.at:
                 # The event was still on its way when its process died.
                 yield _execution(record, last_exit.at + command_timeout_s, last_exit)
             else:
                 opened.setdefault(key, record)
-        elif record.kind == 'execution_ended' and key in opened:
+        elif record.kind in ('execution_ended', 'execution_suspended') and key in opened:
             yield _execution(opened.pop(key), record.at, record)
         elif record.kind == PROCESS_EXITED:
             exits[record.subject] = record
@@ -122,7 +123,8 @@ def check_single_execution(history: History, command_timeout_s: float = 0.5) -> 
         (later.begin - earlier.end, later.task_id)
         for task in by_task.values()
         for earlier, later in pairwise(task)
-        if not _are_partners(earlier, later, ledger)
+        if later.opened_by.kind == 'execution_started'
+        and not _are_partners(earlier, later, ledger)
     ]
     count = sum(map(len, by_task.values()))
     evidence = f'{count} executions of {len(by_task)} exclusive tasks, {len(gaps)} handed over'

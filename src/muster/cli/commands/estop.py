@@ -54,7 +54,8 @@ def estop(
     Stopping never needs a key, but releasing does in a team with `operators`. This is a network
     message, and does not replace the robot's wired emergency stop.
 
-    The exit status is 4 if a robot did not answer. That robot may still be moving.
+    The exit status is 4 if a robot did not answer. That robot may still be moving, and is not
+    stopped when it returns. A longer --timeout keeps asking it.
 
     \b
     Examples:
@@ -145,6 +146,11 @@ def _tell_delay(pull: Pull, left_s: float) -> None:
         echo(f'No robot found yet: looking for {left_s:.0f} s more', err=True)
     elif pull.silent:
         echo(f'No answer yet from {", ".join(sorted(pull.silent))}: still asking', err=True)
+        for robot, bound in pull.without_radio.items():
+            echo(
+                f'{robot} may walk {bound.metres:g} m without radio: use its own emergency stop',
+                err=True,
+            )
 
 
 def _tell_outcome(pull: Pull | StopReport, release: bool, as_json: bool) -> None:
@@ -155,6 +161,7 @@ def _tell_outcome(pull: Pull | StopReport, release: bool, as_json: bool) -> None
                 'done': sorted(pull.done),
                 'refused': pull.refused,
                 'silent': sorted(pull.silent),
+                **({'without_radio': pull.without_radio} if pull.without_radio else {}),
             }
         )
     elif pull.done:

@@ -11,6 +11,7 @@ here. Few modules are imported, because a stop is urgent.
 
 from __future__ import annotations
 
+import contextlib
 import math
 import time
 import uuid
@@ -20,11 +21,14 @@ from collections.abc import Iterable
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
+import msgspec
 from muster_msgs.msg import EstopRequest, EstopResponse
 from rclpy.node import Node
 from std_srvs.srv import SetBool
 
 from muster.client.identity import account
+from muster.client.unconfirmed import unconfirmed_text
+from muster.core.radio import MotionBound
 from muster.core.types import ConfigurationError, RequestId, RobotId, Severity
 from muster.ros.base import qos
 from muster.ros.base.names import (
@@ -32,6 +36,7 @@ from muster.ros.base.names import (
     STATUS,
     TEAM_ESTOP,
     TEAM_ESTOP_RESPONSES,
+    TEAM_MOTION_BOUNDS,
     of_team,
     owner_of,
 )
@@ -45,8 +50,15 @@ RETRY_S = 0.5
 """[s] between calls of a robot's service."""
 SERVICE_AFTER_S = 0.3
 """[s] that a robot has to answer on the topic before its service is called."""
+BOUNDS_AFTER_S = 0.5
+"""[s] of an unfinished stop after which members are asked who may move without radio."""
 _KIND = 'std_srvs/srv/SetBool'
 _STATUS_KIND = 'muster_msgs/msg/RobotStatus'
+
+
+class _Bounds(msgspec.Struct, frozen=True):
+    log_index: int
+    without_radio: dict[RobotId, MotionBound]
 
 
 class Brakes:
@@ -56,6 +68,7 @@ class Brakes:
         self._node = node
         self._robots: set[RobotId] = set()
         self._clients: dict[RobotId, Any] = {}
+        self._bounds: _Bounds | None = None
         self.stops = 0
         """Stops begun here."""
         self.pulls: weakref.WeakValueDictionary[RequestId, Pull] = weakref.WeakValueDictionary()
@@ -89,6 +102,22 @@ class Brakes:
             if service == ESTOP and _KIND in kinds and robot and robot not in self._clients:
                 self._robots.add(robot)
                 self._clients[robot] = self._node.create_client(SetBool, name)
+
+    def motion_bounds(self) -> dict[RobotId, MotionBound]:
+        """By the newest ledger of any member. The first call only begins to listen."""
+        if self._bounds is None:
+            from std_msgs.msg import String
+
+            self._bounds = _Bounds(-1, {})
+            topic = of_team(self._node, TEAM_MOTION_BOUNDS)
+            self._node.create_subscription(String, topic, self._hear_bounds, qos.ALERTS)
+        return self._bounds.without_radio
+
+    def _hear_bounds(self, message: Any) -> None:
+        with contextlib.suppress(msgspec.DecodeError):
+            told = msgspec.json.decode(message.data, type=_Bounds)
+            if self._bounds is None or told.log_index >= self._bounds.log_index:
+                self._bounds = told
 
     def client_of(self, robot: RobotId) -> Any:
         """The client of a robot that would hear a call now; None for others."""
@@ -133,6 +162,8 @@ class Pull:
         self._is_for_all = is_for_all
         self._request_id = f'{by}/{uuid.uuid4().hex}'
         self._signed: dict[RobotId, EstopRequest] = {}
+        self._bounds: dict[RobotId, MotionBound] = {}
+        self._began_at = time.monotonic()
         self._sent_at = -math.inf
         self._call_at: dict[RobotId, float] = {}
         brakes.stops += is_pulled
@@ -147,6 +178,10 @@ class Pull:
             self.silent.clear()
             return
         now = time.monotonic()
+        if self._is_pulled and now - self._began_at >= BOUNDS_AFTER_S:
+            self._bounds = self._brakes.motion_bounds()
+            if self._is_for_all and not self.knows_roster:
+                self._expect(self._bounds)
         if now - self._sent_at >= REPEAT_S:
             self._sent_at = now
             self._publish()
@@ -255,10 +290,15 @@ class Pull:
         return bool(self.silent or self.done or self.refused)
 
     @property
+    def without_radio(self) -> dict[RobotId, MotionBound]:
+        """The silent robots that may move without radio."""
+        return {robot: self._bounds[robot] for robot in sorted(self.silent & self._bounds.keys())}
+
+    @property
     def troubles(self) -> tuple[str, ...]:
         """What is not as was asked for, in words."""
         return (
-            *(f'{robot} has not answered: it may still move' for robot in sorted(self.silent)),
+            *(unconfirmed_text(robot, self._bounds.get(robot)) for robot in sorted(self.silent)),
             *(f'{robot}: {reason}' for robot, reason in sorted(self.refused.items())),
             *(f'{robot}: {remark}' for robot, remark in sorted(self.done.items()) if remark),
         )

@@ -102,4 +102,5 @@ def estop(link: TeamLink, robots: Sequence[RobotId], is_stopped: bool, by: str) 
         refused=dict(pull.refused),
         silent=tuple(sorted(pull.silent)),
         troubles=pull.troubles,
+        without_radio=pull.without_radio,
     )

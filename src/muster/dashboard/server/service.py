@@ -41,6 +41,8 @@ from muster.runtime.access.operators import OperatorsFile
 from muster.runtime.access.webhooks import WebhooksFile
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.addresses import CHECK_S, AddressWatch
+from muster.runtime.processes.dds_profile import address_watch
 
 
 async def serve(
@@ -52,7 +54,7 @@ async def serve(
     as_json: bool,
     public_url: str = '',
 ) -> None:
-    """Serve the page until SIGTERM or Ctrl-C.
+    """Serve the page until SIGTERM or Ctrl-C. Exits with 75 if its address in the team changes.
 
     Raises
     ------
@@ -65,6 +67,7 @@ async def serve(
     task = asyncio.current_task()
     assert task is not None
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, task.cancel)
+    address = address_watch(os.environ)
     audience = Audience()
     follower = Follower(audience, lambda team: given or _floor_here(team) or shipped_floor(team))
     folder = own_folder()
@@ -112,13 +115,26 @@ async def serve(
         assert runner.server is not None
         watching = asyncio.create_task(patience.watch(runner.server))
         posting = asyncio.create_task(serve_webhooks(follower.transport, webhooks))
+        moved = asyncio.create_task(_end_on_change(address, task))
         with contextlib.suppress(asyncio.CancelledError):
             await follower.follow()
+        has_moved = not moved.cancel() and moved.result()
         watching.cancel()
         posting.cancel()
         await asyncio.gather(posting, return_exceptions=True)
     finally:
         await runner.cleanup()
+    if has_moved:
+        raise SystemExit(os.EX_TEMPFAIL)
+
+
+async def _end_on_change(address: AddressWatch, task: asyncio.Task[object]) -> bool:
+    while address.is_named:
+        await asyncio.sleep(CHECK_S)
+        if change := address.change():
+            echo(change, err=True)
+            return task.cancel()
+    return False
 
 
 def _deeds(folder: Path) -> Deeds:

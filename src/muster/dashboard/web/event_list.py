@@ -45,7 +45,14 @@ _INTERNAL = {
     *('auction_closed', 'tasks_traded', 'execution_started', 'execution_ended', 'model_learned'),
     *('leader_elected', 'group_leader_elected', 'leader_hands_over', 'lease_restored'),
     *('group_founded', 'features_enabled', 'lanes_followed', 'duty_followed', 'homes_followed'),
-    *('task_ordered', 'task_returned', 'crossing_granted', 'crossing_ended'),
+    *(
+        'task_ordered',
+        'task_returned',
+        'execution_suspended',
+        'execution_resumed',
+        'crossing_granted',
+        'crossing_ended',
+    ),
 }
 """Routine steps of allocation and consensus. They are listed with the debug events."""
 

@@ -23,9 +23,11 @@ from rclpy.publisher import Publisher
 from std_msgs.msg import Header, String
 
 from muster.core.coordinator.base.views import Board, Controls, DiskView
+from muster.core.coordinator.radio.own_crossing import motion_bounds
 from muster.core.coordinator.status.outlook import Outlook, TaskWaits
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
+from muster.core.radio import MotionBound
 from muster.core.types import GroupId, Instant, SavedJob, ScheduleStatus
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import (
@@ -104,6 +106,7 @@ class Bulletin:
         self._waits: defaultdict[GroupId, TaskWaits] = defaultdict(TaskWaits)
         self._outlook_due = -math.inf
         self._level = ''
+        self._bounds: dict[str, MotionBound] = {}
         self._schedules: tuple[int, tuple[ScheduleStatus, ...], tuple[SavedJob, ...]] | None = None
         self._controls: tuple[int, Controls] | None = None
         self._status_due = -math.inf
@@ -125,6 +128,7 @@ class Bulletin:
         if now.steady >= self._status_due:
             self._status_due = now.steady + self._status_period_s * machine.slowdown
             self._publish_status(machine, mail, now)
+            self._publish_bounds(machine)
         if now.steady >= self._diagnostics_due:
             self._diagnostics_due = now.steady + DIAGNOSTICS_PERIOD_S * machine.slowdown
             self._publish_diagnostics(machine, mail, now)
@@ -181,6 +185,14 @@ class Bulletin:
             ],
         )
         qos.try_publish(self._diagnostics, array)
+
+    def _publish_bounds(self, machine: Host) -> None:
+        """Every keeper of the team's ledger does this, because a stop needs no leader."""
+        top = machine.top_replica()
+        if top is not None and (bounds := motion_bounds(top.ledger)) != self._bounds:
+            self._bounds = bounds
+            told = msgspec.json.encode({'log_index': top.applied_index, 'without_radio': bounds})
+            self._tell(names.TEAM_MOTION_BOUNDS, String(data=told.decode()))
 
     def _publish_outlook(self, machine: Host, now: Instant) -> None:
         if not self._outlook.get_subscription_count():

@@ -4,8 +4,8 @@
 """Drives the skill executor on ROS 2: goals go in, and commands go to the body and the building.
 
 Without an execution the body is commanded to keep its place. The events `execution_started` and
-`execution_ended` enclose every command that is sent for an attempt: invariant I1 is checked on
-them.
+`execution_ended` enclose every command that is sent for an attempt, and none is sent between
+`execution_suspended` and `execution_resumed`. Invariant I1 is checked on these events.
 """
 
 from __future__ import annotations
@@ -120,6 +120,7 @@ class SkillHost:
         """The steady time and the site's time of the last step."""
         self._is_open = False
         self._is_frozen = False
+        self._is_suspended = False
         self._owed_grip: bool | None = None
         self.drive = Drive(node, body, event_log, motion_timeout_s)
         self._gripper = Switch(node, names.GRIP)
@@ -202,6 +203,8 @@ class SkillHost:
             self._level_change.world = self.executor.world
             body.levels = tuple(self.executor.world.levels)
             self._link_building()
+        if execution is not None and step.outcome is None:
+            self._tell_suspension(execution)
         # The process may have been frozen, or the skill may have blocked, since the step began.
         deadline = math.inf if execution is None else execution.deadline
         if self._policies is not None and step.joints is not None and steady_now() < deadline:
@@ -226,10 +229,10 @@ class SkillHost:
             elif step.grip is not None:
                 self._owed_grip = step.grip
             return
-        if step.outcome is None:
-            self._commanded_at = node_time
-        else:
+        if step.outcome is not None:
             self._tell_end(execution, step.outcome, step)
+        elif not self._is_suspended:
+            self._commanded_at = node_time
         self._body.look(step.looks)
         if self._is_frozen:
             self._owed_grip = step.grip
@@ -263,11 +266,26 @@ class SkillHost:
     def _begin(self, goal: ExecuteTask.Goal) -> None:
         """Begin an attempt. Its event is published before it can send its first command."""
         self.executor.begin(goal.task_id, goal.attempt, spec_from_msg(goal.spec), self._limits())
+        self._is_suspended = False
         self._gripper.forget()
         self._seat.forget()
         self._commanded_at = self._node_time()
         self._event_log.tell(
             Report('execution_started', task_id=goal.task_id, attempt=goal.attempt)
+        )
+
+    def _tell_suspension(self, execution: Execution) -> None:
+        """An attempt counts as executing for as long as a server works for it."""
+        is_suspended = execution.is_suspended and not execution.running
+        if is_suspended == self._is_suspended:
+            return
+        self._is_suspended = is_suspended
+        task_id, attempt = execution.task_id, execution.attempt
+        data = {'last_command_s': round(self._commanded_at, 3)}
+        self._event_log.tell(
+            Report('execution_suspended', task_id=task_id, attempt=attempt, data=data)
+            if is_suspended
+            else Report('execution_resumed', task_id=task_id, attempt=attempt)
         )
 
     def _tell_end(self, execution: Execution, outcome: Outcome, last: SkillStep) -> None:

@@ -15,6 +15,8 @@ from msgspec.structs import replace
 from muster.client.errors import NoTeamError, NotFoundError, RefusedError
 from muster.client.jobs.link import FIND_S, Job, Result
 from muster.client.transport import CameraPicture, DriveCommand, DriveState, StopReport
+from muster.client.unconfirmed import unconfirmed_text
+from muster.core.coordinator.radio.own_crossing import motion_bounds
 from muster.core.ledger.controls import no_request_for_help
 from muster.core.types import RobotId, Stop, person_of
 from muster.execution.executor import SkillExecutor
@@ -64,9 +66,15 @@ def estop(
 
     yield from link.until(lambda: all(map(is_done, asked)), BRAKE_S)
     silent = tuple(name for name in asked if not is_done(name))
-    troubles = tuple(f'{name} has not answered: it may still move' for name in silent)
+    keepers = filter(None, (host.top_replica() for host in link.observer.hosts.values()))
+    newest = max(keepers, key=lambda one: one.applied_index, default=None)
+    bounds = motion_bounds(newest.ledger) if newest is not None and is_stopped else {}
     return StopReport(
-        done=tuple(filter(is_done, asked)), refused={}, silent=silent, troubles=troubles
+        done=tuple(filter(is_done, asked)),
+        refused={},
+        silent=silent,
+        troubles=tuple(unconfirmed_text(name, bounds.get(name)) for name in silent),
+        without_radio={name: bounds[name] for name in silent if name in bounds},
     )
 
 

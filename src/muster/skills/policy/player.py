@@ -5,7 +5,7 @@
 
 The executor steps a skill only while it has authority, and a player belongs to one attempt. So the
 rest of a chunk, and the reply to an open request, end with the attempt. Both are also dropped when
-the player was not stepped for a while: authority may have ended and returned meanwhile.
+the player was suspended, or not stepped for a while: the joints may have moved meanwhile.
 """
 
 from __future__ import annotations
@@ -58,6 +58,7 @@ class PolicyPlayer:
         self._request: Request | None = None
         self._has_asked = False
         self._played = 0
+        self._suspended_s = 0.0
         self._problem = ''
         self._began_at = self._waiting_since = math.inf
         self._stepped_at = self._asked_at = self._due_at = -math.inf
@@ -71,6 +72,9 @@ class PolicyPlayer:
                 'in the team file, and give the robot the capabilities that it requires'
             )
             return _failed(Outcome.ROBOT_FAILED, Trouble.NO_POLICY, detail)
+        if body.suspended_s != self._suspended_s:
+            self._suspended_s = body.suspended_s
+            self._drop('the attempt was suspended')
         total = max(1, round(self._duration_s * link.entry.rate_hz))
         try:
             step = self._advance(link, link.read(), total)

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
+from functools import partial
 
-from muster.core.types import ConfigurationError, Outcome, TaskSpec
+from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec, separation
 from muster.execution.skill_parameters import PROMPT, YAW, given_parameters, of_policy
 from muster.execution.skills import BodyView, Skill, SkillFactory, SkillStep
 from muster.runtime.files.team_file import SkillEntry
@@ -17,6 +18,8 @@ from muster.skills.policy.player import PolicyPlayer
 
 WALK_SHARE = 0.5
 """The share of the progress that the walk to the stops counts for."""
+MOVED_M = 0.2
+"""[m] from its stop beyond which a robot walks there again after a suspension."""
 
 
 class PolicySkill:
@@ -40,21 +43,28 @@ class PolicySkill:
             )
         self._player = PolicyPlayer(spec.kind, spec.duration_s or skill.duration_s, prompt)
         self._walk: Skill | None = None
+        self._arrived_at: Pose2D | None = None
+        self._suspended_s = 0.0
         self._walk_share = WALK_SHARE if spec.stops else 0.0
         if spec.stops:
             yaw = json.dumps({YAW.name: given[YAW.name]}) if YAW.name in given else ''
             walk = TaskSpec(
                 kind='go_to', stops=spec.stops, parameters=yaw, first_step=spec.first_step
             )
-            self._walk = go_to(walk, world)
+            self._new_walk = partial(go_to, walk, world)
+            self._walk = self._new_walk()
 
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period."""
         share = self._walk_share
+        if body.suspended_s != self._suspended_s:
+            self._suspended_s = body.suspended_s
+            if self._arrived_at is not None and separation(self._arrived_at, body.pose) > MOVED_M:
+                self._walk, self._arrived_at = self._new_walk(), None
         if self._walk is not None:
             step = self._walk.step(body)
             if step.outcome is not Outcome.SUCCEEDED:
                 return replace(step, progress=share * step.progress)
-            self._walk = None
+            self._walk, self._arrived_at = None, body.pose
         step = self._player.step(body)
         return replace(step, progress=share + (1.0 - share) * step.progress)

@@ -172,8 +172,10 @@ class CallHost:
             self._watchdog = self._start_watchdog()
         patience_s = float(self._node.get_parameter('coordinator_timeout_s').value)
         now = machine_time()  # read first: a pause before the next line only shortens the time
-        left_s = self._authority.deadline(self._is_exclusive, patience_s) - steady_now()
-        self._watchdog.send(now + left_s)
+        deadline = self._authority.deadline(self._is_exclusive, patience_s)
+        self._watchdog.send(now + deadline - steady_now())
+        if self._call is not None:
+            self._call.allow_until(deadline)
 
     def _cancel_leftovers(self) -> str:
         owned = {self._call.goal_id} if self._call and self._call.is_running else set()
@@ -189,6 +191,6 @@ class CallHost:
         if call is None or not call.is_running or steady_now() - call.cancelled_at < self._grace_s:
             return ''
         return (
-            f'{call.name} has not stopped within {self._grace_s:g} s of the end of its task; '
+            f'{call.name} has not stopped within {self._grace_s:g} s of being cancelled; '
             'stop or restart its server'
         )

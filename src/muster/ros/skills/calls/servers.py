@@ -50,7 +50,10 @@ class Call:
         self.activity = ''
         self.cancelled_at = math.inf
         """[s] steady time from which on nobody wants it."""
+        self.must_repeat = False
+        """A suspension has ended it before it succeeded."""
         self.goal_id = b''
+        self._allowed_until = math.inf
         self._mapping = mapping
         self._sent_at = self._checked_at = steady_now()
         self._time, self._began_at = time, time.now()
@@ -58,6 +61,16 @@ class Call:
     def cancel(self) -> None:
         self.cancelled_at = min(self.cancelled_at, steady_now())
         self.tick()
+
+    def suspend(self) -> None:
+        """The lease has lapsed. What cannot be cancelled runs on, and is never repeated."""
+
+    def allow_until(self, deadline: float) -> None:
+        """The watchdog cancels goals from this steady time on. It may have acted on the last one,
+        even if no step of the skill fell into the lapse."""
+        if steady_now() >= self._allowed_until:
+            self.suspend()
+        self._allowed_until = deadline
 
     def tick(self) -> None:
         """Notice timeouts and a lost server, and repeat a cancel request."""
@@ -89,12 +102,18 @@ class ActionCall(Call):
         self.goal_id = new_goal_id(server.prefix)
         self._server = server
         self._handle: Any = None
+        self._is_suspended = False
         self._servers = server.watch.servers()
         guard = server.fuse.guard
         answer = server.client.send_goal_async(
             goal, feedback_callback=guard(self._on_feedback), goal_uuid=as_uuid(self.goal_id)
         )
         answer.add_done_callback(guard(self._on_answer))
+
+    def suspend(self) -> None:
+        if self.is_running:
+            self._is_suspended = True
+            self.cancel()
 
     def tick(self) -> None:
         if not self.is_running:
@@ -146,6 +165,9 @@ class ActionCall(Call):
         if response is None:
             return
         self._server.watch.forget(self.goal_id)
+        if self.end is None and (self._is_suspended or steady_now() >= self._allowed_until):
+            # Some servers answer a cancel request by aborting.
+            self.must_repeat = response.status != GoalStatus.STATUS_SUCCEEDED
         if response.status == GoalStatus.STATUS_SUCCEEDED:
             self._finish_with(response.result)
         elif response.status == GoalStatus.STATUS_ABORTED:

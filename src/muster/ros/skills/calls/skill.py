@@ -12,7 +12,14 @@ from typing import Any
 
 from muster.core.types import Outcome, TaskSpec
 from muster.core.waits import Wait, WaitKind
-from muster.execution.skills import BackgroundSkill, BodyView, SkillFactory, SkillStep, Twist2D
+from muster.execution.skills import (
+    BackgroundSkill,
+    BodyView,
+    Skill,
+    SkillFactory,
+    SkillStep,
+    Twist2D,
+)
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.calls.mapping import CallMapping
 from muster.ros.skills.calls.servers import ANSWER_S, Call
@@ -44,10 +51,10 @@ class CallSkill(BackgroundSkill):
         self._is_exclusive = spec.exclusive
         self._requests = binding.mapping.requests(spec, world)
         stops = spec.stops if binding.mapping.entry.walk else ()
-        self._walks = [
-            binding.go_to(TaskSpec(kind='go_to', stops=(one,), first_step=spec.first_step), world)
-            for one in stops
-        ]
+        legs = [TaskSpec(kind='go_to', stops=(one,), first_step=spec.first_step) for one in stops]
+        self._new_walk: Callable[[int], Skill] = lambda index: binding.go_to(legs[index], world)
+        self._walks = [self._new_walk(index) for index in range(len(legs))]
+        self._was_suspended = False
         self._index = self._arrived = 0
         self._is_walking = False
         self._call: Call | None = None
@@ -62,8 +69,16 @@ class CallSkill(BackgroundSkill):
         if self._call is not None:
             self._call.cancel()
 
+    def suspend(self) -> bool:
+        self._was_suspended = True
+        if self._call is not None:
+            self._call.suspend()
+        return True
+
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period."""
+        if self._call.must_repeat if self._call is not None else self._was_suspended:
+            self._begin_stop_again()
         if self._call is not None:
             return self._follow(self._call)
         # Checked before the walk too: a robot without the server need not set out.
@@ -80,6 +95,12 @@ class CallSkill(BackgroundSkill):
         self._call = self._binding.call(self._requests[self._index], self._is_exclusive)
         # A velocity heard so far belongs to an earlier goal, and would pass for one of Nav2's.
         return dataclasses.replace(self._follow(self._call), command=Twist2D())
+
+    def _begin_stop_again(self) -> None:
+        """A retreat, or the server itself, may have moved the robot away from the stop."""
+        self._call, self._was_suspended, self._waiting_since = None, False, steady_now()
+        if self._arrived > self._index:
+            self._arrived, self._walks[self._index] = self._index, self._new_walk(self._index)
 
     def _wait_for_server(self) -> SkillStep | None:
         reason = self._binding.why_not_ready()
