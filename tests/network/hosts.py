@@ -103,6 +103,7 @@ class Host(Machine):
         super().__init__()
         self.name = name
         self.address = address
+        self.outages = 0
         self._switch = switch
         self._ip('link set lo up')
         self.plug_in()
@@ -123,6 +124,33 @@ class Host(Machine):
     def pull_out(self) -> None:
         """The cable is gone, and the interface with it."""
         self._ip(f'link delete {CABLE}')
+
+    def set_radio(self, is_on: bool, hosts: Collection[Host]) -> None:
+        """Without radio nothing passes the switch. `hosts` then forget all hardware addresses, as
+        Linux does within a minute."""
+        self._switch.run(
+            'ip', 'link', 'set', self.name, *(('master', BRIDGE) if is_on else ('nomaster',))
+        )
+        self.outages += not is_on
+        for host in () if is_on else hosts:
+            host.run(
+                'ip',
+                'neigh',
+                'flush',
+                'dev',
+                CABLE,
+                'nud',
+                'reachable',
+                'nud',
+                'stale',
+                'nud',
+                'delay',
+            )
+
+    def unanswered(self) -> set[str]:
+        """The addresses for which the kernel holds packets back at present."""
+        told = self.run('ip', '-j', 'neigh', 'show', 'nud', 'incomplete')
+        return {one['dst'] for one in json.loads(told)}
 
     def add_internal_cable(self, address: str) -> None:
         """A second interface, which leads to no other host."""

@@ -91,7 +91,7 @@ class HostedTeam:
         self.record = self._cleanup.enter_context(
             Recorder(self.folder / 'events.jsonl', time.time)
         )
-        switch = self._cleanup.enter_context(Switch())
+        switch = self.switch = self._cleanup.enter_context(Switch())
         self.hosts: dict[str, Host] = {
             name: self._cleanup.enter_context(Host(name, f'10.83.0.{number}', switch))
             for number, name in enumerate((*self.names, 'operator'), start=1)
@@ -415,7 +415,8 @@ class HostedTeam:
                 for name, x in zip(self.names, PLACES.values(), strict=False)
             )
             + 'skills:\n  go_to: {requires: [walk], stops: [1, 8]}\n'
-            'coordination: {timing: wifi}\n'
+            # The hall has one lane, so teammates have to pass a silent robot.
+            'coordination: {timing: wifi, dead_spot_m: 0}\n'
         )
         return path
 

@@ -31,11 +31,13 @@ def test_a_split_team_goes_on_where_the_majority_is(team: HostedTeam) -> None:
     with team.parted(minority, majority):
         team.until(lambda: team.leader(majority) in majority, 'a leader of the majority')
         team.until(lambda: team.heard('lease_lapsed', worker, begun), 'the end of its authority')
-        team.until(lambda: not team.robots[worker].task_id, 'a robot that has let go')
+        team.until(lambda: team.heard('execution_suspended', worker, begun), 'a robot that stands')
         asked_meanwhile = team.submit('c')
         assert team.performer(asked_meanwhile) in majority
         team.until(lambda: team.attempt(request) > 1, 'a robot that takes its work over')
         assert team.performer(request) in majority
+    team.until(lambda: team.heard('execution_ended', worker, begun), 'a robot that has let go')
+    assert not team.heard('execution_resumed', worker, begun)
     team.finish(request, asked_meanwhile)
     team.judge()
 

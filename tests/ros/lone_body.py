@@ -3,20 +3,25 @@
 
 """One body as a process of its own, beside its robot's: it outlives it, and stops when it is told
 nothing more. Prints the steady time of each change between standing (0) and moving (1), and
-keeps its true pose in a file."""
+keeps its true pose in a file. With GRIP_LOG in its environment it has hands."""
 
 from __future__ import annotations
 
+import json
 import math
 import os
 import sys
 import time
+from pathlib import Path
 
 import rclpy
 from geometry_msgs.msg import Twist
+from muster_msgs.msg import SensedObject, SensedObjects
 from nav_msgs.msg import Odometry
 from rclpy.experimental import EventsExecutor
 from rclpy.node import Node
+from std_msgs.msg import Bool
+from std_srvs.srv import SetBool
 
 from muster.core.types import Pose2D
 from muster.ros.base import names, qos
@@ -68,10 +73,39 @@ class Body:
         self._odometry.publish(message)
 
 
+class Hands:
+    """They see and carry one parcel, which lies in front of the body. Each change is logged."""
+
+    def __init__(self, node: Node, robot: str, body: Body, log: Path) -> None:
+        self._body, self._log, self._is_holding = body, log, False
+        self._parcel = SensedObject(name=f'parcel_{robot}', x=body.pose.x + 0.5, y=body.pose.y)
+        self._seen = node.create_publisher(SensedObjects, f'/{robot}/{names.OBJECTS}', qos.SENSORS)
+        self._holding = node.create_publisher(Bool, f'/{robot}/{names.IS_HOLDING}', qos.SENSORS)
+        node.create_service(SetBool, f'/{robot}/{names.GRIP}', self._grip)
+        node.create_timer(2 * BODY_PERIOD_S, self._sense)
+
+    def _grip(self, request: SetBool.Request, _: object) -> SetBool.Response:
+        if request.data != self._is_holding:
+            self._is_holding = request.data
+            with self._log.open('a') as log:
+                print(json.dumps([request.data, self._body.pose.x]), file=log)
+        return SetBool.Response(success=True)
+
+    def _sense(self) -> None:
+        if self._is_holding:
+            pose = self._body.pose
+            self._parcel.x = pose.x + 0.5 * math.cos(pose.yaw)
+            self._parcel.y = pose.y + 0.5 * math.sin(pose.yaw)
+        self._seen.publish(SensedObjects(objects=[self._parcel]))
+        self._holding.publish(Bool(data=self._is_holding))
+
+
 def main(robot: str, pose_file: str, *start: str) -> None:
     rclpy.init()
     node = rclpy.create_node(f'{robot}_body', enable_rosout=False, start_parameter_services=False)
     body = Body(node, robot, Pose2D(*map(float, start)))
+    if log := os.environ.get('GRIP_LOG'):
+        Hands(node, robot, body, Path(log))
     executor = EventsExecutor()
     executor.add_node(node)
     was_moving = None

@@ -112,6 +112,7 @@ class Stage:
     client: SkillClient
     node: LifecycleNode
     spin: Callable[[], None]
+    lease_s: float = 1.0
     drive: Any = None
     """Publishes Nav2's velocities."""
     outcomes: list[SkillProgressed | SkillEnded] = field(default_factory=list)
@@ -144,6 +145,7 @@ def stage(domain: None, tmp_path: Path, request: pytest.FixtureRequest) -> Itera
     rclpy.init(signal_handler_options=SignalHandlerOptions.NO)
     fuse = Fuse(get_logger('stage'), tmp_path / 'crash.txt')
     authority, navigator = Authority(), Navigator()
+    authority.suspends = True
     node = LifecycleNode('coordinator', namespace='/r1')
     log, faults = EventLog(node, 'r1'), FaultTree({}, ())
     skills = SkillsNode('r1', WORLD, installed_skills(), authority, log, fuse, faults)
@@ -161,7 +163,7 @@ def stage(domain: None, tmp_path: Path, request: pytest.FixtureRequest) -> Itera
 
     def live() -> None:
         odometry.publish(Odometry())
-        authority.renew(steady_now(), 1.0)
+        authority.renew(steady_now(), one.lease_s)
         client.tick()
         if one.drive is not None:
             one.drive()
@@ -322,6 +324,22 @@ def test_other_skills_walk_by_nav2_and_turn_through_its_collision_monitor(stage:
     count = len(stage.commands)
     stage.until(lambda: len(stage.commands) > count + 3)
     assert not any(one.angular.z for one in stage.commands[count:]), 'Nav2 let no turn through'
+
+
+@pytest.mark.ros
+@pytest.mark.parametrize('spec', [GOAL, at('charge', 'dock')], ids=['walk', 'dock'])
+def test_a_suspension_cancels_the_goal_and_sends_it_again(stage: Stage, spec: TaskSpec) -> None:
+    goals = stage.navigator.goals
+    drive(stage)
+    stage.start(spec=spec)
+    stage.until(lambda: stage.speed == 0.4)
+    stage.lease_s = 0.0
+    stage.until(lambda: goals[0].is_cancelled and stage.speed == 0.0)
+    goals[0].end(GoalStatus.STATUS_CANCELED)
+    stage.lease_s = 1.0
+    stage.until(lambda: stage.speed == 0.4)
+    assert [one.goal for one in goals] == [goals[0].goal] * 2
+    assert not any(isinstance(one, SkillEnded) for one in stage.outcomes)
 
 
 @pytest.mark.ros

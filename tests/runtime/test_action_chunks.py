@@ -133,6 +133,22 @@ def test_without_overlap_steps_are_played_at_their_rate_before_the_next_request(
     assert [one.is_first for one in robot.asked] == [True, False, False]
 
 
+@pytest.mark.parametrize(('periods', 'moved_m'), [(1, 0.0), (400, 0.0), (400, 1.5)])
+def test_a_suspended_policy_goes_on_at_its_stop_from_a_new_observation(periods, moved_m):
+    robot = Robot().begin(stops=(Stop(place='table'),))
+    robot.authority.suspends = True
+    robot.run(until=lambda: len(robot.sent) == 3)
+    asked = len(robot.asked)
+    for _ in range(periods):
+        robot.authority.renew(robot.now, 0.0)
+        assert robot.step().joints is None
+    robot.body = replace(robot.body, pose=Pose2D(robot.body.pose.x - moved_m, 0))
+    robot.run(until=lambda: len(robot.sent) == 4)
+    assert robot.steps[3] == (asked, 0)
+    assert robot.body.pose.x == pytest.approx(2, abs=0.3)
+    assert robot.run().outcome is Outcome.SUCCEEDED
+
+
 def waving(robot, error, length=LENGTH):
     """Chunks go on with one wave from the steps played so far, each with an offset of its own."""
 

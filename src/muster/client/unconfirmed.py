@@ -23,7 +23,7 @@ def unconfirmed_text(robot: RobotId, bound: MotionBound | None) -> str:
     seconds = math.ceil(bound.seconds)
     return (
         f'{text}. Without radio it may {what}: up to {bound.metres:g} m at {bound.speed:g} m/s, '
-        f'until {seconds} s after it was last heard. It goes on working when its radio returns. '
-        f'Use its own emergency stop, and run `muster estop {robot} --timeout '
-        f'{seconds + RETURN_S}`, which stops it as soon as it is reached'
+        f'until {seconds} s after it was last heard. Use its own emergency stop. To stop it '
+        f'when its radio returns, run `muster pause --robot {robot}`, which needs a leader, and '
+        f'then `muster estop {robot} --timeout {seconds + RETURN_S}`'
     )
