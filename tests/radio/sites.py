@@ -43,7 +43,12 @@ HOUSE = {
     'lifts': {'lift': {'places': ['cabin', 'cabin_top'], 'travel_s': 12, 'no_radio': True}},
 }
 STARTS = (2, 0), (0, 5), (0, -5), (-1.5, 3), (-1.5, -3), (-1.5, 0)
-SKILLS = {'go_to': {'stops': [1, 8]}, 'hold': {}, 'carry_parcel': {'stops': [2, 2]}}
+SKILLS = {
+    'go_to': {'stops': [1, 8]},
+    'hold': {},
+    'carry_parcel': {'stops': [2, 2]},
+    'carry_together': {'stops': [2, 2]},
+}
 
 
 def in_band(at):

@@ -35,6 +35,16 @@ def test_a_robot_retreats_slowly_and_the_spot_is_closed(tmp_path, squads, leads)
         assert len(team.alerts('dead_spot')) == 1
 
 
+def test_the_lack_of_a_leader_is_not_taken_for_a_dead_spot(tmp_path):
+    with Site(tmp_path, squads='aaaaa', retreat_m=4) as team:
+        order = team.client.submit('go_to', ['east'])
+        team.run_until(lambda: team.pose('r1').x > 7)
+        team.gap(9, 'r3', 'r4', 'r5')
+        assert team.pose('r1').x < 7.5
+        team.finish(order, timeout=30)
+        assert not team.count('lane_blocked')
+
+
 def test_a_retreat_is_no_longer_than_the_file_says(tmp_path):
     with Site(tmp_path, is_dead=in_band, retreat_m=0.5) as team:
         walk_in(team)

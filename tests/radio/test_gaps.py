@@ -4,7 +4,7 @@
 """A gap suspends work, and the team waits for as long as that is worth it."""
 
 import pytest
-from tests.radio.sites import Site
+from tests.radio.sites import HALL, Site
 
 
 def carrying(team):
@@ -100,3 +100,18 @@ def test_repeated_restarts_raise_an_alert(tmp_path):
         assert order.id in team.alerts('task_keeps_restarting')[0].text
         team.finish(order)
         team.run_until(lambda: not team.alerts('task_keeps_restarting'), 5)
+
+
+@pytest.mark.parametrize('robot', ['r1', 'r2'])
+def test_a_pair_keeps_its_load_while_one_of_them_has_no_radio(tmp_path, robot):
+    beam = {'name': 'beam', 'place': 'near', 'size': [2.2, 0.12, 0.12], 'carriers': 2}
+    with Site(tmp_path, HALL | {'parcels': [beam]}, retreat_m=4) as team:
+        team.client.pause_robot('r3')
+        order = team.client.submit(
+            'carry_together', ['near', 'east'], robots_needed=2, parameters={'parcel': 'beam'}
+        )
+        team.run_until(lambda: team.pose(robot).x > 7)
+        team.gap(25, robot)
+        team.finish(order)
+        assert team.count('lease_lapsed')
+        assert (team.task(order).attempt, team.count('parcel_left')) == (1, 0)

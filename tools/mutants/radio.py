@@ -178,6 +178,13 @@ RADIO = (
         ('tests/radio/test_dead_spots.py::test_nobody_is_sent_after_a_silent_robot',),
     ),
     Mutant(
+        'plans a first step into a dead spot',
+        'core/floor/planning/arc_costs.py',
+        'is_closed and enters(line, one)',
+        'False',
+        ('tests/core/floor/test_radio.py',),
+    ),
+    Mutant(
         'retreats for longer than its bound',
         'execution/safeguards/retreat.py',
         ' or now >= permit.until',

@@ -4,7 +4,8 @@
 """The floor of a robot that may move without radio is respected, also by a new leader."""
 
 import pytest
-from tests.small_sites import ZONED, area, street, tower
+from tests.plane import pose
+from tests.small_sites import RING, ZONED, area, street, tower
 
 from .desk import Desk, strip
 
@@ -71,3 +72,14 @@ def test_a_lift_is_granted_with_its_exit(is_free):
     if is_free:
         desk.elect()
         assert reach(desk.ask(5 + 3j, 7.5 + 3j, name='other', level='high')) < 7
+
+
+@pytest.mark.parametrize('here', [2.1, 2.35, 2.6, 2.85 + 0.1j])
+def test_a_robot_near_a_closed_dead_spot_is_led_away_and_round_it(here):
+    desk = Desk(RING)
+    coverage = desk.controller.coverage
+    coverage.radius_m, coverage.found = 3.0, {'spot': (pose(4), True)}
+    desk.report('me', here, path=[here, 8], goals=[8])
+    desk.wait(0.7)
+    desk.wait(0.7)
+    assert abs(desk.answer().strip.line[-1] - 4) > 3

@@ -51,6 +51,7 @@ from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.queues import TeamQueues
+from muster.core.radio import RETREAT_AFTER_S
 from muster.core.site.rules import RouteConditions
 from muster.core.types import GroupId, Instant, Pose2D, ProtocolError, RobotId, TaskId
 from muster.core.vehicles.relay import LinkReport, SpeakFor
@@ -152,6 +153,7 @@ class FloorService:
         self._wants: tuple[Strip | None, float] = None, 0.0
         """The body's goals, and since when it has had them."""
         self._grant: FloorGrant | None = None
+        self._radio_at = self._reconnected_at = -math.inf
         self._is_enforced = False
         self._contact: RobotId = ''
         self._seeks_at = -math.inf
@@ -180,6 +182,12 @@ class FloorService:
         """Take the body's newest request."""
         if request is not None:
             self._request, self.due, self._reports_at = request, -math.inf, -math.inf
+
+    def note_radio(self, now: float) -> None:
+        """A message of any teammate has arrived."""
+        if now - self._radio_at > LAPSE_S:
+            self._reconnected_at = now
+        self._radio_at = now
 
     def heard(self, event: EnvelopeReceived, coordinator: Coordinator, at: Instant) -> None:
         """Take an envelope of the floor's kinds; ProtocolError if it holds anything else."""
@@ -291,6 +299,8 @@ class FloorService:
             self._wants = request.goals, work_now
         if retreat_m := coordinator.config.radio.retreat_m:
             request = replace(request, retreat_m=retreat_m)
+        if request.dead_spot is not None and now - self._reconnected_at > RETREAT_AFTER_S:
+            request = replace(request, dead_spot=None)  # It had radio, and only lacked a leader.
         self._crossing.follow(coordinator, self._grant, now)
         report = FloorReport(
             self._life,

@@ -123,7 +123,7 @@ class Retreat:
         A gap can look the same by chance, so a body with a load tries a second time.
         """
         is_at_edge = geometry.length(held.line) < EDGE_M and now - self._walked_at < LAPSE_S
-        if is_at_edge:
+        if is_at_edge and separation(turned_at, view.pose) > TRACK_M:
             last, self._last_spot = self._last_spot, turned_at
             if not view.is_holding or (
                 last is not None and separation(last, turned_at) < 2 * EDGE_M

@@ -108,6 +108,14 @@ class Waiting:
             blocker = known.named(grant.waits_for) if grant.is_barred and is_current else None
             if blocker is not None and blocker.barrier and self._will_ask_for_help(running):
                 blocker = None
+            task = self._replica.ledger.tasks.get(running.task_id)
+            if (
+                blocker
+                and blocker.cause is Immobility.SILENT
+                and task
+                and blocker.robot in task.crew
+            ):
+                blocker = None  # The ledger decides how long a silent partner is waited for.
             if blocker != running.blocker:
                 running.blocker = blocker
                 return True
