@@ -70,7 +70,7 @@ def control(suites: set[tuple[str, ...]]) -> str:
     pass."""
     paths = tuple(sorted({path for suite in suites for path in suite}))
     with tempfile.TemporaryDirectory() as folder:
-        shutil.copytree(SOURCE, Path(folder) / 'muster')
+        _copy_source(Path(folder))
         fate, output = _run_tests(paths, Path(folder), PATIENCE_S * len(suites))
     return '' if fate is Fate.SURVIVED else f'the tests fail without any fault\n{output}'
 
@@ -82,9 +82,7 @@ def try_out(mutant: Mutant) -> Verdict:
     if flaw:
         return Verdict(mutant, Fate.UNFIT, (), 0.0, flaw)
     with tempfile.TemporaryDirectory() as folder:
-        source = Path(folder) / 'muster'
-        shutil.copytree(SOURCE, source)
-        broken = source / mutant.file
+        broken = _copy_source(Path(folder)) / mutant.file
         text = broken.read_text(encoding='utf-8')
         # The copy keeps all other bytecode. Kernels are cached under a digest of their code.
         Path(cache_from_source(str(broken))).unlink(missing_ok=True)
@@ -97,13 +95,20 @@ def try_out(mutant: Mutant) -> Verdict:
     return Verdict(mutant, fate, killers, time.monotonic() - began, remark)
 
 
+def _copy_source(folder: Path) -> Path:
+    """Lay the source out as in a checkout, so that virtual teams find the shipped files."""
+    for name in 'config', 'package.xml':
+        (folder / name).symlink_to(ROOT / name)
+    return Path(shutil.copytree(SOURCE, folder / 'src' / 'muster'))
+
+
 def _run_tests(
     suite: tuple[str, ...], folder: Path, patience_s: float = PATIENCE_S
 ) -> tuple[Fate, str]:
     command = [sys.executable, '-m', 'pytest', '-x', '-q', '--tb=no', '-p', 'no:cacheprovider']
     environment = dict(
         os.environ,
-        PYTHONPATH=os.pathsep.join((str(folder), str(ROOT / 'tools'))),
+        PYTHONPATH=os.pathsep.join((str(folder / 'src'), str(ROOT / 'tools'))),
         PYTHONDONTWRITEBYTECODE='1',
         HYPOTHESIS_STORAGE_DIRECTORY=str(folder / 'hypothesis'),
     )

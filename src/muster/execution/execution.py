@@ -67,6 +67,7 @@ class Execution:
         """The body is needed for a retreat."""
         self._suspended_at: float | None = None
         self._suspended_s = 0.0
+        self._has_retreated = False
         self._skill = skill
         self._authority = authority
         self._limits = limits
@@ -135,11 +136,14 @@ class Execution:
             self.spec.exclusive, self._limits.coordinator_timeout_s, now
         )
         if lapse or self.must_suspend:
+            self._has_retreated |= self.must_suspend
             if not self._suspend(body.now_s, now):
                 return self._end(Outcome.STOPPED, lapse or 'the robot returns into radio coverage')
         elif self._suspended_at is not None:
             self._suspended_s += max(0.0, body.now_s - self._suspended_at)
             self._suspended_at = None
+            if self._has_retreated:  # The skill must find its route from where the body now is.
+                self._has_retreated, body = False, replace(body, is_led=True, is_held=True)
         if body.is_fallen:
             detail = f'fell while {self.last.activity}'
             return self._end(Outcome.ROBOT_FAILED, detail, Trouble.FELL)
