@@ -8,12 +8,15 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
+import absent_members
+import disk_writes
+from campaign_speed import prepared_source
 from harness import Report, exit_status, parser, publish
 from radio_run import CONDITIONS, Result, run_condition
 
 SECONDS, QUICK_S = 900.0, 120.0
 COUNTS = ('loads_put_down', 'trapped', 'contacts')
-PARTS = CONDITIONS
+PARTS = (*CONDITIONS, 'stop', 'disk')
 
 
 def main() -> int:
@@ -22,6 +25,7 @@ def main() -> int:
     options.add_argument('--seconds', type=float, help=f'of each run; by default {SECONDS:g}')
     options.add_argument('--only', nargs='+', choices=PARTS, default=PARTS)
     options.add_argument('--traces', type=Path, help='a folder for the trace of each run')
+    options.add_argument('--against', default=disk_writes.RELEASE, help='a commit or a checkout')
     given = options.parse_args()
     if given.seconds is not None and not 0 < given.seconds <= 86400:
         options.error('--seconds must be more than 0, and at most 86400')
@@ -35,6 +39,16 @@ def main() -> int:
         for seed in given.seeds or ([1] if given.quick else [1, 2, 3])
     ]
     add_results(report, results)
+    if 'stop' in given.only:
+        stops = absent_members.stop_with_absent_vs_all(2 if given.quick else 7)
+        report.figures |= stops
+        report.notes += (
+            [] if stops else ['The stop was not measured: it needs network namespaces.']
+        )
+    if 'disk' in given.only:
+        release = prepared_source(given.against)
+        report.figures |= disk_writes.versus_release(release, 5.0 if given.quick else 30.0)
+    report.notes += (f'{k}: {x:.2f}' for k, x in report.figures.items() if '_vs_' in k)
     publish(report, given.json)
     return exit_status([f'{x.condition}, seed {x.seed}: {x.error}' for x in results if x.error])
 
@@ -51,7 +65,6 @@ def add_results(report: Report, results: list[Result]) -> None:
                 figures[f'{name}_vs_calm'] = rate / calm
     for name in COUNTS if results else ():
         figures[name] = sum(getattr(one, name) for one in results)
-    report.notes += (f'{k}: {x:.2f}' for k, x in figures.items() if '_vs_' in k)
 
 
 if __name__ == '__main__':
