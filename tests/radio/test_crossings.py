@@ -47,6 +47,16 @@ def test_a_robot_works_inside_and_comes_out(tmp_path, kind, stops, seconds):
         assert_undisturbed(team, team.client.submit(kind, stops, duration_s=seconds))
 
 
+def test_a_robot_comes_out_although_its_link_had_lasted_far_into_the_area(tmp_path):
+    with Site(tmp_path, marked()) as team:
+        team.simulation.radios.marks = ()
+        order = team.client.submit('hold', ['middle'], duration_s=15)
+        team.run_until(lambda: team.pose('r1').x > 8.7)
+        team.run(4)
+        team.is_dead = in_band
+        assert_undisturbed(team, order)
+
+
 def test_a_robot_comes_out_before_its_lease_ends(tmp_path):
     with Site(tmp_path, marked(max_silence_s=50), in_band) as team:
         assert_undisturbed(team, team.client.submit('hold', ['middle'], duration_s=50))

@@ -45,6 +45,14 @@ def test_the_lack_of_a_leader_is_not_taken_for_a_dead_spot(tmp_path):
         assert not team.count('lane_blocked')
 
 
+def test_a_retreat_ends_well_before_the_place_of_the_last_answer(tmp_path):
+    with Site(tmp_path, is_dead=in_band, retreat_m=4) as team:
+        walk_in(team)
+        team.is_dead = lambda at: at.x > 6.3
+        team.run_until(lambda: not team.is_offline('r1'), 20)
+        assert team.offline_s['r1'] > 5
+
+
 def test_a_retreat_is_no_longer_than_the_file_says(tmp_path):
     with Site(tmp_path, is_dead=in_band, retreat_m=0.5) as team:
         walk_in(team)

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from tests.radio.sites import Site, marked
 
 from muster.client import OutcomeUnknownError
-from muster.core.coordinator.execution.suspension import Suspension
+from muster.core.coordinator.peers.suspension import Suspension
 from muster.core.coordinator.radio.own_crossing import OwnCrossing
 from muster.core.types import ConfigurationError
 from muster.execution.execution import Execution

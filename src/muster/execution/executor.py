@@ -217,11 +217,18 @@ class SkillExecutor:
 
     def sensed(self, report: RobotReport) -> BodySensed:
         """A report of the body, with what the coordinator needs to know of the executor."""
-        waits = self.wait, self._access.ride or self._standstill.cause
         execution = self.execution
-        calls = execution.interrupted_calls if execution is not None else 0
-        work = self._is_holding, calls, self._authority.suspends
-        return BodySensed(report, self.whereabouts, self.cargo, self.floor_request, *waits, *work)
+        return BodySensed(
+            report,
+            self.whereabouts,
+            self.cargo,
+            self.floor_request,
+            self.wait,
+            self._access.ride or self._standstill.cause,
+            self._is_holding,
+            execution.interrupted_calls if execution is not None else 0,
+            self._authority.suspends,
+        )
 
     @property
     def floor_request(self) -> FloorRequest | None:

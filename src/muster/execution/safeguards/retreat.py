@@ -24,12 +24,15 @@ from muster.execution.route_follower import RESTS_M
 from muster.execution.safeguards.trail import Trail
 from muster.execution.skills import BodyView, SkillStep
 
-EARLIER_S = 0.5
-"""[s] before its last answered report to which a body goes back, to be well inside coverage."""
+EARLIER_S = 1.5
+"""[s] before its last answered report to which a body goes back. A radio keeps its link farther
+into a dead spot than where it finds the link again."""
 DONE_S = 1.0
 """[s] without work or floor after which a body leaves a marked area."""
-EDGE_M = 1.2
+EDGE_M = 1.7
 """[m] from the end of a retreat within which the radio returns if a dead spot was the cause."""
+ONWARD_M = 0.6
+"""[m] that a body walks on after its radio has returned."""
 
 
 class Retreat:
@@ -47,7 +50,7 @@ class Retreat:
         self._granted_exit: Strip | None = None
         self._turned_at: Pose2D | None = None
         self._last_spot: Pose2D | None = None
-        self._walked_at = self._busy_at = self._found_at = -math.inf
+        self._walked_at = self._busy_at = self._found_at = self._covered_at = -math.inf
 
     @property
     def kept(self) -> tuple[Strip, ...]:
@@ -99,14 +102,16 @@ class Retreat:
         if self._granted_exit is not None and self._granted_exit.level == here.level:
             self._trail.lay(self._granted_exit, now)
             self._granted_exit = None
-        since = permit.contact_at - EARLIER_S
+        is_inside = book.without_radio_at(here.level, at, RADIO_MARGIN_M) is not None
+        if not (permit.is_crossing and is_inside):  # Whatever it hears in there may not last.
+            self._covered_at = permit.contact_at
+        since = self._covered_at - EARLIER_S
         self._trail.follow(here.level, held.track_point(here), since, permit.metres, now)
         self._busy_at = now if is_busy else self._busy_at
         if not is_offline or is_riding or (trail := self._trail.strip) is None:
             return
         is_due = now >= permit.contact_at + RETREAT_AFTER_S
         if permit.is_crossing:
-            is_inside = book.without_radio_at(here.level, at, RADIO_MARGIN_M) is not None
             needed_s = SPARE_S + trail.length_m / min(RETREAT_SPEED, permit.speed)
             is_done = now - self._busy_at > (DONE_S if is_inside else RETREAT_AFTER_S)
             is_due = is_done or now + needed_s >= permit.until
@@ -125,12 +130,10 @@ class Retreat:
         is_at_edge = geometry.length(held.line) < EDGE_M and now - self._walked_at < LAPSE_S
         if is_at_edge and separation(turned_at, view.pose) > TRACK_M:
             last, self._last_spot = self._last_spot, turned_at
-            if not view.is_holding or (
-                last is not None and separation(last, turned_at) < 2 * EDGE_M
-            ):
+            if not view.is_holding or (last is not None and separation(last, turned_at) < EDGE_M):
                 self.dead_spot, self._found_at = turned_at, now
         self._turned_at = None
-        held.line = Strip.of('', geometry.prefix(held.line, EDGE_M / 2)).line
+        held.line = Strip.of('', geometry.prefix(held.line, ONWARD_M)).line
 
 
 def _exit_along(path: list[Pose2D], book: Rulebook) -> Strip | None:

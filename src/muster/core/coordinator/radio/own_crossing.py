@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterator, Mapping
 
 from muster.core.coordinator.base.effects import GrantFloor, OfflinePermit
@@ -24,6 +25,7 @@ class OwnCrossing:
     def __init__(self, life: int, groups: Callable[[], Mapping[GroupId, Replica | None]]) -> None:
         self._life, self._groups = life, groups
         self._active: Crossing | None = None
+        self._contact_at = -math.inf
         self._ended: float | None = None
 
     def follow(self, coordinator: Coordinator, grant: FloorGrant | None, now: float) -> None:
@@ -56,6 +58,7 @@ class OwnCrossing:
 
     def permit(self, grant: FloorGrant, contact_at: float, retreat_m: float) -> GrantFloor:
         """Return a grant with the bounds that hold if no further answer comes."""
+        contact_at = self._contact_at = max(self._contact_at, contact_at)
         if (one := self._active) is not None:
             until = one.since + one.seconds
             offline = OfflinePermit(contact_at, until, CROSSING_M, one.speed, is_crossing=True)
