@@ -63,6 +63,7 @@ class Site(Lab):
         super().__init__(folder)
         self.names = ('r1', 'r2', 'w1', 'w2', 'w3')
         self.is_in_store = self.is_kept_offline = False
+        self._edges = [2.6, 6.4]
 
     def _write_files(self) -> Path:
         (self.folder / 'hall.yaml').write_text(WORLD)
@@ -92,9 +93,13 @@ class Site(Lab):
     def _work(self) -> None:
         super()._work()
         if 'r1' in self.robots and self.robots['r1'].is_fit:
-            is_inside = self.is_kept_offline or 2.6 < self.x_of('r1') < 6.4
+            is_inside = self.is_kept_offline or self._edges[0] < self.x_of('r1') < self._edges[1]
             if is_inside != self.is_in_store:
                 self.is_in_store = is_inside
+                # The cut may come late. Where the robot was heard, it must be heard again.
+                x = self.x_of('r1')
+                if is_inside:
+                    self._edges[x > 4.5] = x + (0.01 if x > 4.5 else -0.01)
                 self.hosts['r1'].set_radio(not is_inside, self.hosts.values())
 
     def x_of(self, name: str) -> float:

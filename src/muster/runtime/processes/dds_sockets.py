@@ -114,7 +114,7 @@ def _replace(descriptor: int, old: socket.socket) -> None:
 
 
 def _send_sockets() -> set[int]:
-    found = set()
+    found: set[int] = set()
     for link in Path('/proc/self/fd').iterdir():
         with contextlib.suppress(OSError):
             if link.readlink().name.startswith('socket:'):
