@@ -14,7 +14,8 @@ import pytest
 from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Report
-from muster.ros.base import qos, uplink
+from muster.ros import uplink
+from muster.ros.base import qos
 from muster.ros.faults import simulated_radio
 from muster.ros.faults.simulated_radio import SimulatedRadio
 from muster.runtime.faults.links import Links

@@ -16,7 +16,7 @@ from typing import Any
 import rclpy.node
 from rclpy.lifecycle import LifecycleNode
 
-from muster.ros.base import uplink
+from muster.ros import uplink
 
 
 class BaseNode(rclpy.node.Node):

@@ -26,7 +26,8 @@ from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Report
 from muster.core.types import RobotId, Severity
-from muster.ros.base import names, qos, uplink
+from muster.ros import uplink
+from muster.ros.base import names, qos
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.runtime.faults.links import Links
