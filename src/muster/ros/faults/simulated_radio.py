@@ -5,7 +5,7 @@
 
 Everything that robots say to each other goes through it, envelopes as well as questions to each
 other's models, so for their processes this is a real network that is split, lossy or slow. A
-robot without any radio is also cut off from clients (`muster.ros.base.uplink`). A robot listens to
+robot without any radio is also cut off from clients (`muster.ros.uplink`). A robot listens to
 the simulator's word (`muster.runtime.faults.links`) only while it follows simulated time: a real
 one cannot be cut off so.
 """
