@@ -6,3 +6,5 @@ tasks:
   - {name: ship-crate, at: 1, kind: carry_parcel, stops: [packing, ramp], parameters: {parcel: crate}}
   - {name: look-at-shelf, at: 20, kind: inspect, stops: [shelf]}
   - {name: look-at-office, at: 22, kind: inspect, stops: [office]}
+faults:
+  - {at: 24, target: g1_3, failure: roaming, severity: 1.5, period_s: 60}
