@@ -13,7 +13,7 @@ import math
 
 import pytest
 
-from muster.core.coordinator.machine import Coordinator
+from muster.core.coordinator.execution.performer import Performer
 from muster.simulation.campaign import run_of, shrink_failure
 from muster.simulation.faults import BadWeather, Crash, DiskFailure, Partition
 from muster.simulation.run import TeamRun
@@ -82,7 +82,7 @@ def test_a_robot_that_works_without_authority_is_caught(
     cuts = [Partition(5.0 + 14.0 * n, 12.0, (f'robot_{n + 1}',)) for n in range(4)]
     for seed in range(2):
         assert not TeamRun(seed, ROBOTS, faults=cuts, has_zones=True).run().violation
-    monkeypatch.setattr(Coordinator, 'lease_remaining_s', lambda self, now: math.inf)
+    monkeypatch.setattr(Performer, 'body_lease_s', lambda self, now: math.inf)
     assert_is_caught((*EXCLUSION, *ENERGY), FEW, tuple(cuts), has_zones=True)
 
 
