@@ -81,6 +81,20 @@ def test_work_is_taken_from_a_crossing_robot_only_after_its_lease(tmp_path, squa
         assert not robot.coordinator.has_lease(robot.now().steady)
 
 
+def test_an_overdue_robot_is_named_although_its_teammates_have_restarted(tmp_path):
+    with Site(tmp_path, marked(max_silence_s=60), in_band) as team:
+        team.client.submit('hold', ['middle'], duration_s=100, robot='r1')
+        team.run_until(lambda: team.is_offline('r1'))
+        team.cut.add('r1')
+        team.run(25)
+        for name in 'r2', 'r3':
+            team.switch_off(name)
+            team.switch_on(name)
+        team.run(40)
+        assert 'r1' in team.simulation.ledger.duty.crossings
+        assert [one.subject for one in team.alerts('robot_down')] == ['r1']
+
+
 def test_a_voter_stays_out_if_the_rest_would_be_no_majority(tmp_path):
     with Site(tmp_path, marked(), in_band) as team:
         team.run(3)

@@ -797,6 +797,8 @@ class Crossing(msgspec.Struct, frozen=True):
     incarnation: int
     groups: tuple[GroupId, ...]
     """Its squad, and the groups above that."""
+    due_at: float = 0.0
+    """[s] team time at which the robot should be back. Only alerts go by it."""
 
 
 class DeadSpot(msgspec.Struct, frozen=True):

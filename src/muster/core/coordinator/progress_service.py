@@ -70,6 +70,7 @@ class ProgressService:
         monitor, walkers = self.monitor, self.monitor.walkers
         halts = {name: _halt_of(name, ledger) for name in ledger.vehicles}
         monitor.table = config.recovery
+        monitor.crossing = [k for k, x in ledger.duty.crossings.items() if now.node < x.due_at]
         monitor.idle = [name for name in ledger.vehicles if not ledger.held_by(name)]
         lanes = RouteConditions(ledger.closed_lanes, ledger.blockers)
         if not monitor.tick(config.roadmap, lanes, halts, now.work):

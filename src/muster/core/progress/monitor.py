@@ -74,6 +74,8 @@ class ProgressMonitor:
         self.findings: list[Finding] = []
         self.idle: Collection[RobotId] = ()
         """The vehicles that have no task."""
+        self.crossing: Collection[RobotId] = ()
+        """The robots that are expected to be without radio."""
         self.table = DEFAULT_TABLE
         self.dead_spots: Mapping[str, geometry.Circle] = {}
         """Those that are closed, by their name or by the robot that is silent there."""
@@ -242,7 +244,7 @@ class ProgressMonitor:
         table, after_s = self.table, self.table.teammate.reroute_s
         # A robot that is down stays so when it is switched off or on, although it counts anew.
         down_s = int(now - self._down_since.get(walker.name, now))
-        if walker.is_crossing and silent_s >= SETTLES_S - 1:
+        if walker.name in self.crossing and silent_s >= SETTLES_S - 1:
             return None
         if silent_s >= after_s or (is_known and silent_s >= SETTLES_S - 1):
             return Stall(max(silent_s, down_s), Immobility.SILENT)

@@ -72,6 +72,7 @@ class CrossingRecords:
         heard: Collection[Walker],
         absent: Collection[RobotId],
         coverage: Coverage,
+        team_now: float,
     ) -> dict[RobotId, Crossing]:
         """Add and renew the records of the robots that are heard, in the order of the queue."""
         records, coverage.refusals = dict(crossings), {}
@@ -95,7 +96,9 @@ class CrossingRecords:
                 left_s = old.since + old.seconds - report.sent_at if old else 0.0
                 process = report.life, report.radio.incarnation, report.radio.groups
                 seconds = max(area.silence_s, left_s)
-                records[name] = Crossing(area.name, area.speed, report.sent_at, seconds, *process)
+                records[name] = Crossing(
+                    area.name, area.speed, report.sent_at, seconds, *process, team_now + seconds
+                )
         return records
 
 

@@ -69,7 +69,7 @@ class RadioService:
             voters = (one for one in top.raft.membership.voters if one != config.me)
             absent = {x for x in voters if now.steady - top.raft.answered_at(x) > LAPSE_S}
             crossings = self.records.renewed(
-                crossings, reports, heard, absent - crossings.keys(), controller.coverage
+                crossings, reports, heard, absent - crossings.keys(), controller.coverage, now.node
             )
         spots = dead_spots.updated(duty.dead_spots, heard, now.node)
         spots = tuple(one for one in spots if not controller.coverage.is_marked(one.at))
