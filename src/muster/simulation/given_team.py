@@ -140,6 +140,8 @@ class GivenTeamRun(TeamRun):
         for referee, bound_s in zip(self.progress, self._bounds_s, strict=True):
             referee.bound_s = bound_s if is_on else math.inf
             referee.is_suspended = self.has_crew and not is_on
+        if self.fleet is not None and self.has_crew:
+            self.fleet.may_wait_for_ever = not is_on
         for body in self.terrain.bodies.values():
             if isinstance(body, KinematicBody):
                 body.may_wait_for_ever = not is_on

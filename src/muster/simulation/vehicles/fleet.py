@@ -103,6 +103,7 @@ class Fleet:
         self.held_floor: Callable[[], Mapping[RobotId, Hold]] = dict
         self.cannot_move: Callable[[], Iterable[Pose2D]] = tuple
         """The floor of robots that are dead, fallen, unfit or stopped."""
+        self.may_wait_for_ever = False
         self.has_leader: Callable[[], bool] = lambda: True
         self._agenda = agenda
         self._terrain = terrain
@@ -223,7 +224,7 @@ class Fleet:
                 self._bites['trips of watched vehicles'] += 1
                 self._publish(name, vehicle.take(order))
             is_free = self.broker.is_calm and not (vehicle.is_held or vehicle.is_deaf)
-            is_free = is_free and self.has_leader()
+            is_free = is_free and self.has_leader() and not self.may_wait_for_ever
             path = vehicle.route if is_free and not self._is_barred(vehicle) else ()
             self._crowd.strives(name, vehicle.pose, path, vehicle.running is not None)
 
