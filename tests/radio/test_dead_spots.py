@@ -53,6 +53,13 @@ def test_a_retreat_ends_well_before_the_place_of_the_last_answer(tmp_path):
         assert team.offline_s['r1'] > 5
 
 
+def test_a_team_of_two_finds_the_spot_that_takes_its_leader(tmp_path):
+    with Site(tmp_path, is_dead=in_band, squads='aa', retreat_m=4) as team:
+        walk_in(team)
+        team.run(40)
+        assert team.alerts('dead_spot') and not team.is_offline('r1')
+
+
 def test_a_retreat_is_no_longer_than_the_file_says(tmp_path):
     with Site(tmp_path, is_dead=in_band, retreat_m=0.5) as team:
         walk_in(team)

@@ -137,3 +137,16 @@ def test_a_mistake_in_a_stored_shift_is_named(tmp_path, right, wrong, named):
     with pytest.raises(ConfigurationError) as raised:
         read_shift(file)
     assert named in str(raised.value).removeprefix(str(file))
+
+
+def test_a_load_is_kept_through_a_retreat():
+    spec = TaskSpec(kind='carry_parcel', stops=(Stop(place='west'), Stop(place='east')))
+    gap = {'robot': 'r1', 'failure': 'roaming', 'severity': 12.0, 'duration_s': 20.0}
+    shift = in_the_rooms(
+        Event(1.0, Happening.ORDER, {'spec': msgspec.to_builtins(spec)}),
+        Event(2.0, Happening.FAILURE, gap, when=Moment.CARRIES),
+        situations=(Situation.RETREAT, Situation.RESUMED_WITH_LOAD),
+    )
+    shift.team['skills']['carry_parcel'] = {'stops': [2, 2]}
+    shift.team['coordination']['retreat_m'] = 4
+    assert not run_shift(shift).violation

@@ -49,9 +49,7 @@ from muster.core.floor.walker import Walker
 from muster.core.floor.work import Work
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
-from muster.core.ledger.ledger import Ledger
 from muster.core.queues import TeamQueues
-from muster.core.radio import RETREAT_AFTER_S
 from muster.core.site.rules import RouteConditions
 from muster.core.types import GroupId, Instant, Pose2D, ProtocolError, RobotId, TaskId
 from muster.core.vehicles.relay import LinkReport, SpeakFor
@@ -153,7 +151,6 @@ class FloorService:
         self._wants: tuple[Strip | None, float] = None, 0.0
         """The body's goals, and since when it has had them."""
         self._grant: FloorGrant | None = None
-        self._radio_at = self._reconnected_at = -math.inf
         self._is_enforced = False
         self._contact: RobotId = ''
         self._seeks_at = -math.inf
@@ -182,12 +179,6 @@ class FloorService:
         """Take the body's newest request."""
         if request is not None:
             self._request, self.due, self._reports_at = request, -math.inf, -math.inf
-
-    def note_radio(self, now: float) -> None:
-        """A message of any teammate has arrived."""
-        if now - self._radio_at > LAPSE_S:
-            self._reconnected_at = now
-        self._radio_at = now
 
     def heard(self, event: EnvelopeReceived, coordinator: Coordinator, at: Instant) -> None:
         """Take an envelope of the floor's kinds; ProtocolError if it holds anything else."""
@@ -299,8 +290,6 @@ class FloorService:
             self._wants = request.goals, work_now
         if retreat_m := coordinator.config.radio.retreat_m:
             request = replace(request, retreat_m=retreat_m)
-        if request.dead_spot is not None and now - self._reconnected_at > RETREAT_AFTER_S:
-            request = replace(request, dead_spot=None)  # It had radio, and only lacked a leader.
         self._crossing.follow(coordinator, self._grant, now)
         report = FloorReport(
             self._life,
@@ -470,7 +459,7 @@ class FloorService:
         if top.is_under_way(PROPOSAL):
             self.due = min(self.due, now + 0.02)
             return
-        self._answer(controller, top.ledger)
+        self._answer(controller, top, now)
         if now >= self._round_at:
             ledger, self._decided_at = top.ledger, now
             for robot in [x for x in controller.walkers if self._is_gone(x, top, controller)]:
@@ -507,7 +496,7 @@ class FloorService:
                 top.propose(PROPOSAL, SetFloor(holds), concerns_followers=False)
                 self.due = min(self.due, now + 0.02)
             else:
-                self._answer(controller, top.ledger)
+                self._answer(controller, top, now)
         self.due = min(self.due, self._round_at)
 
     def _repeat_refused(self, top: Replica) -> None:
@@ -531,7 +520,7 @@ class FloorService:
         is_cleared = walker.is_silent and (hold is None or hold.is_cleared)
         return is_cleared or not self._belongs(robot, top)
 
-    def _answer(self, controller: TrafficController, ledger: Ledger) -> None:
+    def _answer(self, controller: TrafficController, top: Replica, now: float) -> None:
         """Send news at once, and otherwise a sign of life. No entry is under way."""
         robots, self._unanswered = self._unanswered, set()
         for robot, client in self._clients.items() if robots else ():
@@ -542,7 +531,7 @@ class FloorService:
             grant = controller.grant(robot, report.life, report.sent_at, is_fresh)
             assert self.progress is not None
             grant = self.progress.monitor.complete(robot, grant)
-            grant = self._radio.complete(robot, grant, ledger)
+            grant = self._radio.complete(robot, grant, top, now)
             is_same = (
                 last and grant.is_followed <= last.is_followed and _gist(grant) == _gist(last)
             )

@@ -372,6 +372,8 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     """`Crossing.since` of a record that the robot is to give up."""
     refusal: Wait | None = None
     """Why it may not enter an area without radio."""
+    is_new_leader: bool = False
+    """The leader has only just been elected, which would explain a robot's lack of answers."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

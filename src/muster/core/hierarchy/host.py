@@ -238,11 +238,10 @@ class Host:
         if isinstance(event, ProcessEnded):
             ended[event.robot] = event.incarnation
             return ()
-        if isinstance(event, EnvelopeReceived) and event.sender != self.config.me:
-            if event.incarnation > ended.get(event.sender, math.inf):
-                del ended[event.sender]
-            if traffic is not None:
-                traffic.note_radio(now.steady)
+        if isinstance(event, EnvelopeReceived) and event.incarnation > ended.get(
+            event.sender, math.inf
+        ):
+            del ended[event.sender]
         if isinstance(event, KernelsLoading):
             if traffic is not None:
                 traffic.is_loading = event.is_loading

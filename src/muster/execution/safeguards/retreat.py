@@ -88,7 +88,8 @@ class Retreat:
         is_offline = permit is not None and now >= permit.contact_at + LAPSE_S
         self.speed = permit.speed if permit and (is_offline or self.is_on) else math.inf
         if not is_offline and self._turned_at is not None:
-            self._note_contact(self._turned_at, held, view, now)
+            must_repeat = view.is_holding or (permit is not None and permit.is_new_leader)
+            self._note_contact(self._turned_at, held, here, must_repeat, now)
         if permit is None or permit.contact_at > self._found_at + LAPSE_S:
             self.dead_spot = None
         if permit is None or now >= permit.until or view.is_fallen:
@@ -121,16 +122,17 @@ class Retreat:
             self._trail.lay(None, now)
 
     def _note_contact(
-        self, turned_at: Pose2D, held: HeldFloor, view: BodyView, now: float
+        self, turned_at: Pose2D, held: HeldFloor, here: Pose2D, must_repeat: bool, now: float
     ) -> None:
         """The radio has returned. If that is where it was lost, the place was the cause.
 
-        A gap can look the same by chance, so a body with a load tries a second time.
+        A gap can look the same by chance, so a body with a load tries a second time. So does
+        one whose team had no leader meanwhile.
         """
         is_at_edge = geometry.length(held.line) < EDGE_M and now - self._walked_at < LAPSE_S
-        if is_at_edge and separation(turned_at, view.pose) > TRACK_M:
+        if is_at_edge and separation(turned_at, here) > TRACK_M:
             last, self._last_spot = self._last_spot, turned_at
-            if not view.is_holding or (last is not None and separation(last, turned_at) < EDGE_M):
+            if not must_repeat or (last is not None and separation(last, turned_at) < EDGE_M):
                 self.dead_spot, self._found_at = turned_at, now
         self._turned_at = None
         held.line = Strip.of('', geometry.prefix(held.line, ONWARD_M)).line

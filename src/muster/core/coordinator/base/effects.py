@@ -93,6 +93,7 @@ class OfflinePermit(msgspec.Struct, frozen=True):
     speed: float
     is_crossing: bool = False
     """It goes on with its work, and walks back only when that needs more floor or time."""
+    is_new_leader: bool = False
 
 
 class GrantFloor(msgspec.Struct, frozen=True):

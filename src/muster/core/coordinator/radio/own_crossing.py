@@ -66,7 +66,13 @@ class OwnCrossing:
         if not grant.may_retreat:
             return GrantFloor(grant, grant.heard_at + LAPSE_S)
         bound = MotionBound.of_retreat(retreat_m)
-        offline = OfflinePermit(contact_at, contact_at + bound.seconds, retreat_m, bound.speed)
+        offline = OfflinePermit(
+            contact_at,
+            contact_at + bound.seconds,
+            retreat_m,
+            bound.speed,
+            is_new_leader=grant.is_new_leader,
+        )
         return GrantFloor(grant, contact_at + LAPSE_S, offline)
 
     def _is_own(self, record: Crossing) -> bool:

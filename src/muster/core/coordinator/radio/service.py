@@ -76,14 +76,15 @@ class RadioService:
         if (crossings, spots) != (duty.crossings, duty.dead_spots):
             top.propose(PROPOSAL, SetRadio(crossings, spots))
 
-    def complete(self, robot: RobotId, grant: FloorGrant, ledger: Ledger) -> FloorGrant:
+    def complete(self, robot: RobotId, grant: FloorGrant, top: Replica, now: float) -> FloorGrant:
         """Add whether a robot is to end its crossing, and whether it may retreat. It may once
         every later leader would know that from the ledger."""
+        ledger, is_new = top.ledger, now - top.raft.elected_at < LAPSE_S
         ending, hold = self.records.ending.get(robot), ledger.floor.get(robot)
         if ending is not None and ending.life == grant.life:
             grant = replace(grant, ends_crossing=ending.since)
         if hold is not None and hold.retreat_m and ledger.all_have(Feature.RADIO):
-            grant = replace(grant, may_retreat=True)
+            grant = replace(grant, may_retreat=True, is_new_leader=is_new)
         return grant
 
     def alerts(
