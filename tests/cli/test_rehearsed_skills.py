@@ -12,6 +12,7 @@ from muster.core.types import ConfigurationError, Pose2D, separation
 from muster.execution.authority import Authority
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.scenarios.play.rehearsal_fields import ignored_in
+from muster.simulation.bodies.executor_body import ExecutorBody
 
 from .test_rehearsal import GO, stage_in, took_s, when
 
@@ -182,12 +183,15 @@ def test_a_body_has_its_true_speed_and_power_while_its_team_plans_with_the_state
 
 
 def test_the_executor_stops_a_body_whose_process_was_paused_past_its_lease(tmp_path, monkeypatch):
-    """The coordinator, which would stop the attempt too, is not listened to."""
+    """The coordinator's stop, which ends the suspended attempt, arrives 5 s late."""
     pause = {'at': 3, 'target': 'r1', 'failure': 'process_pause', 'duration_s': 12}
     robots = [{}, {'start': [-2, 5, 0]}, {'start': [8, 5, 0]}]
     hold = GO | {'kind': 'hold', 'duration_s': 20}
     stage = stage_in(tmp_path, robots, tasks=[hold], faults=[pause])
-    monkeypatch.setattr('muster.execution.executor.SkillExecutor.stop', lambda self, why: None)
+    stop = ExecutorBody.stop
+    monkeypatch.setattr(
+        ExecutorBody, 'stop', lambda body, one: body._agenda.after(5, lambda: stop(body, one))
+    )
     result, _ = played(stage)
     assert (result.violation, result.handovers, result.bites['stalls']) == ('', 1, 1)
     monkeypatch.setattr(Authority, 'why_not', lambda *_: '')
