@@ -177,7 +177,9 @@ def test_work_behind_a_task_that_a_dead_robot_bars_goes_to_others(tmp_path):
 
 
 def test_a_robot_that_is_cut_off_stops_and_the_others_go_round_it(tmp_path):
-    site = blind(tmp_path, shelves(rows=2), [(1, 1.8), (2.3, 1.8), (1, 4.2)])
+    """The next aisle is 2.4 m away, so the default radius of a dead spot would close it too."""
+    starts = [(1, 1.8), (2.3, 1.8), (1, 4.2)]
+    site = blind(tmp_path, shelves(rows=2), starts, coordination={'dead_spot_m': 2})
     site.submit('dock_e0', robot='r1', exclusive=False)
     site.until(lambda: site.pose('r1').x > 7, 40)
     site.run.inflict(Partition(at=0.0, lasts_s=70.0, side=('r1',)))
