@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from tests.simulation.vehicles.yard import YARD, Yard
 
-from muster.core.coordinator.vehicles import guest
+from muster.core.coordinator.vehicles import courtesy, guest
 from muster.core.ledger.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.task import Task
 from muster.core.types import (
@@ -262,7 +262,7 @@ def test_a_vehicle_that_is_about_to_make_room_stays_when_its_partner_comes(
 
     def outdate(_: Parts) -> None:
         monkeypatch.setattr(guest, 'may_leave_meeting', lambda *_: True)
-        monkeypatch.setattr(guest.Driver, 'must_leave', leave_once)
+        monkeypatch.setattr(courtesy.Courtesy, 'must_leave', leave_once)
 
     yard.when(MOMENTS['loading'], outdate)
     yard.play()
