@@ -142,7 +142,7 @@ def test_a_subtly_broken_member_is_caught(
 @pytest.mark.slow
 @pytest.mark.parametrize('schedule', [exchanges, isolations], ids=name_of)
 def test_those_schedules_break_no_member_that_is_right(schedule: Schedule, breadth) -> None:
-    for seed in range(breadth(5, soak=100)):
+    for seed in range(breadth(15, soak=100)):
         assert not runs(3, schedule)(seed).run().violation, seed
 
 
