@@ -29,7 +29,7 @@ WANTED_S = 2 * LAPSE_S
 
 
 class Coverage:
-    """The leader sets the first four attributes before each round."""
+    """The leader sets `radius_m`, `ended`, `found` and `ready` before each round."""
 
     def __init__(self, graph: FloorGraph) -> None:
         self.radius_m = 0.0

@@ -18,7 +18,7 @@ CLEAR_S = 30.0
 
 
 class DiskAlert:
-    """Of one robot. All its logs are on one disk, so it watches only that of its squad."""
+    """Watches only the log of the robot's squad, because all its logs are on one disk."""
 
     def __init__(self, durability: Durability, outbox: Outbox, now: float) -> None:
         self._durability = durability

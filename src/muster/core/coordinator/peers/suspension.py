@@ -21,7 +21,7 @@ MOST_COUNTED = 8
 
 
 class Suspension:
-    """Belongs to one robot."""
+    """Tracks the waits that one robot asks for, and how often its tasks have restarted."""
 
     def __init__(self, config: CoordinatorConfig, ledger: Ledger) -> None:
         self.waits: dict[TaskId, float] = {}
