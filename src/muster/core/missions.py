@@ -9,12 +9,13 @@ from collections.abc import Sequence
 
 import msgspec
 
+from muster.core.loads import DROP as DROP
+from muster.core.loads import PICK as PICK
+from muster.core.loads import open_pick as open_pick
 from muster.core.types import MEET, Progress, Step, TaskSpec
 
 GO_TO, CHARGE = 'go_to', 'charge'
 """Kinds of tasks that bodies have to know to walk by themselves, and to use docks."""
-PICK, DROP = 'pick', 'drop'
-"""Kinds of steps between which the robot carries a parcel."""
 CLEANUP_OF = 'cleanup_of'
 """The label of a clean-up task that names its mission."""
 
@@ -31,14 +32,6 @@ def restart_point(steps: Sequence[Step], index: int) -> int:
     if (picked := open_pick(steps, index)) is not None:
         return restart_point(steps, picked)
     return index if steps[index].stops or not index else restart_point(steps, index - 1)
-
-
-def open_pick(steps: Sequence[Step], index: int) -> int | None:
-    """The step that took up the parcel which the robot holds when `steps[index]` begins."""
-    for earlier in reversed(range(index)):
-        if steps[earlier].kind in (PICK, DROP):
-            return earlier if steps[earlier].kind == PICK else None
-    return None
 
 
 def from_step(spec: TaskSpec, first: int) -> TaskSpec:

@@ -223,6 +223,8 @@ class Step(_Sparse, frozen=True, kw_only=True):
     rule of `muster.core.missions.restart_point`."""
     timeout_s: float = 0.0
     """[s] after which a mission that is not confirmed fails; 0: never."""
+    status: str = ''
+    """Set by the ledger. A step that is `skipped` or `failed` has moved no load."""
 
 
 class TaskResult(msgspec.Struct, frozen=True):
