@@ -6,15 +6,19 @@
 
 from __future__ import annotations
 
+import math
 from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
 from geometry_msgs.msg import PoseWithCovariance
 from nav_msgs.srv import GetPlan
+from sensor_msgs.msg import LaserScan
+from std_srvs.srv import Trigger
 
 from muster.cli.main import cli
 from muster.core.types import ConfigurationError, Stop, TaskSpec
+from muster.ros.skills.calls.answers import result_of
 from muster.ros.skills.calls.host import call_mappings
 from muster.ros.skills.calls.messages import MappingError, build
 from muster.runtime.files.team_file import read_team
@@ -44,6 +48,27 @@ def test_a_task_that_does_not_fit_is_refused(team_file: Path, parameters: str) -
     mapping, world = load(team_file, PLAN)
     with pytest.raises(ConfigurationError, match=r'parameters|goal\.tolerance'):
         mapping.requests(TaskSpec(kind='own', stops=(Stop('east'),), parameters=parameters), world)
+
+
+def test_a_goal_names_its_task_and_step(team_file: Path) -> None:
+    mapping, world = load(team_file, ACTION + ', goal: {task_id: $task, attempt: $step}')
+    (goal,) = mapping.requests(TaskSpec(kind='own', first_step=2), world, 'task_0007')
+    assert (goal.task_id, goal.attempt) == ('task_0007', 3)
+
+
+@pytest.mark.parametrize('count', [400, 1_000_000])
+def test_an_answer_keeps_the_fields_that_the_ledger_can_hold(count: int) -> None:
+    scan = LaserScan(range_max=math.inf, ranges=[1.5] * count, intensities=[2.0, math.nan])
+    values = result_of([scan]).values
+    assert (values['range_max'], values['intensities']) == (None, [2.0, None])
+    assert (values['_omitted'], values['header']['stamp']['sec']) == (['ranges'], 0)
+
+
+def test_the_answer_at_each_stop_is_kept() -> None:
+    answers = [Trigger.Response(message=one) for one in ('9 bar', 'ü' * 900, '1 bar')]
+    values = result_of(answers).values
+    assert [one.get('message') for one in values['_stops']] == ['9 bar', None, '1 bar']
+    assert result_of(answers * 300).values == {'success': False, 'message': '1 bar'}
 
 
 def test_arrays_have_their_length() -> None:

@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from muster.core.missions import from_step
 from muster.core.types import UNREADABLE, Patch, RequestId, Step, TaskId, TaskSpec
 
-CHANGEABLE = frozenset(TaskSpec.__struct_fields__) - {'first_step'}
+CHANGEABLE = frozenset(TaskSpec.__struct_fields__) - {'first_step', 'once'}
 DESCRIPTIVE = frozenset({'labels', 'requester'})
 """Fields on which no plan depends."""
 UNOBTRUSIVE = DESCRIPTIVE | {'priority'}

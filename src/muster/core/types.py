@@ -307,6 +307,8 @@ class TaskSpec(_Sparse, frozen=True, kw_only=True):
     on_failure: tuple[Step, ...] = ()
     first_step: int = 0
     """Set by the ledger: the index of the step at which the next attempt begins."""
+    once: bool = False
+    """Set by the robot for a step that is marked `once`: the skill must not repeat its work."""
 
 
 class Schedule(_Sparse, frozen=True, kw_only=True):

@@ -169,6 +169,7 @@ class Execution:
             return kept.waiting(Wait(WaitKind.LEADER))
         if seconds := self._suspended_s:
             body = replace(body, now_s=body.now_s - seconds, suspended_s=seconds)
+        body = replace(body, task_id=self.task_id, step=self.spec.first_step + 1)
         try:
             step = self._skill.step(body)
             flaw = _flaw(step) or _joint_flaw(step, body)

@@ -176,6 +176,10 @@ class BodyView:
     """The detectors that have fallen silent. The body stands, and its skill is not stepped."""
     suspended_s: float = 0.0
     """For which the attempt has been suspended so far, because the robot had no radio."""
+    task_id: str = ''
+    """The task that the skill works on. It stays the same over all attempts and robots."""
+    step: int = 1
+    """The number of the mission's step, from 1. A task without steps has 1."""
 
 
 @dataclass(frozen=True)

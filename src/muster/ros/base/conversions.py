@@ -255,6 +255,7 @@ def spec_from_msg(message: ros.TaskSpec) -> TaskSpec:
         on_cancel=extras.on_cancel,
         on_failure=extras.on_failure,
         first_step=extras.first_step,
+        once=extras.once,
     )
 
 

@@ -58,6 +58,7 @@ class Extras(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fie
     """`StartTask.repeat`, only in a goal for the robot's own skill server."""
     parameters: str | None = None
     """The skill's parameters as they were written, where they cannot share the object."""
+    once: bool = False
 
 
 _NONE = Extras()
@@ -76,6 +77,7 @@ def extras_of(spec: TaskSpec, more: Extras | None = None) -> Extras:
         on_cancel=spec.on_cancel,
         on_failure=spec.on_failure,
         first_step=spec.first_step,
+        once=spec.once,
     )
 
 

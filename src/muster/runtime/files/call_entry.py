@@ -20,7 +20,7 @@ from muster.runtime.files.yaml_file import Strict
 
 PARAMETER = '$parameters.'
 OF_A_STOP = ('$pose', '$place', '$x', '$y', '$yaw', '$level', '$stop')
-OF_THE_TASK = ('$poses', '$places', '$duration_s', '$robot')
+OF_THE_TASK = ('$poses', '$places', '$duration_s', '$robot', '$task', '$step')
 SERVICE_TIMEOUT_S = 60.0
 
 ROS_NAME = re.compile(r'/?[A-Za-z_]\w*(/[A-Za-z_]\w*)*', re.ASCII)

@@ -4,8 +4,8 @@
 
 """Skills that a ROS action or service performs, as the team file describes them.
 
-`mapping` and `messages` translate, `servers` and `goals` talk to the server, `skill` steps an
-attempt, `watchdog` cancels goals when the robot's process cannot, and `host` joins them.
+`mapping`, `messages` and `answers` translate, `servers` and `goals` talk to the server, `skill`
+steps an attempt, `watchdog` cancels goals when the robot's process cannot, and `host` joins them.
 
 May import `base`.
 """

@@ -45,6 +45,7 @@ class CallMapping:
         result = self.type.Result if entry.action else self.type.Response
         unknown = dict.fromkeys(entry.parameters, UNKNOWN) | entry.defaults
         sample = self._values([('', Pose2D(0.0, 0.0))], 0, 0.0, unknown)
+        sample |= {'$task': '', '$step': 1}
         messages.build(self._request, _resolved(entry.goal, sample), f'{at}.goal')
         self._progress = self._progress_field(f'{at}.progress') if entry.action else ''
         if entry.activity:
@@ -55,7 +56,7 @@ class CallMapping:
         usual = (name for name in DETAIL_FIELDS if name in messages.fields_of(result))
         self._detail = entry.detail or next(usual, '')
 
-    def requests(self, spec: TaskSpec, world: World) -> list[Any]:
+    def requests(self, spec: TaskSpec, world: World, task_id: str = '') -> list[Any]:
         """The goals of a task: one for each stop that the robot walks to, or else a single one.
 
         Raises
@@ -70,6 +71,7 @@ class CallMapping:
         goals = []
         for index in range(len(stops) if stops and self.entry.walk else 1):
             values = self._values(stops, index, spec.duration_s, parameters)
+            values |= {'$task': task_id, '$step': spec.first_step + 1}
             try:
                 goals.append(
                     messages.build(self._request, _resolved(self.entry.goal, values), 'goal')

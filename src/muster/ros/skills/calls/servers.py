@@ -45,6 +45,8 @@ class Call:
     def __init__(self, name: str, mapping: CallMapping, time: WorkTime) -> None:
         self.name = name
         self.end: End | None = None
+        self.answer: Any = None
+        """The server's result or response, if it has succeeded or aborted."""
         self.is_running = True
         self.progress = 0.0
         self.activity = ''
@@ -87,6 +89,7 @@ class Call:
         self.is_running = False
 
     def _finish_with(self, result: Any) -> None:
+        self.answer = result
         detail = self._mapping.detail(result)
         if self._mapping.is_success(result):
             self._finish(Outcome.SUCCEEDED, detail)
@@ -171,6 +174,7 @@ class ActionCall(Call):
         if response.status == GoalStatus.STATUS_SUCCEEDED:
             self._finish_with(response.result)
         elif response.status == GoalStatus.STATUS_ABORTED:
+            self.answer = response.result
             detail = self._mapping.detail(response.result)
             self._finish(Outcome.TASK_FAILED, f'{self.name} aborted: {detail}')
         elif response.status == GoalStatus.STATUS_CANCELED:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 from muster.core.types import Outcome, TaskSpec
@@ -21,6 +22,7 @@ from muster.execution.skills import (
     Twist2D,
 )
 from muster.ros.base.steady import steady_now
+from muster.ros.skills.calls.answers import result_of
 from muster.ros.skills.calls.mapping import CallMapping
 from muster.ros.skills.calls.servers import ANSWER_S, Call
 from muster.runtime.files.world_file import World
@@ -49,7 +51,10 @@ class CallSkill(BackgroundSkill):
     def __init__(self, binding: Binding, spec: TaskSpec, world: World) -> None:
         self._binding = binding
         self._is_exclusive = spec.exclusive
-        self._requests = binding.mapping.requests(spec, world)
+        self._is_once = spec.once
+        self._requests = partial(binding.mapping.requests, spec, world)
+        self._count = len(self._requests())
+        self._answers: list[Any] = []
         stops = spec.stops if binding.mapping.entry.walk else ()
         legs = [TaskSpec(kind='go_to', stops=(one,), first_step=spec.first_step) for one in stops]
         self._new_walk: Callable[[int], Skill] = lambda index: binding.go_to(legs[index], world)
@@ -77,6 +82,9 @@ class CallSkill(BackgroundSkill):
 
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period."""
+        if self._is_once and self._call is not None and self._call.must_repeat:
+            detail = f'{self._call.name} was interrupted, and a step marked once is not repeated'
+            return self._end(Outcome.TASK_FAILED, detail)
         if self._call.must_repeat if self._call is not None else self._was_suspended:
             self._begin_stop_again()
         if self._call is not None:
@@ -92,7 +100,8 @@ class CallSkill(BackgroundSkill):
                 return dataclasses.replace(step, progress=progress)
             self._arrived, self._waiting_since = self._index + 1, steady_now()
             return self.step(body)
-        self._call = self._binding.call(self._requests[self._index], self._is_exclusive)
+        request = self._requests(body.task_id)[self._index]
+        self._call = self._binding.call(request, self._is_exclusive)
         # A velocity heard so far belongs to an earlier goal, and would pass for one of Nav2's.
         return dataclasses.replace(self._follow(self._call), command=Twist2D())
 
@@ -117,14 +126,20 @@ class CallSkill(BackgroundSkill):
         if call.end is None:
             return SkillStep(self._binding.velocity(), progress=progress, activity=activity)
         self._waiting_since = steady_now()
+        if call.answer is not None:
+            self._answers.append(call.answer)
         if call.end.outcome is Outcome.SUCCEEDED:
             progress = self._advance(1.0)
-            if self._index + 1 < len(self._requests):
+            if self._index + 1 < self._count:
                 self._index, self._call = self._index + 1, None
                 return SkillStep(progress=progress, activity=activity)
-        return SkillStep(progress=progress, outcome=call.end.outcome, detail=call.end.detail)
+        return self._end(call.end.outcome, call.end.detail)
+
+    def _end(self, outcome: Outcome, detail: str) -> SkillStep:
+        result = result_of(self._answers)
+        return SkillStep(progress=self._progress, outcome=outcome, detail=detail, result=result)
 
     def _advance(self, share: float) -> float:
         """The progress of the task when the current stop is done to this share."""
-        self._progress = max(self._progress, (self._index + share) / len(self._requests))
+        self._progress = max(self._progress, (self._index + share) / self._count)
         return self._progress
