@@ -17,6 +17,8 @@ from muster.runtime.processes.dds_profile import robot_environment
 from muster.runtime.processes.isolation import simulation_environment
 
 pytest.register_assert_rewrite('tests.inputs')
+from tests import rotation
+
 pytest_plugins = ['tests.tiers', 'tests.sweeps', 'tests.outside_tools']
 
 # `muster up` takes free domains from 1 upwards, `muster doctor` from 101 downwards.
@@ -95,6 +97,7 @@ def _is_for_soak(item):
     return bool(
         item.get_closest_marker('soak')
         or item.get_closest_marker('sweep')
+        or (item.get_closest_marker('slow') and rotation.is_listed(item.nodeid))
         or 'breadth' in item.fixturenames
         or getattr(item.obj, 'is_hypothesis_test', False)
     )

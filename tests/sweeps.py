@@ -14,6 +14,7 @@ from collections import defaultdict
 from pathlib import Path
 
 import pytest
+from tests.rotation import groups_of
 
 
 @functools.cache
@@ -35,11 +36,26 @@ def pytest_report_header():
     return f'sweeps: MUSTER_SLICE={slice_key()}'
 
 
+def mark_rotation(items):
+    """Apply `tests/rotation.py`. That is for a whole tier, not for tests that somebody names."""
+    slow = [
+        item
+        for item in items
+        if item.get_closest_marker('slow') and not item.get_closest_marker('sweep')
+    ]
+    groups = groups_of(item.nodeid for item in slow)
+    for item, group in zip(slow, groups, strict=True):
+        if group:
+            item.add_marker(pytest.mark.sweep(group))
+
+
 @pytest.hookimpl(trylast=True)  # among the tests that are selected
 def pytest_collection_modifyitems(config, items):
     """Keep one case of each test that is marked `sweep`, or of each group `sweep(name)`."""
     if config.getoption('soak'):
         return
+    if config.getoption('part') and not (config.option.keyword or config.option.file_or_dir):
+        mark_rotation(items)
     sweeps = defaultdict(list)
     for item in items:
         if (mark := item.get_closest_marker('sweep')) and not item.get_closest_marker('soak'):

@@ -11,6 +11,7 @@ import textwrap
 from xml.etree import ElementTree
 
 import pytest
+from tests import rotation
 
 pytestmark = pytest.mark.slow
 SAMPLE = """
@@ -74,7 +75,7 @@ PLUGINS = ('tests/conftest.py', 'tests/tiers.py', 'tests/sweeps.py', 'tests/outs
 @pytest.fixture
 def run_tier(repository, tmp_path):
     """Runs a tier of the sample tests; returns the exit status and the tests that ran."""
-    for name in ('tools/run_tests', 'pyproject.toml', *PLUGINS):
+    for name in ('tools/run_tests', 'pyproject.toml', 'tests/rotation.py', *PLUGINS):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         shutil.copy(repository / name, tmp_path / name)
     (tmp_path / '.venv').symlink_to(sys.prefix)
@@ -173,6 +174,25 @@ def test_a_test_that_its_part_would_overlook_is_refused(run_tier, tmp_path):
     (tmp_path / 'tests/test_hidden.py').write_text(hidden)
     assert run_tier('quick')[0] == pytest.ExitCode.USAGE_ERROR
     assert 'test_hidden' in run_tier.output
+
+
+def test_listed_slow_tests_take_turns_unless_they_are_asked_for(run_tier, tmp_path):
+    def count(*arguments):
+        (tmp_path / 'ran').write_text('')
+        return sum(one.startswith('marked') for one in run_tier(*arguments)[1])
+
+    add_marked_tests(tmp_path, 'slow', 12)
+    with (tmp_path / 'tests/rotation.py').open('a') as file:
+        file.write("ONE_IN['test_marked.py'] = 4\n")
+    assert (count('slow'), count('slow', '-k', 'marked')) == (3, 12)
+    assert count('soak') == 12
+
+
+def test_the_rotation_names_tests_that_exist(repository):
+    for prefix in (*rotation.ONE_IN, *(one for each in rotation.ONE_OF.values() for one in each)):
+        path, _, test = prefix.partition('::')
+        files = (one for one in (repository / 'tests').glob(f'{path}*') if one.suffix == '.py')
+        assert any(f'def {test}' in one.read_text() for one in files), prefix
 
 
 def test_a_sweep_runs_one_case_for_each_commit_and_all_in_the_soak_tier(run_tier, tmp_path):
