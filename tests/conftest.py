@@ -11,14 +11,13 @@ import socket
 
 import pytest
 from hypothesis import HealthCheck, settings
+from tests import rotation
 
 from muster.core import kernel
 from muster.runtime.processes.dds_profile import robot_environment
 from muster.runtime.processes.isolation import simulation_environment
 
 pytest.register_assert_rewrite('tests.inputs')
-from tests import rotation
-
 pytest_plugins = ['tests.tiers', 'tests.sweeps', 'tests.outside_tools']
 
 # `muster up` takes free domains from 1 upwards, `muster doctor` from 101 downwards.
