@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from muster.core.types import Step
 
@@ -16,7 +16,16 @@ CARRY = 'carry_parcel'
 """The kind of task or step that picks a load and drops it."""
 PARCEL = 'parcel'
 """The task parameter that names a load."""
+LOADS = 'loads'
+"""The quantity by which a robot states how many loads it can hold at once."""
+LIES_AT_M = 1.0
+"""[m] within which a load counts as lying at a place."""
 _NOT_PERFORMED = ('skipped', 'failed')
+
+
+def capacity_of(quantities: Mapping[str, float]) -> int:
+    """Return how many loads a robot with these quantities can hold."""
+    return max(1, int(quantities.get(LOADS, 1)))
 
 
 def named_load(parameters: str) -> str:

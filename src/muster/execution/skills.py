@@ -41,6 +41,8 @@ FALLEN = 'fallen '
 """What the names of robots that lie on the floor begin with in `BodyView.objects`."""
 SHUT = 'shut '
 """Likewise of doors that are not open."""
+HELD = 'held '
+"""Precedes the name of a load on the topic `objects` to say that it is in the robot's hands."""
 
 
 @dataclass(frozen=True)
@@ -176,6 +178,17 @@ class BodyView:
     """The detectors that have fallen silent. The body stands, and its skill is not stepped."""
     suspended_s: float = 0.0
     """For which the attempt has been suspended so far, because the robot had no radio."""
+    held: tuple[str, ...] = ()
+    """The names of the loads in the hands, on a body that reports them."""
+    most_loads: int = 1
+    """How many loads the robot can hold at once."""
+    recognises_loads: bool = True
+    """The robot has a source of `objects`."""
+    senses_holding: bool = True
+    """The robot has a source of `is_holding`."""
+    loads: Mapping[str, Pose2D | None] = field(default_factory=dict)
+    """The loads that skills have reported in `SkillStep.carries` and not delivered, oldest first.
+    The value is None for one in the hands, and otherwise where the robot has lost it."""
     task_id: str = ''
     """The task that the skill works on. It stays the same over all attempts and robots."""
     step: int = 1
@@ -228,6 +241,9 @@ class SkillStep:
     load: SharedLoad | None = None
     """Set it from standing ready to lift until the load is down. The two robots then hold the
     floor between them, and are led as one body to the end of the leader's `path`."""
+    grip_target: str = ''
+    """The load that `grip` is meant for. Without one, the hands close on the nearest load, and
+    set down all that they hold."""
 
     def waiting(self, wait: Wait) -> SkillStep:
         """This step with a wait, and with the activity that describes it."""

@@ -17,9 +17,11 @@ from muster.core.coordinator.base.effects import StartTask
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.ledger.commands import Command
 from muster.core.ledger.ledger import Ledger
+from muster.core.loads import capacity_of
 from muster.core.raft.timing import Timing
 from muster.core.types import WITNESS_REPORT, GroupId, Pose2D, RobotId, RobotProfile
 from muster.execution.skills import SkillFactory, SkillStep
+from muster.runtime.faults.handling import Handling, Mishaps
 from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.base import SimulatedBody
@@ -83,6 +85,7 @@ class GivenTeam:
     I10), because a client may close the only lane, or stop a robot in a doorway."""
     start_s: float = NODE_TIME_S
     """[s] since 1970 that the wall clocks show at the start."""
+    handling: Handling = field(default_factory=Handling)
 
 
 class GivenTeamRun(TeamRun):
@@ -217,6 +220,10 @@ class GivenTeamRun(TeamRun):
         world = team.world or world_of(first.roadmap)
         self.terrain = Terrain(world, self.agenda, team.spare_parcels, self._is_there)
         self.terrain.shows_neighbours = team.has_neighbours
+        self.terrain.parcels.equip(
+            Mishaps(team.handling, self._stream('handling'), self.bites),
+            {name: capacity_of(one.profile.quantities) for name, one in team.configs.items()},
+        )
         judges = self.referee, energy, self.traffic
         setting = Setting(self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end))
         for name in names:

@@ -6,6 +6,6 @@
 May import the scenarios and everything below them. Only `fixtures` imports pytest.
 """
 
-from muster.testing.team import FallbackWarning, VirtualTeam
+from muster.testing.team import FallbackWarning, TrueLoad, VirtualTeam
 
-__all__ = ['FallbackWarning', 'VirtualTeam']
+__all__ = ['FallbackWarning', 'TrueLoad', 'VirtualTeam']

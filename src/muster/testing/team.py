@@ -11,16 +11,21 @@ import math
 import os
 import warnings
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
 from typing import Any
 
+from pydantic import ValidationError
+
 from muster.client.blocking import Client
 from muster.client.errors import NoTeamError, WaitTimeoutError
-from muster.core.types import ConfigurationError, Pose2D, RobotId
+from muster.core.loads import LIES_AT_M
+from muster.core.types import ConfigurationError, Pose2D, RobotId, separation
 from muster.dashboard.fallbacks import Fallback
 from muster.execution.skills import SkillFactory
 from muster.runtime.faults.failures import Failure
+from muster.runtime.faults.handling import FAILED_GRASPS, SLIPS, WRONG_GRASPS, Handling
 from muster.runtime.files.scenario_file import (
     LEADER,
     Scenario,
@@ -29,6 +34,7 @@ from muster.runtime.files.scenario_file import (
     failure_offences,
     move_offences,
     read_scenario,
+    spot_of,
     stop_of,
 )
 from muster.runtime.files.share import find_config
@@ -42,6 +48,17 @@ File = str | os.PathLike[str]
 
 class FallbackWarning(UserWarning):
     """A cost or a skill was defective, and the test did not read `fallbacks`."""
+
+
+@dataclass(frozen=True)
+class TrueLoad:
+    """Where a load truly is, whatever the robots believe."""
+
+    pose: Pose2D
+    place: str
+    """The nearest place within 1 m; empty if there is none, or while the load is carried."""
+    carrier: RobotId
+    """The robot or vehicle that has it; empty if none does."""
 
 
 class VirtualTeam:
@@ -59,6 +76,8 @@ class VirtualTeam:
     skills : by task kind, in addition to the installed ones. The team file must list the kinds.
     off : members that are left switched off.
     start : the date at which team time begins, or seconds since 1970; by default, now.
+    handling : limits of sight and grasps, with the fields of a scenario's `handling`.
+    loads : where loads lie at the start, by name, as for `add_load`.
     """
 
     def __init__(
@@ -71,8 +90,10 @@ class VirtualTeam:
         skills: Mapping[str, SkillFactory] | None = None,
         off: Sequence[RobotId] = (),
         start: datetime | float | None = None,
+        handling: Mapping[str, float | bool] | None = None,
+        loads: Mapping[str, StopEntry] | None = None,
     ) -> None:
-        stage = _read_stage(team, world, scenario)
+        stage = _with_handling(_read_stage(team, world, scenario), handling or {})
         if unknown := ', '.join(sorted({*(skills or ())} - stage.team.skills.keys())):
             raise ConfigurationError(f'{stage.team_file}: add {unknown} to its `skills`')
         start_s = start.timestamp() if isinstance(start, datetime) else start
@@ -89,6 +110,11 @@ class VirtualTeam:
         """What has happened, a line for each event."""
         for name in [off] if isinstance(off, str) else off:
             self.switch_off(name)
+        self._parcels = self.simulation.terrain.parcels
+        if loads is not None:
+            self._parcels.end_supply()
+            for name, at in loads.items():
+                self.add_load(name, at)
 
     def __enter__(self) -> VirtualTeam:
         """Run until the team is ready. One without a majority is given a minute."""
@@ -187,11 +213,65 @@ class VirtualTeam:
         with self._link.lock:
             self._rehearsal.injector.move(robot, stop_of(to))
 
+    def add_load(self, name: str, at: StopEntry) -> None:
+        """Put a new load at a place or at `(x, y)`. From then on, a world without parcels no
+        longer supplies one for each delivery."""
+        with self._link.lock:
+            if not name or name in self._parcels.poses:
+                raise ConfigurationError(f'{name!r} is no new name: choose one, or use move_load')
+            self._rehearsal.put_load(name, spot_of(at, self._stage.world))
+            self._parcels.end_supply()
+
+    def move_load(self, name: str, to: StopEntry) -> None:
+        """Move a load as a person would, even out of a robot's hands. The team is not told."""
+        with self._link.lock:
+            self._rehearsal.put_load(self._load(name), spot_of(to, self._stage.world))
+
+    def remove_load(self, name: str) -> None:
+        """Take a load off the site. The team is not told."""
+        with self._link.lock:
+            self._rehearsal.put_load(self._load(name), None)
+
+    def locate_load(self, name: str) -> TrueLoad:
+        """Return where a load truly is."""
+        parcels, world = self._parcels, self._stage.world
+        with self._link.lock:
+            at = parcels.poses[self._load(name)]
+            carrier = min(parcels.holders_of(name), default=parcels.riding.get(name, ''))
+        metres, place = min((separation(at, world.pose_of(one)), one) for one in world.places)
+        return TrueLoad(at, '' if carrier or metres > LIES_AT_M else place, carrier)
+
+    def true_loads(self) -> dict[str, TrueLoad]:
+        """Return where all loads on the site truly are, by name."""
+        return {name: self.locate_load(name) for name in list(self._parcels.poses)}
+
+    @property
+    def mishaps(self) -> dict[str, int]:
+        """The numbers of `failed grasps`, `wrong grasps` and `slipped loads` so far."""
+        counts = self._parcels.mishaps.counts
+        return {what: counts[what] for what in (FAILED_GRASPS, WRONG_GRASPS, SLIPS)}
+
+    def _load(self, name: str) -> str:
+        if name not in self._parcels.poses:
+            raise ConfigurationError(f'no load {name!r} is on the site: add it with add_load')
+        return name
+
     def _robot(self, name: RobotId) -> SimulatedRobot:
         if name == LEADER and not (name := self.leader):
             raise NoTeamError('nobody leads now: name a robot, or wait with run_until')
         self._stage.team.require_member(name)
         return self.simulation.robots[name]
+
+
+def _with_handling(stage: Stage, changes: Mapping[str, float | bool]) -> Stage:
+    try:
+        handling = Handling.model_validate({**stage.scenario.handling.model_dump(), **changes})
+    except ValidationError as error:
+        first, fields = error.errors()[0], ', '.join(Handling.model_fields)
+        raise ConfigurationError(
+            f'handling.{first["loc"][0]}: {first["msg"]}; the fields are {fields}'
+        ) from error
+    return replace(stage, scenario=stage.scenario.model_copy(update={'handling': handling}))
 
 
 def _read_stage(team: File | None, world: File | None, scenario: File | None) -> Stage:

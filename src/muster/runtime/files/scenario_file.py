@@ -41,6 +41,7 @@ from muster.core.types import (
     TaskSpec,
 )
 from muster.runtime.faults.failures import Failure, offences
+from muster.runtime.faults.handling import Handling
 from muster.runtime.files.moments import UNIX_TIMES
 from muster.runtime.files.share import find_config
 from muster.runtime.files.site_entries import seconds_since_1970
@@ -257,6 +258,16 @@ class Move(_Timed):
     to: Annotated[StopEntry, BeforeValidator(_as_tuple)]
 
 
+class LoadMove(_Timed):
+    """People bring a load, move it, or take it off the site."""
+
+    at: Time = Field(default=0.0, ge=0)
+    """[s]"""
+    name: str = Field(min_length=1)
+    to: Annotated[StopEntry | None, BeforeValidator(_as_tuple)]
+    """None takes it off the site."""
+
+
 class BodyEntry(Strict):
     """The true values of a body in a rehearsal. Those left out are as the team file states."""
 
@@ -308,6 +319,8 @@ class Scenario(Strict):
     requests: tuple[RequestEntry, ...] = ()
     moves: tuple[Move, ...] = ()
     sensors: Sensors = Sensors()
+    handling: Handling = Handling()
+    loads: tuple[LoadMove, ...] = ()
     switched_off: tuple[str, ...] = ()
     """Members that are never started. A robot's body stands at its start."""
     date: str = ''
@@ -393,6 +406,7 @@ def read_scenario(path: Path) -> Stage:
     for index, move in enumerate(scenario.moves):
         found = move_offences(move.robot, move.to, team, world)
         offences += (f'moves[{index}].{field} {why}' for field, why in found)
+    offences += _load_offences(scenario, world)
     names = {task.name for task in scenario.tasks}
     for index, request in enumerate(scenario.requests):
         try:
@@ -520,6 +534,26 @@ def move_offences(
     if robot not in (names := [one.name for one in team.robots]):
         yield 'robot', f'is {robot!r}, but robots are {", ".join(names)}'
     yield from _spot_offences('to', to, world)
+
+
+def _load_offences(scenario: Scenario, world: World) -> Iterator[str]:
+    known = {one.name for one in world.parcels} | {one.name for one in scenario.loads if one.to}
+    for index, load in enumerate(scenario.loads):
+        if load.to is not None:
+            found = _spot_offences('to', load.to, world)
+            yield from (f'loads[{index}].{field} {why}' for field, why in found)
+        elif load.name not in known:
+            yield f'loads[{index}].name is {load.name!r}, which is never on the site; add it first'
+
+
+def spot_of(to: StopEntry, world: World) -> Pose2D:
+    """Return the pose of a place, or of coordinates on the first level."""
+    for _, why in _spot_offences('', to, world):
+        raise ConfigurationError(f'the spot {why}')
+    if isinstance(to, str):
+        return world.pose_of(to)
+    at = Pose2D(*to)
+    return Pose2D(at.x, at.y, at.yaw, world.level_of(''))
 
 
 def _spot_offences(

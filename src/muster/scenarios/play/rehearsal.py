@@ -19,12 +19,12 @@ from pathlib import Path
 import msgspec
 
 from muster.core.transfer.messages import describe_bytes
-from muster.core.types import HAND_OVER, TEAM, TaskState
+from muster.core.types import HAND_OVER, TEAM, Pose2D, TaskState
 from muster.dashboard.fallbacks import Fallback, defects
 from muster.dashboard.recorder import ledger_entry
 from muster.execution.skills import SkillFactory
 from muster.runtime.configure import coordinator_config, upper_groups
-from muster.runtime.files.scenario_file import Stage, read_scenario, stop_of
+from muster.runtime.files.scenario_file import Stage, read_scenario, spot_of, stop_of
 from muster.runtime.files.site_entries import seconds_since_1970
 from muster.runtime.files.world_file import Parcel, World
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
@@ -126,6 +126,7 @@ class Rehearsal:
                 for name, body in stage.scenario.bodies.items()
             },
             spare_parcels=spare,
+            handling=scenario.handling,
             vehicles=vehicles or {},
             vda5050=stage.team.vda5050,
             has_clients=has_clients,
@@ -140,6 +141,8 @@ class Rehearsal:
             )
         self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s)
         self._run.is_over = self._is_over
+        if scenario.loads:
+            self._run.terrain.parcels.end_supply()
         self._fallbacks = watch_fallbacks(self._run, stage.team, team.skills)
         for name in scenario.switched_off:
             self._run.robots[name].is_away = True
@@ -182,6 +185,12 @@ class Rehearsal:
         self._run.agenda.after(LOOK_S, self._direct)
         self._run.begin()
 
+    def put_load(self, name: str, at: Pose2D | None) -> None:
+        """Do as a person who brings or moves a load, or takes it off the site (None)."""
+        where = 'off the site' if at is None else f'to ({at.x:.1f}, {at.y:.1f})'
+        self._run.note(f'a person takes {name} {where}')
+        self._run.terrain.parcels.put(name, at)
+
     def play(self) -> RunResult:
         """Play to the end: the result's `violation` is a broken invariant."""
         self._run.agenda.after(LOOK_S, self._direct)
@@ -218,7 +227,9 @@ class Rehearsal:
 
     @property
     def _is_played(self) -> bool:
-        has_moved = all(one.at < self.elapsed_s for one in self._stage.scenario.moves)
+        scenario = self._stage.scenario
+        times = [one.at for one in scenario.moves] + [one.at for one in scenario.loads]
+        has_moved = all(at < self.elapsed_s for at in times)
         return (
             self._director.is_over and has_moved and (not self._requests or self._requests.is_over)
         )
@@ -286,6 +297,9 @@ class Rehearsal:
                 run.agenda.after(
                     move.at, partial(self.injector.move, move.robot, stop_of(move.to))
                 )
+            for load in self._stage.scenario.loads:
+                at = None if load.to is None else spot_of(load.to, self._stage.world)
+                run.agenda.after(load.at, partial(self.put_load, load.name, at))
         now = run.agenda.now - self._ready_at
         for line in self._requests.step(now, run.operators.answers) if self._requests else ():
             run.note(f'request: {line}')

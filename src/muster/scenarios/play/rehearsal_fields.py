@@ -59,7 +59,10 @@ HONOURED: Mapping[str, str] = {
     'Restriction': 'lanes lifts stairs requires max_width_m',
     'OccupancyMap': 'level resolution origin png',
     'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '
-    'sensors switched_off date',
+    'sensors switched_off date handling loads',
+    'Handling': 'sight_m recognises_loads grasp_s release_s failed_grasps wrong_grasps '
+    'slips_per_m',
+    'LoadMove': 'at name to',
     'RequestEntry': 'at operation arguments',
     'Move': 'at robot to',
     'Sensors': 'only_odometry pose_error_m pose_lag_s',
@@ -130,7 +133,7 @@ def ignored_in(stage: Stage) -> list[str]:
     for kind in sorted(kinds & stage.team.skills.keys() - installed_skills().keys()):
         if not stage.team.skills[kind].is_declared:
             lines.append(f'team: skills.{kind} (not installed: {_STOPS_ONLY})')
-    if kinds.intersection(FETCHING) and not stage.world.parcels:
+    if kinds.intersection(FETCHING) and not (stage.world.parcels or stage.scenario.loads):
         lines.append('world: parcels (there are none: each delivery finds one at its first stop)')
     for name in (fault.failure for fault in stage.scenario.faults):
         if name in FALLS | STOPS:

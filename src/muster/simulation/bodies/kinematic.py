@@ -4,7 +4,7 @@
 """A body that runs the real skills: it integrates their commands, and has hands and a battery.
 
 Its sensors are those of the PyBullet simulator: odometry, the bodies and obstacles
-within range, and all parcels, shut doors and fallen robots.
+within range, the parcels in sight, and all shut doors and fallen robots.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from muster.core.allocation.config import MotionProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.floor.config import FloorConfig
+from muster.core.loads import capacity_of
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.pose_check import Shift
@@ -29,6 +30,7 @@ from muster.runtime.files.world_file import DOCK, SEAT, World
 from muster.simulation.bodies.base import is_charge, is_errand
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.executor_body import PERIOD_S, ExecutorBody, Setting
+from muster.simulation.bodies.hands import Hands
 from muster.simulation.bodies.legs import KinematicLegs, Legs
 from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.bodies.pacing import Pacing
@@ -75,7 +77,8 @@ class KinematicBody(ExecutorBody):
         self._truth = truth or config.own_motion
         self._physique = Physique()
         self._pacing: Pacing | None = None
-        self._is_lowering = False
+        self._hands = Hands(self.robot, setting.terrain, setting.agenda)
+        self._most_loads = capacity_of(config.profile.quantities)
         self.top_speed = self._physique.top_speed(self._truth.speed)
         self.legs = legs or KinematicLegs(setting.terrain, self.top_speed)
         self.period_s = PERIOD_S
@@ -136,13 +139,13 @@ class KinematicBody(ExecutorBody):
         self._catch_up()
         self.legs.velocity = STANDING
         self.legs.command(STANDING)
-        self._terrain.parcels.release(self.robot)
+        self._hands.let_go()
         super().fall()
 
     def process_stalled(self) -> None:
         def set_down(since: float | None) -> None:
             if self._silent_since == since:
-                self._terrain.parcels.release(self.robot)
+                self._hands.let_go()
 
         super().process_stalled()
         since = self._silent_since
@@ -213,6 +216,8 @@ class KinematicBody(ExecutorBody):
                 pose_sigma_m=sigma_m,
             )
         can_see = CAMERA not in self.lost_capabilities
+        recognises_loads = terrain.parcels.mishaps.handling.recognises_loads
+        names_held = recognises_loads and self._most_loads > 1
         return BodyView(
             self._agenda.now,
             here,
@@ -223,6 +228,9 @@ class KinematicBody(ExecutorBody):
             objects=terrain.objects(self.robot) if can_see else {},
             sight=terrain.sight(self.robot) if can_see and self.last.looks else None,
             is_holding=is_holding,
+            held=terrain.parcels.all_held_by(self.robot) if names_held else (),
+            most_loads=self._most_loads,
+            recognises_loads=recognises_loads,
             is_sitting=self._is_sitting,
             lost_capabilities=frozenset(self.lost_capabilities),
             top_speed=self.top_speed,
@@ -235,10 +243,8 @@ class KinematicBody(ExecutorBody):
         is_able = not super().unfit_reason and bool(self.battery.level)
         command = step.command if is_able else STANDING
         self.legs.command(command)
-        if step.grip is False:
-            self._open_hands()
-        elif step.grip and is_able:
-            self._terrain.grip(self.robot)
+        grip = None if step.grip and not is_able else step.grip
+        self._hands.command(grip, step.grip_target, self._physique.lowering_s)
         if step.sit is not None or command != STANDING:
             self._is_sitting = bool(step.sit) and self._is_at(SEAT, AT_SEAT_M)
         self.battery.draw(self._power_w(step))
@@ -250,17 +256,6 @@ class KinematicBody(ExecutorBody):
             is_working=is_at_work and not step.path,
         )
         return math.inf if command == self.legs.velocity == STANDING else self.period_s
-
-    def _open_hands(self) -> None:
-        def let_go() -> None:
-            self._is_lowering = False
-            self._terrain.parcels.release(self.robot, is_told=True)
-
-        if not (self._physique.lowering_s and self._terrain.parcels.held_by(self.robot)):
-            self._terrain.parcels.release(self.robot, is_told=True)
-        elif not self._is_lowering:
-            self._is_lowering = True
-            self._agenda.after(self._physique.lowering_s, let_go)
 
     def _waits_for_bodies(self) -> bool:
         """Whether only other robots can be what keeps the body standing: I4 covers waits for a

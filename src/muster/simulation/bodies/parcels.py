@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import json
 import math
-from collections.abc import Callable, Sequence
+import random
+from collections.abc import Callable, Mapping, Sequence
 
 from msgspec.structs import replace
 
@@ -16,6 +17,7 @@ from muster.core.coordinator.execution.unloading import LET_GO
 from muster.core.ledger.hand_over.parts import MOST_REACH_M
 from muster.core.missions import DROP, PICK
 from muster.core.types import Pose2D, RobotId, TaskId, TaskSpec, separation
+from muster.runtime.faults.handling import Handling, Mishaps
 from muster.runtime.files.world_file import World, end_of
 
 REACH_M = 0.8
@@ -58,8 +60,15 @@ class Parcels:
         self._world = world
         self._now = now
         self._ends_m = {one.name: end_of(one) for one in world.parcels if one.carriers == 2}
-        self._held: dict[RobotId, str] = {}
-        self._put_down: dict[RobotId, str] = {}
+        self.mishaps = Mishaps(Handling(), random.Random(0))
+        self.on_taken: Callable[[RobotId, str], None] = lambda robot, name: None
+        """Called before a parcel leaves the spot where it lay."""
+        self.is_scripted = False
+        """A scenario or a test supplies the parcels, so no spare ones appear."""
+        self._capacities: Mapping[RobotId, int] = {}
+        self._held: dict[RobotId, list[str]] = {}
+        self._aims: dict[RobotId, str] = {}
+        self._put_down: dict[RobotId, list[str]] = {}
         self._served: dict[tuple[TaskId, int], str] = {}
         self._delivering: set[RobotId] = set()
         self._meant: dict[RobotId, str] = {}
@@ -77,15 +86,48 @@ class Parcels:
         self._vehicles[vehicle] = at
         self.poses.update((name, at) for name, one in self.riding.items() if one == vehicle)
 
+    def equip(self, mishaps: Mishaps, capacities: Mapping[RobotId, int]) -> None:
+        """Set the flaws of all hands, and how many parcels each robot can hold."""
+        self.mishaps, self._capacities = mishaps, capacities
+
+    def end_supply(self) -> None:
+        """Let no more spare parcels appear."""
+        self.is_scripted = True
+
+    def put(self, name: str, at: Pose2D | None) -> None:
+        """Do as a person who brings or moves a parcel, or takes it off the site (None)."""
+        self._free(name)
+        self.riding.pop(name, None)
+        if at is None:
+            self.poses.pop(name, None)
+        else:
+            self.poses[name] = at
+
+    def seen_from(self, here: Pose2D) -> dict[str, Pose2D]:
+        """Return the parcels that a robot recognises from where it stands."""
+        sees, ends_m = self.mishaps.handling.sees, self._ends_m
+        return {
+            name: at
+            for name, at in self.poses.items()
+            if sees(self._world, here, at, ends_m.get(name, 0.0))
+        }
+
     def held_by(self, robot: RobotId) -> str:
-        """The parcel in a robot's hands; empty for none."""
-        return self._held.get(robot, '')
+        """The newest parcel in a robot's hands; empty for none."""
+        return self._held[robot][-1] if robot in self._held else ''
+
+    def all_held_by(self, robot: RobotId) -> tuple[str, ...]:
+        """Return the parcels in a robot's hands, oldest first."""
+        return tuple(self._held.get(robot, ()))
+
+    def holders_of(self, name: str) -> list[RobotId]:
+        """Return the robots that hold a parcel."""
+        return [robot for robot, held in self._held.items() if name in held]
 
     def carriers_of(self, robot: RobotId) -> dict[RobotId, Pose2D]:
         """A robot and its partner, with where they are, if they hold a parcel for two."""
-        name = self._held.get(robot)
-        holders = (x for x, held in self._held.items() if held == name and name in self._ends_m)
-        return {one: self._ends[one][1] for one in holders}
+        name = self.held_by(robot)
+        return {one: self._ends[one][1] for one in self.holders_of(name) if name in self._ends_m}
 
     def supply(self, robot: RobotId, start: StartTask) -> TaskSpec:
         """Put a spare parcel where a task is to fetch one, once for each task or step.
@@ -101,7 +143,8 @@ class Parcels:
         if not (self._supplied and spec.kind in FETCHING and spec.stops):
             return spec
         given = json.loads(spec.parameters or '{}')
-        if self._spare and work not in self._served and not given.get('parcel'):
+        is_served = self.is_scripted or work in self._served or given.get('parcel')
+        if self._spare and not is_served:
             stop, world = spec.stops[0], self._world
             at = Pose2D(stop.pose.x, stop.pose.y, 0.0, world.level_of(stop.pose.level))
             spare = self._spare.pop()
@@ -116,62 +159,96 @@ class Parcels:
 
     def take_away(self, robot: RobotId) -> None:
         """Remove the spare parcel that a robot has just delivered, if it has."""
-        name = self._put_down.pop(robot, '')
-        is_delivered = robot in self._delivering and name not in self._held.values()
-        if is_delivered and name in self._supplied:
-            self.poses.pop(name, None)
-            self._spare.insert(0, name)
+        for name in self._put_down.pop(robot, ()):
+            if robot in self._delivering and name in self._supplied and not self.holders_of(name):
+                self.poses.pop(name, None)
+                self._spare.insert(0, name)
 
-    def take(self, robot: RobotId, here: Pose2D) -> None:
-        """Close a robot's hands on the nearest parcel, or end of one, that is in reach."""
-        if robot in self._held:
-            return
+    def aim(self, robot: RobotId, name: str) -> None:
+        """Name the parcel that a robot's next grasp is meant for."""
+        self._aims[robot] = name
+
+    def take(self, robot: RobotId, here: Pose2D) -> bool:
+        """Close a robot's hands on the nearest parcel, or end of one, that is in reach.
+
+        Returns whether they have made a grasp at a parcel for one, even a failed one.
+        """
+        held, aim = self.all_held_by(robot), self._aims.get(robot, '')
+        if len(held) >= self._capacities.get(robot, 1) or (held and aim in ('', *held)):
+            return False
         self._put_down.pop(robot, None)
         handles = (
             (separation(here, self._handle(name, side)), name, side)
-            for name in self.poses.keys() - self._held.values()
+            for name in set(self.poses).difference(*self._held.values())
             for side in ((1, -1) if name in self._ends_m else (0,))
         )
         near = [one for one in handles if one[0] <= REACH_M or self._is_on_deck(one[1], here)]
         if not near:
-            return
-        _, name, side = min(near, key=lambda one: (one[1] != self._meant.get(robot), one))
-        if not side:
-            self._held[robot] = name
+            return False
+        near = [one for one in near if one[1] == self._meant.get(robot)] or near
+        _, name, side = min(near)
+        if side and not held:
+            self._take_end(robot, here, name, side)
+            return False
+        in_reach = {name: self.poses[name] for _, name, side in near if not side}
+        if name := self.mishaps.caught(here, in_reach, aim):
+            self.on_taken(robot, name)
+            self._held[robot], self._holders[robot] = [*held, name], here
             self.riding.pop(name, None)
             self.follow(robot, here)
-            return
+        return True
+
+    def _take_end(self, robot: RobotId, here: Pose2D, name: str, side: int) -> None:
         self._offers[name, side], self._ends[robot] = (robot, self._now()), (side, here)
         partner, since = self._offers.get((name, -side), (robot, -math.inf))
-        if partner != robot and self._now() - since <= PARTNER_S:
-            self._held[robot] = self._held[partner] = name
+        patience_s = PARTNER_S + self.mishaps.handling.grasp_s
+        if partner != robot and self._now() - since <= patience_s:
+            self._held[robot], self._held[partner] = [name], [name]
+
+    def set_down(self, robot: RobotId, name: str) -> None:
+        """Obey a command to set down one parcel, or all of them if none is named."""
+        if not name or self._capacities.get(robot, 1) == 1:
+            self.release(robot, is_told=True)
+        elif name in self.all_held_by(robot):
+            self._lay_down(robot, name, is_told=True)
 
     def release(self, robot: RobotId, is_told: bool = False) -> None:
         """Open a robot's hands. Its partner at a parcel for two lets go as well. Only a robot that
         is told to reaches over a vehicle."""
         self._offers = {end: one for end, one in self._offers.items() if one[0] != robot}
-        if name := self._held.get(robot):
-            self._held = {one: held for one, held in self._held.items() if held != name}
-            here = self._holders.pop(robot, None)
-            for vehicle, at in self._vehicles.items():
-                if is_told and here is not None and is_reached_over(here, at):
-                    self.riding[name], self.poses[name] = vehicle, at
-                    return
-            self._put_down[robot] = name
+        for name in self.all_held_by(robot):
+            self._lay_down(robot, name, is_told)
+
+    def _lay_down(self, robot: RobotId, name: str, is_told: bool) -> None:
+        self._free(name)
+        for vehicle, at in self._vehicles.items():
+            if is_told and name not in self._ends_m and is_reached_over(self._holders[robot], at):
+                self.riding[name], self.poses[name] = vehicle, at
+                return
+        self._put_down.setdefault(robot, []).append(name)
+
+    def _free(self, name: str) -> None:
+        for robot in self.holders_of(name):
+            self._held[robot].remove(name)
+            if not self._held[robot]:
+                del self._held[robot]
 
     def follow(self, robot: RobotId, here: Pose2D) -> None:
         """Move what a robot holds along with it."""
-        name = self._held.get(robot)
-        if name is None:
-            return
-        if name not in self._ends_m:
-            x, y = here.x + HELD_M * math.cos(here.yaw), here.y + HELD_M * math.sin(here.yaw)
-            self.poses[name] = Pose2D(x, y, here.yaw, here.level)
-            self._holders[robot] = here
-            return
+        for name in self.all_held_by(robot):
+            if name in self._ends_m:
+                self._follow_pair(robot, here, name)
+            elif self.mishaps.slips(separation(self._holders[robot], here)):
+                self._free(name)
+            else:
+                x, y = here.x + HELD_M * math.cos(here.yaw), here.y + HELD_M * math.sin(here.yaw)
+                self.poses[name] = Pose2D(x, y, here.yaw, here.level)
+        self._holders[robot] = here
+
+    def _follow_pair(self, robot: RobotId, here: Pose2D, name: str) -> None:
         side = self._ends[robot][0]
         self._ends[robot] = (side, here)
-        partner = next(one for one, held in self._held.items() if held == name and one != robot)
+        partner = next(one for one in self.holders_of(name) if one != robot)
         other = self._ends[partner][1]
         if separation(here, other) > 2 * (self._ends_m[name] + REACH_M):
             self.release(robot)  # It falls where it was, also if the robot has been carried off.

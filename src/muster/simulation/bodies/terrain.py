@@ -102,11 +102,10 @@ class Terrain:
         movable = (distance_to(box, pose) for box in (*self.building.shut.values(), *crates))
         return min((floor_of(self.world, pose.level).room_at(pose), *movable))
 
-    def grip(self, robot: RobotId) -> None:
-        """Close a robot's hands, on the handle of a door or else on a parcel."""
+    def grip(self, robot: RobotId) -> bool:
+        """Close a robot's hands, on the handle of a door or else as `Parcels.take` does."""
         here = self.bodies[robot].pose
-        if not self.building.pull(here):
-            self.parcels.take(robot, here)
+        return not self.building.pull(here) and self.parcels.take(robot, here)
 
     def neighbours(self, robot: RobotId) -> tuple[Pose2D, ...]:
         """The robots, people and obstacles that a robot senses."""
@@ -143,8 +142,8 @@ class Terrain:
         return Ranges(BEAMS[hits, is_solid[hits].argmax(axis=1)])
 
     def objects(self, robot: RobotId) -> dict[str, Pose2D]:
-        """All parcels, fallen robots, and doors that must be opened by hand."""
-        found = dict(self.parcels.poses)
+        """The parcels in sight, all fallen robots, and doors that must be opened by hand."""
+        found = self.parcels.seen_from(self.bodies[robot].pose)
         for name, body in self.bodies.items():
             if body.has_fallen and name != robot:
                 found[FALLEN + name] = body.pose

@@ -1,0 +1,84 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The limits of simulated eyes and hands, which virtual time and PyBullet share."""
+
+from __future__ import annotations
+
+import math
+import random
+from collections import Counter
+from collections.abc import Mapping
+
+import numpy as np
+from pydantic import ConfigDict, Field
+
+from muster.core.types import Pose2D, separation
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.world_file import World
+from muster.runtime.files.yaml_file import Strict
+
+STACK_M = 0.3
+"""[m] within which loads form one stack, from which hands take the load that they aim for."""
+TOUCH_M = 0.8
+"""[m] within which no wall hides a load. One that was set down at a shelf may overlap it."""
+FAILED_GRASPS, WRONG_GRASPS, SLIPS = 'failed grasps', 'wrong grasps', 'slipped loads'
+
+
+class Handling(Strict):
+    """How well all robots of a simulation see and hold loads. The defaults are faultless."""
+
+    model_config = ConfigDict(allow_inf_nan=False)
+
+    sight_m: float | None = Field(default=None, ge=1)
+    """[m] within which a robot sees a load, unless a wall hides it; left out, it sees all."""
+    recognises_loads: bool = True
+    grasp_s: float = Field(default=0.0, ge=0, le=600)
+    release_s: float = Field(default=0.0, ge=0, le=600)
+    failed_grasps: float = Field(default=0.0, ge=0, le=1)
+    """The share of grasps that close on nothing."""
+    wrong_grasps: float = Field(default=0.0, ge=0, le=1)
+    """The share of grasps that catch another load, if one is within reach."""
+    slips_per_m: float = Field(default=0.0, ge=0, le=1)
+    """[1/m] how often a load slips from the hands of a robot that walks."""
+
+    def sees(self, world: World, robot: Pose2D, load: Pose2D, half_m: float = 0.0) -> bool:
+        """Return whether a robot recognises a load whose ends are `half_m` from its middle."""
+        if self.sight_m is None or not self.recognises_loads:
+            return self.recognises_loads
+        metres = separation(robot, load) - half_m
+        if not TOUCH_M < metres <= self.sight_m:
+            return metres <= TOUCH_M
+        line = np.array(((robot.x, robot.y), (load.x, load.y)))
+        return not floor_of(world, robot.level).between(*line)
+
+
+class Mishaps:
+    """Draws what goes wrong with grasps and carried loads, and counts it."""
+
+    def __init__(
+        self, handling: Handling, rng: random.Random, counts: Counter[str] | None = None
+    ) -> None:
+        self.handling = handling
+        self.counts: Counter[str] = Counter() if counts is None else counts
+        self._rng = rng
+
+    def caught(self, robot: Pose2D, in_reach: Mapping[str, Pose2D], aim: str) -> str:
+        """Return the load on which a robot's hands close, or '' if the grasp fails."""
+        names = sorted(in_reach, key=lambda name: (separation(robot, in_reach[name]), name))
+        if not names or self._happens(FAILED_GRASPS, self.handling.failed_grasps):
+            return ''
+        if aim in in_reach and separation(in_reach[aim], in_reach[names[0]]) <= STACK_M:
+            names.sort(key=lambda name: name != aim)
+        is_wrong = len(names) > 1 and self._happens(WRONG_GRASPS, self.handling.wrong_grasps)
+        return names[1] if is_wrong else names[0]
+
+    def slips(self, metres: float) -> bool:
+        """Return whether a load slips while it is carried so far. A ride in a lift is infinite."""
+        return math.isfinite(metres) and self._happens(SLIPS, metres * self.handling.slips_per_m)
+
+    def _happens(self, what: str, chance: float) -> bool:
+        if not chance or self._rng.random() >= chance:
+            return False
+        self.counts[what] += 1
+        return True
