@@ -57,6 +57,7 @@ nav:
   - Deploy:
       - Installing: installing.md
       - Deploying: deploying.md
+      - Batteries: batteries.md
       - Real bodies: bodies.md
       - Unitree G1 and Booster T1: humanoids.md
       - Two G1s in a lab: lab.md

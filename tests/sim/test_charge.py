@@ -69,7 +69,7 @@ def test_progress_follows_the_battery(world: World) -> None:
 
 def test_a_dock_without_contact_fails_the_robot(world: World) -> None:
     crew = Charged({'a': (*DOCK, 0.0)})
-    crew.rate = 0.0
+    crew.rate = -1e-4
     body = crew.perform('a', Charge(charge_task(), world))
     assert crew.run(NO_CONTACT_S + 1.0)
     assert body.end is not None

@@ -34,7 +34,7 @@ from muster.runtime.files.team_file import (
     SkillEntry,
     Team,
 )
-from muster.runtime.files.world_file import EVACUATION, PARKING, World
+from muster.runtime.files.world_file import EVACUATION, PARKING, SEAT, World
 from muster.runtime.site_traffic import floor_graph_of, spots_of, walking_only_of
 
 
@@ -79,6 +79,8 @@ def coordinator_config(
         motion=_motion(team.motion),
         auction=_auction(times, team.allocation),
         docks=world.docks(),
+        seats=tuple(name for name, one in world.places.items() if one.kind == SEAT),
+        parking=tuple(name for name, one in world.places.items() if one.kind == PARKING),
         evacuation_places=tuple(
             tuple(world.pose_of(name) for name, one in world.places.items() if one.kind == kind)
             for kind in (EVACUATION, PARKING)
@@ -174,8 +176,10 @@ def _profiles(team: Team, costs: Mapping[str, Cost]) -> dict[RobotId, RobotProfi
 
 def _own_motion(team: Team, robot: RobotEntry) -> dict[str, float]:
     """The numbers in which a robot differs from the team, also because of its speed limit."""
-    speed = team.motion_of(robot).speed
-    return robot.own_motion | ({'speed': speed} if robot.max_speed is not None else {})
+    motion, own = team.motion_of(robot), {name: float(x) for name, x in robot.own_motion.items()}
+    if own and (motion.swap_s or team.motion.swap_s):
+        own['charge_w'] = motion.dock_w
+    return own | ({'speed': motion.speed} if robot.max_speed is not None else {})
 
 
 def _with_granted(team: Team, costs: Mapping[str, Cost]) -> dict[RobotId, tuple[str, ...]]:
@@ -213,15 +217,7 @@ def _auction(times: Coordination, allocation: Allocation) -> AuctionConfig:
 
 
 def _motion(motion: Motion) -> MotionProfile:
-    return MotionProfile(
-        speed=motion.speed,
-        battery_j=motion.battery_j,
-        idle_w=motion.idle_w,
-        walking_w=motion.walking_w,
-        battery_reserve=motion.battery_reserve,
-        charge_w=motion.charge_w,
-        charge_below=motion.charge_below,
-    )
+    return MotionProfile(**motion.model_dump() | {'charge_w': motion.dock_w})
 
 
 def skill_profile(entry: SkillEntry) -> SkillProfile:

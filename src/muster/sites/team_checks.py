@@ -27,6 +27,7 @@ from muster.runtime.files.team_file import RobotEntry, Team
 from muster.runtime.files.world_file import WAYPOINT, World
 from muster.runtime.narrow_passages import ACROSS_M, openings
 from muster.sites.connectivity import under_rules
+from muster.sites.energy_checks import check_energy
 from muster.sites.radio_checks import radio_problems
 from muster.sites.site import listed
 from muster.sites.waiting_room import check_waiting_room
@@ -85,6 +86,7 @@ def check_team(team: Team, world: World) -> Iterator[Finding]:
             yield Finding(Severity.WARNING, 'starts_close', message)
     yield from check_waiting_room(world, body, usable)
     capabilities = team_capabilities(team)
+    yield from check_energy(team, world, capabilities)
     yield from _against_rules(team, roadmap, capabilities, usable)
     yield from _against_walls(team, world, roadmap, usable)
     yield from _tight_openings(world, radii, body.pose_error_m)

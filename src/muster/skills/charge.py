@@ -9,6 +9,8 @@ A robot whose pilot can dock walks to the place before the dock, and leaves the 
 
 from __future__ import annotations
 
+import math
+
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.execution import piloted
 from muster.execution.skill_parameters import Parameter
@@ -26,7 +28,17 @@ NEAR_FULL = 0.002
 RISE = 0.001
 """[0..1] that shows that the battery is being charged."""
 NO_CONTACT_S = 30.0
-"""[s] at the dock without any rise after which it is given up."""
+"""[s] without a rise after which a dock is given up, if the reading keeps falling."""
+FALLS = 2
+"""New lows that show a discharge. A coarse gauge may show one more step of the walk there."""
+STEADY_S = 600.0
+"""[s] for which a reading may stand still: a whole percent takes minutes near a full charge."""
+NEARLY_FULL = 0.8
+"""[0..1] from which a charge that has stopped rising counts as ended by the charger."""
+FRESH = 0.05
+"""[0..1] rise that shows another battery."""
+CLEAR_S = 10.0
+"""[s] for which the robot stands after a swap, so that the hands or the station can withdraw."""
 AT_DOCK_M = 0.4
 """Further from its middle there is no contact."""
 STAGING_M = 1.5
@@ -36,7 +48,10 @@ WALK_SHARE = 0.1
 
 
 class Charge:
-    """One attempt. Parameters: `until`, the charge [0..1] at which to leave; 1.0 unless given."""
+    """One attempt. Parameters: `until`, the charge [0..1] at which to leave; 1.0 unless given.
+
+    Where batteries are swapped, the coordinator adds `swap`: a station's seconds, or `by_hand`.
+    """
 
     PARAMETERS = (Parameter('until', 'Charge to leave at', 'number', default=1.0, limits=(0, 1)),)
 
@@ -50,6 +65,10 @@ class Charge:
             docks = ', '.join(world.docks()) or 'none'
             raise ConfigurationError(f'{self._name} is no dock; there are {docks}')
         self._until = _until(spec)
+        swap = parameter_of(spec, 'swap', 0.0, 'until')
+        self._swap_s = swap if isinstance(swap, (int, float)) else math.inf
+        self._swapped_s = math.inf
+        self._lowest, self._falls = 1.0, 0
         self._exit = _way_out(world, self._name)
         self._navigator = Navigator(self._router, self._dock)
         self._to_exit = Navigator(self._router, self._exit)
@@ -72,7 +91,7 @@ class Charge:
             return self._clear_the_dock(body)
         if self._level is None:
             return self._walk(body)
-        return self._charge(body, self._level)
+        return self._swap(body) if self._swap_s else self._charge(body, self._level)
 
     def _walk(self, body: BodyView) -> SkillStep:
         if body.piloting is not None and (self._docking or body.piloting.pilot.can_dock()):
@@ -114,17 +133,35 @@ class Charge:
         )
 
     def _begin_charging(self, body: BodyView) -> None:
-        self._level = self._first_level = body.battery
+        self._level = self._first_level = self._lowest = body.battery
         self._rose_s = body.now_s
+
+    def _swap(self, body: BodyView) -> SkillStep:
+        if body.battery >= min(self._first_level + FRESH, 1.0 - NEAR_FULL):
+            self._swapped_s = min(self._swapped_s, body.now_s)
+        if body.now_s >= self._swapped_s + CLEAR_S:
+            return self._leave(body)
+        is_late = body.now_s - self._rose_s > 2 * self._swap_s + NO_CONTACT_S
+        if is_late and math.isinf(self._swapped_s):
+            return self._fail(f'{self._name}: the battery was not swapped', Trouble.NO_CONTACT)
+        return SkillStep(progress=self._progress, activity=f'swapping its battery at {self._name}')
+
+    def _leave(self, body: BodyView) -> SkillStep:
+        self._is_charged = True
+        self._navigator = Navigator(self._router, self._exit)
+        return self._clear_the_dock(body)
 
     def _charge(self, body: BodyView, level: float) -> SkillStep:
         if body.battery >= self._until - NEAR_FULL:
-            self._is_charged = True
-            self._navigator = Navigator(self._router, self._exit)
-            return self._clear_the_dock(body)
+            return self._leave(body)
         if body.battery >= level + RISE:
             self._level, self._rose_s = body.battery, body.now_s
-        if body.now_s - self._rose_s > NO_CONTACT_S:
+            self._lowest, self._falls = body.battery, 0
+        elif body.battery < self._lowest:
+            self._lowest, self._falls = body.battery, self._falls + 1
+        if body.now_s - self._rose_s > (NO_CONTACT_S if self._falls >= FALLS else STEADY_S):
+            if level >= max(NEARLY_FULL, self._first_level + RISE):
+                return self._leave(body)
             detail = f'{self._name}: the battery does not rise, it may have no contact'
             return self._fail(detail, Trouble.NO_CONTACT)
         missing = max(self._until - self._first_level, 1e-6)
@@ -150,7 +187,7 @@ class Charge:
 
 
 def _until(spec: TaskSpec) -> float:
-    given = parameter_of(spec, 'until', 1.0)
+    given = parameter_of(spec, 'until', 1.0, 'swap')
     if not isinstance(given, (int, float)) or not 0.0 < given <= 1.0:
         raise ConfigurationError(f'until is {given!r}, but must be more than 0 and at most 1')
     return float(given)

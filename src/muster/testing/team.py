@@ -41,6 +41,8 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.scenarios.play.rehearsal import LOOK_S, Rehearsal
 from muster.scenarios.virtual.transport import VirtualTransport
+from muster.simulation.bodies.battery import G1_BATTERY
+from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.robot import SimulatedRobot
 
 File = str | os.PathLike[str]
@@ -255,6 +257,33 @@ class VirtualTeam:
         if name not in self._parcels.poses:
             raise ConfigurationError(f'no load {name!r} is on the site: add it with add_load')
         return name
+
+    def battery(self, robot: RobotId) -> float:
+        """[0..1] the true charge of a robot's battery."""
+        return self._robot(robot).body.battery.level
+
+    def swap_battery(self, robot: RobotId, charge: float = 1.0, *, like_g1: bool = False) -> None:
+        """Put another battery into a robot. A G1's shows whole percent, and tapers above 80 %."""
+        if not 0 <= charge <= 1:
+            raise ConfigurationError(f'charge is {charge}, but must be from 0 to 1')
+        with self._link.lock:
+            battery = self._robot(robot).body.battery
+            battery.swap(charge)
+            if like_g1:
+                battery.imitate(*G1_BATTERY)
+
+    def power_dock(self, dock: str, is_on: bool) -> None:
+        """Switch a dock off or on. One that is off neither charges nor swaps batteries."""
+        world = self._stage.world
+        if dock not in world.docks():
+            raise ConfigurationError(
+                f'{dock!r} is no dock; there are {", ".join(world.docks()) or "none"}'
+            )
+        with self._link.lock:
+            for robot in self.simulation.robots.values():
+                if isinstance(robot.body, KinematicBody):
+                    dead = robot.body.charger.dead_docks
+                    (dead.discard if is_on else dead.add)(world.pose_of(dock))
 
     def _robot(self, name: RobotId) -> SimulatedRobot:
         if name == LEADER and not (name := self.leader):

@@ -9,6 +9,7 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
+from typing import Any
 
 from muster.core.types import ConfigurationError, Pace
 
@@ -49,6 +50,22 @@ class MotionProfile:
     charge_below: float = 0.3
     """[0..1] charge at which an idle robot goes to a dock. Higher: robots are ready for longer
     work, and docks are busier."""
+    charge_to: float = 1.0
+    """[0..1] charge at which a robot leaves its dock at the latest."""
+    charge_at_least: float = 0.0
+    """[0..1] below which a robot stays on its dock although ordinary work waits."""
+    sit_below: float = 0.0
+    """[0..1] with which a robot that cannot charge is to be off the lanes; 0: it stays put."""
+    swap_s: float = 0.0
+    """[s] that a swap of the battery takes at a dock; 0 where docks charge. `charge_w` is then the
+    power that would fill the battery in that time."""
+    swap_by_hand: bool = False
+    """A person swaps the battery, and is called by an alert."""
+
+    @property
+    def charge_per_m(self) -> float:
+        """[0..1] of a full battery for a metre of walking."""
+        return self.walking_w / max(self.speed, 1e-3) / self.battery_j
 
     @property
     def fill_s(self) -> float:
@@ -69,7 +86,7 @@ class MotionProfile:
     def of(self, own: Mapping[str, float]) -> MotionProfile:
         """That of a robot with some numbers of its own. Robots of other versions may tell of some
         that are unknown here, or that nobody could plan with: these are left out."""
-        known = {
+        known: dict[str, Any] = {
             name: value
             for name, value in own.items()
             if _LEAST.get(name, math.inf) <= value < math.inf
@@ -90,6 +107,11 @@ _LEAST = {
     'battery_reserve': 0.0,
     'charge_w': 0.0,
     'charge_below': 0.0,
+    'charge_to': 0.0,
+    'charge_at_least': 0.0,
+    'sit_below': 0.0,
+    'swap_s': 0.0,
+    'swap_by_hand': 0.0,
 }
 
 

@@ -279,6 +279,10 @@ class BodyEntry(Strict):
     idle_w: float | None = Field(default=None, ge=0)
     walking_w: float | None = Field(default=None, ge=0)
     charge_w: float | None = Field(default=None, ge=0)
+    gauge_step: float = Field(default=0.0, ge=0, le=0.25)
+    """[0..1] resolution of the battery's gauge; 0: exact."""
+    taper_above: float = Field(default=1.0, gt=0, le=1)
+    """[0..1] charge above which the battery takes less and less power."""
 
 
 class Sensors(Strict):

@@ -69,11 +69,40 @@ class Motion(Strict):
     """[W] flowing in at a dock; 0: the robots cannot use docks."""
     charge_below: float = Field(default=0.3, ge=0, le=1)
     """[0..1] charge at which an idle robot goes to a dock."""
+    charge_to: float = Field(default=1.0, gt=0, le=1)
+    """[0..1] charge at which a robot leaves its dock at the latest."""
+    charge_at_least: float = Field(default=0.0, ge=0, le=1)
+    """[0..1] below which a robot stays on its dock although ordinary work waits."""
+    sit_below: float = Field(default=0.0, ge=0, lt=1)
+    """[0..1] with which a robot that cannot charge is to be off the lanes; 0: it stays put."""
+    swap_s: float = Field(default=0.0, ge=0)
+    """[s] that a swap of the battery takes at a dock; 0 where docks charge."""
+    swap_by_hand: bool = False
+    """A person swaps the battery, and is called by an alert."""
+
+    @property
+    def dock_w(self) -> float:
+        """[W] with which a stay at a dock is planned."""
+        return self.battery_j / max(self.swap_s, 1.0) if self.swap_s else self.charge_w
 
     @property
     def flaw(self) -> str:
         """What does not go together, and the remedy; empty where all is well."""
-        if not self.charge_w or self.charge_below > self.battery_reserve:
+        if self.swap_by_hand and not self.swap_s:
+            return 'swap_by_hand is set, but swap_s is 0; give the seconds that a swap takes'
+        if self.sit_below and self.sit_below >= self.battery_reserve:
+            return (
+                f'sit_below is {self.sit_below:g}, but must be less than battery_reserve '
+                f'({self.battery_reserve:g}), which robots may have left at a dock'
+            )
+        if self.charge_to < (
+            least := min(1.0, max(self.charge_below + 0.05, self.charge_at_least))
+        ):
+            return (
+                f'charge_to is {self.charge_to:g}, but must be at least {least:g}; raise it, or '
+                'lower charge_below and charge_at_least'
+            )
+        if not self.dock_w or self.charge_below > self.battery_reserve:
             return ''
         return (
             f'charge_below is {self.charge_below:g}, but must be more than battery_reserve '

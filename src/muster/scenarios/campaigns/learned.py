@@ -26,6 +26,7 @@ from muster.core.ledger.commands import SetModel
 from muster.core.types import ConfigurationError
 from muster.runtime.files.team_file import Motion, Team
 from muster.runtime.files.yaml_file import file_error, read_yaml
+from muster.simulation.bodies.battery import G1_BATTERY
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.pacing import Pacing
 from muster.simulation.bodies.physique import G1
@@ -216,6 +217,7 @@ def embody(run: GivenTeamRun, team: Team, learned: Learned | None) -> None:
         speed = entry.own_motion.get('speed', team.motion.speed)
         pacing = Pacing(robot.config, speed, Corrections(first), kinds) if learned else None
         robot.body.adopt(G1, pacing)
+        robot.body.battery.imitate(*G1_BATTERY)
 
     def tell_the_leader() -> None:
         if not run.ledger.learned.number:

@@ -122,7 +122,10 @@ class Rehearsal:
             world=world,
             skills={**runnable_skills(stage.team), **(skills or {})},
             truths={
-                name: replace(configs[name].own_motion, **body.model_dump(exclude_none=True))
+                name: replace(
+                    configs[name].own_motion,
+                    **body.model_dump(exclude={'gauge_step', 'taper_above'}, exclude_none=True),
+                )
                 for name, body in stage.scenario.bodies.items()
             },
             spare_parcels=spare,
@@ -144,6 +147,8 @@ class Rehearsal:
         if scenario.loads:
             self._run.terrain.parcels.end_supply()
         self._fallbacks = watch_fallbacks(self._run, stage.team, team.skills)
+        for name, body in scenario.bodies.items():
+            self._run.robots[name].body.battery.imitate(body.gauge_step, body.taper_above)
         for name in scenario.switched_off:
             self._run.robots[name].is_away = True
         self.link = VirtualLink(self._run, stage) if has_clients else None

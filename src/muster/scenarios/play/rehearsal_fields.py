@@ -32,7 +32,8 @@ HONOURED: Mapping[str, str] = {
     'Retention': 'request_days',
     'RobotEntry': 'name squad start level home capabilities quantities motion battery max_speed '
     'body',
-    'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below',
+    'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below '
+    'charge_to charge_at_least sit_below swap_s swap_by_hand',
     'SkillEntry': 'requires stops duration_s power_w needs tools interruptible',
     'Coordination': 'timing heartbeat_s election_min_s election_max_s report_s detection_s '
     'work_wait_s load_wait_s retreat_m dead_spot_m '
@@ -66,7 +67,7 @@ HONOURED: Mapping[str, str] = {
     'RequestEntry': 'at operation arguments',
     'Move': 'at robot to',
     'Sensors': 'only_odometry pose_error_m pose_lag_s',
-    'BodyEntry': 'speed battery_j idle_w walking_w charge_w',
+    'BodyEntry': 'speed battery_j idle_w walking_w charge_w gauge_step taper_above',
     'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
     'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
     'again_after_s steps after robot parameters',

@@ -158,7 +158,7 @@ class SimulatedBody(abc.ABC):
         reason = self.unfit_reason
         return RobotReport(
             pose=self._sensed_pose(),
-            battery=self.battery.level,
+            battery=self.battery.reading,
             is_fit=not reason,
             unfit_reason=reason,
             has_fallen=self.has_fallen,

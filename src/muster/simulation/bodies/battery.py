@@ -5,7 +5,12 @@
 
 from __future__ import annotations
 
+import math
+
 from muster.simulation.agenda import Agenda
+
+G1_BATTERY = (0.01, 0.8)
+"""For `Battery.imitate`: a G1 reports whole percent. The taper is that of usual lithium cells."""
 
 
 class Battery:
@@ -20,6 +25,7 @@ class Battery:
 
     def __init__(self, agenda: Agenda, capacity_j: float, level: float, idle_w: float) -> None:
         self.capacity_j = capacity_j
+        self.gauge_step, self.taper_above = 0.0, 1.0
         self._agenda = agenda
         self._level = level
         self._idle_w = idle_w
@@ -31,6 +37,20 @@ class Battery:
         """[0..1] at this moment."""
         spent_j = self._watts * (self._agenda.now - self._since)
         return min(1.0, max(0.0, self._level - spent_j / self.capacity_j))
+
+    @property
+    def reading(self) -> float:
+        """[0..1] as the gauge shows it."""
+        step = self.gauge_step
+        return round(math.floor(self.level / step + 1e-9) * step, 9) if step else self.level
+
+    def imitate(self, gauge_step: float, taper_above: float) -> None:
+        """Show the charge in steps, and take less power above some charge, as real packs do."""
+        self.gauge_step, self.taper_above = gauge_step, taper_above
+
+    def swap(self, level: float) -> None:
+        """Become another battery with this charge."""
+        self._level, self._since = level, self._agenda.now
 
     def draw(self, watts: float) -> None:
         """From now on, this much flows out; in, if negative."""

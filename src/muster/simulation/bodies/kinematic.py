@@ -29,6 +29,7 @@ from muster.runtime.brake import STOPPED
 from muster.runtime.files.world_file import DOCK, SEAT, World
 from muster.simulation.bodies.base import is_charge, is_errand
 from muster.simulation.bodies.battery import Battery
+from muster.simulation.bodies.charger import AT_DOCK_M, Charger
 from muster.simulation.bodies.executor_body import PERIOD_S, ExecutorBody, Setting
 from muster.simulation.bodies.hands import Hands
 from muster.simulation.bodies.legs import KinematicLegs, Legs
@@ -40,7 +41,6 @@ from muster.simulation.bodies.true_outline import TrueOutline
 from muster.skills.navigation import Navigator
 from muster.skills.routing import Router
 
-AT_DOCK_M = 0.5
 AT_SEAT_M = 0.35
 WALKING_M_S = 0.05
 """[m/s] from which a body draws its walking power."""
@@ -75,6 +75,7 @@ class KinematicBody(ExecutorBody):
     ) -> None:
         super().__init__(config, pose, battery, setting)
         self._truth = truth or config.own_motion
+        self.charger = Charger(battery, self._truth)
         self._physique = Physique()
         self._pacing: Pacing | None = None
         self._hands = Hands(self.robot, setting.terrain, setting.agenda)
@@ -222,7 +223,7 @@ class KinematicBody(ExecutorBody):
             self._agenda.now,
             here,
             self.legs.velocity,
-            self.battery.level,
+            self.battery.reading,
             self.has_fallen,
             neighbours=terrain.neighbours(self.robot),
             objects=terrain.objects(self.robot) if can_see else {},
@@ -273,10 +274,13 @@ class KinematicBody(ExecutorBody):
 
     def _power_w(self, step: SkillStep) -> float:
         truth, velocity, work = self._truth, self.legs.velocity, self._occupying
-        if math.hypot(velocity.vx, velocity.vy, velocity.wz) > WALKING_M_S:
+        is_walking = math.hypot(velocity.vx, velocity.vy, velocity.wz) > WALKING_M_S
+        can_charge = bool(truth.charge_w) and not (is_walking or self.has_fallen)
+        is_docked = can_charge and self._is_at(DOCK, AT_DOCK_M)
+        if supplied_w := self.charger.supply(self.pose, is_docked, self._agenda.now):
+            return -supplied_w
+        if is_walking:
             return truth.walking_w
-        if truth.charge_w and not self.has_fallen and self._is_at(DOCK, AT_DOCK_M):
-            return -truth.charge_w
         skill = self._config.skills.get(work.spec.kind) if work and not step.path else None
         return truth.idle_w + (skill.power_w if skill else 0.0)
 

@@ -43,10 +43,11 @@ from muster.core.vehicles.config import VehicleConfig
 
 WALK = GO_TO
 """The kind of task by which bodies go where nobody has sent them: out of zones, home, ahead."""
+SIT = 'sit_down'
 ROOM_M = 1.0
 """[m] that whoever waits leaves around a dock."""
 SITE_FIELDS = (
-    *('roadmap', 'docks', 'zones', 'home', 'obstacle_at'),
+    *('roadmap', 'docks', 'zones', 'home', 'obstacle_at', 'seats', 'parking'),
     *('spots', 'floor', 'evacuation_places', 'walking_only', 'bends'),
 )
 """The fields of a configuration that follow from the world file."""
@@ -167,6 +168,9 @@ class CoordinatorConfig:
     radio: RadioConfig = field(default_factory=RadioConfig)
     ended_processes: dict[RobotId, int] = field(default_factory=dict, compare=False)
     """The incarnations of teammates that are known to have ended. Each host has its own."""
+    seats: tuple[str, ...] = ()
+    parking: tuple[str, ...] = ()
+    """The places of these two kinds, where robots may stay for long."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import enum
 from dataclasses import dataclass
 
-from muster.core.coordinator.base.config import WALK
+from muster.core.coordinator.base.config import SIT, WALK, CoordinatorConfig
 from muster.core.floor.messages import Obstruction
 from muster.core.types import Pose2D, RobotId, Stop, TaskId, TaskSpec
 from muster.core.waits import Wait
@@ -25,6 +25,7 @@ class Errand(enum.Enum):
     EVACUATE = 'to a place that is marked for evacuations'
     SET_DOWN = 'a load where it is not in the way'
     LET_GO = 'of the parcel of a mission that has ended early'
+    LAST_STOP = 'off the lanes, before its battery is empty'
 
 
 @dataclass
@@ -57,6 +58,15 @@ class Running:
     @property
     def is_charging(self) -> bool:
         return self.errand is Errand.CHARGE
+
+
+def go_and_wait(
+    name: TaskId, number: int, stop: Stop, config: CoordinatorConfig, errand: Errand
+) -> Running:
+    """Like `walk`, but the robot sits down if the stop is a seat."""
+    kind = SIT if stop.place in config.seats and SIT in config.skills else WALK
+    spec = TaskSpec(kind=kind, stops=(stop,), requester=config.me)
+    return Running(name, number, spec, errand=errand)
 
 
 def walk(

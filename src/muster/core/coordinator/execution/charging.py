@@ -14,9 +14,6 @@ the turn as its attempt. The body may be at it only while the ledger says that t
 robot's and the authority lease runs. A turn that has ended is never used again, so once
 the robot has said that it leaves, its body is not there. That is why two robots never have one
 dock, whatever is lost, late or repeated (invariants I1 and I6 hold for docks as for tasks).
-
-A dock that failed the robot is left alone for a while, longer each time in a row, and meanwhile
-counts for nothing in the robot's bids.
 """
 
 from __future__ import annotations
@@ -28,14 +25,14 @@ from typing import Any
 
 import msgspec
 
-from muster.core.allocation.formulation import Circumstances, shortcoming
+from muster.core.allocation.formulation import Circumstances
 from muster.core.allocation.messages import RobotModel
 from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.base.sites import CHANGED
-from muster.core.coordinator.execution.rest import Rest
+from muster.core.coordinator.execution.energy.docks import LAST_RESERVE, Docks
 from muster.core.coordinator.planning.endurance import Endurance, Stopover, endurance
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.ledger.commands import FreeResources, ReserveResources
@@ -71,9 +68,8 @@ AT_DOCK_M = 0.5
 """Nearer than this, a robot that charges does not walk any more."""
 STEP = 0.01
 """[0..1] by which the charge must have changed for the schedule to be looked at again."""
-LAST_RESERVE = 0.5
-"""Share of `battery_reserve` that a robot keeps for its arrival at a dock, even if it must give
-back the task that it is at."""
+QUEUE_RESERVE = 0.25
+"""Share of `battery_reserve` that a robot below it may lose while the one before it charges."""
 RAN_LOW = 'its battery lasts only for the way to a dock'
 BLOCKED = 'the way to the dock stays blocked; it tries another'
 BLOCKED_REST_S = 120.0
@@ -102,7 +98,12 @@ class _Stay:
     enough: float
     """[0..1] from here on, the robot goes if there is work or, often, if others wait."""
     is_for_work: bool
+    lowest: float
+    """[0..1] reading of the battery since the robot set out."""
+    has_risen: bool = False
     is_blocked: bool = False
+    yields_at: float = math.inf
+    """[0..1] at which it leaves for a robot that is below its reserve."""
 
 
 class Charging:
@@ -125,19 +126,13 @@ class Charging:
         self._claims = claims
         self._planner = planner
         self._outbox = outbox
-        self._rests = {dock: Rest() for dock in planner.team.docks}
+        self.docks = Docks(config, ledger, planner)
         self._is_hungry = False
         self._over: set[int] = set()
         """Turns that have ended here or were given up, though the ledger still shows them."""
         self._stay: _Stay | None = None
         self._queued_at: dict[int, float] = {}
         self._asks_for = ''
-        self._mode: Any = None
-        """What the body could do when its docks were last looked through."""
-        self._can_charge = False
-        self._open: tuple[str, ...] = ()
-        """Docks that have not failed of late."""
-        self._wake = math.inf
         self._looked_at: Any = None
         self._look = NOT_LOOKED_AT
         self._ran_low_in: TaskId = ''
@@ -148,9 +143,8 @@ class Charging:
     def site_changed(self) -> None:
         """Use the docks that the planner has now, which may be others than before."""
         self._team = self._planner.team
-        self._rests = {dock: self._rests.get(dock) or Rest() for dock in self._team.docks}
-        self._open, self._can_charge = (), False
-        self._looked_at = self._mode = None
+        self.docks.site_changed()
+        self._looked_at = None
         self._look = NOT_LOOKED_AT
 
     def ended(self, running: Running, outcome: Outcome, detail: str, now: float) -> None:
@@ -159,14 +153,15 @@ class Charging:
         assert stay is not None, f'{running.task_id} ended, but was not begun'
         self._stay, self.is_stuck = None, False
         self._over.add(stay.number)
-        self._looked_at = self._mode = None
-        rest = self._rests.get(stay.dock) or Rest()
+        self._looked_at = None
+        rest = self.docks.left(stay.dock)
         was_stopped = outcome is Outcome.STOPPED and bool(
             running.stopping_because or detail == CHANGED
         )
         if (was_stopped and not stay.is_blocked) or outcome is Outcome.SUCCEEDED:
             self._is_hungry = self._is_hungry and was_stopped
-            rest.forget()
+            if stay.has_risen or not was_stopped:
+                rest.forget()
             self._outbox.report(
                 'charging_ended',
                 subject=self._me,
@@ -199,6 +194,8 @@ class Charging:
         level = max(0.0, report.battery - way_s * motion.walking_w / motion.battery_j)
         missing = max(0.0, stay.enough - level)
         charge_s = missing * motion.battery_j / motion.charge_w
+        if motion.swap_s:
+            charge_s, missing = motion.swap_s, 1.0 - level
         task_id = _task_id(stay.dock)
         return Outlook(pose, round(way_s + charge_s, 2), round(level + missing, 4), task_id)
 
@@ -212,14 +209,17 @@ class Charging:
         """Look at the schedule with the battery as it is, if anything of it has changed."""
         if report.battery < self._motion.charge_below:
             self._is_hungry = True
-        elif report.battery >= FULL:
+        elif report.battery >= FULL * self._motion.charge_to:
             self._is_hungry = False
-        self._see_to_docks(report, now.work)
+        if (stay := self._stay) is not None:
+            stay.lowest = min(stay.lowest, report.battery)
+            stay.has_risen |= report.battery > stay.lowest
+        self.docks.update(report, now.work)
         if self._stay is not None and self.is_stuck and not self.is_docked(report):
-            left = self._left_at_docks(report, report.pose, report.battery)
+            left = self.docks.charge_on_arrival(report, report.pose, report.battery)
             self._stay.is_blocked = any(left[x] > 0 for x in left if x != self._stay.dock)
         is_at_work = running is not None and self._stay is None
-        if is_at_work or not (schedule and self._can_charge):
+        if is_at_work or not (schedule and self.docks.can_charge):
             self._looked_at, self._look = None, NOT_LOOKED_AT
             return
         outlook = Outlook(report.pose, 0.0, report.battery)
@@ -243,7 +243,7 @@ class Charging:
     @property
     def wanted_docks(self) -> list[Pose2D]:
         """The docks of which the robot needs one now; empty if it need not charge."""
-        docks = self._team.docks if self._is_hungry and self._can_charge else ()
+        docks = self._team.docks if self._is_hungry and self.docks.can_charge else ()
         return [self._team.roadmap.places[dock] for dock in docks]
 
     def reason_to_wait(self, task: Task) -> str:
@@ -276,7 +276,7 @@ class Charging:
         or a battery that holds less, gets down to `LAST_RESERVE` of it.
         """
         seen = (running.task_id, math.floor(report.battery / (STEP / 4)))
-        if seen == self._checked or not (self._open and report.is_battery_known):
+        if seen == self._checked or not (self.docks.open and report.is_battery_known):
             return ''
         self._checked = seen
         least = LAST_RESERVE * self._motion.battery_reserve
@@ -295,22 +295,7 @@ class Charging:
 
     def _left_at_dock(self, report: RobotReport, start: Pose2D, battery: float) -> float:
         """[0..1] charge after the walk to the nearest dock; infinite if none can be reached."""
-        return max(self._left_at_docks(report, start, battery).values(), default=math.inf)
-
-    def _left_at_docks(
-        self, report: RobotReport, start: Pose2D, battery: float
-    ) -> dict[str, float]:
-        """[0..1] charge after the walk to each open dock that a route leads to."""
-        motion, roadmap = self._motion.at(report.pace), self._team.roadmap
-        per_m = motion.walking_w / max(motion.speed, 1e-3) / motion.battery_j
-        metres = {dock: roadmap.distance(start, roadmap.places[dock]) for dock in self._open}
-        return {dock: battery - per_m * m for dock, m in metres.items() if math.isfinite(m)}
-
-    def _within_reach(self, report: RobotReport) -> list[str]:
-        """The open docks that the battery lasts for; if there is none, the nearest."""
-        left = self._left_at_docks(report, report.pose, report.battery)
-        least = min(LAST_RESERVE * self._motion.battery_reserve, max(left.values(), default=0.0))
-        return [dock for dock in left if left[dock] >= least]
+        return max(self.docks.charge_on_arrival(report, start, battery).values(), default=math.inf)
 
     def seek(
         self,
@@ -376,7 +361,18 @@ class Charging:
         turn = turns[wish.dock]
         is_for_work = self._look.stopover is not None or prospect.due in self._look.before
         pose = self._team.roadmap.places[wish.dock]
-        self._stay = _Stay(wish.dock, pose, turn.number, wish.until, is_for_work)
+        motion = self._motion
+        self._stay = _Stay(
+            dock=wish.dock,
+            pose=pose,
+            number=turn.number,
+            enough=max(wish.until, motion.charge_at_least),
+            is_for_work=is_for_work,
+            lowest=report.battery,
+        )
+        parameters: dict[str, object] = {'until': max(motion.charge_to, wish.until)}
+        if motion.swap_s:
+            parameters['swap'] = 'by_hand' if motion.swap_by_hand else motion.swap_s
         self._looked_at = None
         waited_s = round(now.work - self._queued_at.get(turn.number, now.work), 2)
         data = _about(self._stay, battery=report.battery, waited_s=waited_s)
@@ -384,7 +380,7 @@ class Charging:
         spec = TaskSpec(
             kind=CHARGE,
             stops=(Stop(place=wish.dock),),
-            parameters=msgspec.json.encode({'until': 1.0}).decode(),
+            parameters=msgspec.json.encode(parameters).decode(),
             requester=self._me,
         )
         return Running(_task_id(wish.dock), turn.number, spec, errand=Errand.CHARGE)
@@ -401,7 +397,7 @@ class Charging:
         assert stay is not None, 'the robot is not charging'
         if stay.is_blocked:
             return BLOCKED
-        if stay.dock not in self._rests or self._team.roadmap.places[stay.dock] != stay.pose:
+        if stay.dock not in self._team.docks or self._team.roadmap.places[stay.dock] != stay.pose:
             return f'{stay.dock} has changed with the site'
         turn = self._turns().get(stay.dock)
         if turn is None or turn.number != stay.number or not turn.is_granted:
@@ -409,6 +405,12 @@ class Charging:
         if self._look.stopover is not None and self._look.stopover.is_next:
             stay.is_for_work = True
             stay.enough = max(stay.enough, self._look.stopover.until)
+        if self._motion.swap_s:
+            return ''  # Only the skill knows when the hands of a person or a station are clear.
+        if turn.standing is Standing.IN_THE_WAY:
+            stay.yields_at = min(stay.yields_at, self._share_before_yielding(report))
+            if stay.yields_at <= report.battery < stay.enough:
+                return 'another robot would run flat while it waits'
         if report.battery < stay.enough:
             return ''
         if has_work:
@@ -421,9 +423,19 @@ class Charging:
             return 'it has enough, and others wait'
         return ''
 
+    def _share_before_yielding(self, report: RobotReport) -> float:
+        motion = self._motion
+        gain = QUEUE_RESERVE * motion.battery_reserve * motion.charge_w / max(motion.idle_w, 1.0)
+        return max(motion.battery_reserve + HEAD_START, report.battery + gain)
+
+    def swap_place(self, report: RobotReport) -> str:
+        """The dock at which the robot waits for a person to swap its battery, if any."""
+        stay = self._stay
+        return stay.dock if stay and self._motion.swap_by_hand and self.is_docked(report) else ''
+
     def next_tick(self) -> float:
         """Work time at which a dock that has failed may be tried again."""
-        return self._wake
+        return self.docks.next_try
 
     # The wish
 
@@ -431,7 +443,7 @@ class Charging:
         self, report: RobotReport, prospect: Prospect, turns: dict[str, Reservation]
     ) -> Stopover | None:
         """Where the robot wants to charge at this moment, and until when."""
-        if not self._can_charge or not report.is_fit or prospect.is_promised:
+        if not self.docks.can_charge or not report.is_fit or prospect.is_promised:
             return None
         enough = min(1.0, self._motion.charge_below + HEAD_START)
         wish = self._look.stopover
@@ -442,56 +454,24 @@ class Charging:
         if wish is None and self._is_hungry:
             is_patient = bool(turns) and report.battery < enough
             if not prospect.has_work or is_patient:
-                nearest = self._nearest(report)
+                nearest = self.docks.soonest(report)
                 wish = Stopover(nearest, enough) if nearest else None
         if wish is None:
             return None
-        near = self._within_reach(report)
-        if near and wish.dock in self._open and wish.dock not in near:
-            wish = Stopover(self._nearest(report), wish.until)
+        near = self.docks.within_reach(report)
+        if near and wish.dock in self.docks.open and wish.dock not in near:
+            wish = Stopover(self.docks.soonest(report), wish.until)
         if wish.dock in turns:
             return wish
         for dock, turn in turns.items():
             if dock in near and (turn.is_granted or self._ledger.queues().get(wish.dock)):
                 return Stopover(dock, wish.until)
-        return wish if wish.dock in self._open else None
-
-    def _nearest(self, report: RobotReport) -> str:
-        """The dock at which the robot would be charging first; empty when it can reach none."""
-        motion, roadmap = self._motion.at(report.pace), self._team.roadmap
-        queues = self._ledger.queues()
-        delays = {}
-        for dock in self._within_reach(report):
-            queue = queues.get(dock, ())
-            ahead = queue.index(self._me) if self._me in queue else len(queue)
-            way_s = roadmap.distance(report.pose, roadmap.places[dock]) / motion.speed
-            delays[dock] = max(way_s, ahead * motion.fill_s)
-        best = min(delays, key=lambda dock: (delays[dock], dock), default='')
-        return best if best and math.isfinite(delays[best]) else ''
+        return wish if wish.dock in self.docks.open else None
 
     def _endurance(self, me: RobotModel, schedule: Sequence[Task], now: Instant) -> Endurance:
         team = dataclasses.replace(self._team, docks=self._planner.docks)
         around = Circumstances(now.node, queues=self._ledger.queues())
         return endurance(team, me, [self._planner.work_of(task) for task in schedule], around)
-
-    def _see_to_docks(self, report: RobotReport, now: float) -> None:
-        """Which docks can be tried at once, and which can be planned with: also those that have
-        failed but once, for that may well have been chance."""
-        mode = (report.lost_capabilities, report.limits)
-        if mode == self._mode and now < self._wake:
-            return
-        if not self._team.docks or self._me not in self._team.robots:
-            return
-        self._mode = mode
-        model = RobotModel(robot=self._me, report=report, outlook=Outlook())
-        lacks = shortcoming(self._team, model, TaskSpec(kind=CHARGE), 0)
-        self._can_charge = self._motion.charge_w > 0 and not lacks
-        docks, rests = self._team.docks if self._can_charge else (), self._rests
-        self._open = tuple(dock for dock in docks if rests[dock].until <= now)
-        self._planner.docks = tuple(
-            dock for dock in docks if dock in self._open or rests[dock].failures == 1
-        )
-        self._wake = min((r.until for r in rests.values() if r.until > now), default=math.inf)
 
     def _turns(self) -> dict[str, Reservation]:
         """The robot's place in a queue, by the dock; it has one at a time."""

@@ -29,6 +29,7 @@ from muster.core.coordinator.execution.backlog import Backlog
 from muster.core.coordinator.execution.bidding import Bidding
 from muster.core.coordinator.execution.charging import RAN_LOW, Prospect
 from muster.core.coordinator.execution.departure import Departure
+from muster.core.coordinator.execution.energy.last_stop import NEARLY_EMPTY
 from muster.core.coordinator.execution.evacuation import EVACUATING
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.make_room import MakeRoom
@@ -122,6 +123,8 @@ class Performer:
     def sensed(self, report: RobotReport, whereabouts: Whereabouts = Whereabouts()) -> bool:
         """The body has reported; word of what it can no longer do, or can again, goes to the
         leader at once. Returns whether more has changed than its pose and its battery."""
+        if self.state.last_stop.has_arrived and report.is_fit:
+            report = msgspec.structs.replace(report, is_fit=False, unfit_reason=NEARLY_EMPTY)
         is_news = self._way.sensed(whereabouts)
         self._unloading.load = whereabouts.load
         if report.mode != self.state.report.mode:
@@ -237,6 +240,8 @@ class Performer:
                 self.state.way_home.rest.ended(Outcome.ROBOT_FAILED, now)
             case Errand.EVACUATE:
                 self.state.evacuation.ended(running, outcome, detail, now)
+            case Errand.LAST_STOP:
+                self.state.last_stop.ended(running, outcome)
             case Errand.WAY_AHEAD:
                 self._way_ahead.rest.walked(outcome, now)
         if running.errand is not None:
@@ -390,6 +395,7 @@ class Performer:
             key = (running.task_id, running.attempt)
             state.schedule = tuple([task for task in mine if (task.id, task.attempt) != key])
         state.charging.consider(state.report, running, state.schedule, now)
+        state.watch_battery(now.work)
         chosen, prospect = self._choose(running, now)
         work_now = now.work
         if self.departure.yields(chosen, work_now) or state.evacuation.is_on:
@@ -423,6 +429,10 @@ class Performer:
             return
         if self._way.should_step_out(chosen):
             self._get_clear(work_now)
+            return
+        if state.last_stop.is_wanted:
+            if state.has_lease and not state.last_stop.has_arrived:
+                self._set_out(state.last_stop.set_out(state.report))
             return
         if chosen is not None:
             if not self._tools.has_any_for(chosen) and self._backlog.stands_by(chosen, now):
@@ -536,7 +546,7 @@ class Performer:
         """Queue for a dock, and go there when it is this robot's turn."""
         if not self.state.is_present():
             return
-        if self.state.is_leaving():
+        if self.state.is_leaving() or self.state.last_stop.is_wanted:
             # It makes room; its body is at a dock only while a charge runs.
             turn = self._replica.ledger.reservation_of(self._config.me, DOCK)
             if turn is not None and not (self.state.running and self.state.running.is_charging):
@@ -564,6 +574,11 @@ class Performer:
             return 'the evacuation has ended'
         elif self.state.is_holding() and not (is_docked or is_waiting):
             return PAUSED
+        if running.errand is Errand.LAST_STOP:
+            if running.blocker is not None or not self.state.last_stop.is_wanted:
+                return 'that place is blocked, or is no longer needed'
+        elif self.state.last_stop.is_wanted and running.errand not in EVACUATION_ERRANDS:
+            return NEARLY_EMPTY
         if running.is_alone:
             reason = self.alone.reason_to_stop(running.task_id, running.spec)
             return reason or self.state.reason_to_rest()

@@ -165,6 +165,8 @@ class Waiting:
         self._goals, goal = goals, None if running.errand in TO_ANY_SPOT else self._goal
         aim = running.task_id, running.errand or running.attempt, goal
         share = running.progress + (report.battery if running.is_charging else 0.0)
+        if running.is_charging and not goals and self._state.charging.is_docked(report):
+            share = now  # A gauge stands still for minutes. A dead dock raises `battery_low`.
         self._headway.note(aim, report.pose, share, now, bool(goals and self.body.wait))
         running.worked_s = 0.0 if goals else now - self._headway.aimed_at
         stalled_s = now - self._headway.since

@@ -15,6 +15,8 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.base.standstill import standstill
 from muster.core.coordinator.execution.charging import Charging
+from muster.core.coordinator.execution.energy.battery_alert import BatteryAlert
+from muster.core.coordinator.execution.energy.last_stop import NEARLY_EMPTY, LastStop
 from muster.core.coordinator.execution.evacuation import Evacuation
 from muster.core.coordinator.execution.help import Help
 from muster.core.coordinator.execution.hold_up import LACKS_TOOL, HoldUp
@@ -55,6 +57,8 @@ class WorkState:
         self.claims = Claims(config.me, replica.ledger, outbox)
         self.planner = Planner(config, replica.ledger, OwnCosts(config, outbox))
         self.charging = Charging(config, replica.ledger, self.claims, self.planner, outbox)
+        self.last_stop = LastStop(config, replica.ledger, replica.incarnation)
+        self._battery_alert = BatteryAlert(config.own_motion, outbox)
         self.way_home = WayHome(config, replica.ledger, replica.incarnation)
         self.evacuation = Evacuation(config, replica.ledger, outbox, replica.incarnation)
         self.help = Help(config, replica.ledger, outbox)
@@ -72,6 +76,31 @@ class WorkState:
             return ()
         return self.claims.not_ended(self.replica.ledger.held_by(self.config.me))
 
+    def watch_battery(self, now: float) -> None:
+        """Warn of a low battery, and decide whether the robot must stop for it."""
+        report, alert, docks = self.report, self._battery_alert, self.charging.docks
+        if not report.is_battery_known or report.unfit_reason == NOT_SENSED:
+            return
+        alert.read(report.battery, now)
+        cause, has_dock = '', True
+        if place := self.charging.swap_place(report):
+            cause, has_dock = f'it waits at {place} for a fresh battery', False
+        elif report.battery < max(self.config.own_motion.charge_below, alert.level):
+            cause, has_dock = docks.trouble(report), docks.has_free(report)
+            if report.battery < alert.level:
+                cause = cause or self._reason_not_to_walk()
+        self.last_stop.update(report, will_charge=has_dock or alert.is_rising)
+        if self.last_stop.is_wanted:
+            cause = ', so '.join(filter(None, (docks.trouble(report), 'it has stopped working')))
+        alert.update(report.battery, cause, has_dock)
+
+    def _reason_not_to_walk(self) -> str:
+        if not self.report.is_fit:
+            return 'it is unfit to walk to a dock'
+        if self.is_holding() or self.is_paused() or self.evacuation.is_on:
+            return 'it may not walk to a dock now'
+        return '' if self.has_lease else 'it has no leader to give it a dock'
+
     def is_holding(self) -> bool:
         """The body must not move, but to come to a stop."""
         return self.replica.ledger.duty.pause is Pause.HOLDING
@@ -84,6 +113,8 @@ class WorkState:
         """Why others are to do all that this robot has not begun; empty when it works."""
         if self.is_leaving():
             return LEAVES
+        if self.last_stop.is_wanted:
+            return NEARLY_EMPTY
         if self.report.is_limping:
             return LIMPS
         return SENT_HOME if self.way_home.is_wanted else self._accord.trouble

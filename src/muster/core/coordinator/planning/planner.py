@@ -103,6 +103,10 @@ class Planner:
         self._checked: set[tuple[TaskId, int]] = set()
         """Attempts for which the robot has all that its own files ask."""
 
+    def use_docks(self, docks: tuple[str, ...]) -> None:
+        """Plan this robot's own work with only these docks."""
+        self.docks = docks
+
     def _learned(self) -> Corrections:
         """The ledger's model; the same object until that changes."""
         team = self._ledger.learned

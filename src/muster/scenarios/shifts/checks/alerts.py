@@ -111,6 +111,9 @@ class Alerts:
                 return {code}
             case 'floor_blocked' | 'robot_down' | 'robot_stuck':
                 return self._causes.barrier(line) or self._robot_near(line)
+            case 'battery_low':  # It is true or false, but explains no other trouble of its robot.
+                low = truth.run.robots[sender]
+                return only_if(low.body.battery.level < low.config.own_motion.charge_below, code)
             case 'tasks_blocked':
                 return self._task_blocker(line)
             case 'evacuation_incomplete' if truth.held('', Fact.EVACUATING):

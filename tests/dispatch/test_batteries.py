@@ -1,0 +1,136 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""No robot runs flat unannounced, with real gauges, dead docks and swapped batteries."""
+
+import re
+
+import pytest
+
+from muster.core.types import ConfigurationError
+from muster.runtime.files.team_file import read_team
+from muster.sites.team_checks import check_team
+
+from .plant import SKILLS, alerts, count, metres, plant, until, write_plant
+
+SMALL = {'battery_j': 3e5}
+DOCKS = ('dock_1', 'dock_2')
+SITTING = SKILLS | {'sit_down': {}}
+
+
+def test_a_gauge_of_whole_percent_keeps_the_robot_on_a_working_dock(tmp_path):
+    with plant(tmp_path, charges=[0.9], motion={'charge_below': 0.92}) as team:
+        team.run(330)
+        assert 0.915 < team.battery('r1') < 0.93  # It would have 0.96 without the taper.
+        assert (count(team, 'charging_began'), count(team, 'charging_failed')) == (1, 0)
+        assert not team.client.alerts()
+
+
+def test_a_robot_leaves_a_dead_dock_for_another_and_charges_to_its_target(tmp_path):
+    motion = SMALL | {'charge_w': 3000, 'charge_to': 0.6}
+    with plant(tmp_path, charges=[0.25], motion=motion) as team:
+        team.power_dock('dock_1', False)
+        until(team, lambda: count(team, 'charging_ended'), 200)
+        assert count(team, 'charging_failed') == 1
+        assert team.battery('r1') == pytest.approx(0.6, abs=0.02)
+
+
+@pytest.mark.parametrize('squads', ['aa', 'ab'])
+def test_with_dead_docks_robots_warn_and_sit_down_until_they_get_a_battery(tmp_path, squads):
+    motion = SMALL | {'sit_below': 0.06}
+    with plant(tmp_path, squads, charges=[0.2, 0.2], motion=motion, skills=SITTING) as team:
+        for dock in DOCKS:
+            team.power_dock(dock, False)
+        until(team, lambda: alerts(team, 'battery_low'), 300)
+        first = alerts(team, 'battery_low')[0]
+        assert team.battery(first.subject) > 0.08
+        assert all(dock in first.text for dock in DOCKS)
+        bodies = [one.body for one in team.simulation.robots.values()]
+        until(team, lambda: all(body._is_sitting for body in bodies), 300)
+        assert min(map(team.battery, ('r1', 'r2'))) > 0.03
+        order = team.client.submit('go_to', ['west'])
+        team.run(10)
+        team.swap_battery('r2')
+        assert order.wait(120).state.name == 'DONE'
+        assert metres(team, 'r2', 'west') < 1
+        assert [one.subject for one in alerts(team, 'battery_low')] == ['r1']
+
+
+@pytest.mark.parametrize('squads', ['aa', 'ab'])
+def test_a_robot_that_finds_the_only_seat_taken_parks(tmp_path, squads):
+    motion = {'sit_below': 0.06, 'charge_w': 0}
+    fields = {'charges': [0.06, 0.06], 'motion': motion, 'skills': SITTING}
+    with plant(tmp_path, squads, without=['seat_2'], **fields) as team:
+        team.run(120)
+        assert sorted(round(team.pose(one).y) for one in ('r1', 'r2')) == [-3, 3]
+
+
+def test_without_docks_the_alert_tells_the_minutes_left_and_the_robot_stays(tmp_path):
+    with plant(tmp_path, without=DOCKS, charges=[0.35], motion={'battery_j': 1.3e5}) as team:
+        until(team, lambda: alerts(team, 'battery_low'), 100)
+        (alert,), began = alerts(team, 'battery_low'), team.now
+        until(team, lambda: team.battery('r1') == 0, 400)
+        assert int(re.search(r'(\d+) min', alert.text)[1]) == (team.now - began) // 60
+        assert alerts(team, 'battery_low')[0].level > alert.level
+        assert metres(team, 'r1', 'bay2') < 0.1
+
+
+def test_a_robot_that_cannot_walk_to_a_working_dock_warns(tmp_path):
+    with plant(tmp_path, motion=SMALL) as team:
+        team.inject('fan_failure', 'r1')
+        team.swap_battery('r1', 0.12)
+        until(team, lambda: alerts(team, 'battery_low'), 100)
+        assert team.battery('r1') > 0.09
+
+
+def test_robots_below_their_reserve_share_a_slow_dock(tmp_path):
+    motion = {'battery_j': 5e5}
+    with plant(tmp_path, 'aa', without=['dock_2'], charges=[0.09, 0.09], motion=motion) as team:
+        for _ in range(30):
+            team.run(10)
+            assert min(map(team.battery, ('r1', 'r2'))) > 0.02
+
+
+@pytest.mark.parametrize('by_hand', [False, True])
+def test_a_swap_is_a_way_to_charge_and_only_a_person_is_called(tmp_path, by_hand):
+    motion = {'charge_w': 0, 'swap_s': 60, 'swap_by_hand': by_hand}
+    with plant(tmp_path, charges=[0.2], motion=motion) as team:
+        team.run(40)
+        order = team.client.submit('go_to', ['west'], priority=255)
+        team.run(10)
+        assert metres(team, 'r1', 'dock_1') < 0.5 and team.battery('r1') < 0.2
+        assert len(team.client.alerts()) == by_hand
+        assert order.wait(120).state.name == 'DONE'
+        assert team.battery('r1') > 0.95 and not team.client.alerts()
+
+
+def test_a_dead_swap_station_is_given_up(tmp_path):
+    with plant(tmp_path, charges=[0.2], motion={'swap_s': 10}) as team:
+        team.power_dock('dock_1', False)
+        until(team, lambda: team.battery('r1') > 0.9, 150)
+        assert count(team, 'charging_failed') == 1 and metres(team, 'r1', 'dock_2') < 0.5
+
+
+@pytest.mark.parametrize(
+    ('fields', 'codes'),
+    [
+        ({}, []),
+        ({'motion': {'charge_w': 0, 'swap_s': 60}}, []),
+        ({'motion': {'charge_w': 0}}, ['cannot_charge']),
+        ({'without': DOCKS}, ['cannot_charge']),
+        ({'skills': {'go_to': {}}}, ['cannot_charge']),
+        ({'skills': {'charge': {'requires': ['plug']}}}, ['cannot_charge', 'skill_unusable']),
+        ({'motion': {'sit_below': 0.05}}, ['cannot_sit']),
+        ({'squads': 'aaaa', 'without': ['dock_2']}, ['too_few_docks']),
+    ],
+)
+def test_half_made_settings_get_a_warning(tmp_path, fields, codes):
+    assert [one.rule for one in check_team(*read_team(write_plant(tmp_path, **fields)))] == codes
+
+
+@pytest.mark.parametrize(
+    'motion', [{'swap_by_hand': True}, {'sit_below': 0.2}, {'charge_to': 0.3}]
+)
+def test_settings_that_contradict_each_other_are_refused(tmp_path, motion):
+    with pytest.raises(ConfigurationError, match=next(iter(motion))):
+        read_team(write_plant(tmp_path, motion=motion))
