@@ -120,7 +120,7 @@ docs: ready ## The documentation, in build/docs
 lock: ready ## Bring the locked packages up to date
 	cd requirements && export UV_PYTHON_DOWNLOADS=never UV_CUSTOM_COMPILE_COMMAND='make lock' && \
 		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \
-			--python-version 3.10 ros.in run.in sim.in dask.in vda5050.in gr00t.in sdf.in dev.in -o lock.txt && \
+			--python-version 3.10 ros.in run.in sim.in dask.in vda5050.in opcua.in gr00t.in sdf.in dev.in -o lock.txt && \
 		../$(BIN)/uv pip compile --quiet --upgrade --resolution lowest-direct --generate-hashes --no-emit-index-url \
 			--python-version 3.10 --python-platform x86_64-manylinux_2_28 jazzy.in run.in -o jazzy.txt && \
 		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \

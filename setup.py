@@ -80,6 +80,7 @@ setup(
         'sim': [*ros_wheels(), *requirements('sim.in'), 'pip'],
         'dask': requirements('dask.in'),
         'vda5050': requirements('vda5050.in'),
+        'opcua': requirements('opcua.in'),
         'sdf': requirements('sdf.in'),
         'gr00t': requirements('gr00t.in'),
         'test': ['pytest', 'hypothesis'],

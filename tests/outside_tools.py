@@ -9,7 +9,11 @@ from pathlib import Path
 import pytest
 
 FETCHED = Path(__file__).parents[1] / 'build/test-tools'
-NPM_PACKAGES = {'AXE_CORE': 'axe-core/axe.min.js', 'VDA5050_LIB': 'vda-5050-lib'}
+NPM_PACKAGES = {
+    'AXE_CORE': 'axe-core/axe.min.js',
+    'VDA5050_LIB': 'vda-5050-lib',
+    'NODE_OPCUA': 'node-opcua',
+}
 OPTIONAL = (
     # Parts of ROS that the locked wheels lack.
     'launch_ros',
