@@ -122,6 +122,13 @@ def records(op):
     op.until(lambda: to <= op.team.now() < to + 600)
 
 
+@covers('find_load remove_load')
+def unknown_loads(op):
+    """These robots have no hands, so tests/loads tries the requests on known loads."""
+    op.is_refused('find_load', name='T/1', place='west')
+    op.is_refused('remove_load', name='T/1')
+
+
 @covers('save_job remove_job')
 def saved_jobs(op):
     op.is_refused('save_job', name='Nowhere', spec=walk('nowhere'))

@@ -5,6 +5,7 @@
 it was left."""
 
 import math
+from dataclasses import replace
 
 import pytest
 
@@ -75,7 +76,8 @@ def test_without_a_name_the_parcel_of_another_task_is_left_alone(
 ) -> None:
     crew = Crew({'a': (5.2, -3.4, 0.0)}, {'parcel_3': at})
     crew.perform('a', _carry(world, parameters))
-    assert crew.run(10.0)
+    assert crew.run(25.0)
+    assert math.dist((crew['a'].pose.x, crew['a'].pose.y), PICK) < 1.0
     assert crew['a'].end.outcome is Outcome.TASK_FAILED
     assert 'no parcel lies at pick_middle' in crew['a'].end.detail
 
@@ -160,8 +162,9 @@ def test_nobody_runs_after_a_parcel_that_another_robot_carries(world: World) -> 
     assert 'no parcel lies at pick_middle' in crew['a'].end.detail
 
 
-def test_a_robot_that_sees_no_parcel_at_all_leaves_the_task_to_others(world: World) -> None:
+def test_a_robot_without_its_camera_leaves_the_task_to_others(world: World) -> None:
     crew = Crew({'a': (5.2, 0.0, 0.0)})
+    crew.view = lambda name, view=crew.view: replace(view(name), lost_capabilities={'camera'})
     crew.perform('a', _carry(world))
     assert crew.run(10.0)
     assert crew['a'].end.outcome is Outcome.ROBOT_FAILED
@@ -171,7 +174,6 @@ def test_a_robot_that_sees_no_parcel_at_all_leaves_the_task_to_others(world: Wor
     ('stops', 'parameters', 'says'),
     [
         (('pick_middle',), '', 'two stops'),
-        (('pick_middle', 'shelf_a_south'), '{"parcel": "sofa"}', "no parcel 'sofa'"),
         (('pick_middle', 'shelf_a_south'), '{"parcel": ["parcel_1"]}', 'no parcel'),
         (('pick_middle', 'shelf_a_south'), '{"parcl": "parcel_1"}', 'no parcl, only parcel'),
         (('pick_middle', 'shelf_a_south'), '[1]', 'JSON object'),

@@ -43,7 +43,7 @@ GROUPS = {
     'Control the team': (
         *('pause', 'resume', 'estop', 'evacuate', 'locate', 'get-up', 'home', 'lane', 'floor'),
         'shutdown',
-        *('assist', 'site', 'squads', 'leave', 'robot'),
+        *('assist', 'site', 'squads', 'leave', 'robot', 'load'),
     ),
     'Watch the team': (
         'status',

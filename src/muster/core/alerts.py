@@ -23,6 +23,7 @@ OF_THE_LEADER = frozenset(
         *('tasks_blocked', 'task_keeps_failing', 'restored_tasks', 'evacuation_incomplete'),
         *('vehicle_unfit', 'vehicle_not_stopped', 'vehicle_loaded', 'vehicle_size_unknown'),
         *('broker_unreachable', 'webhook_stalled', 'dead_spot', 'task_keeps_restarting'),
+        'stray_load',
     }
 )
 """The codes that the team's leader raises, and hands on to the next leader."""
@@ -40,7 +41,7 @@ class Subject(msgspec.Struct, frozen=True):
     """What an alert is about."""
 
     kind: str
-    """robot, vehicle, task, door, lift, obstacle, lane, area, webhook or team."""
+    """robot, vehicle, task, door, lift, obstacle, lane, area, load, webhook or team."""
     name: str
 
 

@@ -8,7 +8,9 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 
-from muster.core.types import Step
+import msgspec
+
+from muster.core.types import LEVEL_MARK, Cargo, Step, Stop
 
 PICK, DROP = 'pick', 'drop'
 """Kinds of steps between which the robot carries a load."""
@@ -20,7 +22,45 @@ LOADS = 'loads'
 """The quantity by which a robot states how many loads it can hold at once."""
 LIES_AT_M = 1.0
 """[m] within which a load counts as lying at a place."""
+TRAIL_M = 2.0
+"""[m] between two reports of a carried load's position, by which it is found if its robot dies."""
+UNNAMED = 'unnamed load'
+"""As `SkillStep.carries`, a load that the robot cannot recognise. It is named after its task."""
+LAST_SEEN = 'parcel_last_seen'
+"""The parameter in which the ledger gives a skill a `LastSeen`."""
 _NOT_PERFORMED = ('skipped', 'failed')
+
+
+class LoadEvent:
+    """The values of `Cargo.event`. They are strings, so that a later release can add more."""
+
+    PICKED, CARRIED, DELIVERED = 'picked', 'carried', 'delivered'
+    LOST = 'lost'
+    """It has slipped from the hands on the way."""
+    LEFT = 'left'
+    """Its attempt has ended early."""
+    RELEASED = 'released'
+    """A person or another skill has emptied the hands at a stop."""
+    FOUND, REMOVED = 'found', 'removed'
+    """An operator says that it lies at a place, or has left the site."""
+
+
+class LastSeen(msgspec.Struct, frozen=True):
+    """Where the team last knew a load to be."""
+
+    spots: tuple[Stop, ...]
+    is_under_way: bool
+    """Its delivery was interrupted, so the robot looks here before it tries the first stop."""
+    time: float = 0.0
+    """[s] team time."""
+
+
+def in_words(report: Cargo) -> str:
+    """Return the place or position of a report as `muster submit` takes it; '' if it has none."""
+    at = report.at
+    if report.place or at is None:
+        return report.place
+    return f'{at.x:.1f},{at.y:.1f}' + (at.level and f'{LEVEL_MARK}{at.level}')
 
 
 def capacity_of(quantities: Mapping[str, float]) -> int:
@@ -55,6 +95,12 @@ def open_picks(steps: Sequence[Step], index: int) -> tuple[int, ...]:
         elif step.kind == DROP:
             held = []
     return tuple(held)
+
+
+def most_held(steps: Sequence[Step]) -> int:
+    """Return the most loads that a robot holds at once during a mission."""
+    fetches = (index for index, step in enumerate(steps) if step.kind in (PICK, CARRY))
+    return max((len(open_picks(steps, index)) + 1 for index in fetches), default=0)
 
 
 def open_pick(steps: Sequence[Step], index: int) -> int | None:

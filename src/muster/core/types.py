@@ -182,7 +182,17 @@ class Cargo(_Sparse, frozen=True):
     repeat: int = 0
     """Grows when a person has the robot try again within the attempt."""
     at: Pose2D | None = None
-    """The position of `left_at`."""
+    """The position of `left_at`, or of the event."""
+    event: str = ''
+    """In a load's history, a `muster.core.loads.LoadEvent`. Only then are the next fields set."""
+    number: int = 0
+    """Counts the events of one attempt."""
+    time: float = 0.0
+    """[s] team time."""
+    place: str = ''
+    """The place at which the event happened, if any."""
+    is_assumed: bool = False
+    """The robot has not seen which load it was."""
 
     def __str__(self) -> str:
         where = f' was left at {self.left_at}' if self.left_at else f'{CARRIED}{self.robot}'
@@ -588,6 +598,21 @@ class SkipDelivery(msgspec.Struct, frozen=True, tag='skip_delivery'):
     name: str
 
 
+class FindLoad(msgspec.Struct, frozen=True, tag='find_load'):
+    """A person has found a load at a place, or has put it there."""
+
+    request_id: RequestId
+    name: str
+    place: str
+
+
+class RemoveLoad(msgspec.Struct, frozen=True, tag='remove_load'):
+    """A person has taken a load off the site."""
+
+    request_id: RequestId
+    name: str
+
+
 class NoteDelivery(msgspec.Struct, frozen=True, tag='note_delivery'):
     """A server records the next version of a webhook's progress."""
 
@@ -713,6 +738,8 @@ Request: TypeAlias = (
     | NoteDelivery
     | AnswerHelp
     | SkipDelivery
+    | FindLoad
+    | RemoveLoad
     | ShutDown
     | SaveJob
     | RemoveJob

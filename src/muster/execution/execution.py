@@ -19,6 +19,7 @@ from numbers import Real
 import msgspec
 
 from muster.core.coordinator.base.config import DRIVE
+from muster.core.loads import UNNAMED
 from muster.core.site.renames import renamed_spec, renamed_stop
 from muster.core.types import Cargo, Outcome, Pose2D, Stop, TaskId, TaskSpec
 from muster.core.waits import Wait, WaitKind
@@ -76,10 +77,10 @@ class Execution:
         """One period of work; `now` is steady time. The last step is the one with an outcome."""
         step = self._step(body, now, pose_problem)
         has_ended_early = step.outcome not in (None, Outcome.SUCCEEDED)
-        if body.is_holding and has_ended_early and not self._keeps_load(step):
+        if body.is_holding and has_ended_early and not self._keeps_load(step, body):
             # Whoever takes the task over could not take the thing out of this robot's hands.
             step = dataclasses.replace(step, grip=False)
-        self._follow_cargo(step)
+        self._follow_cargo(step, body)
         if step.outcome is not None and step.result is not None:
             self._authority.results.put(self.task_id, self.attempt, step.result)
         self.last = step
@@ -113,21 +114,25 @@ class Execution:
         """The name of what its skill has running outside its steps; empty for nothing."""
         return self._skill.running if isinstance(self._skill, BackgroundSkill) else ''
 
-    def _keeps_load(self, last: SkillStep) -> bool:
-        """A robot that may wait for help keeps what an earlier step of its mission has picked.
+    def _keeps_load(self, last: SkillStep, body: BodyView) -> bool:
+        """A robot keeps what an earlier step has picked if it may wait for help, or go on.
         The coordinator has it set down if the mission ends."""
         if last.trouble is Trouble.FELL:
             return False
         may_wait = self._authority.asks_for_help or last.trouble is Trouble.NEEDS_HELP
+        may_wait |= last.outcome is Outcome.TASK_FAILED and None in body.loads.values()
         is_from_before = self.spec.first_step > 0 and self.cargo is None
         return self.spec.kind == DRIVE or (
             may_wait and is_from_before and last.outcome in FAILURES
         )
 
-    def _follow_cargo(self, step: SkillStep) -> None:
-        if step.carries and self.cargo is None:
+    def _follow_cargo(self, step: SkillStep, body: BodyView) -> None:
+        if step.carries and self.cargo is None and step.carries not in body.loads:
+            name, index = step.carries, self.spec.first_step
+            if name == UNNAMED:
+                name += f' of {self.task_id}' + (f' step {index + 1}' if index else '')
             source = self.spec.stops[0] if self.spec.stops else Stop()
-            self.cargo = Cargo(step.carries, '', self.attempt, source, step=self.spec.first_step)
+            self.cargo = Cargo(name, '', self.attempt, source, step=index)
 
     def _step(self, body: BodyView, now: float, pose_problem: str) -> SkillStep:
         if self.stop_reason:
@@ -228,6 +233,8 @@ def _flaw(step: object) -> str:
         return f'returned the obstacle {at!r}: not a finite Pose2D'
     if not isinstance(step.carries, str):
         return f'returned carries {step.carries!r}: not a name'
+    if not isinstance(step.grip_target, str):
+        return f'returned grip_target {step.grip_target!r}: not a name'
     if step.outcome is not None and not isinstance(step.outcome, Outcome):
         return f'returned the outcome {step.outcome!r}'
     if not isinstance(step.trouble, int) or not 0 <= step.trouble < 2**16:

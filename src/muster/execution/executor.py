@@ -228,6 +228,7 @@ class SkillExecutor:
             self._is_holding,
             execution.interrupted_calls if execution is not None else 0,
             self._authority.suspends,
+            loads=self._loads.tracker.reports,
         )
 
     @property
@@ -320,6 +321,8 @@ class SkillExecutor:
             view = replace(view, pose=pose)
         if self.dead_man is not None:
             self.dead_man.tick(now)
+        if view.has_own_hands and not view.senses_holding:
+            view = replace(view, is_holding=self._loads.tracker.is_holding)
         self._is_holding = view.is_holding
         output = self._advance(view, now, site_now)
         step = self._keep_place(output.step, view, site_now)
@@ -407,6 +410,7 @@ class SkillExecutor:
             piloting=self._piloting,
             shut_doors=self._access.shut(here.level) if self._access else frozenset(),
             top_speed=min(view.top_speed, self._max_speed),
+            loads=self._loads.tracker.owed_by(execution, view),
             radius_m=self._body.radius_m,
             patience_s=self._authority.recovery.obstacle.fail_s,
             carrying=guard.load.carrying if guard is not None else Carrying.UNMANAGED,

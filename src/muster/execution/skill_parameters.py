@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from typing import Any, Literal, get_args
 
 from muster.core.ledger.cargo import NOT_PARCELS
+from muster.core.loads import LAST_SEEN
 from muster.core.types import ConfigurationError, TaskSpec
 from muster.execution.skills import skill_entries
 from muster.open_rmf.requests import KEPT
@@ -25,7 +26,7 @@ from muster.runtime.files.team_file import SkillEntry
 
 Type = Literal['text', 'number', 'integer', 'boolean', 'place', 'parcel', 'robot', 'any']
 GROUPS = ('muster.piloted_skills', 'muster.skills')
-RESERVED_PARAMETERS = frozenset(('tools', KEPT, ZONE, NOT_PARCELS))
+RESERVED_PARAMETERS = frozenset(('tools', KEPT, ZONE, NOT_PARCELS, LAST_SEEN))
 """Parameters that muster itself reads or adds."""
 PROMPT = 'prompt'
 _BY_DEFAULT: dict[type, Type] = {bool: 'boolean', int: 'any', float: 'number', str: 'text'}

@@ -186,6 +186,8 @@ class BodyView:
     """The robot has a source of `objects`."""
     senses_holding: bool = True
     """The robot has a source of `is_holding`."""
+    has_own_hands: bool = False
+    """The user's own `drop` sets loads down, in place of `SkillStep.grip`."""
     loads: Mapping[str, Pose2D | None] = field(default_factory=dict)
     """The loads that skills have reported in `SkillStep.carries` and not delivered, oldest first.
     The value is None for one in the hands, and otherwise where the robot has lost it."""

@@ -14,6 +14,7 @@ from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillPro
 from muster.core.allocation.custom import Cost
 from muster.core.coordinator.base.config import CoordinatorConfig, HelpRules
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, plan_groups
+from muster.core.loads import capacity_of
 from muster.core.membership.config import MembershipConfig
 from muster.core.progress.recovery import (
     DEFAULT_TABLE,
@@ -65,7 +66,7 @@ def coordinator_config(
         me=robot,
         team=team.team,
         founders={robot: profiles[robot]} if contacts else profiles,
-        skills={kind: skill_profile(one) for kind, one in team.skills.items()},
+        skills={kind: skill_profile(one, _most_loads(team)) for kind, one in team.skills.items()},
         roadmap=world.roadmap(),
         raft=RaftConfig(
             me=robot,
@@ -220,7 +221,11 @@ def _motion(motion: Motion) -> MotionProfile:
     return MotionProfile(**motion.model_dump() | {'charge_w': motion.dock_w})
 
 
-def skill_profile(entry: SkillEntry) -> SkillProfile:
+def _most_loads(team: Team) -> int:
+    return max((capacity_of(robot.quantities) for robot in team.robots), default=1)
+
+
+def skill_profile(entry: SkillEntry, most_loads: int = 1) -> SkillProfile:
     """What tasks of one kind ask of any robot."""
     fewest, most = entry.stops
     return SkillProfile(
@@ -232,4 +237,5 @@ def skill_profile(entry: SkillEntry) -> SkillProfile:
         needs=entry.needs,
         tools=entry.tools,
         interruptible=entry.interruptible,
+        most_loads=most_loads,
     )

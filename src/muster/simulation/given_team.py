@@ -37,6 +37,7 @@ from muster.simulation.faults import BuildingFault, Fault
 from muster.simulation.no_body import NoBody
 from muster.simulation.radios import Radios
 from muster.simulation.referees.crowd import Crowd
+from muster.simulation.referees.deliveries import DeliveryReferee
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.run import TeamRun
@@ -205,6 +206,7 @@ class GivenTeamRun(TeamRun):
         if self.leader:  # without one, the robots that are up may all be behind
             self.referee.check_at_end(self._newest(), may_be_open=True)
             self._mission_referee.check_missions()
+            self._deliveries.check()
 
     def _choose_founders(self, robots: int) -> Mapping[RobotId, RobotProfile]:
         return next(iter(self._team.configs.values())).founders
@@ -225,7 +227,13 @@ class GivenTeamRun(TeamRun):
             {name: capacity_of(one.profile.quantities) for name, one in team.configs.items()},
         )
         judges = self.referee, energy, self.traffic
-        setting = Setting(self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end))
+        self._deliveries = DeliveryReferee(
+            self.agenda, self.terrain, self._newest, team.pose_error_m, self.bites
+        )
+        self.terrain.parcels.on_taken = self._load_taken
+        setting = Setting(
+            self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end), self._deliveries
+        )
         for name in names:
             config = team.configs[name]
             config = config if team.has_clients else replace(config, archive_s=0.0)
@@ -256,6 +264,10 @@ class GivenTeamRun(TeamRun):
             self._add(config, clock, body)
         if first.vehicles:
             self._add_vehicles(first)
+
+    def _load_taken(self, robot: RobotId, name: str) -> None:
+        body = self.terrain.bodies.get(robot)
+        self._deliveries.taken(body.work if isinstance(body, KinematicBody) else None, name)
 
     def _add_vehicles(self, config: CoordinatorConfig) -> None:
         site = self.agenda, self.terrain, self.traffic.crowd or Crowd(self.agenda)

@@ -8,47 +8,55 @@ that the task's parameters name (`{"parcel": "parcel_1"}`), wherever it lies; wi
 whatever lies at the first stop and belongs to no other task. The skill reports the parcel that it
 holds, and the team names that one to any later attempt (`muster.core.ledger.cargo`). So an attempt
 that takes over finds the parcel where the other robot left it.
+
+The robot walks to where the parcel should be and looks there. After each grasp it checks which
+parcel it has, and puts a wrong one back. One that cannot recognise parcels says what it assumed.
 """
 
 from __future__ import annotations
 
-import math
 from collections.abc import Callable
 
+from muster.core.loads import LIES_AT_M, UNNAMED
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.execution.safeguards.load_tracker import is_in_hands, loads_in_sight
 from muster.execution.skill_parameters import Parameter
-from muster.execution.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble, Twist2D
+from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
+from muster.skills.handling.finding import UNSEEN_S, LoadSearch, bearing, likely_spots
+from muster.skills.handling.identity import (
+    SAME_M,
+    Spot,
+    caught_load,
+    free_load_at,
+    standing_place,
+    with_assumption,
+    without_room,
+)
 from muster.skills.navigation import Getting, Leg, Navigator
 from muster.skills.parameters import parameter_of, parcels_of_others
 from muster.skills.routing import Router, gap
 from muster.skills.steering import facing
 
-LIES_AT_M = 1.0
-"""[m] within which a parcel counts as lying at a place."""
-STAND_OFF_M = 0.5
-"""[m] before a parcel at which a robot stands to take it."""
-DIRECTIONS = 12
-"""Sides from which a parcel is approached."""
-CROWD_M = 0.8
-"""[m] from somebody else, less than which there is no room beside a parcel."""
 MOVED_M = 0.4
 """[m] by which a parcel moved away while it was walked to: plan again."""
 HANDS_S = 4.0
-"""[s] that hands may take to close or open."""
+"""[s] that a grasp may take beyond the task's `duration_s`, before it is asked for again."""
+OPEN_S = 60.0
+"""[s] likewise until hands that do not open count as broken."""
 LIFT_S = 1.2
 """[s] from closed hands until the parcel is up and the robot walks on."""
 AIM_S = 8.0
-UNSEEN_S = 5.0
-"""[s] without seeing the parcel after which an attempt fails."""
-IN_HANDS_M = 0.6
-"""[m] from a robot that stands, less than which it is taken to have the parcel."""
-SAME_M = 0.3
-TRIES = 4
-"""Attempts at taking the parcel."""
+TRIES = 8
+"""Grasps in a row that may fail, or catch another parcel."""
+REOPENS, SLOW_HANDS_S = (4, 7), 12.0
+"""The tries that open the hands before closing them, and the patience [s] from the first of them
+on. Opening every time would never let slow hands finish."""
+MOST_LOSSES = 8
+CAMERA = 'camera'
 
 FETCHED, LIFTED, BROUGHT = 0.4, 0.45, 0.9
 """Progress that is shown by then."""
@@ -77,14 +85,25 @@ class CarryParcel:
         self._pick_name, self._place_name = (
             stop.place or f'({stop.pose.x:.1f}, {stop.pose.y:.1f})' for stop in spec.stops
         )
-        self._parcel = _named_parcel(spec, world)
+        self._source, self._goal = Spot(self._pick, world), Spot(self._place, world)
+        self._parcel = _named_parcel(spec)
+        self._search = LoadSearch(self._router, likely_spots(spec, world, self._pick))
+        self._world, self._work_s = world, spec.duration_s
+        self._before: dict[str, Pose2D] | None = None
+        """The parcels in sight before a grasp whose result has not been checked yet."""
+        self._kept: tuple[str, ...] | None = None
+        """The other parcels that the robot is meant to hold."""
+        self._wrong = ''
+        """A parcel that was caught by mistake, until it has been put back."""
+        self._has_erred = False
+        self._losses = 0
         self._is_named = bool(self._parcel)
         self._of_others = parcels_of_others(spec)
         self._phase: Phase = self._find
         self._since_s: float | None = None
         self._tries = 0
         self._progress = 0.0
-        self._way = Approach(FETCHED)
+        self._way = Approach(FETCHED, carries=True)
         self._target = Pose2D(0.0, 0.0)
         self._navigator: Navigator | None = None
 
@@ -95,39 +114,80 @@ class CarryParcel:
             return unfit
         if self._since_s is None:
             self._since_s = body.now_s
+        if self._kept is None:
+            self._kept = tuple(name for name in body.loads if name != self._parcel)
+            if why := self._why_not(body):
+                return self._fail(why, Trouble.NOT_POSSIBLE)
+        if self._before is not None and self._phase != self._lift and self._has_caught(body):
+            self._enter(self._lift, body)
         step = self._phase(body)
         has_it = body.is_holding and self._phase in (self._bring, self._turn, self._set_down)
         return replace(step, carries=self._parcel) if has_it else step
 
+    def _why_not(self, body: BodyView) -> str:
+        """Return why this robot cannot add the parcel to those that it holds."""
+        if not self._kept or self._parcel in body.loads:
+            return ''
+        is_unsure = body.is_holding and not body.held
+        advice = 'a robot with several loads must report each on `objects` as "held NAME"'
+        return without_room(body) or (advice if is_unsure else '')
+
+    def _has_caught(self, body: BodyView) -> bool:
+        """Return whether the hands hold anything but the parcels of earlier steps."""
+        return bool(set(body.held) - set(self._kept or ())) if body.held else body.is_holding
+
     def _find(self, body: BodyView) -> SkillStep:
-        if not self._parcel:
-            self._parcel = self._unnamed_parcel(body)
-        at = body.objects.get(self._parcel)
-        if at is None:
-            if self._elapsed(body) < UNSEEN_S:
-                return self._doing('looking for the parcel')
-            return self._missing(body)
-        if body.is_holding:
+        if self._has_caught(body) and not self._wrong:
             # After a restart, the hands may hold a neighbour of the parcel.
-            near = [name for name, x in body.objects.items() if gap(x, body.pose) < LIES_AT_M]
-            if near == [self._parcel]:
+            near = [x for x, at in loads_in_sight(body).items() if gap(at, body.pose) < LIES_AT_M]
+            if self._parcel in body.held or near == [self._parcel]:
                 return self._enter(self._bring, body)
-            return self._doing('putting down something else', grip=False)
-        if self._is_delivered(at):
+            self._wrong, self._target = self._stranger(body), body.pose
+            return self._enter(self._put_back, body)
+        at = self._locate(body)
+        if at is None:
+            return self._look(body)
+        if body.recognises_loads and self._is_delivered(at):
             return self._done(f'{self._parcel} lies at {self._place_name} already')
         self._target = at
+        self._search.interrupt()
         self._navigator = Navigator(self._router, self._standing_place(body, at))
-        self._way.set_out(0.0, FETCHED)
+        self._way.set_out(0.0, FETCHED, carries=True)
         return self._enter(self._approach, body)
 
+    def _locate(self, body: BodyView) -> Pose2D | None:
+        """Choose the parcel if none is named, and return where it is seen or assumed to be."""
+        if not body.recognises_loads:
+            self._parcel = self._parcel or UNNAMED
+            return self._search.likeliest
+        if self._parcel.startswith(UNNAMED):  # A robot that could not recognise it had it before.
+            self._source, self._is_named = Spot(self._search.likeliest, self._world), False
+        if not self._is_named:
+            self._parcel = free_load_at(self._source, body, {*self._of_others, *body.loads})
+        return body.objects.get(self._parcel)
+
+    def _look(self, body: BodyView) -> SkillStep:
+        if CAMERA in body.lost_capabilities and not body.objects:
+            if self._elapsed(body) < UNSEEN_S:
+                return self._doing('looking for the parcel')
+            detail = 'the robot recognises no parcel anywhere'
+            return self._fail(detail, Trouble.BLIND, Outcome.ROBOT_FAILED)
+        if (leg := self._search.step(body)) is not None:
+            return self._walk(leg, body, f'looking for {self._parcel or "the parcel"}')
+        if (leg := self._search.unreached) is not None:
+            return self._fail(f'{self._parcel or self._pick_name}: {leg.detail}', leg.trouble)
+        if self._parcel:
+            return self._fail(f'{self._parcel} is nowhere to be seen', Trouble.NOT_FOUND)
+        other = min(loads_in_sight(body), default='')
+        advice = other and f'; name one in the parameters, such as {{"parcel": "{other}"}}'
+        return self._fail(f'no parcel lies at {self._pick_name}{advice}', Trouble.NOT_FOUND)
+
     def _is_delivered(self, at: Pose2D) -> bool:
-        return gap(at, self._place) < LIES_AT_M
+        return self._goal.has(at) and gap(at, self._place) <= gap(at, self._pick)
 
     def _approach(self, body: BodyView) -> SkillStep:
-        at = body.objects.get(self._parcel)
-        if at is None or gap(at, self._target) > MOVED_M:
-            if not self._is_named:
-                self._parcel = ''
+        at = body.objects.get(self._parcel, self._target)  # A shelf may hide it for a while.
+        if gap(at, self._target) > MOVED_M:
             return self._enter(self._find, body)
         assert self._navigator is not None
         leg = self._navigator.step(body)
@@ -137,39 +197,54 @@ class CarryParcel:
                 return self._enter(self._find, body)
             return self._fail(f'{self._parcel}: {leg.detail}', leg.trouble)
         if leg.getting is Getting.THERE:
-            return self._enter(self._face, body)
+            return self._enter(self._put_back if self._wrong else self._face, body)
         return self._walk(leg, body, f'fetching {self._parcel}')
 
     def _face(self, body: BodyView) -> SkillStep:
         at = body.objects.get(self._parcel, self._target)
-        heading = math.atan2(at.y - body.pose.y, at.x - body.pose.x)
-        turn = facing(body.pose.yaw, heading)
-        if turn is None or self._elapsed(body) > AIM_S:
-            return self._enter(self._take, body)
-        return self._doing(f'turning to {self._parcel}', turn)
+        turn = facing(body.pose.yaw, bearing(body.pose, at))
+        if turn is not None and self._elapsed(body) <= AIM_S:
+            return self._doing(f'turning to {self._parcel}', turn)
+        if body.recognises_loads and self._parcel not in body.objects:
+            return self._try_again(body)
+        self._before = loads_in_sight(body)
+        return self._enter(self._take, body)
 
     def _take(self, body: BodyView) -> SkillStep:
-        if body.is_holding:
-            return self._enter(self._lift, body)
-        if self._elapsed(body) > HANDS_S:
-            self._tries += 1
-            if self._tries >= TRIES:
-                detail = f'{self._parcel} could not be taken in {TRIES} tries'
-                return self._fail(detail, Trouble.NOT_TAKEN)
-            return self._enter(self._find, body)
-        return self._doing(f'taking {self._parcel}', grip=True)
+        patience_s = HANDS_S if self._tries < min(REOPENS) else SLOW_HANDS_S
+        if self._elapsed(body) > patience_s + self._work_s:
+            return self._try_again(body)
+        reopens = self._tries in REOPENS and self._elapsed(body) < LIFT_S
+        return self._doing(f'taking {self._parcel}', grip=not reopens)
 
     def _lift(self, body: BodyView) -> SkillStep:
         if self._elapsed(body) < LIFT_S:
             return self._doing(f'lifting {self._parcel}')
-        held = body.objects.get(self._parcel)
-        if held is not None and gap(held, body.pose) > LIES_AT_M:
-            return self._doing_over(body, 'took another parcel by mistake')
+        before, self._before = self._before or {}, None
+        if not self._has_caught(body):
+            return self._try_again(body)
+        caught = caught_load(body, before, self._parcel, self._kept or ()) or self._parcel
+        lay_at = before.get(caught, self._target)
+        is_free = caught not in self._of_others and self._source.has(lay_at)
+        if caught != self._parcel and (self._is_named or not is_free):
+            self._wrong, self._target, self._has_erred = caught, lay_at, True
+            return self._enter(self._put_back, body)
+        self._parcel, self._is_named, self._tries = caught, True, 0
         return self._enter(self._bring, body)
 
+    def _put_back(self, body: BodyView) -> SkillStep:
+        if self._wrong not in body.held if body.held else not body.is_holding:
+            self._wrong = ''
+            return self._try_again(body)
+        if gap(body.pose, self._target) > SAME_M and self._elapsed(body) < AIM_S:
+            turn = facing(body.pose.yaw, bearing(body.pose, self._target))
+            if turn is not None:
+                return self._doing(f'turning to put {self._wrong} back', turn)
+        return self._open_hands(body, 'putting down something else')
+
     def _bring(self, body: BodyView) -> SkillStep:
-        if not body.is_holding:
-            return self._doing_over(body, f'lost {self._parcel} on the way')
+        if not is_in_hands(body, self._parcel):
+            return self._fetch_again(body, body.objects.get(self._parcel))
         if self._navigator is None:
             self._navigator = Navigator(self._router, self._place, must_arrive=True)
             self._way.set_out(LIFTED, BROUGHT, carries=True)
@@ -187,21 +262,27 @@ class CarryParcel:
         return self._doing(f'turning at {self._place_name}', turn)
 
     def _set_down(self, body: BodyView) -> SkillStep:
-        if body.is_holding:
-            if self._elapsed(body) > HANDS_S:
-                return self._fail('the hands do not open', Trouble.OTHER, Outcome.ROBOT_FAILED)
-            return self._doing(f'setting {self._parcel} down', grip=False)
-        at = body.objects.get(self._parcel)
-        if at is not None and gap(at, self._place) > 2 * LIES_AT_M:
-            return self._fail(
-                f'{self._parcel} does not lie at {self._place_name} after all', Trouble.OTHER
-            )
-        return self._done(f'{self._parcel} lies at {self._place_name}')
+        if self._has_caught(body):
+            return self._open_hands(body, f'setting {self._parcel} down')
+        return self._check_delivery(body, (self._parcel,))
+
+    def _check_delivery(self, body: BodyView, names: tuple[str, ...]) -> SkillStep:
+        for name in names:
+            if name in body.objects and not self._goal.has_received(body.objects[name]):
+                detail = f'{name} does not lie at {self._place_name} after all'
+                return self._fail(detail, Trouble.OTHER)
+        detail = f'{", ".join(names)} {"lie" if names[1:] else "lies"} at {self._place_name}'
+        return self._done(with_assumption(detail, body, body.objects.keys() >= set(names)))
+
+    def _open_hands(self, body: BodyView, activity: str) -> SkillStep:
+        if self._elapsed(body) > OPEN_S + self._work_s:
+            return self._fail('the hands do not open', Trouble.OTHER, Outcome.ROBOT_FAILED)
+        return self._doing(activity, grip=False)
 
     def _walk(self, leg: Leg, body: BodyView, activity: str) -> SkillStep:
         step = self._way.step(leg, body, activity)
         self._progress = step.progress
-        return step
+        return replace(step, grip_target=self._aim())
 
     def _enter(self, phase: Phase, body: BodyView) -> SkillStep:
         """Go over to the next phase. `_approach` keeps the navigator that `_find` made for it."""
@@ -210,65 +291,57 @@ class CarryParcel:
             self._navigator = None
         return self._doing('')
 
-    def _doing_over(self, body: BodyView, why: str) -> SkillStep:
+    def _try_again(self, body: BodyView) -> SkillStep:
         self._tries += 1
         if self._tries >= TRIES:
-            return self._fail(why, Trouble.NOT_TAKEN)
+            detail = f'{self._parcel} could not be taken in {TRIES} tries'
+            return self._fail(detail, Trouble.NOT_TAKEN)
         return self._enter(self._find, body)
+
+    def _fetch_again(self, body: BodyView, at: Pose2D | None) -> SkillStep:
+        """Go back for the parcel, which has slipped or was mistaken for its neighbour."""
+        self._losses += 1
+        if self._losses >= MOST_LOSSES:
+            return self._fail(f'lost {self._parcel} {MOST_LOSSES} times', Trouble.NOT_TAKEN)
+        self._search = LoadSearch(self._router, (at or body.pose,))
+        self._wrong = self._stranger(body) if self._has_caught(body) else ''
+        self._has_erred |= bool(self._wrong)
+        return self._enter(self._find, body)
+
+    def _stranger(self, body: BodyView) -> str:
+        return caught_load(body, {}, '', (self._parcel, *(self._kept or ()))) or 'another parcel'
+
+    def _aim(self) -> str:
+        """Return the parcel that the next grip is meant for; '' if it is for all or for any."""
+        is_for_all = not self._kept and self._phase in (self._bring, self._turn, self._set_down)
+        if self._wrong:
+            return self._wrong if self._kept else ''
+        return '' if is_for_all or self._parcel.startswith(UNNAMED) else self._parcel
 
     def _elapsed(self, body: BodyView) -> float:
         """[s] in the present phase."""
         return body.now_s - (self._since_s or 0.0)
 
     def _standing_place(self, body: BodyView, at: Pose2D) -> Pose2D:
-        """Where to stand to take a parcel: beside it, with room, on the side that is nearest."""
-        options = []
-        self._router.heed(body.conditions)
-        for index in range(DIRECTIONS):
-            angle = 2.0 * math.pi * index / DIRECTIONS
-            option = Pose2D(
-                at.x + STAND_OFF_M * math.cos(angle),
-                at.y + STAND_OFF_M * math.sin(angle),
-                math.remainder(angle + math.pi, math.tau),
-                at.level,
-            )
-            if self._router.floor_at(at).obstacle_at(option) or self._router.forbids(option):
-                continue
-            is_crowded = any(gap(option, other) < CROWD_M for other in body.neighbours)
-            options.append((is_crowded, gap(option, body.pose), index, option))
-        return min(options)[3] if options else at
-
-    def _unnamed_parcel(self, body: BodyView) -> str:
-        objects = body.objects
-        fallen = [at for name, at in objects.items() if name.startswith(FALLEN)]
-        upright = [
-            other for other in body.neighbours if all(gap(other, at) > SAME_M for at in fallen)
+        """Hands are trusted to pick from a stack, until they have caught the wrong parcel."""
+        others = [
+            other
+            for name, other in loads_in_sight(body).items()
+            if name not in (self._parcel, *body.held)
+            and (self._has_erred or gap(other, at) > SAME_M)
         ]
-        lying = sorted(
-            (gap(at, self._pick), name)
-            for name, at in objects.items()
-            if not name.startswith((FALLEN, SHUT))
-            and name not in self._of_others
-            and all(gap(at, other) > IN_HANDS_M for other in upright)
-        )
-        return lying[0][1] if lying and lying[0][0] < LIES_AT_M else ''
-
-    def _missing(self, body: BodyView) -> SkillStep:
-        if not body.objects:
-            detail = 'the robot recognises no parcel anywhere'
-            return self._fail(detail, Trouble.BLIND, Outcome.ROBOT_FAILED)
-        if self._parcel:
-            return self._fail(f'{self._parcel} is nowhere to be seen', Trouble.NOT_FOUND)
-        return self._fail(
-            f'no parcel lies at {self._pick_name}; name one in the parameters, '
-            f'such as {{"parcel": "{min(body.objects)}"}}',
-            Trouble.NOT_FOUND,
-        )
+        return standing_place(self._router, body, at, others)
 
     def _doing(
         self, activity: str, command: Twist2D = Twist2D(), grip: bool | None = None
     ) -> SkillStep:
-        return SkillStep(command=command, grip=grip, progress=self._progress, activity=activity)
+        return SkillStep(
+            command=command,
+            grip=grip,
+            progress=self._progress,
+            activity=activity,
+            grip_target=self._aim(),
+        )
 
     def _done(self, detail: str) -> SkillStep:
         return SkillStep(outcome=Outcome.SUCCEEDED, progress=1.0, detail=detail)
@@ -279,12 +352,9 @@ class CarryParcel:
         return failed(detail, trouble, self._progress, outcome)
 
 
-def _named_parcel(spec: TaskSpec, world: World) -> str:
+def _named_parcel(spec: TaskSpec) -> str:
     """The parcel that a task names; '' when it names none."""
     parcel = parameter_of(spec, 'parcel', '')
-    names = [each.name for each in world.parcels]
-    if parcel and parcel not in names:
-        raise ConfigurationError(
-            f'no parcel {parcel!r} in this world; there are {", ".join(names) or "none"}'
-        )
-    return str(parcel)
+    if isinstance(parcel, list | dict):
+        raise ConfigurationError(f'parameters: {parcel!r} is no parcel; give one name')
+    return str(parcel or '')

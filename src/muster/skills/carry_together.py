@@ -25,7 +25,9 @@ from muster.execution.skill_parameters import Parameter
 from muster.execution.skills import BodyView, Carrying, SharedLoad, SkillStep, Trouble, Twist2D
 from muster.runtime.files.world_file import Parcel, World, end_of
 from muster.skills.approach import Approach
+from muster.skills.carry_parcel import CAMERA
 from muster.skills.fitness import failed, unfit_step
+from muster.skills.handling.finding import LoadSearch, likely_spots
 from muster.skills.navigation import Getting, Leg, Navigator
 from muster.skills.parameters import parameter_of
 from muster.skills.routing import Router, gap
@@ -80,6 +82,10 @@ class CarryTogether:
         self._goal_name = spec.stops[1].place or f'({self._goal.x:.1f}, {self._goal.y:.1f})'
         parcel = _named_beam(spec, world)
         self._name = parcel.name
+        source = self._router.pose_of(spec.stops[0])
+        self._search = LoadSearch(self._router, likely_spots(spec, world, source))
+        self._seen_at: Pose2D | None = None
+        self._work_s = spec.duration_s
         self._reach_m = end_of(parcel)
         self._width_m = parcel.size[1]
         self._speed = 0.0
@@ -103,9 +109,13 @@ class CarryTogether:
             return unfit
         if self._since_s is None:
             self._since_s = body.now_s
-        if self._name not in body.objects:
-            detail = f'{self._name} is nowhere to be seen'
-            return failed(detail, Trouble.NOT_FOUND, self._progress, Outcome.ROBOT_FAILED)
+        if self._name in body.objects:
+            self._seen_at = body.objects[self._name]
+            self._search.interrupt()
+        elif self._seen_at is not None and self._may_be_hidden(body, self._seen_at):
+            body = replace(body, objects={**body.objects, self._name: self._seen_at})
+        else:
+            return self._look(body)
         self._speed = 0.0
         if body.carrying in (Carrying.LEADS, Carrying.FOLLOWS):
             self._leads = body.carrying is Carrying.LEADS
@@ -114,6 +124,22 @@ class CarryTogether:
             load = SharedLoad(2 * self._reach_m, self._width_m, self._leads, PACE, self._speed)
             step = replace(step, load=load)
         return replace(step, carries=self._name) if body.is_holding else step
+
+    def _may_be_hidden(self, body: BodyView, at: Pose2D) -> bool:
+        is_far = gap(body.pose, at) > self._reach_m + TAKEN_M
+        return is_far and self._phase == self._approach and CAMERA not in body.lost_capabilities
+
+    def _look(self, body: BodyView) -> SkillStep:
+        """Walk to where the load should lie. The two robots cannot work without seeing it."""
+        detail, self._seen_at, self._navigator = f'{self._name} is nowhere to be seen', None, None
+        is_blind = CAMERA in body.lost_capabilities or not body.recognises_loads
+        if is_blind or self._phase != self._approach:
+            return failed(detail, Trouble.NOT_FOUND, self._progress, Outcome.ROBOT_FAILED)
+        if (leg := self._search.step(body)) is not None:
+            return self._walk(leg, body, f'looking for {self._name}')
+        if (leg := self._search.unreached) is not None:
+            return failed(f'{self._name}: {leg.detail}', leg.trouble, self._progress)
+        return failed(detail, Trouble.NOT_FOUND, self._progress)
 
     def _approach(self, body: BodyView) -> SkillStep:
         if self._lies_at_goal(body):
@@ -223,7 +249,7 @@ class CarryTogether:
     def _set_down(self, body: BodyView) -> SkillStep:
         if not body.is_holding:
             return self._after_landing(body)
-        if self._elapsed(body) > HANDS_S:
+        if self._elapsed(body) > HANDS_S + self._work_s:
             detail, progress = 'the hands do not open', self._progress
             return failed(detail, Trouble.OTHER, progress, Outcome.ROBOT_FAILED, grip=False)
         return self._doing(f'setting {self._name} down', grip=False)

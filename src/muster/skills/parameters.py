@@ -9,6 +9,7 @@ import json
 from typing import Any
 
 from muster.core.ledger.cargo import NOT_PARCELS
+from muster.core.loads import LAST_SEEN
 from muster.core.types import ConfigurationError, TaskSpec
 from muster.open_rmf.requests import KEPT
 
@@ -23,7 +24,7 @@ def parameter_of(spec: TaskSpec, name: str, default: Any = None, other: str = ''
         raise ConfigurationError(
             'parameters must be a JSON object, such as {"parcel": "parcel_1"}'
         )
-    unknown = sorted(given.keys() - {name, other or name, KEPT, NOT_PARCELS})
+    unknown = sorted(given.keys() - {name, other or name, KEPT, NOT_PARCELS, LAST_SEEN})
     if unknown:
         raise ConfigurationError(
             f'parameters: {spec.kind} knows no {", ".join(unknown)}, only {name}'

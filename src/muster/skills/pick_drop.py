@@ -11,11 +11,14 @@ import math
 import msgspec
 
 from muster.core.ledger.hand_over.parts import DECK, REACH
-from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
-from muster.execution.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble
+from muster.core.types import ConfigurationError, Pose2D, Stop, TaskSpec
+from muster.execution.safeguards.load_tracker import is_in_hands
+from muster.execution.skill_parameters import Parameter
+from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.execution.values import replace
 from muster.runtime.files.world_file import World
-from muster.skills.carry_parcel import AIM_S, HANDS_S, LIES_AT_M, CarryParcel
+from muster.skills.carry_parcel import AIM_S, HANDS_S, CarryParcel
+from muster.skills.handling.identity import Spot, caught_load, with_assumption
 from muster.skills.routing import gap
 from muster.skills.steering import facing, wrapped
 
@@ -79,24 +82,25 @@ class Pick(CarryParcel):
         return False
 
     def _bring(self, body: BodyView) -> SkillStep:
-        if not body.is_holding:
-            return self._doing_over(body, f'lost {self._parcel} while lifting it')
+        if not is_in_hands(body, self._parcel):
+            return self._fetch_again(body, self._target)
         if self._turns_to is not None and self._elapsed(body) < AIM_S:
             turn = facing(body.pose.yaw, self._turns_to)
             if turn is not None:
                 return self._doing('turning away from the vehicle', turn)
-        return replace(self._done(f'holds {self._parcel}'), carries=self._parcel)
+        return self._done(with_assumption(f'holds {self._parcel}', body, body.recognises_loads))
 
 
 class Drop(CarryParcel):
     """Bring what the robot holds to the one stop and set it down; without a stop, set it down
-    here. Parameters: none.
+    here. A parcel that was lost on the way is fetched first. Parameters: `parcel`, the only one to
+    set down.
 
     A hand-over adds `reach_m`: the robot stands at most so far from the stop, and sets the parcel
     on the vehicle there without walking.
     """
 
-    PARAMETERS = ()
+    PARAMETERS = (Parameter('parcel', 'Without a name, all that the robot holds', type='parcel'),)
 
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) > 1:
@@ -105,29 +109,72 @@ class Drop(CarryParcel):
         spec, reaching = _there_and_back(spec, spec.stops[0] if spec.stops else Stop())
         super().__init__(spec, world)
         self._reach_m = 0.0 if self._is_here else reaching.reach_m
+        self._is_step = spec.first_step > 0
+        self._wanted: tuple[str, ...] = ()
+        """The parcels to set down."""
+        self._phase = self._begin
 
     def step(self, body: BodyView) -> SkillStep:
-        """Advance by one period. The step that picked the parcel has reported it."""
-        return replace(super().step(body), carries='')
+        """Advance by one period. It reports only a parcel that it has taken up again."""
+        step = super().step(body)
+        return step if self._losses and step.outcome is None else replace(step, carries='')
 
-    def _find(self, body: BodyView) -> SkillStep:
-        if not body.is_holding:
-            if self._is_here:
-                return SkillStep(outcome=Outcome.SUCCEEDED, progress=1.0, detail='holds nothing')
-            if self._reach_m and self._is_loaded(body):
-                return self._done('the parcel lies on the vehicle already')
-            return self._fail('the robot holds no parcel', Trouble.NOT_TAKEN)
-        near = sorted(
-            (gap(at, body.pose), name)
-            for name, at in body.objects.items()
-            if not name.startswith((FALLEN, SHUT))
-        )
-        self._parcel = near[0][1] if near and near[0][0] < LIES_AT_M else 'the parcel'
+    def _why_not(self, body: BodyView) -> str:
+        return ''
+
+    def _begin(self, body: BodyView) -> SkillStep:
+        may_fetch = self._is_step and not self._reach_m
+        owed = tuple(name for name, lost in body.loads.items() if may_fetch or lost is None)
+        if not owed and body.is_holding:
+            owed = body.held or (caught_load(body, {}, '', ()) or self._parcel or 'the parcel',)
+        if (
+            self._parcel
+            and self._parcel not in owed
+            and len(owed) == 1
+            and not body.recognises_loads
+        ):
+            self._parcel = ''
+        self._wanted = tuple(name for name in owed if self._parcel in ('', name))
+        if not self._wanted:
+            return self._without_parcel(body)
+        self._is_named = True
+        self._prepare_to_set_down(body)
         if self._reach_m:
             return self._reach_over(body)
         if self._is_here:
             self._place, self._place_name = body.pose, f'({body.pose.x:.1f}, {body.pose.y:.1f})'
-        return self._enter(self._set_down if self._is_here else self._bring, body)
+            self._goal = Spot(body.pose, self._world)
+        is_ready = self._is_here and not self._lost(body)
+        return self._enter(self._set_down if is_ready else self._bring, body)
+
+    def _without_parcel(self, body: BodyView) -> SkillStep:
+        if self._is_here and not self._parcel:
+            return self._done('holds nothing')
+        if self._reach_m and self._is_loaded(body):
+            return self._done('the parcel lies on the vehicle already')
+        if self._parcel in body.objects and self._goal.has(body.objects[self._parcel]):
+            return self._done(f'{self._parcel} lies at {self._place_name} already')
+        return self._fail(f'the robot holds no parcel {self._parcel}'.strip(), Trouble.NOT_TAKEN)
+
+    def _prepare_to_set_down(self, body: BodyView) -> None:
+        self._parcel = self._wanted[0]
+        self._kept = tuple(name for name in body.loads if name not in self._wanted)
+
+    def _lost(self, body: BodyView) -> str:
+        return next((name for name in self._wanted if body.loads.get(name) is not None), '')
+
+    def _is_delivered(self, at: Pose2D) -> bool:
+        return False
+
+    def _bring(self, body: BodyView) -> SkillStep:
+        if lost := self._lost(body):
+            self._parcel, self._kept = lost, tuple(name for name in body.loads if name != lost)
+            return self._fetch_again(body, body.loads[lost])
+        self._prepare_to_set_down(body)
+        return super()._bring(body)
+
+    def _check_delivery(self, body: BodyView, names: tuple[str, ...]) -> SkillStep:
+        return super()._check_delivery(body, self._wanted)
 
     def _reach_over(self, body: BodyView) -> SkillStep:
         here, there = body.pose, self._place
@@ -151,7 +198,3 @@ class Drop(CarryParcel):
         seen = body.objects
         names = [self._parcel] if self._parcel in seen else seen
         return any(gap(seen[name], self._place) < ON_VEHICLE_M for name in names)
-
-    def _doing_over(self, body: BodyView, why: str) -> SkillStep:
-        """The mission goes back to its `pick`."""
-        return self._fail(why, Trouble.NOT_TAKEN)

@@ -32,6 +32,8 @@ class SkillProfile:
     """Things of the team that one robot at a time can use, likewise."""
     interruptible: bool = False
     """A running task of this kind stops for one of higher priority, and is done again later."""
+    most_loads: int = 1
+    """The most loads that any robot of the team file can hold at once."""
 
 
 @dataclass(frozen=True)

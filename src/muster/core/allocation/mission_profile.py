@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from muster.core.allocation.config import SkillProfile
+from muster.core.loads import LOADS, most_held
 from muster.core.types import WAITS, TaskSpec
 
 CONFIRMATION = SkillProfile(min_stops=0, max_stops=0, duration_s=30.0)
@@ -30,6 +31,10 @@ def skill_of(spec: TaskSpec, skills: Mapping[str, SkillProfile]) -> SkillProfile
     for part in parts:
         for name, amount in part.needs.items():
             needs[name] = max(amount, needs.get(name, amount))
+    if (most := max(part.most_loads for part in parts)) > 1 and (
+        held := most_held(spec.steps)
+    ) > 1:
+        needs[LOADS] = min(held, most)  # Conditions may skip some picks, so more is not refused.
     left = list(zip(spec.steps, parts, strict=False))[spec.first_step :]
     work = [(step.duration_s or part.duration_s, part.power_w) for step, part in left]
     work_s = sum(seconds for seconds, _ in work)

@@ -583,8 +583,7 @@ class Coordinator:
         self._performer.waiting.body = event
         self._performer.state.suspension.follow(self._performer.state.running, event)
         is_news = self._performer.sensed(report, event.whereabouts)
-        if event.cargo is not None:
-            self._performer.carried(*event.cargo)
+        self._performer.carried(event.loads or ((event.cargo,) if event.cargo else ()))
         if is_news or event.cargo is not None:
             self._work_due = -math.inf
         self._poll_work(now.steady)

@@ -66,6 +66,7 @@ from muster.core.coordinator.status.outlook import FloorUse, draw_floor
 from muster.core.coordinator.status.portrait import draw_group
 from muster.core.coordinator.status.resources import draw_resources
 from muster.core.coordinator.status.result_copies import Keepers
+from muster.core.coordinator.status.stray_alert import StrayAlert
 from muster.core.coordinator.status.team_alerts import TeamAlerts
 from muster.core.coordinator.status.webhook_alert import WebhookAlert
 from muster.core.coordinator.vehicles.service import VehicleService
@@ -156,6 +157,7 @@ class Host:
         self._lives: dict[RobotId, int] = {}
         self.alerts = TeamAlerts(config.me)
         self._webhook_alert = WebhookAlert()
+        self._stray_alert = StrayAlert()
         above = groups_above(config.me, groups)
         self._floors = tuple(_Floor(group, Outbox(config.me, group.name)) for group in above)
         self._floor_named = {floor.group.name: floor for floor in self._floors}
@@ -274,6 +276,7 @@ class Host:
         if now.steady >= self._webhook_alert.due:
             top = self.top_replica() if self.leads_team else None
             effects += self._webhook_alert.look(top.ledger.deliveries if top else (), now.steady)
+            effects += self._stray_alert.look(top.ledger if top else None, now.work)
             effects += self._record_alerts(now)
         return effects
 
@@ -282,7 +285,7 @@ class Host:
         if top is None or not (top.is_awake and top.is_settled):
             self.alerts.forget()
             return ()
-        self.alerts.hear([self._webhook_alert.state])
+        self.alerts.hear([self._webhook_alert.state, self._stray_alert.state])
         if (traffic := self.traffic) is not None:
             if traffic.progress is not None and traffic.controller is not None:
                 self.alerts.hear(traffic.progress.alerts)

@@ -10,29 +10,52 @@ and keeps other tasks from taking it for theirs. It lasts as long as the ledger 
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Iterator
+from typing import Any
 
 import msgspec
 
+from muster.core.ledger import load_history
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.missions import PICK, open_pick, step_spec
-from muster.core.types import Cargo, Step, TaskId, TaskSpec, TaskState
+from muster.core.loads import CARRY, LAST_SEEN, PARCEL, LastSeen, LoadEvent, named_load, open_picks
+from muster.core.missions import PICK, step_spec
+from muster.core.types import Cargo, Step, Stop, TaskId, TaskSpec, TaskState
 
-PARCEL = 'parcel'
-"""The task parameter that names a parcel."""
 NOT_PARCELS = 'not_parcels'
 """The parameter that lists the parcels of other tasks, for a task that names none."""
-FETCHERS = (PICK, 'carry_parcel')
+FETCHERS = (PICK, CARRY)
 """Skills that leave the parcels of all other tasks alone, not only of those of their own kind."""
+SEARCHERS = (*FETCHERS, 'carry_together')
+"""Skills that are told where their parcel was last seen."""
+FRESH_S = 5.0
+"""[s] for which a group reports an event of a load that a later one has followed."""
 REPEATED_S = 30.0
 """[s] after the end of a task for which a group reports its parcel to the group above."""
 
 
 def is_news(task: Task | None, cargo: Cargo) -> bool:
     """Whether the ledger has yet to learn this about a task's parcel."""
-    if task is None or task.state is TaskState.DONE or is_handed_over(task, cargo):
+    return task is not None and (
+        _is_newest(task, cargo) or load_history.is_unrecorded(task, cargo)
+    )
+
+
+def without_event(report: Cargo) -> Cargo | None:
+    """Return a report as `Task.cargo` and releases without `LOAD_HISTORY` keep it, if they do."""
+    if report.event not in ('', LoadEvent.PICKED, LoadEvent.LEFT):
+        return None
+    at = report.at if report.left_at else None
+    return msgspec.structs.replace(
+        report, at=at, event='', number=0, time=0.0, place='', is_assumed=False
+    )
+
+
+def _is_newest(task: Task, report: Cargo) -> bool:
+    cargo = without_event(report)
+    if cargo is None or task.state is TaskState.DONE or is_handed_over(task, cargo):
         return False
     known = task.cargo
     return known is None or _order(cargo) > _order(known)
@@ -43,7 +66,7 @@ def is_handed_over(task: Task, cargo: Cargo) -> bool:
     progress = task.progress
     if progress is None or progress.step <= cargo.step:
         return False
-    return open_pick(task.spec.steps, progress.step) != cargo.step
+    return cargo.step not in open_picks(task.spec.steps, progress.step)
 
 
 def _order(cargo: Cargo) -> tuple[int, int, int, bool]:
@@ -55,7 +78,13 @@ def note(state: LedgerState, command: NoteCargo) -> Applied:
     task, cargo = state.tasks.get(command.task_id), command.cargo
     if task is None or not is_news(task, cargo):
         return Applied()
-    state.move(task, task.state, cargo=cargo, detail=task.detail)
+    is_told = task.cargo is not None and task.cargo.name == cargo.name
+    if load_history.is_unrecorded(task, cargo):
+        task = state.move(task, task.state, loads=load_history.with_report(task, cargo))
+    if _is_newest(task, cargo):
+        state.move(task, task.state, cargo=without_event(cargo), detail=task.detail)
+    elif is_told:
+        return Applied()
     if not cargo.left_at:
         return Applied()
     data = {'parcel': cargo.name, 'where': cargo.left_at}
@@ -64,11 +93,38 @@ def note(state: LedgerState, command: NoteCargo) -> Applied:
 
 def spec_for_attempt(state: LedgerState, task: Task) -> TaskSpec:
     """A task as its skill is to get it. If it names no parcel, it gets the name of the one that an
-    earlier attempt took up, or else the names of those that belong to other tasks."""
-    spec, own = task.spec, task.cargo
+    earlier attempt took up, or else the names of those that belong to other tasks. For a named
+    parcel, it gets the last known position."""
+    spec = task.spec
     if spec.steps:
         steps = tuple(_step_for_attempt(state, task, index) for index in range(len(spec.steps)))
         return msgspec.structs.replace(spec, steps=steps)
+    return _with_last_seen(state, _with_names(state, task))
+
+
+def _with_last_seen(state: LedgerState, spec: TaskSpec) -> TaskSpec:
+    name = named_load(spec.parameters) if spec.kind in SEARCHERS and spec.stops else ''
+    known = load_history.last_known(state.tasks.values()).get(name) if name else None
+    if known is None:
+        return spec
+    given, report = json.loads(spec.parameters), known[1]
+    if _time_of(given.pop(LAST_SEEN, None)) >= report.time:  # The group above knows better.
+        return spec
+    is_in_place = report.event == LoadEvent.DELIVERED and spec.stops[0] == Stop(report.place)
+    if not is_in_place and (hint := load_history.hint_from(report)) is not None:
+        given[LAST_SEEN] = msgspec.to_builtins(hint)
+    return msgspec.structs.replace(spec, parameters=json.dumps(given))
+
+
+def _time_of(hint: Any) -> float:
+    try:
+        return msgspec.convert(hint, LastSeen).time
+    except msgspec.ValidationError:
+        return -math.inf
+
+
+def _with_names(state: LedgerState, task: Task) -> TaskSpec:
+    spec, own = task.spec, task.cargo
     if len(spec.stops) < (1 if spec.kind == PICK else 2):
         return spec
     name = own.name if own is not None and own.source == spec.stops[0] else ''
@@ -89,20 +145,47 @@ def _step_for_attempt(state: LedgerState, task: Task, index: int) -> Step:
     step = task.spec.steps[index]
     if step.kind not in FETCHERS:
         return step
-    cargo = task.cargo if task.cargo is not None and task.cargo.step == index else None
+    cargo = _taken_in(task, index)
     alone = msgspec.structs.replace(task, spec=step_spec(task.spec, step, index), cargo=cargo)
     return msgspec.structs.replace(step, parameters=spec_for_attempt(state, alone).parameters)
+
+
+def _taken_in(task: Task, index: int) -> Cargo | None:
+    """Return the parcel that a step took up in an earlier attempt. A mission that goes back over
+    a finished delivery, by `restart_from`, fetches a new one."""
+    if task.cargo is not None and task.cargo.step == index:
+        return task.cargo
+    taken = next((one for one in reversed(task.loads or ()) if one.step == index), None)
+    is_repeated = any(0 < one.restart_from <= index + 1 for one in task.spec.steps[index + 1 :])
+    return None if taken and taken.event == LoadEvent.DELIVERED and is_repeated else taken
+
+
+def last_taken(task: Task) -> Cargo | None:
+    """Return the parcel that a clean-up is to fetch, even if its mission has set that down."""
+    reports = list(load_history.newest_of(task).values())
+    if task.cargo is not None or not reports:
+        return task.cargo
+    last = max(reports, key=lambda one: (one.event in load_history.UNDER_WAY, one.step))
+    return Cargo(last.name, last.robot, last.attempt, last.source)
 
 
 def recent_notes(state: LedgerState, now: float) -> tuple[tuple[TaskId, Cargo], ...]:
     """The records that the group above may lack; `now` is the team's time."""
     return tuple(
-        (task.id, task.cargo)
+        (task.id, one)
         for task in state.tasks.values()
-        if task.cargo is not None
-        and task.state is not TaskState.DONE
-        and (not task.state.is_final or now < task.ended_at + REPEATED_S)
+        if task.loads or task.cargo is not None
+        for one in _recent_of(task, now)
     )
+
+
+def _recent_of(task: Task, now: float) -> Iterator[Cargo]:
+    is_recent = not task.state.is_final or now < task.ended_at + REPEATED_S
+    if is_recent and task.cargo is not None and task.state is not TaskState.DONE:
+        yield task.cargo
+    if task.loads and (is_recent or now < task.loads[-1].time + REPEATED_S):
+        newest = load_history.newest_of(task)
+        yield from (x for x in task.loads if x is newest[x.name] or now < x.time + FRESH_S)
 
 
 def _parcels_of_others(state: LedgerState, task: Task) -> Iterator[str]:
@@ -111,7 +194,11 @@ def _parcels_of_others(state: LedgerState, task: Task) -> Iterator[str]:
     carriers = [one for one in state.tasks.values() if one.cargo is not None]
     carriers.sort(key=lambda one: (not one.state.is_final, one.ended_at))
     last = {one.cargo.name: (one, one.cargo) for one in carriers if one.cargo is not None}
+    last |= load_history.last_known(state.tasks.values())
     for name, (other, cargo) in last.items():
+        is_settled = cargo.event not in ('', *load_history.UNDER_WAY)
+        if is_settled and (other.state.is_final or cargo.event == LoadEvent.DELIVERED):
+            continue
         is_free = other.state is TaskState.DONE or (
             other.state.is_final and cargo.source == task.spec.stops[0]
         )

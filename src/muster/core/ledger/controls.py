@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
+import msgspec
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import (
@@ -20,18 +21,23 @@ from muster.core.ledger.commands import (
     SetAlerts,
     SetEvacuation,
 )
+from muster.core.ledger.load_history import IN_HANDS, last_known, with_report
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER
+from muster.core.loads import LoadEvent
 from muster.core.text import no_such_robot
 from muster.core.types import (
     NOTICES,
     SKIPPED,
     Acknowledgement,
+    Cargo,
+    FindLoad,
     HelpRequest,
     Outcome,
     Pause,
     PlannedAbsence,
+    RemoveLoad,
     Response,
     RobotId,
     ShutDown,
@@ -122,6 +128,40 @@ def note_delivery(state: LedgerState, command: NoteDelivery) -> Applied:
         others = [one for one in state.deliveries if one is not old]
         state.deliveries = (*others, new)[-MOST_DELIVERIES:]
     return Applied(response=Response(command.request_id, True))
+
+
+@rule.register(FindLoad)
+@rule.register(RemoveLoad)
+def place_load(request: FindLoad | RemoveLoad, state: LedgerState, at: float) -> Applied:
+    """Add an operator's word to the history of a load."""
+    name, known = request.name, last_known(state.tasks.values()).get(request.name)
+    if known is None:
+        reason = f'no robot has moved a load {name[:64]!r} recently; see `muster loads`'
+        return reject(state, request.request_id, reason)
+    task, last = known
+    is_current = task.state is TaskState.EXECUTING and task.includes(last.attempt)
+    if is_current and last.event in IN_HANDS:
+        reason = f'{last.robot} is carrying {name}; cancel {task.id} first'
+        return reject(state, request.request_id, reason)
+    place = request.place if isinstance(request, FindLoad) else ''
+    report = Cargo(
+        name=name,
+        robot='',
+        attempt=last.attempt,
+        source=last.source,
+        step=last.step,
+        event=LoadEvent.FOUND if place else LoadEvent.REMOVED,
+        number=last.number + 1,
+        time=max(at, last.time),
+        place=place,
+    )
+    cargo = task.cargo
+    if cargo is not None and cargo.name == name:  # An area around its old spot delays nothing.
+        cargo = msgspec.structs.replace(cargo, at=None)
+    state.move(task, task.state, loads=with_report(task, report), cargo=cargo)
+    detail = f'{name} is at {place}' if place else f'{name} has left the site'
+    change = Change('load_located', detail=detail, data={'parcel': name, 'where': place})
+    return accept(state, request.request_id, '', change)
 
 
 @rule.register(SkipDelivery)

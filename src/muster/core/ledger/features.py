@@ -62,6 +62,8 @@ class Feature(enum.IntFlag):
     """The commands `KeepWork` and `SetRadio`, `LoseRobot.keeps_work`, and retreats."""
     SHUTDOWN = enum.auto()
     """The request `ShutDown` and the command `NoteStartUp`."""
+    LOAD_HISTORY = enum.auto()
+    """`Cargo.event`, `Task.loads`, and the requests `FindLoad` and `RemoveLoad`."""
 
 
 _ALL = sum(Feature)

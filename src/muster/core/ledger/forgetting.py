@@ -12,6 +12,7 @@ from __future__ import annotations
 from itertools import islice
 
 from muster.core.ledger.commands import ForgetTasks
+from muster.core.ledger.load_history import unattended
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.state import Applied, LedgerState, Outcomes
 from muster.core.ledger.task import Task
@@ -72,6 +73,8 @@ def long_over(state: LedgerState, keep: int, before: float) -> list[Task]:
     needed.update(
         one for task in state.special_tasks() if task.hand_over for one in task.hand_over.parts
     )
+    if len(state.tasks) > keep:
+        needed.update(task.id for task, _ in unattended(state) if not task.order)
     ended = [task for task in state.tasks.values() if task.state.is_final]
     return [
         task

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import msgspec
 
-from muster.core.ledger.cargo import is_handed_over
+from muster.core.ledger.cargo import is_handed_over, last_taken
 from muster.core.ledger.commands import ClearStep, NoteStep
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
@@ -167,9 +167,9 @@ def _clean_up(state: LedgerState, task: Task) -> Change | None:
     )
     cleanup = state.make_task(f'cleanup:{task.id}', spec, task.ended_at)
     picks = [index for index, step in enumerate(steps) if step.kind == PICK]
-    if task.cargo is not None and picks:
-        source = steps[picks[0]].stops[0] if steps[picks[0]].stops else task.cargo.source
-        cargo = msgspec.structs.replace(task.cargo, attempt=0, step=picks[0], source=source)
+    if picks and (taken := last_taken(task)) is not None:
+        source = steps[picks[0]].stops[0] if steps[picks[0]].stops else taken.source
+        cargo = msgspec.structs.replace(taken, attempt=0, step=picks[0], source=source)
         state.move(cleanup, cleanup.state, cargo=cargo)
     data = {'kind': MISSION, 'request_id': cleanup.request_id, CLEANUP_OF: task.id}
     return Change('task_submitted', cleanup.id, data=data)

@@ -106,7 +106,7 @@ def _task(order: Order, known: Task | None, at: float) -> Task:
     if known is None:
         return task
     return msgspec.structs.replace(
-        task, failed_on=known.failed_on, avoid=known.avoid, cargo=known.cargo
+        task, failed_on=known.failed_on, avoid=known.avoid, cargo=known.cargo, loads=known.loads
     )
 
 

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from muster.core.ledger.commands import RecallTask, ReturnTask, SetTime, StepTime
 from muster.core.ledger.features import Feature
+from muster.core.ledger.load_history import follow_clock
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
 from muster.core.ledger.task import Task
@@ -60,6 +61,7 @@ def _take(state: LedgerState, step: TimeStep) -> list[Change]:
     state.last_stamp = step.after
     if step.cause is Cause.POWER_OFF or step.after == step.before:
         return []
+    follow_clock(state, step.before, step.after)
     before = state.open_tasks()
     for task in before:
         spec = _corrected(state, task, task.spec, step, wrong_since)

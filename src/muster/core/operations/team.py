@@ -110,6 +110,27 @@ ROWS = (
         is_forwarded=False,
     ),
     Operation(
+        'find_load',
+        types.FindLoad,
+        Role.OPERATOR,
+        feature=Feature.LOAD_HISTORY,
+        check=lambda request, team: (
+            ''
+            if request.place in team.roadmap.places
+            else f'place: the site has no {request.place[:64]!r}; name the nearest place'
+        ),
+        http=Http('POST', '/loads/found', 'Say at which place a load lies.'),
+        cli=Cli('load found', '{name} is at {place}', 'Say that the load NAME lies at PLACE.'),
+    ),
+    Operation(
+        'remove_load',
+        types.RemoveLoad,
+        Role.OPERATOR,
+        feature=Feature.LOAD_HISTORY,
+        http=Http('POST', '/loads/removed', 'Say that a load has left the site.'),
+        cli=Cli('load removed', '{name} is gone', 'Say that the load NAME has left the site.'),
+    ),
+    Operation(
         'skip_delivery',
         types.SkipDelivery,
         Role.OPERATOR,

@@ -9,8 +9,6 @@ and names a clear spot, to which the coordinator sends it. No load is ever left 
 
 from __future__ import annotations
 
-import math
-from collections.abc import Mapping
 from functools import cache
 
 from msgspec import structs
@@ -21,9 +19,10 @@ from muster.core.coordinator.execution.unloading import LET_GO, SET_DOWN
 from muster.core.progress.checker import ProgressChecker
 from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
-from muster.core.types import LEVEL_MARK, Cargo, Outcome, Pose2D, TaskId, separation
+from muster.core.types import Cargo, Outcome, Pose2D, TaskId, separation
 from muster.execution.execution import Execution
 from muster.execution.safeguards.load_spots import LoadSpots
+from muster.execution.safeguards.load_tracker import LoadTracker
 from muster.execution.skills import BodyView, SkillStep
 from muster.execution.values import replace
 from muster.runtime.files.world_file import World
@@ -43,21 +42,27 @@ class LoadKeeper:
     """Of one body."""
 
     def __init__(self, world: World, zones: Zones) -> None:
-        self.cargo: tuple[TaskId, Cargo] | None = None
-        """The newest parcel that was taken up."""
+        self.tracker = LoadTracker(world)
         self.load = Load()
         """For the coordinator. Replaced as a whole, so any thread may read it."""
-        self._is_carried = False
-        """That parcel has been neither delivered nor recorded as left."""
         self._is_bare = False
         """Its position is recorded without the nearest place, as programs expect of a mission."""
         self._avoided: list[Pose2D] = []
         self._headway = ProgressChecker(HEADWAY_M)
         self.take_world(world, zones)
 
+    @property
+    def cargo(self) -> tuple[TaskId, Cargo] | None:
+        """The newest report of a parcel. It has a position only if the parcel was left."""
+        if not (reports := self.tracker.reports):
+            return None
+        task, cargo = reports[-1]
+        return task, cargo if cargo.left_at else structs.replace(cargo, at=None)
+
     def take_world(self, world: World, zones: Zones) -> None:
         """Go by another version of the site."""
         self._world = world
+        self.tracker.take_world(world)
         self._places = roadmap_of(world).places
         self._site = cache(lambda: LoadSpots(world, zones))
         self._looked: tuple[Pose2D, RouteConditions, bool] | None = None
@@ -72,11 +77,23 @@ class LoadKeeper:
         is_paused: bool,
     ) -> SkillStep:
         """What the hands may do of a step; an idle body passes an empty one."""
+        self.tracker.follow(step, view, execution)
+        step = self._allow(step, view, execution, is_in_lift, is_paused)
+        if execution is not None and step.outcome is not None:
+            self.tracker.finish(step, view, execution)
+        return step
+
+    def _allow(
+        self,
+        step: SkillStep,
+        view: BodyView,
+        execution: Execution | None,
+        is_in_lift: bool,
+        is_paused: bool,
+    ) -> SkillStep:
         task = execution.task_id if execution is not None else ''
         ends_early = step.outcome not in (None, Outcome.SUCCEEDED)
         cargo = execution.cargo if execution is not None else None
-        if cargo is not None and (ends_early or self.cargo != (task, cargo)):
-            self.cargo, self._is_carried = (task, cargo), True
         is_owed = self.load.is_owed and not (step.carries or step.grip)
         gives_up = ends_early and (step.grip is False or not view.is_holding)
         if not is_owed and (gives_up or task.startswith(LET_GO)):
@@ -85,12 +102,12 @@ class LoadKeeper:
             self._headway.update(view.pose, view.now_s, restart=True)
         if not view.is_holding:
             if is_owed:
-                self._note_left(view)
+                self.tracker.give_up(view, names_places=not self._is_bare)
             self.load = Load()
             return step
         is_misplaced = is_in_lift or not self._is_clear(view)
         if not (is_owed or step.grip is False):
-            self.load = Load(is_misplaced)
+            self.load = Load(is_misplaced, needs_drop=view.has_own_hands)
             return step
         is_at_work = bool(task) and step.outcome is None and not task.startswith(ERRANDS)
         if is_in_lift and not (is_at_work and self._is_at_last_stop(execution, view.pose)):
@@ -104,10 +121,16 @@ class LoadKeeper:
             if spot is not None or step.command.vx or step.command.vy:
                 self.load = Load(is_misplaced, True, spot or self.load.set_down_at)
                 return replace(step, grip=None)
-        if is_owed or self.cargo is None or task != self.cargo[0]:
-            self._note_left(view)
-        self.load, self._is_carried = Load(), False
-        return replace(step, grip=False)
+        has_tried = task.startswith(LET_GO) and step.outcome not in (None, Outcome.STOPPED)
+        if is_owed and view.has_own_hands and not (has_tried or view.is_fallen):
+            self.load = Load(is_owed=True, needs_drop=True)
+            return step if task.startswith(LET_GO) else replace(step, grip=None)
+        self.load = Load()
+        if not is_owed:
+            self.tracker.release(step.grip_target, view, execution)
+            return step
+        self.tracker.give_up(view, names_places=not self._is_bare)
+        return replace(step, grip=False, grip_target='')
 
     def _is_clear(self, view: BodyView) -> bool:
         looked = self._looked
@@ -133,17 +156,6 @@ class LoadKeeper:
             chosen = self._chosen = here, conditions, spot
         return chosen[2]
 
-    def _note_left(self, view: BodyView) -> None:
-        if self.cargo is None or not self._is_carried:
-            return
-        (task, cargo), self._is_carried = self.cargo, False
-        seen = view.objects.get(cargo.name, view.pose)
-        # Perception may still have a parcel on the level where a ride began.
-        level = view.pose.level if view.is_holding else seen.level
-        at = Pose2D(round(seen.x, 2), round(seen.y, 2), 0.0, self._world.level_of(level))
-        left_at = _where(at, {} if self._is_bare else self._places)
-        self.cargo = task, structs.replace(cargo, left_at=left_at, at=at)
-
     def _is_at_last_stop(self, execution: Execution | None, here: Pose2D) -> bool:
         stops = execution.spec.stops if execution is not None else ()
         if not stops:
@@ -155,11 +167,3 @@ class LoadKeeper:
 
 def _has_moved(since: Pose2D, view: BodyView) -> bool:
     return not separation(since, view.pose) < MOVED_M
-
-
-def _where(at: Pose2D, places: Mapping[str, Pose2D]) -> str:
-    """A position as `muster submit` takes it, and the nearest place."""
-    position = f'{at.x:.1f},{at.y:.1f}' + (f'{LEVEL_MARK}{at.level}' if at.level else '')
-    gaps = ((separation(at, pose), name) for name, pose in places.items())
-    metres, name = min(gaps, default=(math.inf, ''))
-    return f'{position} ({metres:.1f} m from {name})' if math.isfinite(metres) else position

@@ -9,6 +9,7 @@ within range, the parcels in sight, and all shut doors and fallen robots.
 
 from __future__ import annotations
 
+import json
 import math
 import random
 from collections.abc import Mapping
@@ -20,7 +21,8 @@ from muster.core.allocation.config import MotionProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.floor.config import FloorConfig
-from muster.core.loads import capacity_of
+from muster.core.ledger.cargo import NOT_PARCELS
+from muster.core.loads import CARRY, DROP, LAST_SEEN, PARCEL, PICK, capacity_of
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.pose_check import Shift
@@ -38,7 +40,11 @@ from muster.simulation.bodies.pacing import Pacing
 from muster.simulation.bodies.physique import Physique
 from muster.simulation.bodies.stand_in import VisitStops
 from muster.simulation.bodies.true_outline import TrueOutline
+from muster.skills.carry_parcel import CarryParcel
+from muster.skills.carry_together import CarryTogether
+from muster.skills.handling.own_hands import OwnHands
 from muster.skills.navigation import Navigator
+from muster.skills.pick_drop import Drop, Pick
 from muster.skills.routing import Router
 
 AT_SEAT_M = 0.35
@@ -47,6 +53,13 @@ WALKING_M_S = 0.05
 SETS_DOWN_S = 3.0
 """[s] without commands after which a body sets down its load."""
 CAMERA = 'camera'
+HANDS: Mapping[tuple[str, int], SkillFactory] = {
+    (PICK, 1): Pick,
+    (DROP, 0): Drop,
+    (DROP, 1): Drop,
+    (CARRY, 2): CarryParcel,
+}
+"""The skills that stand in for a user's own hands, by kind and number of stops."""
 
 
 class KinematicBody(ExecutorBody):
@@ -88,6 +101,8 @@ class KinematicBody(ExecutorBody):
         self.has_scanner = self.may_wait_for_ever = False
         self._rng = rng
         self._installed = skills
+        drop = skills.get(DROP)
+        self._has_own_hands = isinstance(drop, OwnHands) and drop.drop is not None
         self._moved_at = setting.agenda.now
         self._is_sitting = False
         self._outline = TrueOutline(self.robot, config.body or FloorConfig(), setting)
@@ -158,7 +173,20 @@ class KinematicBody(ExecutorBody):
             return skills
         return {kind: partial(self._pacing.skill, one) for kind, one in skills.items()}
 
+    def _moves_loads(self, spec: TaskSpec) -> bool:
+        """Return whether a task's skill is known to work the simulated hands. A stand-in does so
+        only among scripted loads, so that older scenarios keep their results."""
+        skill = self._installed.get(spec.kind)
+        if skill is None:
+            return self._terrain.parcels.is_scripted and (spec.kind, len(spec.stops)) in HANDS
+        return isinstance(skill, OwnHands) or skill in (*HANDS.values(), CarryTogether)
+
     def _stand_in(self, spec: TaskSpec, world: World) -> Skill:
+        if self._moves_loads(spec):
+            given = json.loads(spec.parameters or '{}')
+            known = {x: given[x] for x in (PARCEL, NOT_PARCELS, LAST_SEEN) if x in given}
+            skill = HANDS[spec.kind, len(spec.stops)]
+            return skill(replace(spec, parameters=json.dumps(known)), world)
         router, is_alone = Router(world), spec.robots_needed == 1
         stops = [router.pose_of(stop) for stop in spec.stops]
         work_s = self._energy.work_s(spec)
@@ -179,6 +207,9 @@ class KinematicBody(ExecutorBody):
         return pace.spec
 
     def _end(self, last: SkillStep) -> None:
+        work, referee = self._work, self._setting.deliveries
+        if referee and work and self.executor and self._moves_loads(work.spec):
+            referee.ended(work, last, self.executor.world)
         if last.outcome is Outcome.SUCCEEDED:
             self._terrain.parcels.take_away(self.robot)
         super()._end(last)
@@ -230,6 +261,7 @@ class KinematicBody(ExecutorBody):
             sight=terrain.sight(self.robot) if can_see and self.last.looks else None,
             is_holding=is_holding,
             held=terrain.parcels.all_held_by(self.robot) if names_held else (),
+            has_own_hands=self._has_own_hands,
             most_loads=self._most_loads,
             recognises_loads=recognises_loads,
             is_sitting=self._is_sitting,

@@ -62,7 +62,7 @@ class Parcels:
         self._ends_m = {one.name: end_of(one) for one in world.parcels if one.carriers == 2}
         self.mishaps = Mishaps(Handling(), random.Random(0))
         self.on_taken: Callable[[RobotId, str], None] = lambda robot, name: None
-        """Called before a parcel leaves the spot where it lay."""
+        """Called before a parcel leaves the spot where it lay, without a robot for a person."""
         self.is_scripted = False
         """A scenario or a test supplies the parcels, so no spare ones appear."""
         self._capacities: Mapping[RobotId, int] = {}
@@ -96,6 +96,7 @@ class Parcels:
 
     def put(self, name: str, at: Pose2D | None) -> None:
         """Do as a person who brings or moves a parcel, or takes it off the site (None)."""
+        self.on_taken('', name)
         self._free(name)
         self.riding.pop(name, None)
         if at is None:
@@ -119,6 +120,11 @@ class Parcels:
     def all_held_by(self, robot: RobotId) -> tuple[str, ...]:
         """Return the parcels in a robot's hands, oldest first."""
         return tuple(self._held.get(robot, ()))
+
+    def lies_within(self, name: str, goal: Pose2D, metres: float) -> bool:
+        """Return whether a parcel, or an end of one for two, has been set down near a goal."""
+        is_near = any(separation(self._handle(name, side), goal) <= metres for side in (1, -1))
+        return is_near and not self.holders_of(name)
 
     def holders_of(self, name: str) -> list[RobotId]:
         """Return the robots that hold a parcel."""

@@ -150,11 +150,8 @@ def _key(claim: Claim) -> _Key:
         case CreditTask(task_id=task_id):
             return type(claim), task_id, 0
         case NoteCargo(cargo=cargo):
-            return (
-                type(claim),
-                f'{claim.task_id} {cargo.step} {cargo.repeat} {cargo.left_at}',
-                cargo.attempt,
-            )
+            report = f'{cargo.step} {cargo.repeat} {cargo.left_at} {cargo.number} {cargo.event}'
+            return type(claim), f'{claim.task_id} {report}', cargo.attempt
         case NoteStep(progress=progress):
             return type(claim), f'{claim.task_id} {progress.step}', claim.attempt
         case DescribeRobot(robot=robot):

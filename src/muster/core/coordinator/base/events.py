@@ -72,6 +72,8 @@ class Load(msgspec.Struct, frozen=True):
     """It has been given up, and the body holds it only for that reason."""
     set_down_at: Pose2D | None = None
     """Where the body should then walk; None while it is in a lift."""
+    needs_drop: bool = False
+    """Only the skill `drop` can set it down, because the user's own actions work the hands."""
 
 
 class Whereabouts(msgspec.Struct, frozen=True):
@@ -105,6 +107,8 @@ class BodySensed(msgspec.Struct, frozen=True):
     """How often a suspension has cancelled what the attempt's skill had running."""
     can_suspend: bool = False
     """The body stops its work by itself when the lease lapses. Any other is told to stop."""
+    loads: tuple[tuple[TaskId, Cargo], ...] = ()
+    """The newest events of its loads, oldest first. They take the place of `cargo`."""
 
 
 class ProcessEnded(msgspec.Struct, frozen=True):

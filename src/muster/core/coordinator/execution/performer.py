@@ -153,9 +153,10 @@ class Performer:
         if (running := self.state.running) is not None:
             running.spec = renamed_spec(running.spec, former_names)
 
-    def carried(self, task_id: TaskId, cargo: Cargo) -> None:
-        """The body has taken up a task's parcel, or has left it."""
-        self._unloading.carried(task_id, cargo, self.state.help.repeat)
+    def carried(self, reports: tuple[tuple[TaskId, Cargo], ...]) -> None:
+        """Take the body's newest reports of its loads."""
+        if reports:
+            self._unloading.carried(reports, self.state.help.repeat, self._time.now.node)
 
     def progressed(self, event: SkillProgressed) -> bool:
         """Returns whether more may follow from it than another estimate of the task's end."""
@@ -197,8 +198,8 @@ class Performer:
         """Wait for a person, and do what they say."""
         state = self.state
         may_move = state.has_lease and not (state.is_holding() or state.is_paused())
-        mission, cargo = self._mission, self._unloading.cargo_of(running.task_id)
-        has_parcel = mission is not None and cargo is not None and mission.holds(cargo)
+        mission = self._mission
+        has_parcel = mission is not None and bool(self._unloading.kept(running, mission.step))
         result = state.help.tick(running, state.report, may_move, has_parcel, now)
         if isinstance(result, SkillEnded):
             self._end_step(running, result, now)
@@ -218,8 +219,8 @@ class Performer:
     def _end_mission(self, mission: MissionRun, end: SkillEnded, now: float) -> None:
         """One that ends early sets its parcel down, so that the next attempt can take it."""
         self._mission = None
-        cargo, errand = self._unloading.cargo_of(end.task_id), None
-        if end.outcome is not Outcome.SUCCEEDED and cargo is not None and mission.holds(cargo):
+        cargo, errand = self._unloading.kept(mission.running, mission.step), None
+        if end.outcome is not Outcome.SUCCEEDED and cargo is not None:
             here, repeat = self.state.report.pose, self.state.help.repeat
             errand = self._unloading.let_go(end.task_id, cargo, repeat, here)
         self._end(mission.running, end, now)

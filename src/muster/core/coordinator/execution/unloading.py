@@ -17,9 +17,12 @@ from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import WALK, CoordinatorConfig
 from muster.core.coordinator.base.events import Load
 from muster.core.coordinator.base.running import Errand, Running, walk
+from muster.core.ledger.cargo import without_event
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.load_history import IN_HANDS
+from muster.core.loads import LoadEvent, open_picks
 from muster.core.missions import DROP
 from muster.core.types import LEVEL_MARK, Cargo, Pose2D, TaskId, TaskSpec
 
@@ -42,31 +45,46 @@ class Unloading:
         self.is_busy = False
         """The load is still to be set down."""
         self._config, self._ledger, self._claims = config, ledger, claims
-        self._cargo: tuple[TaskId, Cargo] | None = None
+        self._reports: tuple[tuple[TaskId, Cargo], ...] = ()
         self._name = f'{SET_DOWN}{config.me}.{incarnation}'
         self._walks = 0
         self._awaited_until = self._next_at = -math.inf
 
-    def cargo_of(self, task_id: TaskId) -> Cargo | None:
-        """The newest parcel that the body has taken up, if that was for this task."""
-        return self._cargo[1] if self._cargo is not None and self._cargo[0] == task_id else None
+    def kept(self, mission: Running, step: int) -> Cargo | None:
+        """Return the newest load that a mission took up before a step, counted from 1, and has
+        neither delivered nor left."""
+        picks = open_picks(mission.spec.steps, step - 1)
+        newest = {one.name: one for task, one in self._reports if task == mission.task_id}
+        for one in reversed(newest.values()):
+            is_owed = one.event in (*IN_HANDS, LoadEvent.LOST) if one.event else one.step in picks
+            if (
+                is_owed
+                and one.attempt == mission.attempt
+                and one.step < step - 1
+                and not one.left_at
+            ):
+                return one
+        return None
 
-    def carried(self, task_id: TaskId, cargo: Cargo, repeat: int) -> None:
-        """The body has taken up a task's parcel, or has left it."""
-        if (task_id, cargo) != self._cargo:
-            self._cargo = (task_id, cargo)
-            self._note(task_id, cargo, repeat)
+    def carried(self, reports: tuple[tuple[TaskId, Cargo], ...], repeat: int, now: float) -> None:
+        """Pass on those of the body's reports that are new; `now` is team time."""
+        if reports == self._reports:
+            return
+        for task_id, cargo in reports:
+            if (task_id, cargo) not in self._reports:
+                self._note(task_id, replace(cargo, time=now) if cargo.event else cargo, repeat)
+        self._reports = reports
 
     def ended_early(self, task_id: TaskId, now: float) -> None:
         """An attempt is over without success. Call it before its end is claimed."""
-        if self.load.is_misplaced:
+        if self.load.is_misplaced or self.load.needs_drop:
             self._awaited_until = now + REPORT_S
             self._claims.withheld = task_id
             self.is_busy = True
 
     def let_go(self, task_id: TaskId, cargo: Cargo, repeat: int, here: Pose2D) -> Running:
         """The errand that opens the hands after a mission, which may end between two steps."""
-        if not self.load.is_misplaced:
+        if not (self.load.is_misplaced or cargo.event):
             where = f'{here.x:.1f},{here.y:.1f}' + (here.level and f'{LEVEL_MARK}{here.level}')
             self._note(task_id, replace(cargo, left_at=where, at=here), repeat)
         spec = TaskSpec(kind=DROP, exclusive=False)
@@ -74,15 +92,19 @@ class Unloading:
 
     def tick(self, is_fit: bool, now: float) -> None:
         """Update `is_busy`, and let the end of the attempt go to the leader when it is time."""
-        is_awaited = self.load.is_misplaced and now < self._awaited_until
+        is_awaited = (self.load.is_misplaced or self.load.needs_drop) and now < self._awaited_until
         self.is_busy = self.load.is_owed or is_awaited
         if self._claims.withheld and not (self.is_busy and is_fit):
             self._claims.withheld = ''
             self._claims.hurry()
 
     def set_out(self, now: float) -> Running | None:
-        """The walk to a clear spot, if the body has named one."""
+        """The walk to a clear spot, if the body has named one, or the drop that it needs."""
         spot = self.load.set_down_at
+        if self.load == Load(is_owed=True, needs_drop=True) and now >= self._next_at:
+            self._walks, self._next_at = self._walks + 1, now + AGAIN_S
+            spec = TaskSpec(kind=DROP, exclusive=False)
+            return Running(f'{LET_GO}{self._name}', self._walks, spec, errand=Errand.LET_GO)
         if spot is None or now < self._next_at or WALK not in self._config.skills:
             return None
         self._walks, self._next_at = self._walks + 1, now + AGAIN_S
@@ -91,10 +113,15 @@ class Unloading:
     def reason_to_stop(self, running: Running) -> str:
         """Why one of its errands must end; empty when it goes on."""
         if running.errand is Errand.LET_GO:
-            return 'the load would be in the way here' if self.load.is_owed else ''
+            is_early = self.load.is_owed and not self.load.needs_drop
+            return 'the load would be in the way here' if is_early else ''
         is_wanted = running.spec.stops[0].pose == self.load.set_down_at
         return '' if is_wanted else 'the load is set down elsewhere'
 
     def _note(self, task_id: TaskId, cargo: Cargo, repeat: int) -> None:
-        me, at = self._config.me, cargo.at if self._ledger.all_have(Feature.QUEUES) else None
-        self._claims.make(NoteCargo(task_id, me, replace(cargo, robot=me, repeat=repeat, at=at)))
+        kept = cargo if self._ledger.all_have(Feature.LOAD_HISTORY) else without_event(cargo)
+        if kept is not None:
+            me, at = self._config.me, kept.at if self._ledger.all_have(Feature.QUEUES) else None
+            self._claims.make(
+                NoteCargo(task_id, me, replace(kept, robot=me, repeat=repeat, at=at))
+            )

@@ -212,6 +212,7 @@ class Leadership(LeaderTerm):
                 subject = task_id
             case NoteCargo(cargo=cargo):
                 subject = f'{claim.task_id} {cargo.attempt} {cargo.step} {cargo.left_at}'
+                subject += f' {cargo.number} {cargo.event}'
             case NoteStep(progress=progress):
                 subject = f'{claim.task_id} {claim.attempt} {progress.step}'
             case DescribeRobot():

@@ -66,6 +66,7 @@ def with_site(
 def _digest(skill: SkillProfile) -> int:
     """Equal to that of releases without `interruptible`, unless that is set."""
     settings = dataclasses.asdict(skill)
+    del settings['most_loads']  # It describes the robots, not the skill.
     if not skill.interruptible:
         del settings['interruptible']
     return zlib.crc32(msgspec.msgpack.encode(settings, order='deterministic'))

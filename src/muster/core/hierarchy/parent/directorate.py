@@ -315,7 +315,8 @@ class Directorate(LeaderTerm):
         now = self._time.now
         for task_id, cargo in report.cargo if self._ledger.all_have(Feature.CARGO) else ():
             if is_news(self._ledger.tasks.get(task_id), cargo):
-                self._replica.propose(f'cargo {task_id}', NoteCargo(task_id, cargo.robot, cargo))
+                subject = f'cargo {task_id} {cargo.number} {cargo.event}'
+                self._replica.propose(subject, NoteCargo(task_id, cargo.robot, cargo))
         for task_id, order, progress in report.steps:
             note = NoteStep(task_id, order, unit, progress, now.node)
             if missions.is_news(self._ledger, note):

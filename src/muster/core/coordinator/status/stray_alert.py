@@ -1,0 +1,54 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The alert about loads that lie where no task meant them to be."""
+
+from __future__ import annotations
+
+from muster.core.alerts import Cause, Subject
+from muster.core.coordinator.base.effects import Warn
+from muster.core.ledger.load_history import IN_HANDS, unattended
+from muster.core.ledger.state import LedgerState
+from muster.core.ledger.task import Task
+from muster.core.loads import in_words
+from muster.core.remedies import Remedy
+from muster.core.types import Cargo
+
+CODE, OVER = 'stray_load', 'no load is astray, or another robot leads'
+ENDED_S = 15.0
+"""[s] for a robot to set the load of an ended task down, and for a clean-up to fetch it."""
+WAITING_S = 90.0
+"""[s] for which a load may wait for the next attempt of its task."""
+
+
+class StrayAlert:
+    """Raises the alert while its robot leads the team."""
+
+    def __init__(self) -> None:
+        self.state = Warn(CODE, False, OVER)
+        self._since: dict[Cargo, float] = {}
+
+    def look(self, ledger: LedgerState | None, now: float) -> tuple[Warn, ...]:
+        """Return the change of the alert, if any. A robot that does not lead passes no ledger."""
+        found = list(unattended(ledger)) if ledger is not None else []
+        self._since = {report: self._since.get(report, now) for _, report in found}
+        causes = (
+            _cause(task, report)
+            for task, report in found
+            if now - self._since[report] >= (ENDED_S if task.state.is_final else WAITING_S)
+        )
+        undecided = (Subject('load', report.name) for _, report in found)
+        before, self.state = self.state, Warn.about(CODE, causes, OVER, undecided=undecided)
+        return (self.state,) if self.state.text != before.text else ()
+
+
+def _cause(task: Task, report: Cargo) -> Cause:
+    name = report.name
+    verb = f'was last carried by {report.robot} near' if report.event in IN_HANDS else 'lies at'
+    state = f'is {task.state.name}' if task.state.is_final else 'waits'
+    text = (
+        f'{name} {verb} {in_words(report)}, and {task.id} {state}. Submit a delivery that names '
+        'it, or move it and run `muster load found` or `muster load removed`'
+    )
+    remedy = Remedy(f'I have taken {name} away', 'remove_load', {'name': name})
+    return Cause(Subject('load', name), text, (remedy,), report.at)

@@ -1,0 +1,221 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Follows each load from the step that takes it up until it is delivered or left.
+
+The tracker outlives the steps of a mission, so it tells later skills what the robot should be
+holding. Its reports become the loads' history in the ledger (`muster.core.ledger.load_history`).
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from msgspec.structs import replace
+
+from muster.core.coordinator.execution.unloading import LET_GO
+from muster.core.loads import DROP, LIES_AT_M, TRAIL_M, UNNAMED, LoadEvent, named_load
+from muster.core.types import LEVEL_MARK, Cargo, Outcome, Pose2D, TaskId, separation
+from muster.execution.execution import Execution
+from muster.execution.skills import FALLEN, SHUT, BodyView, SkillStep
+from muster.runtime.files.world_file import World
+from muster.runtime.routes import roadmap_of
+
+HANDS_M = 0.3
+"""[m] ahead of a robot at which a load that it cannot recognise is taken to be."""
+WALKING_M_S = 0.15
+"""[m/s] from which a load that leaves the hands was not meant to."""
+MOST_REPORTS = 32
+"""That wait for the coordinator, which reads them several times a second."""
+
+
+@dataclass
+class _Tracked:
+    task: TaskId
+    cargo: Cargo
+    """The newest report."""
+    lies_at: Pose2D | None = None
+    """Where it has left the hands; None while it is in them."""
+    is_released: bool = False
+    """A skill has opened the hands on purpose."""
+
+
+class LoadTracker:
+    """Tracks the loads of one body. Any thread may read `reports`."""
+
+    def __init__(self, world: World) -> None:
+        self.reports: tuple[tuple[TaskId, Cargo], ...] = ()
+        self._loads: dict[str, _Tracked] = {}
+        self._taken_by: Execution | None = None
+        self._counted: tuple[tuple[TaskId, int], int] = ('', 0), 0
+        self.take_world(world)
+
+    def take_world(self, world: World) -> None:
+        """Go by another version of the site."""
+        self._world, self._places = world, roadmap_of(world).places
+
+    @property
+    def is_holding(self) -> bool:
+        """A load was taken up, and nothing has shown that it left the hands."""
+        return any(one.lies_at is None for one in self._loads.values())
+
+    def owed_by(self, execution: Execution, view: BodyView) -> dict[str, Pose2D | None]:
+        """Return `BodyView.loads`. A drop also takes on what another task has picked."""
+        return {
+            name: one.lies_at or (None if is_in_hands(view, name) else self._position(name, view))
+            for name, one in self._loads.items()
+            if _belongs(one, execution) or (execution.spec.kind == DROP and one.lies_at is None)
+        }
+
+    def follow(self, step: SkillStep, view: BodyView, execution: Execution | None) -> None:
+        """Note what a step takes up, and what has left the hands or moved on."""
+        if execution is not None and (self._loads or execution.cargo is not None):
+            self._take_up(step, view, execution)
+        is_shared = execution is not None and execution.spec.robots_needed > 1
+        for name, load in list(self._loads.items()):
+            load.is_released &= step.outcome in (None, Outcome.SUCCEEDED)
+            if load.lies_at is not None:
+                continue
+            at = self._position(name, view)
+            if not (view.is_holding if is_shared else is_in_hands(view, name)):
+                load.lies_at = at
+                self._note_gone(load, view, execution)
+            elif separation(at, load.cargo.at or at) > TRAIL_M:
+                self._report(load, LoadEvent.CARRIED, replace(at, yaw=round(view.pose.yaw, 2)))
+
+    def release(self, target: str, view: BodyView, execution: Execution | None) -> None:
+        """A skill opens the hands. It leaves behind what another task has picked."""
+        for name, load in self._loads.items():
+            if target in ('', name) and load.lies_at is None:
+                load.is_released = _belongs(load, execution)
+                if not load.is_released:
+                    self._leave(load, view, self._places)
+
+    def give_up(self, view: BodyView, names_places: bool) -> None:
+        """Record all loads as left where they are."""
+        for load in self._loads.values():
+            if not load.is_released:
+                self._leave(load, view, self._places if names_places else {})
+
+    def finish(self, last: SkillStep, view: BodyView, execution: Execution) -> None:
+        """Record what a step that has ended has delivered."""
+        spec = execution.spec
+        for name, load in list(self._loads.items()):
+            if not _belongs(load, execution):
+                continue
+            is_own = execution.cargo is not None and execution.cargo.name == name
+            is_dropped = spec.kind == DROP and named_load(spec.parameters) in ('', name)
+            is_gone = load.lies_at is not None or not (view.senses_holding or last.carries)
+            if last.outcome is not Outcome.SUCCEEDED:
+                if is_own and load.lies_at is not None:
+                    self._leave(self._loads.pop(name), view, self._places)
+            elif load.is_released or is_dropped or (is_own and is_gone):
+                is_assumed = load.cargo.is_assumed or name not in view.objects
+                load.cargo = replace(load.cargo, is_assumed=is_assumed)
+                place = spec.stops[-1].place if spec.stops else ''
+                at = self._position(name, view)
+                self._report(self._loads.pop(name), LoadEvent.DELIVERED, at, place)
+
+    def _take_up(self, step: SkillStep, view: BodyView, execution: Execution) -> None:
+        task, cargo = execution.task_id, execution.cargo
+        for name, load in list(self._loads.items()):
+            if _belongs(load, execution) or task.startswith(LET_GO):
+                continue
+            if load.lies_at is not None:
+                self._leave(self._loads.pop(name), view, self._places)
+            elif execution.spec.kind == DROP:
+                load.task, load.cargo = task, replace(load.cargo, attempt=execution.attempt)
+        name = cargo.name if cargo is not None and step.carries == UNNAMED else step.carries
+        if cargo is not None and execution is not self._taken_by:
+            self._taken_by, name = execution, cargo.name
+            is_seen = name in view.objects or name in view.held
+            self._loads[name] = _Tracked(task, replace(cargo, is_assumed=not is_seen))
+        elif (
+            name not in self._loads
+            or self._loads[name].lies_at is None
+            or not view.is_holding
+            or (execution.spec.robots_needed == 1 and not is_in_hands(view, name))
+        ):
+            return
+        load = self._loads[name]
+        load.lies_at, load.is_released = None, False
+        self._report(load, LoadEvent.PICKED, self._position(name, view))
+
+    def _note_gone(self, load: _Tracked, view: BodyView, execution: Execution | None) -> None:
+        """A person or a skill of the user's may empty the hands of a robot that stands at a stop.
+        A robot that holds several loads still owes each of them to a drop."""
+        assert load.lies_at is not None
+        spec = execution.spec if execution is not None else None
+        if load.is_released or (spec is not None and spec.robots_needed > 1):
+            return
+        stop = spec.stops[-1] if spec is not None and spec.stops else None
+        goal = view.pose if stop is None else self._places.get(stop.place, stop.pose)
+        is_walking = math.hypot(view.velocity.vx, view.velocity.vy) > WALKING_M_S
+        is_handled = execution is not None and (execution.cargo or execution.spec.kind == DROP)
+        if is_walking or view.is_fallen or separation(view.pose, goal) > LIES_AT_M:
+            self._report(load, LoadEvent.LOST, load.lies_at)
+        elif view.most_loads == 1 and not (is_handled or view.is_holding):
+            self._report(self._loads.pop(load.cargo.name), LoadEvent.RELEASED, load.lies_at)
+
+    def _leave(self, load: _Tracked, view: BodyView, places: Mapping[str, Pose2D]) -> None:
+        name = load.cargo.name
+        if load.cargo.event != LoadEvent.LEFT:
+            if load.lies_at is None or name in view.objects:
+                load.lies_at = self._position(name, view)
+            self._report(load, LoadEvent.LEFT, load.lies_at, left_at=_where(load.lies_at, places))
+
+    def _report(
+        self, load: _Tracked, event: str, at: Pose2D, place: str = '', left_at: str = ''
+    ) -> None:
+        attempt, number = (load.task, load.cargo.attempt), load.cargo.number
+        if event != LoadEvent.CARRIED:
+            number = 1 + max(number, self._counted[1] if self._counted[0] == attempt else 0)
+            self._counted = attempt, number
+        metres, nearest = _nearest(at, self._places)
+        place = place or (nearest if metres < LIES_AT_M else '')
+        load.cargo = replace(
+            load.cargo, event=event, number=number, at=at, place=place, left_at=left_at
+        )
+        self.reports = (*self.reports, (load.task, load.cargo))[-MOST_REPORTS:]
+
+    def _position(self, name: str, view: BodyView) -> Pose2D:
+        here, ahead_m = view.pose, 0.0 if view.recognises_loads else HANDS_M
+        x, y = here.x + ahead_m * math.cos(here.yaw), here.y + ahead_m * math.sin(here.yaw)
+        seen = view.objects.get(name) or Pose2D(x, y, 0.0, here.level)
+        # Perception may still have a load on the level where a ride began.
+        level = here.level if view.is_holding else seen.level
+        return Pose2D(round(seen.x, 2), round(seen.y, 2), 0.0, self._world.level_of(level))
+
+
+def loads_in_sight(view: BodyView) -> dict[str, Pose2D]:
+    """Return the objects that are neither doors nor robots."""
+    return {name: at for name, at in view.objects.items() if not name.startswith((FALLEN, SHUT))}
+
+
+def is_in_hands(view: BodyView, name: str) -> bool:
+    """Return False if the senses contradict that the robot holds a load which it has taken up."""
+    if view.held:
+        return name in view.held
+    if view.senses_holding and not view.is_holding:
+        return False
+    if not LIES_AT_M < separation(view.pose, view.objects.get(name, view.pose)) < math.inf:
+        return True
+    return all(separation(view.pose, at) > 2 * HANDS_M for at in loads_in_sight(view).values())
+
+
+def _belongs(load: _Tracked, execution: Execution | None) -> bool:
+    attempt = execution and (execution.task_id, execution.attempt)
+    return attempt == (load.task, load.cargo.attempt)
+
+
+def _nearest(at: Pose2D, places: Mapping[str, Pose2D]) -> tuple[float, str]:
+    return min(((separation(at, x), name) for name, x in places.items()), default=(math.inf, ''))
+
+
+def _where(at: Pose2D, places: Mapping[str, Pose2D]) -> str:
+    """Return a position as `muster submit` takes it, and the nearest place."""
+    position = f'{at.x:.1f},{at.y:.1f}' + (f'{LEVEL_MARK}{at.level}' if at.level else '')
+    metres, name = _nearest(at, places)
+    return f'{position} ({metres:.1f} m from {name})' if math.isfinite(metres) else position

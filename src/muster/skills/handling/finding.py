@@ -1,0 +1,91 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Walks to the spots where a load may lie, and looks for it there."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable
+
+import msgspec
+
+from muster.core.loads import LAST_SEEN, LastSeen, named_load
+from muster.core.types import ConfigurationError, Pose2D, TaskSpec, separation
+from muster.execution.skills import BodyView
+from muster.runtime.files.world_file import World
+from muster.skills.navigation import STANDING, Getting, Leg, Navigator
+from muster.skills.routing import Router
+from muster.skills.steering import facing
+
+UNSEEN_S = 5.0
+"""[s] for which a robot looks at a spot before it concludes that the load is not there."""
+LOOK_M = 0.6
+"""[m] before a spot at which a robot stops to look."""
+
+
+class _Hint(msgspec.Struct, rename={'last_seen': LAST_SEEN}):
+    last_seen: LastSeen | None = None
+
+
+def last_seen(spec: TaskSpec) -> LastSeen | None:
+    """Return what the ledger has added to a task about the position of its load."""
+    try:
+        return msgspec.json.decode(spec.parameters or '{}', type=_Hint).last_seen
+    except (msgspec.DecodeError, RecursionError) as error:
+        raise ConfigurationError(f'parameters: {error}') from error
+
+
+def likely_spots(spec: TaskSpec, world: World, source: Pose2D) -> list[Pose2D]:
+    """Return where the load of a task may lie, the most likely spot first."""
+    seen, name = last_seen(spec), named_load(spec.parameters)
+    if seen is None:
+        return [source, *(world.pose_of(one.place) for one in world.parcels if one.name == name)]
+    known = (one for one in seen.spots if not one.place or one.place in world.places)
+    spots = [world.pose_of(one.place) if one.place else one.pose for one in known]
+    return [*spots, source] if seen.is_under_way else [source, *spots]
+
+
+class LoadSearch:
+    """Visits some spots in order. Its skill stops stepping it as soon as the load is in sight."""
+
+    def __init__(self, router: Router, spots: Iterable[Pose2D]) -> None:
+        self._router = router
+        self._ahead: list[Pose2D] = []
+        for at in spots:
+            if all(separation(at, other) > LOOK_M for other in self._ahead):
+                self._ahead.append(at)
+        self.likeliest = self._ahead[0]
+        self.unreached: Leg | None = None
+        """The walk to a spot that could not be reached, so that the load may still lie there."""
+        self._navigator: Navigator | None = None
+        self._looks_since: float | None = None
+
+    def step(self, body: BodyView) -> Leg | None:
+        """Advance by one period. Returns None once there is no spot left to look at."""
+        if not self._ahead:
+            return None
+        spot, here = self._ahead[0], body.pose
+        if self._looks_since is None:
+            self._navigator = self._navigator or Navigator(self._router, spot)
+            leg = self._navigator.step(body)
+            is_near = max(separation(here, spot), leg.remaining_m) < LOOK_M
+            if leg.getting is Getting.UNDER_WAY and not is_near:
+                return leg
+            self._navigator, self._looks_since = None, body.now_s
+            if leg.getting is Getting.NOWHERE:
+                self.unreached, self._looks_since = self.unreached or leg, -math.inf
+        if body.now_s - self._looks_since > UNSEEN_S:
+            self._ahead, self._looks_since = self._ahead[1:], None
+        is_on_it = separation(here, spot) < LOOK_M / 2
+        heading = spot.yaw if is_on_it else bearing(here, spot)
+        return Leg(Getting.THERE, facing(here.yaw, heading) or STANDING)
+
+    def interrupt(self) -> None:
+        """The body walks elsewhere, so a later step must find its route anew."""
+        self._navigator = self._looks_since = None
+
+
+def bearing(here: Pose2D, there: Pose2D) -> float:
+    """Return the heading [rad] from one pose to another."""
+    return math.atan2(there.y - here.y, there.x - here.x)
