@@ -26,6 +26,17 @@ MOST_OVERTAKEN = 8
 """With fewer, urgent work waits more often. With more, other work waits longer."""
 
 
+HIGH_PRIORITY = 200
+"""From this priority on, a task is urgent. It waits for no batch, free robots stay available until
+it has begun, and it may call a robot from its dock."""
+URGENT_LEAD = 10**15
+
+
+def aged(priority: int, steps: int) -> int:
+    """The rank of a task that has aged by some steps. No age outranks an urgent task."""
+    return priority + steps + (URGENT_LEAD if priority >= HIGH_PRIORITY else 0)
+
+
 class Urgency(msgspec.Struct, frozen=True, array_like=True):
     """What a robot's work claims in every queue."""
 

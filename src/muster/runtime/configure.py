@@ -214,6 +214,7 @@ def _auction(times: Coordination, allocation: Allocation) -> AuctionConfig:
         duration_quantile=allocation.duration_quantile,
         stability_s=allocation.stability_s,
         trade_budget_s=allocation.trade_budget_s,
+        aging_s=allocation.aging_s,
     )
 
 

@@ -39,6 +39,7 @@ from muster.simulation.radios import Radios
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.deliveries import DeliveryReferee
 from muster.simulation.referees.energy import EnergyReferee
+from muster.simulation.referees.fairness import FairnessReferee
 from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.run import TeamRun
 from muster.simulation.sites import world_of
@@ -121,7 +122,12 @@ class GivenTeamRun(TeamRun):
         self.limit_waits(not team.has_clients)
         self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)
         self._mission_referee.vehicles = first.vehicles
-        self.referee.on_began = self._mission_referee.began
+        self.fairness = FairnessReferee(self.agenda, first, self._newest)
+        self.referee.on_began = self._began
+
+    def _began(self, robot: RobotId, start: StartTask) -> None:
+        self._mission_referee.began(robot, start)
+        self.fairness.began(robot, start, is_strict=not self._team.has_clients)
 
     @property
     def node_time(self) -> float:

@@ -27,8 +27,8 @@ from muster.runtime.files.team_file import RobotEntry, Team
 from muster.runtime.files.world_file import WAYPOINT, World
 from muster.runtime.narrow_passages import ACROSS_M, openings
 from muster.sites.connectivity import under_rules
-from muster.sites.energy_checks import check_energy
 from muster.sites.radio_checks import radio_problems
+from muster.sites.settings.energy import check_energy
 from muster.sites.site import listed
 from muster.sites.waiting_room import check_waiting_room
 from muster.sites.world_checks import Finding, Severity

@@ -97,7 +97,7 @@ def price(
         if lot not in able
     }
     slots = range(len(held), len(stated.slots))
-    priorities = [works[task_id].spec.priority for task_id, _ in stated.slots]
+    priorities = [works[task_id].rank for task_id, _ in stated.slots]
     offered = _quotes(stated, route, slots, priorities)
     for lot, found in zip(able, offered, strict=True):
         roles = sum(1 << role for role, words in enumerate(lacks[lot.task_id]) if not words)

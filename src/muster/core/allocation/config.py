@@ -155,6 +155,9 @@ class AuctionConfig:
     trade_budget_s: float = 0.05
     """Longest search for a better distribution after an auction. Longer: better plans, later
     awards."""
+    aging_s: float = 300.0
+    """[s] of waiting for each step of priority that a task gains. Shorter: the longest
+    waits shrink, and routes get worse."""
 
     def __post_init__(self) -> None:
         weights = (self.weight_sum, self.weight_max, self.weight_latency)

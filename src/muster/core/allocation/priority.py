@@ -12,14 +12,16 @@ import msgspec
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core import queues
 from muster.core.allocation.config import SkillProfile
 from muster.core.allocation.formulation import Formulation
 from muster.core.allocation.messages import RobotModel
+from muster.core.missions import CHARGE
 from muster.core.types import Outlook, TaskSpec
 
-HIGH_PRIORITY = 200
-"""From this priority on, a task waits for no batch, and free robots stay available until it has
-begun."""
+HIGH_PRIORITY = queues.HIGH_PRIORITY
+CHARGING = TaskSpec(kind=CHARGE, priority=HIGH_PRIORITY - 1, is_interruptible=True)
+"""A stay at a dock as bids see it: urgent tasks interrupt it."""
 STEP = 100.0
 """A task's delay counts this many times that of a task of the next lower priority in the plan."""
 SPREAD = 1e6

@@ -272,6 +272,7 @@ class Order(msgspec.Struct, frozen=True, array_like=True):
     number: int
     """The attempt that it is there; attempts here are numbered from it (`task.first_attempt`)."""
     spec: TaskSpec
+    waits_since: float = 0.0
 
 
 class TakeOrders(msgspec.Struct, frozen=True, tag='take_orders'):

@@ -64,6 +64,8 @@ class Feature(enum.IntFlag):
     """The request `ShutDown` and the command `NoteStartUp`."""
     LOAD_HISTORY = enum.auto()
     """`Cargo.event`, `Task.loads`, and the requests `FindLoad` and `RemoveLoad`."""
+    DISPATCH = enum.auto()
+    """`Task.waits_since`, and the commands `NoteDemand` and `SetIdleOrders`."""
 
 
 _ALL = sum(Feature)

@@ -14,6 +14,7 @@ from muster.core.ledger.commands import (
     Order,
     TakeOrders,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.sites import carry_renames_over
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task, first_attempt
@@ -29,6 +30,8 @@ def take(state: LedgerState, command: TakeOrders) -> Applied:
         if known is not None and (not known.state.is_final or order.number <= known.order):
             continue
         task = _task(order, known, command.at)
+        if order.waits_since and state.all_have(Feature.DISPATCH):
+            task = msgspec.structs.replace(task, waits_since=order.waits_since)
         if known is None:
             state.enter(task)
         else:

@@ -23,6 +23,7 @@ from muster.core.formats import SNAPSHOT
 from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import Command, RecoverTeam
 from muster.core.ledger.features import Feature
+from muster.core.ledger.ranking.inheritance import inherited_urgencies
 from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.task import LIFE, Task, with_cargo
 from muster.core.missions import from_step
@@ -337,6 +338,7 @@ class LedgerState:
         self._waiting: dict[TaskId, Task] = {}
         self._is_waiting_sorted = True
         self._special: dict[TaskId, Task] = {}
+        self._inherited: dict[TaskId, Urgency] | None = None
         self._held: dict[RobotId, dict[TaskId, None]] = {}
         self._schedules: dict[RobotId, tuple[tuple[TaskId, ...], tuple[Task, ...]]] = {}
         """What `held_by` last said, by robot, with the path from which it followed."""
@@ -440,6 +442,7 @@ class LedgerState:
             tasks.clear()
         for index in (self._held, self._schedules, self._groups):
             index.clear()
+        self._inherited = None
         for task in contents.tasks:
             if task.is_held and not task.crew:
                 task = msgspec.structs.replace(task, crew=(task.robot,))
@@ -497,6 +500,29 @@ class LedgerState:
         """The open tasks that have a deadline, name other tasks, or are the team's own. A leader
         looks through these often, and most tasks of a long list are not among them."""
         return tuple(self._special.values())
+
+    @property
+    def inherited(self) -> Mapping[TaskId, Urgency]:
+        """The urgency of each open task that has a more urgent successor."""
+        if self._inherited is None:
+            self._inherited = inherited_urgencies(self._special.values(), self._open)
+        return self._inherited
+
+    def priority_of(self, task: Task) -> int:
+        """A task's own priority, or the one that it inherits."""
+        return self.inherited.get(task.id, task.spec).priority
+
+    def urgency_of(self, task: Task) -> Urgency:
+        """What a task claims in queues, for itself or for a successor."""
+        return self.inherited.get(task.id) or Urgency.of(task.spec)
+
+    def promoted(self, task: Task) -> Task:
+        """The task with the priority that it inherits."""
+        if (priority := self.priority_of(task)) == task.spec.priority:
+            return task
+        return msgspec.structs.replace(
+            task, spec=msgspec.structs.replace(task.spec, priority=priority)
+        )
 
     def held_tasks(self) -> list[Task]:
         """Tasks that some robot has and has not ended, oldest first."""
@@ -731,6 +757,7 @@ class LedgerState:
                 self.move(mate, mate.state, ready=())
 
     def _index(self, task: Task) -> None:
+        self._inherited = None
         if task.state.is_final:
             return
         self._open[task.id], spec = task, task.spec

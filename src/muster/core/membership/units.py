@@ -205,6 +205,8 @@ class OrderGiven(msgspec.Struct, frozen=True, array_like=True):
     """An operator wants others to do it than those who have it."""
     is_gone: bool = False
     """The unit has it no more, and need tell nothing of it."""
+    waits_since: float = 0.0
+    """[s] team time from which the task ages; 0: from its arrival in the unit."""
 
 
 class UnitGrant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):

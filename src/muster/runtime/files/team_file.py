@@ -323,6 +323,7 @@ class Allocation(Strict):
     duration_quantile: float = Field(default=0.8, gt=0, lt=1)
     stability_s: float = Field(default=5.0, ge=0, allow_inf_nan=False)
     trade_budget_s: float = Field(default=0.05, ge=0, le=10)
+    aging_s: float = Field(default=300.0, ge=1, allow_inf_nan=False)
 
     @model_validator(mode='after')
     def _something_counts(self) -> Allocation:

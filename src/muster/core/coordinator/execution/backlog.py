@@ -79,9 +79,10 @@ class Backlog:
         if together in able and (has_promised or first.sets_out_together):
             return together
         single = [task for task in able if not task.sets_out_together]
-        top = max((task.spec.priority for task in single), default=0)
+        rank = self._state.planner.ranks.of
+        top = max(map(rank, single), default=0)
         return next(
-            (task for task in single if task.spec.priority == top or self._keeps_its_place(task)),
+            (task for task in single if rank(task) == top or self._keeps_its_place(task)),
             None,
         )
 
@@ -99,18 +100,23 @@ class Backlog:
             return refusal_for(running.blocker)
         if chosen is None or task is None or running.is_alone or task.sets_out_together:
             return ''
-        if may_interrupt(self._config.skills, task.spec, chosen.spec.priority):
+        ledger = self._replica.ledger
+        if may_interrupt(
+            self._config.skills, ledger.promoted(task).spec, ledger.priority_of(chosen)
+        ):
             return f'interrupted for {chosen.id}, which is more urgent'
         return ''
 
     def stands_by(self, chosen: Task, now: Instant) -> bool:
         """Whether a free robot puts off its next task, because the leader may yet give it a better
         one: a batch is being planned, or an urgent task that it could do has not begun."""
-        spec = chosen.spec
+        spec = self._replica.ledger.promoted(chosen).spec
         is_tied = chosen.sets_out_together or bool(chosen.hand_over)
         if spec.priority >= HIGH_PRIORITY or spec.deadline_s or is_tied:
             self._standby_until = None
             return False
+        if self._state.has_lease and self._has_just_freed_better(chosen):
+            return True
         tasks = self._replica.ledger.open_tasks()
         if self._config.auction.trade_budget_s > 0 and self._batch.is_open(tasks, now):
             self.waits_until = self._batch.closes_at
@@ -126,6 +132,16 @@ class Backlog:
                 return True
         self._standby_until, self._stood_by_for = None, urgent
         return False
+
+    def _has_just_freed_better(self, chosen: Task) -> bool:
+        """Whether a more urgent task follows one whose end the ledger has yet to record."""
+        ledger = self._replica.ledger
+        return any(
+            self._state.claims.has_ended(before, ledger.tasks[before].attempt)
+            for task in self._state.schedule
+            for before in task.spec.predecessors
+            if ledger.priority_of(task) > ledger.priority_of(chosen)
+        )
 
     def standby(self, now: Instant) -> Wait | None:
         """The wait of the robot's tasks while it stays free for an urgent one."""

@@ -40,7 +40,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import DOCK, Reservation
 from muster.core.ledger.task import Task
 from muster.core.missions import CHARGE
-from muster.core.queues import Urgency
+from muster.core.queues import HIGH_PRIORITY, Urgency
 from muster.core.types import (
     Instant,
     Outcome,
@@ -128,6 +128,7 @@ class Charging:
         self._outbox = outbox
         self.docks = Docks(config, ledger, planner)
         self._is_hungry = False
+        self._urgent: list[TaskId] = []
         self._over: set[int] = set()
         """Turns that have ended here or were given up, though the ledger still shows them."""
         self._stay: _Stay | None = None
@@ -223,7 +224,8 @@ class Charging:
             self._looked_at, self._look = None, NOT_LOOKED_AT
             return
         outlook = Outlook(report.pose, 0.0, report.battery)
-        if self._stay is not None:
+        self._urgent = [task.id for task in schedule if self._is_urgent(task, now)]
+        if self._stay is not None and not self._urgent:
             outlook = self.outlook(report)
         seen = (
             tuple((task.id, task.attempt) for task in schedule),
@@ -239,6 +241,15 @@ class Charging:
             self._looked_at = seen
             model = RobotModel(robot=self._me, report=report, outlook=outlook)
             self._look = self._endurance(model, schedule, now)
+
+    def _is_urgent(self, task: Task, now: Instant) -> bool:
+        """Whether a task calls the robot from its dock as soon as the charge suffices."""
+        ledger, spec = self._ledger, task.spec
+        return (
+            ledger.priority_of(task) >= HIGH_PRIORITY
+            and spec.earliest_start_s <= now.node
+            and all(ledger.state_of(one) is TaskState.DONE for one in spec.predecessors)
+        )
 
     @property
     def wanted_docks(self) -> list[Pose2D]:
@@ -341,8 +352,8 @@ class Charging:
     def _urgency(self, report: RobotReport, prospect: Prospect) -> Urgency:
         """The emptier battery goes first, unless the charge is for a task that is urgent."""
         task = self._ledger.tasks.get(prospect.due)
-        if task is not None and Urgency.of(task.spec).outranks(Urgency()):
-            return Urgency.of(task.spec)
+        if task is not None and self._ledger.urgency_of(task).outranks(Urgency()):
+            return self._ledger.urgency_of(task)
         return Urgency(round(NEEDS * (1.0 - report.battery)))
 
     def begin(self, report: RobotReport, prospect: Prospect, now: Instant) -> Running | None:
@@ -407,6 +418,8 @@ class Charging:
             stay.enough = max(stay.enough, self._look.stopover.until)
         if self._motion.swap_s:
             return ''  # Only the skill knows when the hands of a person or a station are clear.
+        if has_work and not self._look.at_once.isdisjoint(self._urgent):
+            return 'its charge suffices for an urgent task'
         if turn.standing is Standing.IN_THE_WAY:
             stay.yields_at = min(stay.yields_at, self._share_before_yielding(report))
             if stay.yields_at <= report.battery < stay.enough:

@@ -142,7 +142,7 @@ class Departure:
     def _intent_for(self, task: Task) -> Intent | None:
         """None for a task that begins without asking: one that is urgent, that has partners or
         tools, or that has no stop deep in a dead end."""
-        spec = task.spec
+        spec = self._state.replica.ledger.promoted(task).spec
         is_urgent = spec.priority >= HIGH_PRIORITY or spec.deadline_s
         is_tied = task.sets_out_together or task.hand_over or spec.steps
         if not self.is_controlled or is_urgent or is_tied:

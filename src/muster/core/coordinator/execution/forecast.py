@@ -68,8 +68,8 @@ class Forecast:
             self._first_end = self._first_end or end
             end = max(end, self._first_end)
             ends[running.task_id] = round(end, 1)
-        # As in `Backlog.choose`, a higher priority goes first.
-        for task in sorted(state.schedule, key=lambda one: -one.spec.priority):
+        # As in `Backlog.choose`, a higher rank goes first.
+        for task in sorted(state.schedule, key=state.planner.ranks.of, reverse=True):
             if self._depends_on_others(task, ends):
                 break
             seconds, _, pose = state.planner.effort(task.spec, pose, state.report)

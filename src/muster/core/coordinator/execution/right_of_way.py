@@ -199,7 +199,7 @@ def urgency_of(running: Running | None, ledger: Ledger) -> Urgency:
     if running is None or running.errand not in (None, Errand.WAY_AHEAD, Errand.MAKE_ROOM):
         return Urgency(FIRST)
     task = ledger.tasks.get(running.task_id)
-    return Urgency.of(running.spec if task is None else task.spec)
+    return Urgency.of(running.spec) if task is None else ledger.urgency_of(task)
 
 
 def way_out_of(zone: str) -> TaskId:

@@ -157,7 +157,7 @@ class Auctioneer:
         self._make_room(now)
         full = {one for one, why in passed_over.items() if why == REFUSALS[Reason.MAX_TASKS]}
         with_space = invited
-        invited |= {one for one in full if self._yields_to(one, waiting[0].spec.priority)}
+        invited |= {one for one in full if self._yields_to(one, waiting[0])}
         passed_over = {one: why for one, why in passed_over.items() if one not in invited}
         if not invited:
             self._in_vain_until = self._next_at
@@ -190,10 +190,11 @@ class Auctioneer:
             elif (seen := self._watch.sighting(robot)) is not None:
                 self._auction.answer(robot, self._vehicle_bids.answer(robot, seen, call))
 
-    def _yields_to(self, robot: RobotId, priority: int) -> bool:
-        """Whether a robot holds a task that one of this priority may displace."""
+    def _yields_to(self, robot: RobotId, lot: Task) -> bool:
+        """Whether a robot holds a task that this one may displace."""
+        rank = self._planner.ranks.of
         return any(
-            task.state is TaskState.AWARDED and task.spec.priority < priority
+            task.state is TaskState.AWARDED and rank(task) < rank(lot)
             for task in self._ledger.held_by(robot)
         )
 
@@ -218,8 +219,7 @@ class Auctioneer:
             return None
         robots = self._models(outlooks)
         lots = [self._ledger.tasks[task_id] for task_id in auction.lots]
-        top = max(task.spec.priority for task in lots)
-        if any(self._makes_way(model, top) for model in robots):
+        if any(self._makes_way(model, lots) for model in robots):
             return None
         stated = self._planner.formulate(robots, lots, now.node, {})
         works = list(map(self._planner.work_of, lots))
@@ -232,11 +232,11 @@ class Auctioneer:
             )
         return stated if bids else None
 
-    def _makes_way(self, model: RobotModel, priority: int) -> bool:
+    def _makes_way(self, model: RobotModel, lots: Sequence[Task]) -> bool:
         """Whether a robot's bids may rest on displacing or interrupting a task."""
         is_full = self._ledger.count_held(model.robot) >= self._config.auction.schedule_capacity
-        return self._planner.would_interrupt(model, priority) or (
-            is_full and self._yields_to(model.robot, priority)
+        return self._planner.would_interrupt(model, max(map(self._ledger.priority_of, lots))) or (
+            is_full and self._yields_to(model.robot, max(lots, key=self._planner.ranks.of))
         )
 
     def _next_try(self, now: Instant) -> float:
@@ -306,7 +306,9 @@ class Auctioneer:
                 paths = _paths(stated, plan, awards)
                 self._replica.propose(_KEY, AwardTasks(awards, now.node, paths))
                 capacity = self._config.auction.schedule_capacity
-                for recall in displacements(self._ledger, paths, capacity, now.node):
+                for recall in displacements(
+                    self._ledger, paths, capacity, now.node, self._planner.ranks.of
+                ):
                     self._replica.propose(f'recall {recall.task_id} {recall.attempt}', recall)
                 self.wake()
             awarded = {award.task_id for award in awards}

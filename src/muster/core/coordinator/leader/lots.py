@@ -13,6 +13,7 @@ from muster.core.allocation.config import AuctionConfig
 from muster.core.kernel import is_compiled
 from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState
 
@@ -29,7 +30,7 @@ class Lots:
 
     def __init__(self, config: AuctionConfig, ledger: Ledger) -> None:
         self._config = config
-        self._ledger = ledger
+        self._ledger, self._ranks = ledger, Ranks(ledger, config.aging_s)
         self._declined: set[TaskId] = set()
         """Placed with nobody when last offered: where a call cannot hold all tasks, the others go
         first."""
@@ -56,7 +57,7 @@ class Lots:
         has_chains = any(task.spec.predecessors for task in self._ledger.special_tasks())
         if not (has_chains or any(map(attrgetter('group'), waiting))):  # as most long lists are
             due = [task for task in waiting if task.spec.earliest_start_s <= horizon]
-            return sorted(due, key=attrgetter('spec.priority'), reverse=True)
+            return self._ranks.sorted(due)
         ready: dict[TaskId, Task] = {}
         for task in waiting:
             if task.spec.earliest_start_s <= horizon and (
@@ -85,8 +86,8 @@ class Lots:
         """The less, the sooner a task is placed: those that set out together are as urgent as the
         most urgent of them."""
         if not task.group:
-            return -task.spec.priority
-        return -max(mate.spec.priority for mate in self._ledger.setting_out_with(task))
+            return -self._ranks.of(task)
+        return -max(self._ranks.of(mate) for mate in self._ledger.setting_out_with(task))
 
     def next_call(self, waiting: list[Task], robots: Iterable[RobotId]) -> list[Task]:
         """As many tasks as one call holds. All get their turn, however many urgent ones there are

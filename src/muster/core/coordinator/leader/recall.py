@@ -14,7 +14,7 @@ schedules.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
 
 from muster.core.allocation.capabilities import unfilled
 from muster.core.allocation.formulation import TeamProfile, shortcoming
@@ -78,8 +78,9 @@ def displacements(
     paths: Mapping[RobotId, Sequence[TaskId]],
     capacity: int,
     now: float,
+    rank: Callable[[Task], int],
 ) -> Iterator[RecallTask]:
-    """What robots must give back whose new paths are too long: the lowest priority first, then the
+    """What robots must give back whose new paths are too long: the lowest rank first, then the
     last in the path. Tasks that others in a path wait for go only if nothing else can."""
     if all(len(path) <= capacity for path in paths.values()):
         return
@@ -91,13 +92,13 @@ def displacements(
     }
     for path in paths.values():
         tasks = [task for task in map(ledger.tasks.__getitem__, path) if not task.trouble]
-        new = [task.spec.priority for task in tasks if task.state is TaskState.PENDING]
+        new = [rank(task) for task in tasks if task.state is TaskState.PENDING]
         lesser = [
             task
             for task in reversed(tasks)
-            if task.state is TaskState.AWARDED and task.spec.priority < max(new, default=0)
+            if task.state is TaskState.AWARDED and rank(task) < max(new, default=0)
         ]
-        lesser.sort(key=lambda task: (task.id in awaited, task.spec.priority))
+        lesser.sort(key=lambda task: (task.id in awaited, rank(task)))
         for task in lesser[: max(len(tasks) - capacity, 0)]:
             yield RecallTask(task.id, task.attempt, 'displaced by a more urgent task', now)
 

@@ -10,7 +10,6 @@ search.
 
 from __future__ import annotations
 
-import heapq
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -21,6 +20,7 @@ from muster.core.allocation.formulation import Formulation
 from muster.core.allocation.search import Plan, construct, plan_of
 from muster.core.kernel import is_compiled
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState
 
@@ -42,7 +42,7 @@ class BacklogPlan:
 
     def __init__(self, config: AuctionConfig, ledger: Ledger) -> None:
         self._capacity = config.schedule_capacity
-        self._ledger = ledger
+        self._ledger, self._ranks = ledger, Ranks(ledger, config.aging_s)
         self._tails: dict[RobotId, tuple[TaskId, ...]] = {}
 
     def tasks(self, robots: Sequence[RobotId]) -> list[Task]:
@@ -57,7 +57,7 @@ class BacklogPlan:
             return []
         most = min(MOST_TASKS - len(held), (LONGEST - self._capacity) * len(robots))
         pending = filter(is_loose, ledger.waiting_tasks())
-        return heapq.nsmallest(most, pending, key=lambda task: -task.spec.priority)
+        return self._ranks.sorted(pending)[: max(most, 0)]
 
     def extend(
         self, stated: Formulation, present: Plan, pending: Sequence[Task]

@@ -30,7 +30,7 @@ from muster.core.allocation.place_queues import (
     visit_of,
     with_queues,
 )
-from muster.core.allocation.priority import interrupted, may_interrupt
+from muster.core.allocation.priority import CHARGING, interrupted, may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import workforce
 from muster.core.coordinator.base.running import Running
@@ -41,6 +41,7 @@ from muster.core.coordinator.planning.unknown import DECLINED, UnknownWork
 from muster.core.coordinator.planning.zone_queues import has_zone_queue, zone_wait_s
 from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.ledger.task import Task
 from muster.core.missions import CHARGE
 from muster.core.progress.obstructions import refusal_for
@@ -71,6 +72,7 @@ class Planner:
         self._me = config.me
         self._motion = config.own_motion
         self._ledger = ledger
+        self.ranks = Ranks(ledger, config.auction.aging_s)
         self._own = own
         self._works: dict[TaskId, tuple[Task, Work]] = {}
         """What tasks are to planners, which stays while they do not change."""
@@ -218,8 +220,10 @@ class Planner:
 
     def running(self, model: RobotModel) -> TaskSpec | None:
         """The task that a robot is at on its own, if any."""
+        if model.outlook.task_id.startswith(f'{CHARGE}@'):
+            return None if self.team.motion_of(model.robot).swap_s else CHARGING
         task = self._ledger.tasks.get(model.outlook.task_id)
-        return None if task is None or task.sets_out_together else task.spec
+        return None if task is None or task.sets_out_together else self._ledger.promoted(task).spec
 
     def would_interrupt(self, model: RobotModel, priority: int) -> bool:
         """Whether a robot would drop its running task for one of this priority."""
@@ -227,8 +231,8 @@ class Planner:
         return running is not None and may_interrupt(self.team.skills, running, priority)
 
     def priorities(self, stated: Formulation) -> list[int]:
-        """The priority of each slot."""
-        return [self._ledger.tasks[task_id].spec.priority for task_id, _ in stated.slots]
+        """The rank of each slot."""
+        return [self.ranks.of(self._ledger.tasks[task_id]) for task_id, _ in stated.slots]
 
     def blocked(self, start: Pose2D, task_id: TaskId, spec: TaskSpec) -> str:
         """The refusal that names a teammate on every route of a task; empty if there is none."""
@@ -319,14 +323,19 @@ class Planner:
     def work_of(self, task: Task) -> Work:
         """`work_of` a task, kept for the next time."""
         known = self._works.get(task.id)
-        if known is None or known[0] is not task:
+        age, priority = self.ranks.age(task), self._ledger.priority_of(task)
+        if (
+            not known
+            or known[0] is not task
+            or (known[1].age, known[1].spec.priority) != (age, priority)
+        ):
             if len(self._works) >= self._most_works:
                 tasks = self._ledger.tasks
                 self._works = {
                     key: one for key, one in self._works.items() if tasks.get(key) is one[0]
                 }
                 self._most_works = max(REMEMBERED, 2 * len(self._works))
-            known = self._works[task.id] = task, work_of(task)
+            known = self._works[task.id] = task, work_of(self._ledger.promoted(task), age)
         return known[1]
 
     def effort(
@@ -354,7 +363,7 @@ class Planner:
         return way / speed + work_s, joules, poses[-1] if poses else start
 
 
-def work_of(task: Task) -> Work:
+def work_of(task: Task, age: int = 0) -> Work:
     """A task of the ledger as planners see it."""
     return Work(
         task_id=task.id,
@@ -363,4 +372,5 @@ def work_of(task: Task) -> Work:
         crew=task.crew,
         failed_on=task.failed_on,
         avoid=task.avoid,
+        age=age,
     )

@@ -434,7 +434,11 @@ class Agent:
                 for order in wanted
             )
             if is_free and len(batch) < MOST_ORDERS_PER_ENTRY:
-                batch += (Order(one.task_id, one.attempt, one.spec) for one in wanted if one.spec)
+                batch += (
+                    Order(one.task_id, one.attempt, one.spec, one.waits_since)
+                    for one in wanted
+                    if one.spec
+                )
         self._untaken = later
         if batch:
             replica.propose(_ORDERS, TakeOrders(tuple(batch), now.node))

@@ -35,7 +35,9 @@ from muster.core.hierarchy.parent.team_plan import TeamPlan
 from muster.core.hierarchy.parent.vehicle_offers import VehicleOffers
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
 from muster.core.ledger.hand_over.turns import withheld
+from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.ledger.task import Task
+from muster.core.queues import aged
 from muster.core.types import GroupId, Instant, RobotId, TaskId, TaskState
 
 ASKED = 3
@@ -86,6 +88,7 @@ class Dealer:
         self._config = config
         self._replica = replica
         self._ledger = replica.ledger
+        self._ranks = Ranks(replica.ledger, config.auction.aging_s)
         self._attendance = attendance
         self._outbox = outbox
         self._round: _Round | None = None
@@ -150,14 +153,14 @@ class Dealer:
             key: until for key, until in self._given_back.items() if until > now.steady
         }
         companies = self._companies(now)
-        rooms = {level: self._rooms(now, level) for level in set(map(_priority, companies))}
+        rooms = {level: self._rooms(now, level) for level in set(map(self._priority, companies))}
         companies = [
             company
             for company in companies
-            if self._ledger.vehicles or any(x > 0 for x in rooms[_priority(company)].values())
+            if self._ledger.vehicles or any(x > 0 for x in rooms[self._priority(company)].values())
         ][:MOST_DEALT]
         guesses = {
-            task.id: self._guesses(task, rooms[_priority(company)])
+            task.id: self._guesses(task, rooms[self._priority(company)])
             for company in companies
             for task in company
         }
@@ -189,7 +192,7 @@ class Dealer:
             later = withheld(self._ledger, (x for one in found for x in one), self._offered)
             found = [company for company in found if company[0].id not in later]
             self._offered = {task.id for company in found for task in company}
-        found.sort(key=lambda company: -_priority(company))
+        found.sort(key=self._rank, reverse=True)
         return found
 
     def _recall(self, task: Task, now: Instant) -> None:
@@ -204,7 +207,7 @@ class Dealer:
         return {
             unit: summaries[unit].capacity
             - sum(
-                task.spec.priority >= priority or self._keeps_its_robot(task, priority)
+                self._ledger.priority_of(task) >= priority or self._keeps_its_robot(task, priority)
                 for task in self._ledger.held_by(unit)
             )
             for unit in self._attendance.present(now)
@@ -240,7 +243,7 @@ class Dealer:
     ) -> None:
         self._number += 1
         lots: dict[GroupId, list[Lot]] = defaultdict(list)
-        asked = _worth_asking(companies)
+        asked = _worth_asking(companies, self._rank)
         guessed = {task.id: dict(guesses[task.id]) for one in companies[asked:] for task in one}
         planned = self._plan.squads(now)
         for company in filter(None, map(self._for_robots, companies[:asked])):
@@ -249,7 +252,9 @@ class Dealer:
                 continue
             totals = self._totals(company, guesses)
             for unit in sorted(totals, key=lambda unit: (totals[unit], unit))[:ASKED]:
-                lots[unit] += (Lot(task.id, as_ordered(task, ())) for task in company)
+                lots[unit] += (
+                    Lot(task.id, as_ordered(self._ledger.promoted(task), ())) for task in company
+                )
         if not lots:
             self._deal(companies, guessed, now)
             return
@@ -292,13 +297,13 @@ class Dealer:
     ) -> None:
         """Give each company to whom it costs least. What a unit gets makes it dearer for the
         next."""
-        rooms = {level: self._rooms(now, level) for level in set(map(_priority, companies))}
+        rooms = {level: self._rooms(now, level) for level in set(map(self._priority, companies))}
         dealt: Counter[GroupId] = Counter()
         load: dict[GroupId, float] = defaultdict(float)
         awards: list[Award] = []
         planned = self._plan.squads(now)
         turn = {task_id: place for place, task_id in enumerate(planned)}
-        companies = sorted(companies, key=lambda one: (-_priority(one), _turn(one[0], turn)))
+        companies = sorted(companies, key=lambda one: (-self._rank(one), _turn(one[0], turn)))
         known = self._ledger.tasks  # a task may have changed while its price was asked for
         companies = [one for one in companies if all(known[task.id] is task for task in one)]
         offers = self._vehicles.costs([task for one in companies for task in one], now)
@@ -310,7 +315,7 @@ class Dealer:
             totals = {
                 unit: total
                 for unit, total in able.items()
-                if rooms[_priority(whole)].get(unit, 0) - dealt[unit] >= len(company)
+                if rooms[self._priority(whole)].get(unit, 0) - dealt[unit] >= len(company)
             }
             if len(driven) == len(whole):
                 if all(driven[0].cost < total + load[one] for one, total in totals.items()):
@@ -368,9 +373,11 @@ class Dealer:
             paths[award.robot] = tuple(x.id for x in sorted(tasks, key=urgency, reverse=True))
         return paths
 
+    def _priority(self, company: Company) -> int:
+        return max(urgency(self._ledger.promoted(task)) for task in company)
 
-def _priority(company: Company) -> int:
-    return max(map(urgency, company))
+    def _rank(self, company: Company) -> int:
+        return aged(self._priority(company), max(map(self._ranks.age, company)))
 
 
 def _turn(task: Task, planned: Mapping[TaskId, int]) -> float:
@@ -378,10 +385,10 @@ def _turn(task: Task, planned: Mapping[TaskId, int]) -> float:
     return planned.get(task.id, math.inf if planned and is_loose(task) else -1)
 
 
-def _worth_asking(companies: list[Company]) -> int:
+def _worth_asking(companies: list[Company], rank: Callable[[Company], int]) -> int:
     """How many of the first companies the units price: whole priorities, while they fit."""
     count = lots = 0
-    for _, group in groupby(companies, _priority):
+    for _, group in groupby(companies, rank):
         alike = list(group)
         lots += sum(map(len, alike))
         if lots > MOST_ASKED_LOTS:

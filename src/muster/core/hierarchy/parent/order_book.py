@@ -18,6 +18,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.planning.meeting_spots import step_for_body
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.ranking.ranks import ready_at
 from muster.core.ledger.task import Task
 from muster.core.membership.units import OrderGiven
 from muster.core.types import GroupId, TaskId, TaskSpec
@@ -55,7 +56,7 @@ class OrderBook:
 
     def update(self, ledger: Ledger) -> None:
         """Note how what the unit has to do differs from what it was told."""
-        held = {task.id: task for task in ledger.held_by(self._unit)}
+        held = {task.id: ledger.promoted(task) for task in ledger.held_by(self._unit)}
         wanted = {task.id: task for task in held.values() if not task.trouble}
         for task_id, attempt in (*self._told.items(), *self._stopped.items()):
             if task_id not in held or held[task_id].attempt != attempt:
@@ -83,7 +84,10 @@ class OrderBook:
                 before = tuple(one.id for one in company[:place]) if group else ()
                 size = len(company) if group and not place else 1
                 spec = self._ordered(ledger, task, before)
-                self._steps.append(OrderGiven(task.id, task.attempt, spec, size))
+                since = ready_at(ledger, task) or 0.0
+                self._steps.append(
+                    OrderGiven(task.id, task.attempt, spec, size, waits_since=since)
+                )
                 self._told[task.id] = task.attempt
 
     def acknowledge(self, seen: int) -> None:

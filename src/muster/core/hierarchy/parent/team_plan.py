@@ -11,7 +11,6 @@ unless it has begun, and the dealer gives it out as planned.
 
 from __future__ import annotations
 
-import heapq
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -37,6 +36,7 @@ from muster.core.coordinator.planning.batch import BATCH_TASKS
 from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.kernel import is_compiled
 from muster.core.learning.corrections import STATED
+from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.ledger.task import Task
 from muster.core.membership.units import RobotSchedule
 from muster.core.types import GroupId, Instant, Pose2D, RobotId, RobotProfile, TaskId, TaskState
@@ -88,6 +88,7 @@ class TeamPlan:
         self.learned = team.learned
         self._group = group
         self._ledger = replica.ledger
+        self._ranks = Ranks(replica.ledger, team.auction.aging_s)
         self._attendance = attendance
         self._crews = crews
         self._outbox = outbox
@@ -236,7 +237,7 @@ class TeamPlan:
     def _candidates(self) -> list[Task]:
         waiting = self._ledger.waiting_tasks() if is_compiled() else ()
         loose = (task for task in waiting if is_loose(task) and task.spec.priority < HIGH_PRIORITY)
-        return heapq.nsmallest(MOST_PENDING, loose, key=lambda task: -task.spec.priority)
+        return self._ranks.sorted(loose)[:MOST_PENDING]
 
     def _has_place(self, task: Task) -> bool:
         outline = self.team.outlines.of(task.spec)
@@ -274,7 +275,7 @@ class TeamPlan:
         for row, route in zip(eligible, routes, strict=True):
             row[route] = True
         priorities = [task.spec.priority for task in tasks]
-        factors = priority_factors(priorities)
+        factors = priority_factors(list(map(self._ranks.of, tasks)))
         return make_problem(
             metres,
             numbers[: len(robots)],
