@@ -94,6 +94,7 @@ nav:
       - Leases: leases.md
       - Consensus: consensus.md
       - Allocation: allocation.md
+      - Your own allocator: allocators.md
       - Shared resources: resources.md
       - Traffic: traffic.md
       - Progress: progress.md

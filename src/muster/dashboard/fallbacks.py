@@ -20,7 +20,7 @@ from muster.invariants.record import ALERT_RAISED, Record
 from muster.models.selection.governor import UNUSABLE
 
 COST, SKILL, STAND_IN, POLICY = 'cost', 'skill', 'stand_in', 'policy'
-MODEL, LEARNER = 'model', 'learner'
+MODEL, LEARNER, ALLOCATOR = 'model', 'learner', 'allocator'
 MODEL_ALERTS = ('model_silent', 'model_outdated')
 
 
@@ -97,6 +97,8 @@ def _of_event(event: Report | Record) -> Fallback | None:
     match event.kind:
         case 'cost_failed':
             return Fallback(COST, data.get('cost', ''), detail, True)
+        case 'allocator_failed':
+            return Fallback(ALLOCATOR, data.get('allocator', ''), detail, True)
         case 'execution_ended':
             return of_attempt(data.get('trouble', 0), detail)
         case 'model_changed' if event.severity > Severity.INFO:

@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
+from muster.core.allocation.config import AUCTION, AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.custom import Cost
 from muster.core.coordinator.base.config import CoordinatorConfig, HelpRules
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, plan_groups
@@ -24,6 +24,7 @@ from muster.core.raft.config import RaftConfig
 from muster.core.squads.sizes import SizeLimits
 from muster.core.time_steps import DAY_S
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, RobotProfile
+from muster.runtime.allocators import require_allocator
 from muster.runtime.costs import load_costs, with_granted
 from muster.runtime.cron import next_cron
 from muster.runtime.files.floor import floor_of
@@ -205,6 +206,7 @@ def _membership(times: Coordination) -> MembershipConfig:
 
 
 def _auction(times: Coordination, allocation: Allocation) -> AuctionConfig:
+    require_allocator(allocation.allocator)
     return AuctionConfig(
         bid_timeout_s=times.bid_timeout_s,
         schedule_capacity=times.schedule_capacity,
@@ -213,7 +215,9 @@ def _auction(times: Coordination, allocation: Allocation) -> AuctionConfig:
         weight_latency=allocation.weight_latency,
         duration_quantile=allocation.duration_quantile,
         stability_s=allocation.stability_s,
-        trade_budget_s=allocation.trade_budget_s,
+        trade_budget_s=allocation.trade_budget_s if allocation.allocator == AUCTION else 0.0,
+        allocator=allocation.allocator,
+        allocator_timeout_s=allocation.allocator_timeout_s,
         aging_s=allocation.aging_s,
     )
 

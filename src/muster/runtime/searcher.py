@@ -10,6 +10,7 @@ the robot is about to plan. Until then they run as plain Python, and routes are 
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import threading
 import time
@@ -18,9 +19,10 @@ from queue import SimpleQueue
 
 from muster.core import kernel
 from muster.core.allocation.search import improve
-from muster.core.coordinator.base.effects import Search
+from muster.core.coordinator.base.effects import Allocate, Search
 from muster.core.coordinator.base.events import KernelsLoading, SearchEnded
 from muster.core.warm_up import warm
+from muster.runtime.processes.allocator_process import AllocatorProcess
 
 
 class Searcher:
@@ -39,7 +41,7 @@ class Searcher:
         self._warm_after_s = warm_after_s
         self._is_needed = threading.Event()
         self._on_outcome = on_outcome
-        self._queue: SimpleQueue[Search | None] = SimpleQueue()
+        self._queue: SimpleQueue[Search | Allocate | None] = SimpleQueue()
         self._is_over = False
         self._thread = threading.Thread(target=self._run, name='searcher', daemon=True)
         self.loading = KernelsLoading(not kernel.is_compiled())
@@ -51,7 +53,7 @@ class Searcher:
         if not self._is_needed.is_set():
             self._is_needed.set()
 
-    def submit(self, effect: Search) -> None:
+    def submit(self, effect: Search | Allocate) -> None:
         """Queue a search. Returns at once."""
         self._queue.put(effect)
         self.prepare()
@@ -74,10 +76,13 @@ class Searcher:
             self.loading = KernelsLoading(False)
             if not self._is_over:
                 self._on_outcome(self.loading)
-        while (effect := self._queue.get()) is not None:
-            outcome = self._search(effect)
-            if not self._is_over:
-                self._on_outcome(outcome)
+        with contextlib.closing(AllocatorProcess()) as allocator:
+            while (effect := self._queue.get()) is not None:
+                outcome = (
+                    self._search(effect) if isinstance(effect, Search) else allocator.run(effect)
+                )
+                if not self._is_over:
+                    self._on_outcome(outcome)
 
     def _search(self, effect: Search) -> SearchEnded:
         began = time.monotonic()

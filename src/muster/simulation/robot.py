@@ -19,6 +19,7 @@ from muster.core import kernel
 from muster.core.allocation.search import improve
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import (
+    Allocate,
     ClearZone,
     Effect,
     GrantFloor,
@@ -69,6 +70,7 @@ from muster.core.types import (
     TaskId,
 )
 from muster.runtime.files.world_file import World
+from muster.runtime.processes.allocator_process import AllocatorProcess
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import ProcessLink, SimulatedBody
 from muster.simulation.clock import Clock
@@ -146,6 +148,9 @@ class SimulatedRobot:
     has_lost_log: bool = False
     """Its disk was wiped or restored, and it does not vote and work again yet."""
     search_steps: int = SEARCH_STEPS
+    allocator: AllocatorProcess = field(
+        default_factory=lambda: AllocatorProcess(isolates_shipped=False)
+    )
     slowness: float = 1.0
     """By which its computer takes longer for traffic planning than the work counts."""
     sent: int = 0
@@ -485,6 +490,8 @@ class SimulatedRobot:
                     self._publish(effect)
                 case Search():
                     self._search(effect)
+                case Allocate():
+                    self.shared.agenda.after(0.0, partial(self._allocate, self._lives, effect))
                 case Warn():
                     if effect.is_active and effect.code in ('files_differ', 'unknown_work'):
                         self.shared.bites[f'alerts: {effect.code}'] += 1
@@ -500,6 +507,11 @@ class SimulatedRobot:
             self.shared.on_response(self.name, effect.response)
         else:
             self.shared.on_published(self.name, effect)
+
+    def _allocate(self, life: int, effect: Allocate) -> None:
+        """An allocator takes no virtual time, so that a run repeats on any computer."""
+        if life == self._lives:
+            self._step(self.allocator.run(effect))
 
     def _search(self, effect: Search) -> None:
         """Search for a fixed number of steps, and be done when the time for it is over. Compiled

@@ -13,6 +13,9 @@ from typing import Any
 
 from muster.core.types import ConfigurationError, Pace
 
+AUCTION = 'auction'
+"""The name of muster's own allocator."""
+
 
 @dataclass(frozen=True)
 class SkillProfile:
@@ -158,6 +161,10 @@ class AuctionConfig:
     aging_s: float = 300.0
     """[s] of waiting for each step of priority that a task gains. Shorter: the longest
     waits shrink, and routes get worse."""
+    allocator: str = AUCTION
+    """Or the name of a plug-in, which then assigns the tasks. There are no trades with one."""
+    allocator_timeout_s: float = 5.0
+    """For a plug-in's answer. Longer: tasks wait longer for one that hangs."""
 
     def __post_init__(self) -> None:
         weights = (self.weight_sum, self.weight_max, self.weight_latency)

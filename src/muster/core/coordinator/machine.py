@@ -20,6 +20,7 @@ from itertools import starmap
 
 import msgspec
 
+from muster.core.allocation.config import AUCTION
 from muster.core.allocation.consensus_bundle import Standings
 from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -559,6 +560,13 @@ class Coordinator:
         if found is None or task is None or not self.config.learning:
             return found
         return with_learned(found, task.spec, self.config.skills, self.ledger.learned)
+
+    def is_deferred(self, task_id: TaskId) -> bool:
+        """Whether robots bid for a task that this leader's allocator plug-in holds back."""
+        if self._leadership is None or self.config.auction.allocator == AUCTION:
+            return False
+        account = self._leadership.unplaced(task_id)
+        return account is None or bool(account.offers)
 
     def _errand_of(self, robot: RobotId) -> str:
         """What a robot is doing that is neither a task nor a charge, if this robot leads it."""

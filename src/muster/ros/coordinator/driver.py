@@ -210,6 +210,7 @@ class Driver:
             effects.Reroute: authority.reroute,
             effects.SwitchSite: authority.switch_site,
             effects.Search: self._searcher.submit,
+            effects.Allocate: self._searcher.submit,
             Archive: self._archive.submit,
             effects.Reply: self._desk.reply,
             effects.Report: event_log.tell,

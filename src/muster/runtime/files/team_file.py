@@ -19,6 +19,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, ConfigDict, Field, model_validator
 
+from muster.core.allocation.config import AUCTION
 from muster.core.floor.config import FloorConfig
 from muster.core.hierarchy.base.plan import MOST_UNITS
 from muster.core.learning.own_models import MAX_MODELS
@@ -324,6 +325,8 @@ class Allocation(Strict):
     stability_s: float = Field(default=5.0, ge=0, allow_inf_nan=False)
     trade_budget_s: float = Field(default=0.05, ge=0, le=10)
     aging_s: float = Field(default=300.0, ge=1, allow_inf_nan=False)
+    allocator: str = AUCTION
+    allocator_timeout_s: float = Field(default=5.0, gt=0, le=300)
 
     @model_validator(mode='after')
     def _something_counts(self) -> Allocation:

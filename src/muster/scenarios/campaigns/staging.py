@@ -23,6 +23,7 @@ from typing import Any
 import yaml
 
 from muster.core.types import ConfigurationError, Pose2D
+from muster.runtime.allocators import require_allocator
 from muster.runtime.faults.failures import FAILURES, Lasts
 from muster.runtime.files.limits import MAX_ITEMS
 from muster.runtime.files.scenario_file import Stage, read_scenario
@@ -46,6 +47,8 @@ from muster.sites.trial import standing_places
 from muster.sites.writing import world_text
 
 DEFAULT_ROBOT = {'capabilities': ['walk', 'camera', 'arms']}
+SHORT_AXES = {'allocator': 'allocation'}
+"""Fields of a team file that an axis may name without their section."""
 PLACEMENT = ('name', 'start', 'level', 'home')
 """Fields that a copy of a robot's entry does not inherit."""
 
@@ -80,7 +83,9 @@ def stage_run(plan: Plan, configuration: Configuration, seed: int, folder: Path)
         }
         _write(folder / 'team.yaml', with_learned(team, plan.learned))
         _write(folder / 'scenario.yaml', scenario)
-        return read_scenario(folder / 'scenario.yaml')
+        stage = read_scenario(folder / 'scenario.yaml')
+        require_allocator(stage.team.allocation.allocator)
+        return stage
 
 
 @contextmanager
@@ -263,6 +268,8 @@ def _team(
         team['coordination'] = kept | {'timing': conditions.timing}
     for axis in itertools.filterfalse(_is_condition, configuration):
         path = re.findall(r'[^.\[\]]+', axis.removeprefix('team.')) or ['']
+        if axis in SHORT_AXES:
+            path = [SHORT_AXES[axis], axis]
         if path[0] == 'world':
             raise ConfigurationError(f'axes.{axis}: a campaign has one site; write one for each')
         if path[0] not in Team.model_fields:

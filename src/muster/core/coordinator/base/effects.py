@@ -18,6 +18,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.alerts import MOST_NAMED, SHUT_DOWN, Cause, OpenAlert, Subject
+from muster.core.allocation.plugins.job import Job
 from muster.core.allocation.problem import Problem
 from muster.core.allocation.search import Plan
 from muster.core.coordinator.base.sites import SitePrepared
@@ -210,6 +211,15 @@ class Search(msgspec.Struct, frozen=True):
     """The group above the squads that asks; empty for the squad."""
 
 
+class Allocate(msgspec.Struct, frozen=True):
+    """Run a job with an allocator plug-in, away from the machine, then step `SearchEnded`."""
+
+    number: int
+    allocator: str
+    job: Job
+    timeout_s: float
+
+
 Effect: TypeAlias = (
     Persist
     | Send
@@ -225,5 +235,6 @@ Effect: TypeAlias = (
     | Warn
     | Note
     | Search
+    | Allocate
     | Archive
 )

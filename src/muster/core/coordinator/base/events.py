@@ -175,6 +175,8 @@ class SearchEnded(msgspec.Struct, frozen=True):
     plan: Plan | None
     group: GroupId = ''
     """`Search.group`, carried back."""
+    failure: str = ''
+    """Why an allocator has made no plan."""
 
 
 class KernelsLoading(msgspec.Struct, frozen=True):

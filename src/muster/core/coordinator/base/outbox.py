@@ -15,6 +15,7 @@ from __future__ import annotations
 from typing import Any
 
 from muster.core.coordinator.base.effects import (
+    Allocate,
     ClearZone,
     Effect,
     GrantFloor,
@@ -115,7 +116,7 @@ class Outbox:
     def note(self, text: str) -> None:
         self._people.append(Note(text))
 
-    def search(self, effect: Search) -> None:
+    def search(self, effect: Search | Allocate) -> None:
         self._people.append(effect)
 
     def archive(self, effect: Archive | None) -> None:

@@ -17,10 +17,11 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from operator import attrgetter
 
-from muster.core.allocation.account import Account, encode_account, offers_of, sentence
+from muster.core.allocation.account import Account, offers_of
 from muster.core.allocation.auction import Answer, Auction
 from muster.core.allocation.bidder import REFUSALS
 from muster.core.allocation.companies import place_companies
+from muster.core.allocation.config import AUCTION
 from muster.core.allocation.costs import Reason
 from muster.core.allocation.foresight import foresee
 from muster.core.allocation.formulation import Formulation
@@ -29,10 +30,13 @@ from muster.core.allocation.place_queues import with_queues
 from muster.core.allocation.priority import HIGH_PRIORITY, urgent_first, with_room
 from muster.core.allocation.search import Plan, construct
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import workforce
+from muster.core.coordinator.leader.awards import awards_of, paths_of
 from muster.core.coordinator.leader.backups import Backups
+from muster.core.coordinator.leader.delegation import Closing, Delegation
 from muster.core.coordinator.leader.lots import Lots
 from muster.core.coordinator.leader.recall import displacements, recalls, recalls_for_room
 from muster.core.coordinator.leader.vehicle_bids import VehicleBids
@@ -41,12 +45,13 @@ from muster.core.coordinator.planning.private_costs import PrivateCosts
 from muster.core.coordinator.planning.site_rules import areas_around_load
 from muster.core.coordinator.requests.reception import REQUEST_KEY
 from muster.core.kernel import is_compiled
-from muster.core.ledger.commands import Award, AwardTasks
+from muster.core.ledger.commands import Award, AwardTasks, RecallTask
 from muster.core.ledger.task import Task
 from muster.core.membership.watch import Watch
 from muster.core.types import Instant, Outlook, RobotId, Severity, TaskId, TaskState
 
 _KEY = 'award'
+DEFERRED = 'the allocator has not assigned it yet'
 PLAIN_BIDS = 8
 """Most that a leader works out itself while kernels are not compiled: an auction must not keep it
 from its heartbeats."""
@@ -76,6 +81,7 @@ class Auctioneer:
         self._planner = planner
         self._private = private
         self._backups = Backups(replica.ledger, watch, planner, private)
+        self._delegation = Delegation(config.auction, outbox, planner, replica.raft.term)
         self._auction: Auction | None = None
         self._called_at = 0.0
         self._number = 0
@@ -94,7 +100,7 @@ class Auctioneer:
     @property
     def is_open(self) -> bool:
         """An auction is under way, or its result is."""
-        return self._auction is not None or self._replica.is_under_way(_KEY)
+        return bool(self._auction or self._delegation.open) or self._replica.is_under_way(_KEY)
 
     def wake(self) -> None:
         """Something has changed: do not wait for the next try."""
@@ -111,8 +117,24 @@ class Auctioneer:
         """Why a task went to nobody when it was last offered; None if that is not known."""
         return self._unplaced.get(task_id)
 
+    def allocated(self, event: SearchEnded, now: Instant) -> None:
+        """Take a plug-in's plan. If it has none, the next auction does without it."""
+        if (closing := self._delegation.answered(event, now)) is None:
+            return
+        if event.plan is None:
+            self.wake()
+        else:
+            self._award(closing, event.plan, now)
+
+    def end(self) -> None:
+        """The term is over."""
+        self._delegation.clear_alert('it leads no more')
+
     def tick(self, now: Instant) -> None:
-        if self._auction is not None:
+        if self._delegation.open is not None:
+            if (failure := self._delegation.overdue(now)) is not None:
+                self.allocated(failure, now)
+        elif self._auction is not None:
             if self._auction.is_over(self._alive(now), now.steady):
                 self._close(self._auction, now)
         elif now.steady >= self._next_at and not self._replica.is_under_way(_KEY):
@@ -291,33 +313,43 @@ class Auctioneer:
             for task in map(self._ledger.tasks.__getitem__, auction.lots)
             if task.state is TaskState.PENDING
         ]
-        awards: tuple[Award, ...] = ()
-        obstacles: dict[TaskId, str] = {}
         robots = self._models({one: answer.outlook for one, answer in auction.answers.items()})
-        if tasks and robots:
-            self._note_private_costs(auction)
-            stated = stated or self._state(auction, robots, tasks, now)
-            plan = self._plan(stated, tasks)
-            awards = self._awards(auction, stated, plan, robots)
-            obstacles = {
-                stated.slots[slot][0]: REFUSALS[reason] for slot, reason in plan.unassigned.items()
-            }
-            if awards:
-                paths = _paths(stated, plan, awards)
-                self._replica.propose(_KEY, AwardTasks(awards, now.node, paths))
-                capacity = self._config.auction.schedule_capacity
-                for recall in displacements(
-                    self._ledger, paths, capacity, now.node, self._planner.ranks.of
-                ):
-                    self._replica.propose(f'recall {recall.task_id} {recall.attempt}', recall)
-                self.wake()
-            awarded = {award.task_id for award in awards}
-            for recall in recalls(
-                self._ledger, self._planner.team, tasks, awarded, robots, now.node
-            ):
-                self._replica.propose(f'recall {recall.task_id} {recall.attempt}', recall)
-        self._note_unplaced(auction, awards, obstacles)
-        self._tell(auction, awards, now)
+        if not (tasks and robots):
+            self._note_unplaced(auction, (), {})
+            self._tell(auction, (), now)
+            return
+        self._note_private_costs(auction)
+        closing = Closing(
+            auction, stated or self._state(auction, robots, tasks, now), robots, tasks
+        )
+        delegated = {task.id: task for task in self._delegation.tasks_for_allocator(closing, now)}
+        plan = self._plan(closing.stated, [task for task in tasks if task.id not in delegated])
+        if delegated:
+            self._delegation.ask(closing, plan, list(delegated.values()), now)
+        else:
+            self._award(closing, plan, now)
+
+    def _award(self, closing: Closing, plan: Plan, now: Instant) -> None:
+        ledger, stated, planner = self._ledger, closing.stated, self._planner
+        awards = awards_of(closing, plan, ledger, self._replica.raft.term)
+        awarded, recalled = {award.task_id for award in awards}, list[RecallTask]()
+        if awards:
+            paths, capacity = (
+                paths_of(stated, plan, awards),
+                self._config.auction.schedule_capacity,
+            )
+            self._replica.propose(_KEY, AwardTasks(awards, now.node, paths))
+            recalled += displacements(ledger, paths, capacity, now.node, planner.ranks.of)
+            self.wake()
+        recalled += recalls(ledger, planner.team, closing.tasks, awarded, closing.robots, now.node)
+        for recall in recalled:
+            self._replica.propose(f'recall {recall.task_id} {recall.attempt}', recall)
+        words = REFUSALS
+        if self._config.auction.allocator != AUCTION:
+            words = words | {Reason.NOT_PLACED: DEFERRED}
+        obstacles = {stated.slots[slot][0]: words[why] for slot, why in plan.unassigned.items()}
+        self._note_unplaced(closing.auction, awards, obstacles)
+        self._tell(closing.auction, awards, now)
 
     def _models(self, outlooks: Mapping[RobotId, Outlook]) -> list[RobotModel]:
         """Robots with the outlooks that they have told."""
@@ -366,46 +398,6 @@ class Auctioneer:
             plan = place_companies(roomy.problem, plan, slots)
         return plan
 
-    def _awards(
-        self, auction: Auction, stated: Formulation, plan: Plan, robots: Sequence[RobotModel]
-    ) -> tuple[Award, ...]:
-        crews = stated.crews(plan)
-        outlooks = {model.robot: model.outlook for model in robots}
-        awards = []
-        for task_id in auction.lots:
-            task = self._ledger.tasks[task_id]
-            crew = crews.get(task_id, ())
-            if task.state is not TaskState.PENDING or len(set(crew)) != max(
-                1, task.spec.robots_needed
-            ):
-                continue
-            offers = offers_of(auction.bids_on(task_id), crew)
-            others = [one.robot for one in offers if one.robot not in crew]
-            robot = crew[0]
-            held = self._ledger.count_held(robot)
-            mine = next((one.cost for one in offers if one.robot == robot), 0.0)
-            account = Account(
-                'auction',
-                auction.number,
-                self._replica.raft.term,
-                offers,
-                auction.objections(task_id),
-                auction.silent,
-            )
-            awards.append(
-                Award(
-                    task_id,
-                    task.attempt + 1,
-                    robot,
-                    round(mine, 2),
-                    sentence(robot, offers, outlooks[robot].free_in_s, held),
-                    encode_account(account),
-                    crew if len(crew) > 1 else (),
-                    others[0] if _has_backup(task) and others else '',
-                )
-            )
-        return tuple(awards)
-
     def _note_unplaced(
         self, auction: Auction, awards: Sequence[Award], obstacles: Mapping[TaskId, str]
     ) -> None:
@@ -445,29 +437,3 @@ class Auctioneer:
                 **counts,
             },
         )
-
-
-def _has_backup(task: Task) -> bool:
-    """Several robots that also set out with those of other tasks are found by auction alone."""
-    return task.spec.is_critical and (task.spec.robots_needed <= 1 or not task.group)
-
-
-def _paths(
-    stated: Formulation, plan: Plan, awards: Sequence[Award]
-) -> dict[RobotId, tuple[TaskId, ...]]:
-    """The new order of each robot's tasks, where it changes.
-
-    To place a task, a plan may have moved others that robots have already. An auction does not:
-    what changes hands is for trades. Such a task keeps its robot, and comes last there.
-    """
-    won = {(robot, one.task_id) for one in awards for robot in one.crew or (one.robot,)}
-    paths = {}
-    for robot, route, before in zip(stated.robots, plan.routes, stated.routes, strict=True):
-        if route == before:
-            continue
-        held = set(before)
-        path = [slot for slot in route if slot in held or (robot, stated.slots[slot][0]) in won]
-        path += sorted(held.difference(path), key=before.index)
-        if tuple(path) != before:
-            paths[robot] = stated.names(path)
-    return paths

@@ -35,6 +35,8 @@ class LeaderRole(Generic[Term]):
     def follow(self, replica: Replica, now: Instant) -> bool:
         """Begin or end a term as Raft has decided; returns whether one has just begun."""
         if not replica.is_leader:
+            if self.term is not None:
+                self.term.end()
             self.term = None
         elif self.term is None:
             self.term = self._begin()

@@ -128,6 +128,9 @@ class LeaderTerm(abc.ABC):
         is_ready = self._is_ready()
         self._reception.requested(request, self._time.now, is_ready)
 
+    def end(self) -> None:  # noqa: B027
+        """Clear the alerts that last only for this term."""
+
     def site_changed(self) -> None:
         """Judge and plan by the site that the configuration has now."""
         self._spelling = Spelling(self._config)

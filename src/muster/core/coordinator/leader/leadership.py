@@ -194,6 +194,10 @@ class Leadership(LeaderTerm):
 
     def searched(self, event: SearchEnded, now: Instant) -> None:
         self._trader.searched(event, now)
+        self._auctioneer.allocated(event, now)
+
+    def end(self) -> None:
+        self._auctioneer.end()
 
     def claimed(self, robot: RobotId, claim: Claim, now: Instant) -> None:
         """A robot says what became of its attempt; whether it still counts is for the ledger to

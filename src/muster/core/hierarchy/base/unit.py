@@ -16,7 +16,7 @@ from muster.core.ledger.controls import Restarts
 from muster.core.membership.clocks import Reading
 from muster.core.membership.units import Headcount, Summary
 from muster.core.model_versions import ModelReport
-from muster.core.types import Blocker, GroupId, Instant, Pose2D, RobotId, RobotProfile
+from muster.core.types import Blocker, GroupId, Instant, Pose2D, RobotId, RobotProfile, TaskId
 
 
 class Unit(Protocol):
@@ -64,6 +64,9 @@ class Unit(Protocol):
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Robots beneath that are not heard."""
+
+    def is_deferred(self, task_id: TaskId) -> bool:
+        """Whether a pending task waits only for an allocator plug-in's decision."""
 
     def prices(self, lots: Sequence[Lot], now: Instant) -> tuple[float, ...]:
         """[cost units] what each lot would cost it; ``inf`` where it cannot do it."""

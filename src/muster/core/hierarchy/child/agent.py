@@ -404,7 +404,7 @@ class Agent:
     def _why_not_here(self, task: Task, now: Instant) -> str:
         if task.attempt - first_attempt(task.order) > 0.9 * ATTEMPTS_PER_ORDER:
             return f'it has changed hands too often in {self.unit.name}'
-        if task.state is not TaskState.PENDING:
+        if task.state is not TaskState.PENDING or self.unit.is_deferred(task.id):
             self._waits_since.pop(task.id, None)
         elif now.steady - self._waits_since.setdefault(task.id, now.steady) > PATIENCE_S:
             del self._waits_since[task.id]

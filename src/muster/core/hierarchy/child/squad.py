@@ -42,6 +42,7 @@ from muster.core.types import (
     Pose2D,
     RobotId,
     RobotProfile,
+    TaskId,
     TaskSpec,
     TaskState,
 )
@@ -185,6 +186,10 @@ class Squad:
             others.sort(key=lambda one: not self._model(one).report.is_fit)
             self._parted = (frozenset(heard), tuple(others))
         return self._parted[1]
+
+    def is_deferred(self, task_id: TaskId) -> bool:
+        """Whether a pending task waits only for an allocator plug-in's decision."""
+        return self._coordinator.is_deferred(task_id)
 
     def prices(self, lots: Sequence[Lot], now: Instant) -> tuple[float, ...]:
         """What each lot would add to the schedule of the robots that could do it cheapest.

@@ -288,6 +288,10 @@ class Directorate(LeaderTerm):
             *(robot for squads in unheard for crew in squads.values() for robot in crew),
         )
 
+    def is_deferred(self, task_id: TaskId) -> bool:
+        """Whether a pending task waits only for an allocator plug-in's decision."""
+        return False
+
     def prices(self, lots: Sequence[Lot], now: Instant) -> tuple[float, ...]:
         """What the summary of the best unit promises: to ask further down would take longer than
         the answer is good for."""
