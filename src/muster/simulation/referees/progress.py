@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable
 
 from muster.core.allocation.capabilities import shortfall, slots, unfilled
+from muster.core.allocation.config import AUCTION
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.coordinator.base.standstill import standstill
@@ -186,6 +187,8 @@ class ProgressReferee:
         """
         parts = [(mate, role) for mate in mates for role in slots(mate.spec)]
         config = self._shared.robots[next(iter(group))].config
+        if config.auction.allocator != AUCTION:
+            return False  # A plug-in may hold tasks back. The leader reports neglect.
         at_work = (
             ledger.members.keys() - ledger.leaving - {*ledger.duty.at_home, *ledger.duty.paused}
         )
