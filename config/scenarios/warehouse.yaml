@@ -2,6 +2,7 @@
 title: Four humanoids share out twelve tasks and survive losing their leader
 team: warehouse
 time_limit_s: 360
+handling: {sight_m: 4}
 tasks:
   - {name: parcel-north, at: 1, kind: carry_parcel, stops: [pick_north, station_1], parameters: {parcel: parcel_1}}
   - {name: look-a-north, at: 1, kind: inspect, stops: [shelf_a_north]}

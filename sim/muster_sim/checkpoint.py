@@ -41,6 +41,9 @@ def save(attributes: dict[str, Any], client: int) -> Checkpoint:
 def restore(attributes: dict[str, Any], client: int, saved: Checkpoint) -> None:
     """See `World.restore`."""
     earlier = copy.deepcopy(saved.attributes)
+    if earlier['hands'].bodies != attributes['hands'].bodies:
+        attributes['hands'].drop_all()
+        earlier['hands'].stock.replace(attributes['hands'].stock)
     earlier['_constraints'].replace(attributes['_constraints'])
     pybullet.restoreState(saved.bullet, physicsClientId=client)
     attributes.update(earlier)

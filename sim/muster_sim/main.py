@@ -59,6 +59,12 @@ NEEDED = {
     type=click.Path(dir_okay=False, path_type=Path),
     help='Record the motion in this file, for `muster sim render`.',
 )
+@click.option(
+    '--handling',
+    default='{}',
+    metavar='JSON',
+    help='Limits of sight and grasps, as in a scenario: {"sight_m": 4, "failed_grasps": 0.1}.',
+)
 @network_option
 def cli(
     team: str,
@@ -70,6 +76,7 @@ def cli(
     hoist_needs_company: bool,
     film: Path | None,
     allow_network: bool,
+    handling: str = '{}',
 ) -> None:
     """Simulate a team of humanoids: walls, shelves, parcels, batteries, sensors and failures.
 
@@ -85,6 +92,7 @@ def cli(
         )
     os.environ.update(simulation_environment(os.environ, allows_network=allow_network))
     # Imported here, so that --help and mistakes in the options need no ROS.
+    from muster.runtime.faults.handling import handling_of
     from muster_sim.ros.simulation import Simulation
     from muster_sim.setup_file import read_setup
 
@@ -95,6 +103,7 @@ def cli(
         hoist_after,
         with_window=gui,
         hoist_needs_company=hoist_needs_company,
+        handling=handling_of(handling),
     )
     Simulation(setup, rate, film).run()
 

@@ -19,6 +19,16 @@ class Grip:
 
     robot: int
     closes: bool
+    target: str = ''
+    """The parcel that it is meant for."""
+
+
+@dataclass(frozen=True)
+class PutLoad:
+    """Bring a parcel to a pose of the world file, or take it off the site (None)."""
+
+    name: str
+    at: Pose2D | None
 
 
 @dataclass(frozen=True)
@@ -53,4 +63,4 @@ class Moment(enum.Enum):
     START = 'Put everything back to where it was at the start'
 
 
-Request: TypeAlias = Grip | Sit | GetUp | Failure | Obstruct
+Request: TypeAlias = Grip | Sit | GetUp | Failure | Obstruct | PutLoad

@@ -9,8 +9,10 @@ from collections.abc import Iterator
 from itertools import combinations
 from pathlib import Path
 
+from muster.core.loads import capacity_of
 from muster.core.types import ConfigurationError, separation
 from muster.models.serving.ladder_file import LadderFile
+from muster.runtime.faults.handling import Handling
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.gait_file import GaitFile, read_gait
 from muster.runtime.files.robots.model_file import read_model
@@ -37,6 +39,7 @@ def read_setup(
     hoist_after_s: float,
     with_window: bool = False,
     hoist_needs_company: bool = False,
+    handling: Handling | None = None,
 ) -> Setup:
     """Read a team file, and the world file it names unless another is given.
 
@@ -86,10 +89,12 @@ def read_setup(
                 policy_address(robot.name) if robot.walks_by else '',
                 _gait_of(robot, team_file) if robot.gait else None,
                 _ladder_name(robot.walks_by, team_file) if robot.walks_by else '',
+                most_loads=capacity_of(robot.quantities),
             )
             for robot in described.robots
         ),
         seed=seed,
+        handling=handling or Handling(),
         hoist_after_s=hoist_after_s,
         hoist_needs_company=hoist_needs_company,
         with_window=with_window,

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from muster.core.types import ConfigurationError
+from muster.runtime.faults.handling import Handling
 from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.world_file import World
 from muster.simulation.vehicles.vehicle import VehicleTraits
@@ -46,6 +47,7 @@ class RobotStart:
     """The interface of that process's policy; None: that of the model's included policy."""
     ladder: str = ''
     """The name of that process's ladder, for events."""
+    most_loads: int = 1
 
     def __post_init__(self) -> None:
         if self.gait is not None and not self.policy_address:
@@ -94,6 +96,7 @@ class Setup:
     command_timeout_s: float = COMMAND_TIMEOUT_S
     """[s] without a velocity command after which a robot brakes."""
     vehicles: tuple[VehicleStart, ...] = ()
+    handling: Handling = field(default_factory=Handling)
 
     def __post_init__(self) -> None:
         if not (self.world.levels or self.world.maps):

@@ -14,6 +14,7 @@ from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
 from muster.core.types import Pose2D
+from muster.invariants.deliveries import LoadState
 from muster_sim import rotations
 from muster_sim.sensors.fault import SensorFault, Shows
 
@@ -80,6 +81,9 @@ class Snapshot(Whereabouts):
     vehicles_touched: NDArray[np.bool_] = field(default_factory=lambda: np.empty(0, bool))
     command_ages: Array = field(default_factory=lambda: np.empty((0, 2)))
     """(n, 2) [s] since a body got its last command, and its last command to move."""
+    loads: dict[str, LoadState] = field(default_factory=dict)
+    """All parcels on the site, in the world file's coordinates. Unlike `parcel_position`, it
+    includes those that were brought during the run."""
 
     def is_silent(self, robot: int, sensor: str) -> bool:
         """Whether a sensor tells nothing."""

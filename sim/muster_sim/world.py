@@ -20,15 +20,19 @@ import contextlib
 import math
 import weakref
 from collections.abc import Iterable, Mapping
+from random import Random
 
 import numpy as np
 import pybullet
 from numpy.typing import ArrayLike, NDArray
 
 from muster.core.types import Pose2D
+from muster.invariants.deliveries import LoadState
 from muster.models.selection.governor import Change
 from muster.runtime.faults.failures import Failure
+from muster.runtime.faults.handling import Mishaps
 from muster.runtime.files.gait_file import MAX_COMMAND
+from muster.runtime.files.world_file import end_of
 from muster.simulation.bodies.lifts import Lifts, Transfer
 from muster_sim import checkpoint, rotations
 from muster_sim.bodies.battery import Batteries
@@ -42,7 +46,7 @@ from muster_sim.bodies.robot_model import FALLEN_TILT, STEPS_PER_TICK, TICK_S, m
 from muster_sim.events import Event
 from muster_sim.failures.injury import Motion
 from muster_sim.failures.registry import Failures
-from muster_sim.requests import GetUp, Grip, Obstruct, Request, Sit
+from muster_sim.requests import GetUp, Grip, Obstruct, PutLoad, Request, Sit
 from muster_sim.scene.beams import Beams
 from muster_sim.scene.constraints import Constraints
 from muster_sim.scene.doors import Doors
@@ -127,7 +131,15 @@ class World:
                 client, setup.robots, Ground(setup.world), with_meshes=setup.with_window
             )
             self._constraints = Constraints(client)
-            self.hands = Hands(client, setup.world, self.robots, self._constraints, self.vehicles)
+            self.hands = Hands(
+                client,
+                setup.world,
+                self.robots,
+                self._constraints,
+                self.vehicles,
+                mishaps=Mishaps(setup.handling, Random(setup.seed)),
+                capacities=[robot.most_loads for robot in setup.robots],
+            )
             self.beams = Beams(
                 client, setup.world, self.robots, self._constraints, self.hands.bodies
             )
@@ -250,6 +262,8 @@ class World:
             verdict = self.failures.begin(number, request, self.is_down)
         elif isinstance(request, Obstruct):
             verdict = self._obstruct(request)
+        elif isinstance(request, PutLoad):
+            verdict = self._put_load(request)
         elif isinstance(request, GetUp):
             verdict = self._lift(request.robot)
         elif self.is_down[request.robot]:
@@ -288,7 +302,9 @@ class World:
         if self._kinematics is not None and with_joints:
             self._kinematics.animate()
             self._seats.animate()
-        parcel_position, parcel_orientation = self.hands.poses()
+        parcel_position, parcel_orientation = (
+            one[: len(self.hands.names)] for one in self.hands.poses()
+        )
         is_holding = np.zeros(len(robots), bool)
         is_holding[self.hands.holders + self.beams.holders] = True
         joints = slice(None) if with_joints else slice(0)
@@ -309,6 +325,7 @@ class World:
             is_sitting=np.array([self._seats.is_sitting(one) for one in range(len(robots))]),
             parcel_position=parcel_position,
             parcel_orientation=parcel_orientation,
+            loads=self.loads(),
             voltage=batteries.voltage,
             current=batteries.current,
             temperature_c=batteries.temperature_c.copy(),
@@ -324,6 +341,20 @@ class World:
             vehicles_touched=self.vehicles.has_touched.copy(),
             command_ages=self.time_s - np.column_stack((self._commanded_s, self._moved_s)),
         )
+
+    def loads(self) -> dict[str, LoadState]:
+        """Return where all parcels on the site truly are, in the world file's coordinates."""
+        stock, found = self.hands.stock, {}
+        for number, parcel in enumerate(stock.parcels):
+            if number not in stock.absent:
+                holder = self.hands.holder_of(number)
+                holders = self.beams.holders_of(parcel.name) if holder is None else [holder]
+                found[parcel.name] = LoadState(
+                    self.setup.layout.in_site(stock.pose(number)),
+                    tuple(self.names[robot] for robot in holders),
+                    end_of(parcel) if parcel.carriers > 1 else 0.0,
+                )
+        return found
 
     def contacts(self) -> set[Contact]:
         """Who touches what besides the floor at this moment. Kinematic robots feel nothing."""
@@ -517,6 +548,18 @@ class World:
         self._fence()
         return Verdict(True, True, OBSTACLES[request.obstacle].what)
 
+    def _put_load(self, request: PutLoad) -> Verdict:
+        name, at, ground_m = request.name, request.at, 0.0
+        if not name or (at is None and self.hands.stock.number_of(name) is None):
+            return refusal(f'no load {name!r} is on the site; give it a name and a place first')
+        for robot in self.beams.holders_of(name):
+            self.beams.drop(robot)
+        if at is not None:
+            at = Pose2D(at.x + self.setup.layout.offset(at.level), at.y, at.yaw)
+            ground_m = float(Ground(self.setup.world).height(np.array([(at.x, at.y)]))[0])
+        self.hands.put(name, at, ground_m)
+        return Verdict(True, True, f'{name} is {"gone" if at is None else "in its place"}')
+
     def _fence(self) -> None:
         """Have kinematic robots stop before what is in the way at present."""
         if self._kinematics is not None:
@@ -526,12 +569,12 @@ class World:
     def _grip(self, grip: Grip) -> Verdict:
         self._attended_s[grip.robot] = self.time_s
         if grip.closes:
-            name = self.beams.take(grip.robot) or self.hands.take(grip.robot)
+            name = self.beams.take(grip.robot) or self.hands.take(grip.robot, grip.target)
             if name:
                 self._happen(grip.robot, 'takes', name)
                 return Verdict(True, True, f'holds {name}')
             return self._open(grip.robot)
-        name = self._set_down(grip.robot)
+        name = self._set_down(grip.robot, target=grip.target)
         if name:
             self._happen(grip.robot, 'sets_down', name)
         return Verdict(True, bool(name), f'sets {name} down' if name else 'holds nothing')
@@ -557,9 +600,9 @@ class World:
             f'no parcel lies within {REACH_M} m, or nobody has its other end; and no door to open'
         )
 
-    def _set_down(self, robot: int, is_told: bool = True) -> str:
+    def _set_down(self, robot: int, is_told: bool = True, target: str = '') -> str:
         """What a robot begins to set down, or ''."""
-        return self.hands.set_down(robot, is_told) or self.beams.set_down(robot)
+        return self.hands.set_down(robot, is_told, target) or self.beams.set_down(robot)
 
     def _happen(
         self, robot: int, kind: str, detail: str = '', change: Change | None = None

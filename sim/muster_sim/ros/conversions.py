@@ -15,7 +15,7 @@ from sensor_msgs.msg import BatteryState, Imu, JointState, Temperature
 from std_msgs.msg import Header
 
 from muster.core.types import LEVEL_MARK
-from muster.execution.skills import FALLEN, SHUT
+from muster.execution.skills import FALLEN, HELD, SHUT
 from muster.skills.sightings import Sighting
 from muster_sim import rotations
 from muster_sim.bodies.battery import CellRow
@@ -147,14 +147,18 @@ def neighbours(
 
 
 def objects(state: Snapshot, robot: int, names: tuple[str, ...], setup: Setup) -> SensedObjects:
-    """All parcels, shut doors, and other robots that lie on the floor: the simulated perception is
-    perfect, as long as the robot has a camera."""
+    """The parcels in sight, all shut doors, and other robots that lie on the floor, as long as the
+    robot has a camera. `names` is unused, because the snapshot names the parcels."""
     if state.is_silent(robot, CAMERA):
         return SensedObjects(stamp=stamp(state.time_s))
-    places = zip(names, state.parcel_position, state.parcel_orientation, strict=True)
+    me, here = setup.robots[robot], setup.layout.in_site(state.pose(robot))
     parcels = [
-        SensedObject(name=name, x=float(at[0]), y=float(at[1]), yaw=_yaw(*turn.tolist()))
-        for name, at, turn in places
+        SensedObject(
+            name=prefix + name, x=at.x + setup.layout.offset(at.level), y=at.y, yaw=at.yaw
+        )
+        for name, load in state.loads.items()
+        if setup.handling.sees(setup.site or setup.world, here, at := load.pose, load.half_m)
+        for prefix in (('', HELD) if me.most_loads > 1 and me.name in load.carriers else ('',))
     ]
     fallen = [
         SensedObject(name=FALLEN + setup.robots[other].name, x=at.x, y=at.y, yaw=at.yaw)

@@ -125,6 +125,7 @@ class RobotPort:
                 topic,
             )
             for name, topic in TOPICS.items()
+            if name != 'objects' or body.setup.handling.recognises_loads
         ]
         node.create_subscription(
             Twist, f'/{body.name}/cmd_vel', self._on_velocity, qos_profile_sensor_data

@@ -12,14 +12,17 @@ from functools import partial
 
 from rclpy.callback_groups import ReentrantCallbackGroup
 from rclpy.node import Node
+from std_msgs.msg import String
 from std_srvs.srv import SetBool, Trigger
 
+from muster.ros.base import names, qos
 from muster.runtime.faults.failures import MEND, Failure
 from muster_sim.failures.injury import WATCH_S
 from muster_sim.process.physics_link import PhysicsEndedError, PhysicsLink
 from muster_sim.process.physics_messages import Pause, Step
 from muster_sim.requests import GetUp, Grip, Moment, Request, Sit
 from muster_sim.ros.failure_port import MISSED_S, FailurePort, with_mended
+from muster_sim.ros.load_port import LoadPort
 from muster_sim.ros.passage_port import PassagePort
 from muster_sim.ros.patience import await_effect
 from muster_sim.scene.obstacles import OBSTACLES
@@ -43,6 +46,7 @@ class ServiceNode(Node):
         robots = tuple(robot.name for robot in setup.robots)
         self._link = link
         self._now_s = 0.0
+        self._targets = [''] * len(robots)
         at_once = ReentrantCallbackGroup()
         self.create_service(SetBool, 'pause', self._on_pause, callback_group=at_once)
         for name, moment in MOMENTS.items():
@@ -53,25 +57,35 @@ class ServiceNode(Node):
         for index, name in enumerate(robots if len(robots) <= FLEET else ()):
             get_up = partial(self._on_trigger, GetUp(index))
             self.create_service(Trigger, f'/{name}/get_up', get_up, callback_group=at_once)
-            for service, request in (('grip', Grip), ('sit', Sit)):
+            topic, aim = f'/{name}/{names.GRIP_TARGET}', partial(self._on_target, index)
+            self.create_subscription(String, topic, aim, qos.STATE)
+            for service, request in (('grip', self._grip), ('sit', Sit)):
                 self.create_service(
                     SetBool,
                     f'/{name}/{service}',
                     partial(self._on_switch, partial(request, index)),
                     callback_group=at_once,
                 )
+        self._loads = LoadPort(self, setup, at_once, self._ask)
         self._passages = PassagePort(self, robots, Passages(setup.world), at_once, link.ask)
         self._failures = FailurePort(self, robots, setup.world, at_once, self._break, setup.site)
 
     def tick(self, state: Snapshot) -> None:
         """Let time pass for what is wrong outside the bodies."""
         self._now_s = state.time_s
+        self._loads.tick(state)
         self._passages.tick(state)
         self._failures.tick(state)
 
     def destroy_node(self) -> None:
         self._failures.close()
         super().destroy_node()
+
+    def _on_target(self, robot: int, message: String) -> None:
+        self._targets[robot] = message.data
+
+    def _grip(self, robot: int, closes: bool) -> Grip:
+        return Grip(robot, closes, self._targets[robot])
 
     def _on_switch(
         self,

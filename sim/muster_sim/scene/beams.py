@@ -110,6 +110,10 @@ class Beams:
         """Robots with an end on their shoulders, on the way up or down included."""
         return [robot for one in self._carriages.values() for robot in one.holds]
 
+    def holders_of(self, name: str) -> list[int]:
+        """Return the robots that carry a beam."""
+        return list(self._carriages[name].holds) if name in self._carriages else []
+
     def take(self, robot: int) -> str:
         """Close a robot's hands on the nearest end in reach; returns the beam's name once somebody
         has the other, and '' until then."""

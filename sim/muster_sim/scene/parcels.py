@@ -12,6 +12,7 @@ falls drops it. A robot that faces a vehicle from nearby uses its deck instead o
 from __future__ import annotations
 
 import enum
+import random
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -19,13 +20,14 @@ import numpy as np
 import pybullet
 from numpy.typing import NDArray
 
-from muster.core.types import Pose2D
+from muster.core.types import Pose2D, separation
+from muster.runtime.faults.handling import Handling, Mishaps
 from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.bodies.humanoids import Humanoids
 from muster_sim.bodies.skeleton import BASE
 from muster_sim.scene.constraints import Constraints
-from muster_sim.scene.scenery import build_parcel
+from muster_sim.scene.stock import Stock
 from muster_sim.vehicles.bodies import Vehicles
 
 Array = NDArray[np.float64]
@@ -36,6 +38,8 @@ AHEAD_M = 0.15
 """[m] farther ahead than held, a parcel is set down."""
 MOVE_S = 1.0
 """[s] that lifting takes, and lowering."""
+SWAY_M_S = 0.2
+"""[m/s] below which a body only sways, and loses nothing."""
 GRIP_N = 150.0
 """[N] beyond which the grip gives."""
 
@@ -50,7 +54,7 @@ class _Phase(enum.Enum):
 class _Grip:
     """One parcel in one robot's hands. Offsets are those of the hands, in the parcel's frame."""
 
-    parcel: int
+    robot: int
     constraint: int
     offset: Array
     turn: Array
@@ -71,23 +75,27 @@ class Hands:
         robots: Humanoids,
         constraints: Constraints,
         vehicles: Vehicles | None = None,
+        mishaps: Mishaps | None = None,
+        capacities: Sequence[int] = (),
     ) -> None:
+        self.mishaps = mishaps or Mishaps(Handling(), random.Random(0))
+        self._capacities = capacities or [1] * len(robots)
         self._vehicles = vehicles or Vehicles(client, ())
         self._client = client
         self._constraints = constraints
         self._robots = robots
         self.names: tuple[str, ...] = tuple(parcel.name for parcel in world.parcels)
-        self._half_heights = [parcel.size[2] / 2 for parcel in world.parcels]
-        self._bodies = [
-            build_parcel(client, parcel, world.places[parcel.place]) for parcel in world.parcels
-        ]
+        self.stock = Stock(client, world)
         self._single = [at for at, parcel in enumerate(world.parcels) if parcel.carriers == 1]
         self._grips: dict[int, _Grip] = {}
+        """By parcel."""
+        self._closing: dict[int, tuple[str, float]] = {}
+        """By robot: the target of a grasp, and the time [s] that it still takes."""
 
     @property
     def bodies(self) -> tuple[int, ...]:
         """Bullet's, of all parcels, also of those that take two robots (beams.py)."""
-        return tuple(self._bodies)
+        return tuple(self.stock.bodies)
 
     @property
     def is_busy(self) -> bool:
@@ -96,7 +104,7 @@ class Hands:
 
     def poses(self) -> tuple[Array, Array]:
         """Positions (m, 3) and orientations (m, 4) of all parcels."""
-        poses = [self._pose(parcel) for parcel in range(len(self._bodies))]
+        poses = [self._pose(parcel) for parcel in range(len(self.stock.bodies))]
         return (
             np.array([pose[0] for pose in poses]).reshape(-1, 3),
             np.array([pose[1] for pose in poses]).reshape(-1, 4),
@@ -105,62 +113,118 @@ class Hands:
     @property
     def holders(self) -> list[int]:
         """Robots with a parcel in their hands, on the way up or down included."""
-        return list(self._grips)
+        return list(dict.fromkeys(grip.robot for grip in self._grips.values()))
 
-    def take(self, robot: int) -> str:
-        """Close a robot's hands on the nearest parcel in reach; returns its name, or '' when there
-        is none."""
-        if robot in self._grips:
-            grip = self._grips[robot]
-            return '' if grip.phase is _Phase.LOWERING else self.names[grip.parcel]
-        taken = {grip.parcel for grip in self._grips.values()}
-        here = self._robots.position[robot, :2]
-        gaps = [
-            (float(np.hypot(*(self._pose(parcel)[0][:2] - here))), parcel)
-            for parcel in self._single
-            if parcel not in taken
-        ]
-        on_decks = self._vehicles.within_reach(self._stance(robot))
-        near = [one for one in gaps if one[0] <= REACH_M or self._bodies[one[1]] in on_decks]
-        if not near:
-            return ''
-        _, parcel = min(near)
-        self._vehicles.unload(self._bodies[parcel])
-        self._grips[robot] = self._attach(robot, parcel)
-        return self.names[parcel]
+    def holder_of(self, parcel: int) -> int | None:
+        """Return the robot that has a parcel in its hands."""
+        return self._grips[parcel].robot if parcel in self._grips else None
 
-    def set_down(self, robot: int, is_told: bool = True) -> str:
-        """Begin to set down what a robot holds; returns its name, or '' when it holds nothing.
-        Only a robot that is told to reaches over a vehicle."""
-        grip = self._grips.get(robot)
-        if grip is None:
+    def take(self, robot: int, target: str = '') -> str:
+        """Begin a grasp, which may yet fail. Returns the name of the parcel that the robot holds
+        or reaches for, or '' when there is none."""
+        held = self._held(robot)
+        if held and (len(held) >= self._capacities[robot] or target in ('', *held)):
+            name = target if target in held else next(iter(held))
+            return '' if self._grips[held[name]].phase is _Phase.LOWERING else name
+        if not (near := self._in_reach(robot)):
             return ''
-        if grip.phase is not _Phase.LOWERING:
-            body, half_height = self._bodies[grip.parcel], self._half_heights[grip.parcel]
-            if is_told and self._vehicles.load(body, half_height, self._stance(robot)):
-                return self.drop(robot)
-            height = self._pose(grip.parcel)[0][2] - self._half_heights[grip.parcel]
-            height -= self._robots.ground[robot]
-            grip.phase, grip.elapsed_s = _Phase.LOWERING, 0.0
-            grip.start, grip.start_turn = grip.offset, grip.turn
-            grip.end = np.array([-AHEAD_M, 0.0, max(0.0, height)])
-        return self.names[grip.parcel]
+        if seconds := self.mishaps.handling.grasp_s:
+            self._closing.setdefault(robot, (target, seconds))
+        elif caught := self._close(robot, target):
+            return caught
+        return target if target in near else min(near)
+
+    def set_down(self, robot: int, is_told: bool = True, target: str = '') -> str:
+        """Begin to set down what a robot holds, or one parcel of several; returns the names, or ''
+        when it holds nothing. Only a robot that is told to reaches over a vehicle."""
+        self._closing.pop(robot, None)
+        is_all = not target or self._capacities[robot] == 1
+        held = {name: x for name, x in self._held(robot).items() if is_all or name == target}
+        for parcel in held.values():
+            if self._grips[parcel].phase is not _Phase.LOWERING:
+                self._lower(parcel, is_told)
+        return ', '.join(held)
 
     def drop(self, robot: int) -> str:
-        """Let go of whatever a robot holds, at once; returns its name, or ''."""
-        grip = self._grips.pop(robot, None)
-        if grip is None:
-            return ''
-        self._constraints.remove(grip.constraint)
-        return self.names[grip.parcel]
+        """Let go of whatever a robot holds, at once; returns the names, or ''."""
+        self._closing.pop(robot, None)
+        held = self._held(robot)
+        for parcel in held.values():
+            self._let_go(parcel)
+        return ', '.join(held)
+
+    def drop_all(self) -> None:
+        """Let go of every parcel, so that its body can be removed."""
+        for parcel in list(self._grips):
+            self._let_go(parcel)
+
+    def put(self, name: str, at: Pose2D | None, ground_m: float) -> None:
+        """Do as a person who brings or moves a parcel, or takes it off the site (None)."""
+        if (parcel := self.stock.number_of(name)) is None:
+            parcel = self.stock.add(name)
+            self._single = sorted({*self._single, parcel})
+        if parcel in self._grips:
+            self._let_go(parcel)
+        self._vehicles.unload(self.stock.bodies[parcel])
+        self.stock.put(parcel, at, ground_m)
+
+    def _held(self, robot: int) -> dict[str, int]:
+        return {
+            self.stock.parcels[x].name: x for x, one in self._grips.items() if one.robot == robot
+        }
+
+    def _in_reach(self, robot: int) -> dict[str, int]:
+        here, stock = self._stance(robot), self.stock
+        on_decks = self._vehicles.within_reach(here)
+        return {
+            stock.parcels[parcel].name: parcel
+            for parcel in self._single
+            if parcel not in self._grips
+            and (
+                separation(here, stock.pose(parcel)) <= REACH_M or stock.bodies[parcel] in on_decks
+            )
+        }
+
+    def _close(self, robot: int, target: str) -> str:
+        near = self._in_reach(robot)
+        poses = {name: self.stock.pose(parcel) for name, parcel in near.items()}
+        if name := self.mishaps.caught(self._stance(robot), poses, target):
+            self._vehicles.unload(self.stock.bodies[near[name]])
+            if self._held(robot):
+                self.stock.let_overlap(near[name])
+            self._grips[near[name]] = self._attach(robot, near[name])
+        return name
+
+    def _lower(self, parcel: int, is_told: bool) -> None:
+        grip, half_height = self._grips[parcel], self.stock.parcels[parcel].size[2] / 2
+        body = self.stock.bodies[parcel]
+        if is_told and self._vehicles.load(body, half_height, self._stance(grip.robot)):
+            self._let_go(parcel)
+            return
+        height = self._pose(parcel)[0][2] - half_height - self._robots.ground[grip.robot]
+        grip.phase, grip.elapsed_s = _Phase.LOWERING, 0.0
+        grip.start, grip.start_turn = grip.offset, grip.turn
+        grip.end = np.array([-AHEAD_M, 0.0, max(0.0, height)])
+
+    def _let_go(self, parcel: int) -> None:
+        self._constraints.remove(self._grips.pop(parcel).constraint)
 
     def tick(self, period_s: float) -> None:
-        """Move the hands that are lifting or lowering."""
-        for robot, grip in list(self._grips.items()):
+        """Move the hands that are closing, lifting or lowering, and let parcels slip."""
+        for robot, (target, left_s) in list(self._closing.items()):
+            self._closing[robot] = target, left_s - period_s
+            if left_s <= period_s:
+                del self._closing[robot]
+                self._close(robot, target)
+        for parcel, grip in list(self._grips.items()):
             if grip.phase is _Phase.HOLDING:
+                speed = float(np.hypot(*self._robots.velocity[grip.robot, :2]))
+                if speed > SWAY_M_S and self.mishaps.slips(speed * period_s):
+                    self._let_go(parcel)
                 continue
             grip.elapsed_s += period_s
-            share = min(1.0, grip.elapsed_s / MOVE_S)
+            slow_s = self.mishaps.handling.release_s if grip.phase is _Phase.LOWERING else 0.0
+            share = min(1.0, grip.elapsed_s / max(MOVE_S, slow_s))
             grip.offset = grip.start + share * (grip.end - grip.start)
             grip.turn = rotations.between(grip.start_turn, rotations.upright(0.0), share)
             self._constraints.change(
@@ -171,7 +235,7 @@ class Hands:
             if share >= 1.0 and grip.phase is _Phase.LIFTING:
                 grip.phase = _Phase.HOLDING
             elif share >= 1.0:
-                self.drop(robot)
+                self._let_go(parcel)
 
     def _attach(self, robot: int, parcel: int) -> _Grip:
         """A constraint that holds the parcel just where it is, as seen from the torso."""
@@ -194,7 +258,7 @@ class Hands:
         constraint = self._constraints.create(
             body,
             torso,
-            self._bodies[parcel],
+            self.stock.bodies[parcel],
             -1,
             pybullet.JOINT_FIXED,
             (0.0, 0.0, 0.0),
@@ -204,7 +268,7 @@ class Hands:
             offset_turn.tolist(),
             maxForce=GRIP_N,
         )
-        return _Grip(parcel, constraint, offset, offset_turn, offset, offset_turn, np.zeros(3))
+        return _Grip(robot, constraint, offset, offset_turn, offset, offset_turn, np.zeros(3))
 
     def _stance(self, robot: int) -> Pose2D:
         yaw = rotations.yaw(self._robots.orientation[robot : robot + 1])[0]
@@ -213,6 +277,6 @@ class Hands:
 
     def _pose(self, parcel: int) -> Sequence[Array]:
         pose = pybullet.getBasePositionAndOrientation(
-            self._bodies[parcel], physicsClientId=self._client
+            self.stock.bodies[parcel], physicsClientId=self._client
         )
         return np.array(pose[0]), np.array(pose[1])

@@ -16,6 +16,9 @@ PICK, DROP = 'pick', 'drop'
 """Kinds of steps between which the robot carries a load."""
 CARRY = 'carry_parcel'
 """The kind of task or step that picks a load and drops it."""
+CARRY_TOGETHER = 'carry_together'
+HANDLING = (PICK, DROP, CARRY, CARRY_TOGETHER)
+"""All kinds that move loads."""
 PARCEL = 'parcel'
 """The task parameter that names a load."""
 LOADS = 'loads'
@@ -95,6 +98,13 @@ def open_picks(steps: Sequence[Step], index: int) -> tuple[int, ...]:
         elif step.kind == DROP:
             held = []
     return tuple(held)
+
+
+def delivered_by(steps: Sequence[Step], index: int) -> list[int]:
+    """Return the steps that have taken up the loads which `steps[index]` delivers."""
+    if steps[index].kind in (CARRY, CARRY_TOGETHER):
+        return [] if steps[index].status in _NOT_PERFORMED else [index]
+    return sorted(set(open_picks(steps, index)) - set(open_picks(steps, index + 1)))
 
 
 def most_held(steps: Sequence[Step]) -> int:

@@ -29,6 +29,7 @@ from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.tables import event_line, robots_table, tasks_table, team_line
 from muster.invariants.record import (
     COMMANDS_MEASURED,
+    DELIVERIES_JUDGED,
     LEDGER_TASK,
     OFFLINE_MOTION_JUDGED,
     REQUEST_ANSWERED,
@@ -42,6 +43,7 @@ QUIET_KINDS = {
     ROBOT_POSE,
     SEPARATION_MEASURED,
     OFFLINE_MOTION_JUDGED,
+    DELIVERIES_JUDGED,
     COMMANDS_MEASURED,
     LEDGER_TASK,
     REQUEST_SENT,

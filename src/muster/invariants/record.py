@@ -77,6 +77,8 @@ COMMANDS_MEASURED = 'commands_measured'
 """When commands reached the simulated bodies; data holds the fields of `Commands`."""
 OFFLINE_MOTION_JUDGED = 'offline_motion_judged'
 """How the simulated bodies moved without radio; data holds the fields of a `Verdict`."""
+DELIVERIES_JUDGED = 'deliveries_judged'
+"""Whether the simulated loads have arrived; data holds the fields of a `Verdict`."""
 RADIO_CHANGED = 'radio_changed'
 """data: each robot that the simulator now leaves without radio, with the marks near it."""
 LEDGER_TASK = 'ledger_task'

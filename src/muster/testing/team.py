@@ -16,8 +16,6 @@ from datetime import datetime
 from functools import cached_property
 from typing import Any
 
-from pydantic import ValidationError
-
 from muster.client.blocking import Client
 from muster.client.errors import NoTeamError, WaitTimeoutError
 from muster.core.loads import LIES_AT_M
@@ -25,7 +23,12 @@ from muster.core.types import ConfigurationError, Pose2D, RobotId, separation
 from muster.dashboard.fallbacks import Fallback
 from muster.execution.skills import SkillFactory
 from muster.runtime.faults.failures import Failure
-from muster.runtime.faults.handling import FAILED_GRASPS, SLIPS, WRONG_GRASPS, Handling
+from muster.runtime.faults.handling import (
+    FAILED_GRASPS,
+    SLIPS,
+    WRONG_GRASPS,
+    handling_of,
+)
 from muster.runtime.files.scenario_file import (
     LEADER,
     Scenario,
@@ -293,13 +296,7 @@ class VirtualTeam:
 
 
 def _with_handling(stage: Stage, changes: Mapping[str, float | bool]) -> Stage:
-    try:
-        handling = Handling.model_validate({**stage.scenario.handling.model_dump(), **changes})
-    except ValidationError as error:
-        first, fields = error.errors()[0], ', '.join(Handling.model_fields)
-        raise ConfigurationError(
-            f'handling.{first["loc"][0]}: {first["msg"]}; the fields are {fields}'
-        ) from error
+    handling = handling_of({**stage.scenario.handling.model_dump(), **changes})
     return replace(stage, scenario=stage.scenario.model_copy(update={'handling': handling}))
 
 

@@ -30,6 +30,7 @@ from muster.invariants import History, Record
 from muster.invariants.record import (
     ALERT_RAISED,
     COMMANDS_MEASURED,
+    DELIVERIES_JUDGED,
     LEDGER_TASK,
     OFFLINE_MOTION_JUDGED,
     SEPARATION_MEASURED,
@@ -43,6 +44,7 @@ UNTOLD = {
     COMMANDS_MEASURED,
     SEPARATION_MEASURED,
     OFFLINE_MOTION_JUDGED,
+    DELIVERIES_JUDGED,
     LEDGER_TASK,
     MODEL_CHANGED,
 }

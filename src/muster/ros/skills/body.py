@@ -23,7 +23,7 @@ from std_msgs.msg import Bool, String
 
 from muster.core.health.handicaps import Handicap, Handicaps
 from muster.core.types import LEVEL_MARK, Pose2D, RobotReport, separation
-from muster.execution.skills import BodyView, Sight, Twist2D
+from muster.execution.skills import HELD, BodyView, Sight, Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.stamps import Stamps
@@ -118,6 +118,10 @@ class Body:
         self._neighbours: tuple[Pose2D, ...] = ()
         self._neighbours_at = -math.inf
         self._objects: dict[str, Pose2D] = {}
+        self._held: tuple[str, ...] = ()
+        self._most_loads, self._has_own_hands = 1, False
+        self._sources: set[str] = set()
+        """The detectors' topics that have ever had a publisher."""
         self._watches = {topic: DetectorWatch() for topic in DETECTORS}
         self._sensing_timeout_s = sensing_timeout_s
         self._sight: Sight | None = None
@@ -148,6 +152,19 @@ class Body:
         self.needs_battery = names.BATTERY in topics
         for topic, watch in self._watches.items():
             watch.is_expected |= topic in topics
+
+    def describe_hands(self, most_loads: int, are_own: bool) -> None:
+        """Set how many loads the robot can hold, and whether the user's actions handle them."""
+        self._most_loads, self._has_own_hands = most_loads, are_own
+
+    def _has_source(self, topic: str) -> bool:
+        """A driver may publish only while it detects something, so a silent one counts too."""
+        if topic not in self._sources and (
+            self._watches[topic].is_expected
+            or self._node.count_publishers(self._node.resolve_topic_name(topic))
+        ):
+            self._sources.add(topic)
+        return topic in self._sources
 
     def _silent(self, grace_s: float = 0.0) -> list[str]:
         now, limit_s = self.time(), max(self._sensing_timeout_s(), PERIOD_S) + grace_s
@@ -247,6 +264,11 @@ class Body:
             objects={} if names.OBJECTS in silent else self._objects,
             sight=self._sight,
             is_holding=self._is_holding,
+            held=self._held,
+            most_loads=self._most_loads,
+            has_own_hands=self._has_own_hands,
+            recognises_loads=bool(self._objects) or self._has_source(names.OBJECTS),
+            senses_holding=self._is_holding or self._has_source(names.IS_HOLDING),
             is_sitting=self._is_sitting,
             sensed_age_s=self.sensed_age(),
             lost_capabilities=bodily.lost_capabilities,
@@ -363,7 +385,9 @@ class Body:
         self._neighbours = tuple(pose for pose in poses if pose is not None)
 
     def _on_objects(self, message: SensedObjects) -> None:
-        self._objects = dict(self._things(message))
+        things = dict(self._things(message))
+        self._held = tuple(name.removeprefix(HELD) for name in things if name.startswith(HELD))
+        self._objects = {name.removeprefix(HELD): at for name, at in things.items()}
         self._watches[names.OBJECTS].hear(self._objects, self.time(), message.stamp)
 
     def _on_sightings(self, message: SensedObjects) -> None:

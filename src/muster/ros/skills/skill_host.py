@@ -42,7 +42,7 @@ from muster.ros.skills.drive import Drive
 from muster.ros.skills.level_change import LevelChange
 from muster.ros.skills.range_sensors import RangeSensors
 from muster.ros.skills.skill_server import SkillServer
-from muster.ros.skills.switch import Switch
+from muster.ros.skills.switch import Gripper, Switch
 from muster.runtime.files.world_file import World
 
 RESTS_S = 0.125
@@ -123,7 +123,7 @@ class SkillHost:
         self._is_suspended = False
         self._owed_grip: bool | None = None
         self.drive = Drive(node, body, event_log, motion_timeout_s)
-        self._gripper = Switch(node, names.GRIP)
+        self._gripper = Gripper(node)
         self._seat = Switch(node, names.SIT)
         self._fuse = fuse
         self._building: BuildingLink | None = None
@@ -221,6 +221,7 @@ class SkillHost:
             self._building.ask(output.needs, body.time())
         self.drive.move(step.command, deadline)
         self._plan_rest(execution is None and step.command == STANDING, view.sensed_age_s)
+        self._gripper.aim(step.grip, step.grip_target, view.is_holding)
         if execution is None:
             body.look(False)
             if not self._is_frozen:

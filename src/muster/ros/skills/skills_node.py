@@ -24,6 +24,7 @@ from muster.core.coordinator.base.events import BodySensed
 from muster.core.floor.config import FloorConfig
 from muster.core.health.fault_tree import FaultTree
 from muster.core.ledger.history import Archive
+from muster.core.loads import capacity_of
 from muster.core.site.zones import Zones
 from muster.core.types import ConfigurationError, RobotId, RobotReport
 from muster.execution.authority import Authority
@@ -218,6 +219,8 @@ class SkillsNode(PollingNode):
         sensors = team.robot(robot).sensors
         self._sensors.require(sensors)
         self._body.require(sensors)
+        are_own = any(one.ros and one.ros.manages_loads for one in team.skills.values())
+        self._body.describe_hands(capacity_of(team.robot(robot).quantities), are_own)
         self._inputs.expect_ladders(team.ladders_of(robot), team_file.parent)
         self._inputs.publishers += map(PublisherCheck, nodes)
 

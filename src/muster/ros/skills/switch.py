@@ -15,11 +15,15 @@ from typing import Any
 
 from rclpy.lifecycle import LifecycleNode
 from rclpy.task import Future
+from std_msgs.msg import String
 from std_srvs.srv import SetBool
 
+from muster.ros.base import names, qos
 from muster.ros.base.steady import steady_now
 
 RETRY_S = 0.5
+TARGET_S = 0.2
+"""[s] for a new target to reach the driver before the service is called."""
 
 
 class Switch:
@@ -29,7 +33,7 @@ class Switch:
         self._client: Any = node.create_client(SetBool, service)
         self._wanted: bool | None = None
         self._is_done = True
-        self._asked_at = -math.inf
+        self._asked_at = self._not_before = -math.inf
 
     def want(self, is_on: bool | None) -> None:
         """On, off, or as it is; call it at every step."""
@@ -37,7 +41,8 @@ class Switch:
             return
         if is_on is not self._wanted:
             self._wanted, self._is_done, self._asked_at = is_on, False, -math.inf
-        now = steady_now()
+        if (now := steady_now()) < self._not_before:
+            return
         if self._is_done or now - self._asked_at < RETRY_S or not self._client.service_is_ready():
             return
         self._asked_at = now
@@ -62,3 +67,28 @@ class Switch:
         response = answer.result()
         if self._wanted is is_on and response is not None and response.success:
             self._is_done = True
+
+
+class Gripper(Switch):
+    """The service `grip`, and the topic that names the load which its next call is meant for."""
+
+    def __init__(self, node: LifecycleNode) -> None:
+        super().__init__(node, names.GRIP)
+        self._node, self._target = node, ''
+        self._targets = node.create_publisher(String, names.GRIP_TARGET, qos.STATE)
+        qos.try_publish(self._targets, String())
+
+    def aim(self, grip: bool | None, target: str, is_holding: bool) -> None:
+        """Prepare for a step's `want`. A grasp that has caught nothing can be asked for again."""
+        is_new = target != self._target and bool(target or grip is not None)
+        if is_new:
+            self._target = target
+            qos.try_publish(self._targets, String(data=target))
+            if self._targets.get_subscription_count():
+                self._not_before = steady_now() + TARGET_S
+        if is_new or (grip is None and self._wanted and (target or not is_holding)):
+            self.forget()
+
+    def destroy(self) -> None:
+        self._node.destroy_publisher(self._targets)
+        super().destroy()

@@ -11,9 +11,9 @@ from collections import Counter
 from collections.abc import Mapping
 
 import numpy as np
-from pydantic import ConfigDict, Field
+from pydantic import ConfigDict, Field, ValidationError
 
-from muster.core.types import Pose2D, separation
+from muster.core.types import ConfigurationError, Pose2D, separation
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import Strict
@@ -51,6 +51,18 @@ class Handling(Strict):
             return metres <= TOUCH_M
         line = np.array(((robot.x, robot.y), (load.x, load.y)))
         return not floor_of(world, robot.level).between(*line)
+
+
+def handling_of(given: str | Mapping[str, object]) -> Handling:
+    """Read the fields from a mapping or from JSON. Raises ConfigurationError."""
+    try:
+        if isinstance(given, str):
+            return Handling.model_validate_json(given)
+        return Handling.model_validate(given)
+    except ValidationError as error:
+        first, fields = error.errors()[0], ', '.join(Handling.model_fields)
+        where = '.'.join(map(str, ('handling', *first['loc'])))
+        raise ConfigurationError(f'{where}: {first["msg"]}; the fields are {fields}') from error
 
 
 class Mishaps:

@@ -45,6 +45,7 @@ class CallEntry(Strict):
     success: dict[str, Any] = Field(default_factory=dict)
     detail: str = ''
     timeout_s: float | None = Field(default=None, gt=0)
+    manages_loads: bool = False
 
     @property
     def name(self) -> str:

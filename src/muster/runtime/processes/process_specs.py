@@ -85,6 +85,8 @@ class SimulatorOptions:
     """Robots that have fallen are helped up only while another one stands by."""
     film: Path | None = None
     """Where to record what it looks like, for `muster sim render`; None: nowhere."""
+    handling: str = '{}'
+    """The limits of sight and grasps, as JSON."""
 
 
 def process_specs(
@@ -329,6 +331,7 @@ def _simulator_spec(
 ) -> ProcessSpec:
     window = ('--gui',) if options.has_window else ()
     company = ('--hoist-needs-company',) if options.hoist_needs_company else ()
+    handling = ('--handling', options.handling) if options.handling != '{}' else ()
     film = ('--film', str(options.film)) if options.film is not None else ()
     world = ('--seed', str(options.seed), '--rate', str(options.rate), *window, *company, *film)
     network = ('--allow-network',) if allows_network else ()
@@ -336,7 +339,7 @@ def _simulator_spec(
         name=SIMULATOR,
         package='muster_sim',
         executable='muster_sim',
-        arguments=('--team', str(team_file), *world, *network),
+        arguments=('--team', str(team_file), *world, *handling, *network),
         environment=environment,
         restart=RestartPolicy(limit=0),
         may_fork=not options.has_window,

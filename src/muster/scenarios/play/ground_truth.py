@@ -12,19 +12,26 @@ from typing import Any
 
 import msgspec
 
+from muster.core.allocation.mission_profile import kinds_of
+from muster.core.loads import HANDLING
 from muster.core.types import ConfigurationError
 from muster.dashboard.recorder import Recorder
+from muster.execution.skills import ENTRY_POINT_GROUP, skill_entries
 from muster.invariants.commands import measure_commands
+from muster.invariants.deliveries import DeliveryLog
 from muster.invariants.record import (
     COMMANDS_MEASURED,
+    DELIVERIES_JUDGED,
     OFFLINE_MOTION_JUDGED,
     RADIO_CHANGED,
     SEPARATION_MEASURED,
 )
 from muster.invariants.separation import Separation, measure_separation
+from muster.runtime.files.scenario_file import Scenario
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.offline_motion import judge_offline_motion
+from muster.scenarios.runs.team_run import TeamRun
 from muster.simulation.coverage import marks_of
 
 
@@ -56,6 +63,30 @@ def note_offline_motion(
             frames = _read('true_positions', film), _read('command_ages', film)[2]
             verdict = judge_offline_motion(changes, *frames, marks, retreat_m, rate)
             recorder.note(OFFLINE_MOTION_JUDGED, data=msgspec.to_builtins(verdict))
+
+
+def note_deliveries(run: TeamRun, world: World, scenario: Scenario, log: DeliveryLog) -> None:
+    """Record whether the loads of done tasks have arrived (I17).
+
+    Left out are vehicles and users' skills, which need not move the simulated loads; tasks that a
+    person has helped with; and runs in which the places may have moved.
+    """
+    team, installed = run.plan.team, skill_entries(ENTRY_POINT_GROUP)
+    unchecked = {kind for kind, one in installed.items() if not one.value.startswith('muster.')}
+    unchecked |= {kind for kind, one in team.skills.items() if one.is_declared}
+    unchecked -= {kind for kind, one in team.skills.items() if one.ros and one.ros.manages_loads}
+    helped = {one.task_id for one in run.recorder.history if one.kind == 'help_answered'}
+    tasks = [
+        task
+        for task in run.observer.tasks
+        if not unchecked.intersection(HANDLING, kinds_of(task.spec))
+        and task.id not in helped
+        and all(task.robot != vehicle.name for vehicle in team.vehicles)
+    ]
+    places = {name: world.pose_of(name) for name in world.places}
+    verdict = log.judge(tasks, places, scenario.handling.recognises_loads)
+    if verdict.checked and all(one.operation != 'apply_site' for one in scenario.requests):
+        run.recorder.note(DELIVERIES_JUDGED, data=msgspec.to_builtins(verdict))
 
 
 def _read(what: str, film: Path | None) -> tuple[Any, Any, Any]:

@@ -24,6 +24,7 @@ from muster.core.types import RobotId, TaskId
 from muster.runtime.storage.archive import TaskFilter
 from muster.scenarios.play.activity import Activity
 from muster.scenarios.play.director import Ask, Break, Director, Scene
+from muster.scenarios.play.loads import SimulatedLoads
 from muster.scenarios.play.requests import RequestPlayer, cancelled_by, requests_over_ros
 from muster.scenarios.play.simulated_time import SimulatedTime
 
@@ -55,7 +56,9 @@ class Guest:
         self._tell = tell
         self._told = 0
         self._activity = Activity()
-        self._injector = link.find_simulator() if director.scenario.faults else None
+        moves = director.scenario.loads
+        self._injector = link.find_simulator() if director.scenario.faults or moves else None
+        self._loads = SimulatedLoads(link.session.node, moves) if moves else None
         self._time = SimulatedTime(link.session, SILENT_S) if director.scenario.faults else link
         self._began_at = self._time.now
         self._killed: dict[RobotId, int] = {}
@@ -87,7 +90,8 @@ class Guest:
             mine = {answer.task_id for answer in link.desk.answers.values() if answer.accepted}
             listed = link.observer.tasks
             ended |= {one.id: one for one in listed if one.id in mine and one.state.is_final}
-            if self._director.is_over and link.desk.is_clear and requests.is_over:
+            has_moved = self._loads is None or self._loads.is_over
+            if has_moved and self._director.is_over and link.desk.is_clear and requests.is_over:
                 missing = mine - ended.keys()
                 if all(has_left_ledger(one, listed) for one in missing):
                     tasks = (*ended.values(), *self._from_archive(missing))
@@ -126,6 +130,8 @@ class Guest:
                     if fault.failure == 'process_kill':
                         self._killed[robot] = self._incarnation(robot)
                     self._injector.inject(action.failure, partial(self._hear_bite, action))
+        if self._loads is not None:
+            self._loads.step(self._played_s)
         link.send_due()
         link.session.spin(PERIOD_S)
         for answer in list(link.desk.answers.values())[self._told :]:

@@ -29,7 +29,11 @@ from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions
 from muster.runtime.processes.stop_signals import StopSignals
 from muster.scenarios.play.director import Director, random_kill
-from muster.scenarios.play.ground_truth import note_ground_truth, note_offline_motion
+from muster.scenarios.play.ground_truth import (
+    note_deliveries,
+    note_ground_truth,
+    note_offline_motion,
+)
 from muster.scenarios.play.judgement import judge_folder, plain
 from muster.scenarios.play.player import Player
 from muster.scenarios.play.report import report
@@ -95,6 +99,7 @@ def _play_once(performance: Performance, stage: Stage) -> tuple[Path, RunSummary
                 performance.rate,
                 hoist_needs_company=scenario.hoist_needs_company,
                 film=folder / 'film.bin',
+                handling=scenario.handling.model_dump_json(exclude_defaults=True),
             ),
             NEVER_RESTARTED,
             free_port() if performance.has_dashboard else None,
@@ -151,6 +156,7 @@ def _play(run: TeamRun, board: Board, view: View, director: Director) -> None:
     note_ground_truth(run.recorder, run.plan.team, run.plan.simulator.film)
     simulator, world = run.plan.simulator, read_team(run.plan.team_file)[1]
     note_offline_motion(run.recorder, run.plan.team, world, simulator.film, simulator.rate)
+    note_deliveries(run, world, director.scenario, player.loads.log)
     run.recorder.note(RUN_ENDED, detail=ending)
 
 

@@ -30,6 +30,7 @@ from muster.ros.base import names, qos
 from muster.runtime.faults.links import Links
 from muster.scenarios.play.activity import Activity
 from muster.scenarios.play.director import Ask, Break, Director, Restart, Scene
+from muster.scenarios.play.loads import SimulatedLoads
 from muster.scenarios.play.requests import requests_over_ros
 from muster.scenarios.runs.team_run import TeamRun
 
@@ -62,6 +63,7 @@ class Player:
         self._requester = Requester(run.session.node, self._desk, self._note_sending, run.observer)
         self._requester.on_refusal = lambda response: self._note_answer(response, '')
         self._injector = Injector(run.session.node)
+        self.loads = SimulatedLoads(run.session.node, director.scenario.loads)
         self._asked: dict[int, _Asked] = {}
         self._numbers = itertools.count()
         self._ready_at = 0.0
@@ -76,7 +78,12 @@ class Player:
     @property
     def has_asked_all(self) -> bool:
         """The scenario has no more actions, and every request has its answer."""
-        return self._director.is_over and self._desk.is_clear and self._requests.is_over
+        return (
+            self._director.is_over
+            and self._desk.is_clear
+            and self._requests.is_over
+            and self.loads.is_over
+        )
 
     def begin(self) -> None:
         """The team is ready: the scenario's times count from now."""
@@ -131,6 +138,7 @@ class Player:
             self._desk.ask(confirm)
         for line in self._requests.step(scene.now, self._desk.answers):
             run.recorder.note(REQUEST_PLAYED, detail=str(line), data=msgspec.to_builtins(line))
+        self.loads.step(scene.now)
         self._requester.work()
         self._give_up_waiting()
 

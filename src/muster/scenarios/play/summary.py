@@ -18,6 +18,7 @@ from muster.dashboard.fallbacks import Fallback, defects, fallbacks_in
 from muster.invariants import History, ProgressBounds, Record, Verdict, check_all
 from muster.invariants.record import (
     ALERT_RAISED,
+    DELIVERIES_JUDGED,
     FAULT_INJECTED,
     OFFLINE_MOTION_JUDGED,
     PROCESS_EXITED,
@@ -188,7 +189,9 @@ def summarise(history: History) -> RunSummary:
     verdicts = check_all(history, facts.bounds)
     verdicts += tuple(check_separation(one) for one in history if one.kind == SEPARATION_MEASURED)
     verdicts += tuple(
-        msgspec.convert(x.data, Verdict) for x in history if x.kind == OFFLINE_MOTION_JUDGED
+        msgspec.convert(x.data, Verdict)
+        for x in history
+        if x.kind in (OFFLINE_MOTION_JUDGED, DELIVERIES_JUDGED)
     )
     fallbacks = fallbacks_in(history)
     return RunSummary(

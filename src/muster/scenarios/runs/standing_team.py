@@ -59,7 +59,7 @@ def run_until_stopped(
         team,
         team_file,
         folder,
-        SimulatorOptions(seed, has_window, rate),
+        SimulatorOptions(seed, has_window, rate, handling=_handling(work)),
         RestartPolicy(),
         free_port() if has_dashboard else None,
         allows_network,
@@ -121,3 +121,9 @@ def _run(
                     given_up.add(name)
                     echo(run.dead[name], err=True)
         raise FailedError('every robot was given up:\n' + '\n'.join(run.dead.values()))
+
+
+def _handling(work: Path | None) -> str:
+    if work is None:
+        return SimulatorOptions.handling
+    return read_scenario(work).scenario.handling.model_dump_json(exclude_defaults=True)

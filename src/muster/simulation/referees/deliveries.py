@@ -16,7 +16,15 @@ from dataclasses import dataclass, field
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
-from muster.core.loads import CARRY, DROP, LIES_AT_M, PICK, named_load, open_picks
+from muster.core.loads import (
+    CARRY,
+    DROP,
+    HANDLING,
+    LIES_AT_M,
+    PICK,
+    delivered_by,
+    named_load,
+)
 from muster.core.missions import CLEANUP_OF
 from muster.core.types import Outcome, Pose2D, Step, TaskId, TaskState, separation
 from muster.execution.skills import SkillStep
@@ -25,7 +33,6 @@ from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.referees.referee import InvariantViolationError
 
-HANDLING = (PICK, DROP, CARRY, 'carry_together')
 ASTRAY_M = 3.0
 """[m] from its source at which a load was carried off, and not just caught by mistake."""
 
@@ -104,15 +111,17 @@ class DeliveryReferee:
     def _faults(self, task: Task, index: int, goal: Pose2D) -> Iterator[str]:
         parcels, seen, spec = self._terrain.parcels, self._tasks[task.id], task.spec
         steps = spec.steps or (Step(kind=spec.kind, parameters=spec.parameters),)
-        picks = [index]
-        if steps[index].kind == DROP:
-            picks = sorted(set(open_picks(steps, index)) - set(open_picks(steps, index + 1)))
+        picks = delivered_by(steps, index)
         there = {name for name in parcels.poses if parcels.lies_within(name, goal, self._near_m)}
         # A body that cannot recognise loads promises only that it brings one from the source.
         knows_names = parcels.mishaps.handling.recognises_loads
         for pick in (one for one in picks if one in seen.sources):
             name = named_load(steps[pick].parameters) if knows_names else ''
-            wanted = {name} if name and '$' not in name else self._from_source(task, pick, there)
+            wanted = (
+                {name}
+                if name and not name.startswith('$')
+                else self._from_source(task, pick, there)
+            )
             if arrived := sorted(wanted & there):
                 there.remove(arrived[0])
                 seen.delivered.add(arrived[0])

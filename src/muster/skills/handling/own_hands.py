@@ -10,12 +10,14 @@ if the robot's senses do not contradict it, and what they cannot confirm is repo
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import partial
 
 from msgspec import structs
 
 from muster.core.ledger.cargo import NOT_PARCELS
-from muster.core.loads import DROP, LAST_SEEN, LIES_AT_M, PARCEL, PICK, UNNAMED, named_load
+from muster.core.loads import CARRY, DROP, LAST_SEEN, LIES_AT_M, PARCEL, PICK, UNNAMED, named_load
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec, separation
 from muster.execution.safeguards.load_tracker import loads_in_sight
 from muster.execution.skills import (
@@ -68,19 +70,26 @@ class OwnHands:
         return self.skill(spec, world)  # Nothing says where its load should be.
 
 
-class _Checked(BackgroundSkill):
-    """Runs the user's skill, and holds its success back until the senses have caught up."""
+def with_load_checks(
+    own: Mapping[str, SkillFactory], manages_loads: bool = True
+) -> dict[str, SkillFactory]:
+    """Return the checked forms of those among a user's skills that move loads. With managed loads,
+    `carry_parcel` is the user's `pick` and then their `drop`, unless they have their own."""
+    drop = own.get(DROP) if manages_loads and PICK in own else None
+    checked: dict[str, SkillFactory] = {
+        x: OwnHands(own[x], drop) for x in (PICK, DROP) if x in own
+    }
+    if CARRY in own:
+        checked[CARRY] = OwnHands(own[CARRY])
+    elif drop is not None:
+        checked[CARRY] = partial(_Carry, checked[PICK], checked[DROP])
+    return checked
 
-    def __init__(self, hands: OwnHands, spec: TaskSpec, world: World) -> None:
-        self._hands, self._spec, self._world, self._router = hands, spec, world, Router(world)
-        self._is_managed = hands.drop is not None
-        self._name = named_load(spec.parameters)
-        self._inner: Skill | None = None
-        self._end: tuple[SkillStep, float] | None = None
-        if not self._is_managed:
-            self._inner = hands.skill(spec, world)
-        elif spec.stops:  # Wrong parameters are refused before the robot sets out.
-            hands.skill(self._for_user(spec.stops), world)
+
+class _Wrapper(BackgroundSkill):
+    """Passes the end or the suspension of an attempt on to the skill that it runs."""
+
+    _inner: Skill | None = None
 
     @property
     def running(self) -> str:
@@ -92,6 +101,52 @@ class _Checked(BackgroundSkill):
 
     def suspend(self) -> bool:
         return not isinstance(self._inner, BackgroundSkill) or self._inner.suspend()
+
+
+class _Carry(_Wrapper):
+    def __init__(
+        self, pick: SkillFactory, drop: SkillFactory, spec: TaskSpec, world: World
+    ) -> None:
+        if len(spec.stops) != 2:
+            raise ConfigurationError(f'{CARRY} needs two stops, not {len(spec.stops)}')
+        self._inner = pick(structs.replace(spec, kind=PICK, stops=spec.stops[:1]), world)
+        self._drop, self._spec, self._world = drop, spec, world
+        self._carries = ''
+
+    def step(self, body: BodyView) -> SkillStep:
+        """Advance by one period."""
+        assert self._inner is not None
+        step = self._inner.step(body)
+        if self._carries:
+            carries = self._carries if step.outcome is None else ''
+            return replace(step, progress=0.5 + step.progress / 2, carries=carries)
+        if step.outcome is not Outcome.SUCCEEDED:
+            return replace(step, progress=step.progress / 2)
+        self.cancel()
+        self._carries, spec = step.carries, self._spec
+        name = '' if step.carries == UNNAMED else step.carries
+        parameters = json.dumps(json.loads(spec.parameters or '{}') | {PARCEL: name})
+        spec = structs.replace(spec, kind=DROP, stops=spec.stops[1:], parameters=parameters)
+        self._inner = self._drop(spec, self._world)
+        return SkillStep(progress=0.5, carries=step.carries)
+
+
+class _Checked(_Wrapper):
+    """Runs the user's skill, and holds its success back until the senses have caught up."""
+
+    def __init__(self, hands: OwnHands, spec: TaskSpec, world: World) -> None:
+        self._hands, self._spec, self._world, self._router = hands, spec, world, Router(world)
+        self._is_managed = hands.drop is not None
+        self._name = named_load(spec.parameters)
+        self._end: tuple[SkillStep, float] | None = None
+        if not self._is_managed:
+            self._inner = hands.skill(spec, world)
+        elif spec.stops:  # Wrong parameters are refused before the robot sets out.
+            hands.skill(self._for_user(spec.stops), world)
+
+    def _pose_of(self, stop: Stop) -> Pose2D:
+        """The user's skill may work at a stop where no robot could stand."""
+        return self._world.pose_of(stop.place) if stop.place else stop.pose
 
     def _for_user(self, stops: tuple[Stop, ...]) -> TaskSpec:
         """Return the task with its load's name."""
@@ -122,7 +177,7 @@ class _Checked(BackgroundSkill):
 
     def _judge_delivery(self, last: SkillStep, body: BodyView, names: list[str]) -> SkillStep:
         stops = self._spec.stops
-        goal = Spot(self._router.pose_of(stops[-1]) if stops else body.pose, self._world)
+        goal = Spot(self._pose_of(stops[-1]) if stops else body.pose, self._world)
         keeps_others = bool(body.held or body.loads.keys() - names)
         for name in names or ['the load']:
             if name in body.held or (body.senses_holding and body.is_holding and not keeps_others):
@@ -178,7 +233,7 @@ class _Drop(_Checked):
 class _Fetch(_Checked):
     def __init__(self, hands: OwnHands, spec: TaskSpec, world: World) -> None:
         super().__init__(hands, spec, world)
-        self._source = Spot(self._router.pose_of(spec.stops[0]), world)
+        self._source = Spot(self._pose_of(spec.stops[0]), world)
         self._search = LoadSearch(self._router, likely_spots(spec, world, self._source.pose))
         self._is_named = bool(self._name) and not self._name.startswith(UNNAMED)
         self._lies = Spot(self._search.likeliest, world)

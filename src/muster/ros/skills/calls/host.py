@@ -36,6 +36,7 @@ from muster.ros.skills.calls.velocity import VelocityInput
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.yaml_file import file_error
 from muster.runtime.processes.companion import Companion, machine_time
+from muster.skills.handling.own_hands import with_load_checks
 
 PERIOD_S = 0.05
 RESTART_S = 2.0
@@ -99,6 +100,8 @@ class CallHost:
             kind: partial(CallSkill, self._bind(mapping, installed['go_to']))
             for kind, mapping in mappings.items()
         }
+        is_managed = any(one.entry.manages_loads for one in mappings.values())
+        self.skills |= with_load_checks(self.skills, is_managed)
         self._watchdog = self._start_watchdog() if self._watches else None
         steady_timer(node, PERIOD_S, fuse.guard(self._tick))
 

@@ -14,6 +14,7 @@ from typing import Any
 
 from rosidl_parser import definition as idl
 
+from muster.core.loads import PARCEL
 from muster.core.types import ConfigurationError, Pose2D, Stop, TaskSpec
 from muster.execution.skill_parameters import given_parameters
 from muster.ros.skills.calls import messages
@@ -114,7 +115,7 @@ class CallMapping:
 
     def _parameters(self, spec: TaskSpec) -> dict[str, Any]:
         used = self.entry.parameters
-        given = given_parameters(spec, used)
+        given = given_parameters(spec, used | {PARCEL} if self.entry.manages_loads else used)
         if missing := sorted(used - given.keys() - self.entry.defaults.keys()):
             raise ConfigurationError(
                 f'parameters: {self._kind} needs {", ".join(missing)}; give it with --parameters'

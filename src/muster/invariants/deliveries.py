@@ -1,0 +1,123 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""I17: done means done, judged by where a simulator's loads have truly lain."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+
+import msgspec
+
+from muster.core.ledger.task import Task
+from muster.core.loads import LIES_AT_M, delivered_by, named_load
+from muster.core.missions import CLEANUP_OF
+from muster.core.types import Pose2D, RobotId, Step, TaskState, separation
+from muster.invariants.verdict import Offence, Verdict
+
+LATE_S = 1.0
+"""[s] by which the times of the frames and of the ledger may differ."""
+STILL_M = 0.2
+
+
+class LoadState(msgspec.Struct, frozen=True):
+    """Where a load truly is."""
+
+    pose: Pose2D
+    carriers: tuple[RobotId, ...] = ()
+    half_m: float = 0.0
+    """From the middle of a load for two robots to its ends."""
+
+
+class LoadFrame(msgspec.Struct, frozen=True):
+    """All loads on the site at one simulated time [s], by name."""
+
+    time_s: float
+    loads: dict[str, LoadState]
+
+
+@dataclass(eq=False)
+class _Rest:
+    """A time for which a load lay on one spot."""
+
+    name: str
+    load: LoadState
+    since: float
+    until: float = math.inf
+
+    def is_at(self, spot: Pose2D) -> bool:
+        return separation(self.load.pose, spot) <= LIES_AT_M + self.load.half_m
+
+
+class DeliveryLog:
+    """Collects the frames of a run, and judges its tasks by them."""
+
+    def __init__(self) -> None:
+        self._rests: list[_Rest] = []
+        self._open: dict[str, _Rest] = {}
+
+    def add(self, frame: LoadFrame) -> None:
+        """Take the next frame."""
+        lying = {name: one for name, one in frame.loads.items() if not one.carriers}
+        for name, rest in list(self._open.items()):
+            if name not in lying or separation(lying[name].pose, rest.load.pose) > STILL_M:
+                self._open.pop(name).until = frame.time_s
+        for name in sorted(lying.keys() - self._open.keys()):
+            self._open[name] = _Rest(name, lying[name], frame.time_s)
+            self._rests.append(self._open[name])
+
+    def judge(
+        self, tasks: Iterable[Task], places: Mapping[str, Pose2D], knows_names: bool = True
+    ) -> Verdict:
+        """Check the tasks that are done. A named load must have lain at its goal. Any other
+        delivery needs an arrival from its source that no other delivery has used."""
+        offences, checked, used = [], 0, set[_Rest]()
+        done = (task for task in tasks if task.state is TaskState.DONE)
+        for task in sorted(done, key=lambda one: one.ended_at):
+            start, end = task.submitted_at - LATE_S, task.ended_at + LATE_S
+            rests = [one for one in self._rests if one.until >= start and one.since <= end]
+            for name, source, goal in _deliveries(task, places):
+                checked += 1
+                if name and knows_names:
+                    found = [one for one in rests if one.name == name and one.is_at(goal)]
+                else:
+                    found = [one for one in _arrivals(rests, source, goal) if one not in used]
+                    used.update(found[:1])
+                if not found:
+                    what, where = name or 'its load', f'({goal.x:.1f}, {goal.y:.1f})'
+                    offences.append(Offence(f'{task.id} is done, but {what} never lay at {where}'))
+        return Verdict(
+            invariant='I17',
+            promise='done means done',
+            checked=checked,
+            evidence=f'{checked} deliveries compared with the true positions of their loads',
+            offences=tuple(offences),
+        )
+
+
+def _arrivals(rests: list[_Rest], source: Pose2D | None, goal: Pose2D) -> Iterator[_Rest]:
+    came: set[str] = set()
+    for rest in rests:
+        if (rest.name in came or source == goal) and rest.is_at(goal):
+            came.discard(rest.name)
+            yield rest
+        elif source is None or rest.is_at(source):
+            came.add(rest.name)
+
+
+def _deliveries(
+    task: Task, places: Mapping[str, Pose2D]
+) -> Iterator[tuple[str, Pose2D | None, Pose2D]]:
+    """Yield the load's name, the source and the goal of each delivery whose goal is known."""
+    spec = task.spec
+    steps = spec.steps or (Step(kind=spec.kind, stops=spec.stops, parameters=spec.parameters),)
+    poses = [[places.get(x.place) if x.place else x.pose for x in one.stops] for one in steps]
+    for index, stops in enumerate(poses):
+        if not stops or (goal := stops[-1]) is None:
+            continue
+        for pick in delivered_by(steps, index):
+            name = named_load(steps[pick].parameters)
+            source = None if CLEANUP_OF in spec.labels else next(iter(poses[pick]), None)
+            yield '' if name.startswith('$') else name, source, goal
