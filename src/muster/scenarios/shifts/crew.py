@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 from collections.abc import Awaitable, Callable, Collection, Mapping
 from functools import partial
 from typing import Any
@@ -51,6 +52,8 @@ class Crew:
         self.vehicle_repairs: list[tuple[RobotId, Callable[[], None]]] = []
         """What ends each lasting trouble of a vehicle."""
         self.orders = Orders()
+        self.cleared_loads: set[str] = set()
+        """The stray loads that they have taken off the site."""
         self.taken_from: dict[RobotId, list[Pose2D]] = {}
         """Where they have picked each robot up, until they have told the team where it is."""
         self.busy = 0
@@ -279,6 +282,21 @@ class Crew:
                 return
         self._count(Exemption.CAREFUL_CREW)
         run.agenda.after(1.0, partial(self.carry_to_a_start, robot, then, waited_s + 1.0))
+
+    def take_load_from(self, robot: RobotId) -> None:
+        """Take the load out of a robot's hands, and put it down behind the robot."""
+        terrain, here = self._run.terrain, self._run.robots[robot].body.pose
+        behind = Pose2D(here.x - math.cos(here.yaw), here.y - math.sin(here.yaw), 0.0, here.level)
+        if (name := terrain.parcels.held_by(robot)) and not terrain.parcels.carriers_of(robot):
+            self._run.bites['loads moved by hand'] += 1
+            has_room = terrain.world.is_clear(here, behind, SPILL_M / 2)
+            self._rehearsal.put_load(name, behind if has_room else here)
+
+    def clear_load(self, name: str) -> None:
+        """Take a stray load off the site. A beam is too heavy, and is only written off."""
+        self.cleared_loads.add(name)
+        if all(one.name != name for one in self._stage.world.parcels):
+            self._rehearsal.put_load(name, None)
 
     def leave_crates(self, a: str, b: str) -> None:
         """Block the middle of a lane, as soon as no body is there."""

@@ -18,7 +18,7 @@ from muster.core.types import CONFIRM, MISSION, Pose2D, Step, Stop, TaskSpec, se
 from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.world_file import DOCK, EVACUATION
 from muster.scenarios.play.rehearsal_faults import middle
-from muster.scenarios.shifts import radio_generator
+from muster.scenarios.shifts import load_generator, radio_generator
 from muster.scenarios.shifts.measuring import MEASURE
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
@@ -36,6 +36,7 @@ FEATURES = (
     *('falls', 'kills', 'defects', 'network', 'spill', 'power cut', 'carried', 'drill', 'stops'),
     *('crates', 'door', 'building faults', 'slow lift', 'measuring', 'dismissal', 'wifi', 'fast'),
     *radio_generator.SHARES,
+    *load_generator.FEATURES,
 )
 SHARE = 0.3
 """Of the runs that have each feature."""
@@ -119,6 +120,9 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
     events += radio_generator.radio_troubles(
         stream('radio'), features, work.robots, _long_lanes(site), work.moments, seconds
     )
+    events += load_generator.load_troubles(
+        stream('loads'), features, work.robots, site.stations, seconds
+    )
     vehicles = {}
     if 'vehicles' in features:
         vehicles[CART], dialect = with_habits(stream('habits'), VehicleSetup())
@@ -137,6 +141,7 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
             'only_odometry': 'neighbours' not in features,
             **({'pose_error_m': 0.05, 'pose_lag_s': 0.1} if 'pose error' in features else {}),
         },
+        handling=load_generator.draw_handling(stream('handling'), features),
         switched_off=tuple(stream('off').sample(names, int(is_one_off))),
         vehicles=vehicles,
         operator_s=stream('operator').choice(OPERATOR_S),

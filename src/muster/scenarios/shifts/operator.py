@@ -69,6 +69,7 @@ class Operator:
                 continue
             words = set(re.findall(r'\w+', alert.detail))
             remedies = observer.remedies(robot, code)
+            words = set() if code == 'stray_load' else words  # It asks for no repair.
             carried = {x.arguments['robot'] for x in remedies if x.operation == 'clear_floor'}
             for name in self._run.robots:
                 if name in words and name not in carried:
@@ -97,6 +98,9 @@ class Operator:
             elif robot in self._run.robots:
                 crew.take_away(robot, WORKSHOP_S)
                 crew.apply(remedy)
+        elif remedy.operation == 'remove_load':
+            crew.clear_load(str(remedy.arguments['name']))
+            crew.apply(remedy)
         elif remedy.operation == 'locate':
             crew.locate(robot)
         elif remedy.operation == 'help_take':

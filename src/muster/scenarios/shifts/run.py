@@ -22,6 +22,7 @@ import msgspec
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import RemoveSchedule, RobotId, Submit, TaskSpec
 from muster.runtime.faults.failures import Failure
+from muster.runtime.faults.handling import handling_of
 from muster.runtime.files.scenario_file import Scenario, Sensors, Stage
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
@@ -62,6 +63,7 @@ class ShiftRun:
             team='',
             time_limit_s=shift.seconds + DRAIN_S,
             sensors=Sensors(**shift.sensors),
+            handling=handling_of(shift.handling),
             switched_off=shift.switched_off,
         )
         with tempfile.TemporaryDirectory() as folder:
@@ -204,6 +206,13 @@ class ShiftRun:
                 self.crew.break_building(arguments['lift'])
             case Happening.CRATES:
                 self.crew.leave_crates(*arguments['lane'])
+            case Happening.OTHER_LOADS:
+                for place in arguments['places']:
+                    self._rehearsal.put_load(
+                        f'stock at {place}', team.terrain.world.pose_of(place)
+                    )
+            case Happening.LOAD_MOVED:
+                self.crew.take_load_from(arguments['robot'])
             case Happening.POWER_CUT:
                 team.note('fault: the power is cut')
                 team.bites['power cuts'] += 1

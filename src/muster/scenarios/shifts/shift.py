@@ -36,6 +36,10 @@ class Happening(str, enum.Enum):
     """`lift`, which is put out of service; without one, all controllers fall silent."""
     CRATES = 'crates'
     """`lane`, across whose middle somebody leaves crates and tells nobody."""
+    OTHER_LOADS = 'other_loads'
+    """`places`, at each of which somebody leaves a load that no task is about."""
+    LOAD_MOVED = 'load_moved'
+    """`robot`, whose load somebody takes from its hands and puts down behind it."""
 
 
 class Moment(str, enum.Enum):
@@ -133,7 +137,8 @@ class Shift(
     events: tuple[Event, ...]
     features: tuple[str, ...] = ()
     sensors: dict[str, Any] = {}
-    """As in a scenario."""
+    handling: dict[str, Any] = {}
+    """Both as in a scenario."""
     switched_off: tuple[str, ...] = ()
     vehicles: dict[str, VehicleSetup] = {}
     """Those that are not as the team file describes them."""

@@ -191,7 +191,8 @@ class Parcels:
         near = [one for one in handles if one[0] <= REACH_M or self._is_on_deck(one[1], here)]
         if not near:
             return False
-        near = [one for one in near if one[1] == self._meant.get(robot)] or near
+        if not self.mishaps.handling.wrong_grasps:
+            near = [one for one in near if one[1] == self._meant.get(robot)] or near
         _, name, side = min(near)
         if side and not held:
             self._take_end(robot, here, name, side)

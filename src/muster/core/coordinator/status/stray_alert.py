@@ -51,4 +51,4 @@ def _cause(task: Task, report: Cargo) -> Cause:
         'it, or move it and run `muster load found` or `muster load removed`'
     )
     remedy = Remedy(f'I have taken {name} away', 'remove_load', {'name': name})
-    return Cause(Subject('load', name), text, (remedy,), report.at)
+    return Cause(Subject('load', name), text, (remedy,) if task.state.is_final else (), report.at)

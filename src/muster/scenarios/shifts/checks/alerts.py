@@ -13,7 +13,8 @@ import re
 from collections.abc import Iterator
 
 from muster.client.jobs.alerts import active_alerts
-from muster.core.types import RobotId, separation
+from muster.core.loads import TRAIL_M
+from muster.core.types import Pose2D, RobotId, separation
 from muster.scenarios.shifts.checks.causes import (
     AT_PLACE_M,
     BROKER,
@@ -41,6 +42,7 @@ LISTS = (
     'dead_spot',
 )
 """The alerts that have one sentence for each subject."""
+STRAY = re.compile(r'(\w[\w ]*?) (?:lies at|was last carried by (\S+) near) (\S+), and ')
 SLOW_DISK_S = 30.0
 """[s] for which that alert outlasts the last slow write."""
 NAMED_BODIES = {
@@ -134,6 +136,9 @@ class Alerts:
                 return {name for name in names if truth.failures[name] > 1}
             case 'task_keeps_restarting':
                 return {name for name in names if truth.restarts[name] > 2}
+            case 'stray_load':  # It explains no wait.
+                found = STRAY.findall(line)
+                return only_if(found and all(self._is_astray(*one) for one in found), code)
             case 'dead_spot':
                 return self._causes.dead_spot(line)
             case 'slow_disk':
@@ -142,6 +147,19 @@ class Alerts:
             case 'clock_differs':
                 return only_if(truth.crew.orders.has('set_time'), code)
         return set()
+
+    def _is_astray(self, name: str, carrier: RobotId, where: str) -> bool:
+        """Return whether a load is where an alert says, or was until the crew took it. A robot
+        may have walked on with it since its last report."""
+        truth, parcels = self._truth, self._truth.run.terrain.parcels
+        if name not in parcels.poses or carrier:
+            return name in parcels.poses or name in truth.crew.cleared_loads
+        if where in truth.world.places:
+            said = truth.world.pose_of(where)
+        else:
+            x, y, *level = re.split('[,@]', where)
+            said = Pose2D(float(x), float(y), 0.0, ''.join(level))
+        return separation(parcels.poses[name], said) < TRAIL_M
 
     def _robot_near(self, line: str) -> set[str]:
         truth, world, found = (
