@@ -79,6 +79,7 @@ class ServedTeam:
         prelude: str = '',
         timing: str = 'wifi',
         popen: type[subprocess.Popen] = subprocess.Popen,
+        stations: dict | None = None,
     ) -> None:
         self.folder = folder
         self.names = [f'r{number + 1}' for number in range(len(squads))]
@@ -106,6 +107,7 @@ class ServedTeam:
         }
         team = {'team': 'served', 'world': 'hall.yaml', 'robots': robots, 'skills': skills}
         team['coordination'] = {'timing': timing}
+        team |= {'stations': stations} if stations else {}
         (folder / 'hall.yaml').write_text(WORLD)
         (folder / 'team.yaml').write_text(json.dumps(team))
 

@@ -129,6 +129,25 @@ def unknown_loads(op):
     op.is_refused('remove_load', name='T/1')
 
 
+@covers('report_station report_command confirm')
+def stations(op):
+    op.is_refused('report_station', name='west', state='ready')
+    op.do('report_station', name='east', state='faulty', reason='<b>jam</b>')
+    op.sees(lambda status: status.stations[0].reason == '<b>jam</b>')
+    op.do('report_station', name='east', state='full', loads=['Ä 1'], values={'bar': 2})
+    op.sees(lambda status: status.stations[0].loads == ('Ä 1',))
+    cycle = Step(kind='command', station='east', command='cycle')
+    task = op.do('submit', spec=TaskSpec(kind='mission', steps=(cycle,)))
+    op.sees(lambda status: status.stations[0].command)
+    about = {'name': 'east', 'number': op.team.stations()[0].command.number}
+    op.do('report_command', **about, outcome='sent')
+    op.is_refused('report_command', **about, outcome='sent')
+    op.do('report_command', **about, outcome='unknown')
+    op.is_refused('confirm', task_id=task, step='2')
+    op.do('confirm', task_id=task, step='1', outcome='done')
+    assert op.team.wait(task, 60).state is TaskState.DONE
+
+
 @covers('save_job remove_job')
 def saved_jobs(op):
     op.is_refused('save_job', name='Nowhere', spec=walk('nowhere'))

@@ -104,7 +104,9 @@ def test_in_virtual_time(subject, shape, way, tmp_path):
     ]
     entries = {'world': 'hall.yaml', 'robots': robots, 'skills': {'go_to': {}, 'inspect': {}}}
     (tmp_path / 'hall.yaml').write_text(WORLD.replace('8, 2]', '12, 2]'))
-    (tmp_path / 'team.yaml').write_text(json.dumps({'team': 'hall', **entries}))
+    (tmp_path / 'team.yaml').write_text(
+        json.dumps({'team': 'hall', 'stations': {'east': {}}, **entries})
+    )
     with (
         VirtualTeam(
             tmp_path / 'team.yaml', off=off, skills={'inspect': lambda *_: Asks()}
@@ -132,7 +134,9 @@ def test_in_virtual_time(subject, shape, way, tmp_path):
 @pytest.mark.team
 @pytest.mark.slow
 def test_on_real_processes_with_two_squads(tmp_path, domain, domain_id):
-    served = ServedTeam(tmp_path, domain_id, 'aaab', 1, ALWAYS_ASKS, popen=forking.Popen)
+    served = ServedTeam(
+        tmp_path, domain_id, 'aaab', 1, ALWAYS_ASKS, popen=forking.Popen, stations={'east': {}}
+    )
     with served, Client() as client:
         operator = Operator(client, by_client(client), wait_for, served.kill, has_squads=True)
         for subject in SUBJECTS:

@@ -27,7 +27,7 @@ from muster.runtime.files.moments import as_stated
 
 Path = tuple[str | int, ...]
 _WITH_SPEC = ('submit', 'check', 'amend', 'patch')
-_LEDGER_ONLY = {'deadline_s', 'earliest_start_s', 'first_step', 'once'}
+_LEDGER_ONLY = {'deadline_s', 'earliest_start_s', 'first_step', 'once', 'keeps_load'}
 _type_info: Any = functools.cache(inspect.type_info)
 
 

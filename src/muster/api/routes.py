@@ -307,6 +307,12 @@ async def get_survey(call: Call) -> Survey:
     return await call.team.survey()
 
 
+@_route('GET', '/stations', wire.Stations)
+async def list_stations(call: Call) -> wire.Stations:
+    """List the stations with their states, loads, claims and commands."""
+    return wire.Stations((await call.team.status()).stations)
+
+
 @_route('GET', '/vehicles', wire.Vehicles)
 async def list_vehicles(call: Call) -> wire.Vehicles:
     """List the wheeled vehicles that the team commands or watches."""
@@ -485,6 +491,7 @@ async def list_events(call: Call) -> EventPage:
 def _add_operation(row: Operation, form: Http) -> None:
     async def make(call: Call, key: str) -> Request:
         given = call.body.model_dump(by_alias=True) if call.body is not None else {}
+        given = {name: tuple(one) if isinstance(one, list) else one for name, one in given.items()}
         return row.request(**{'request_id': key, **row.fixed, **call.path, **given})
 
     body = getattr(inputs, form.body) if form.body else inputs.body_of(row, form.path)

@@ -61,6 +61,7 @@ from muster.core.model_versions import RolloutAction
 from muster.core.operations.table import OPERATIONS
 from muster.core.remedies import Remedy
 from muster.core.rollout.status import Models
+from muster.core.stations import StationStatus
 from muster.core.types import (
     MusterError,
     Pause,
@@ -296,9 +297,9 @@ class AsyncClient:
     ) -> Response:
         """Replace the given fields of a task, and no others.
 
-        A running task goes on if only its priority, labels or requester change. Otherwise its
-        robots stop, and it is awarded anew. With `if_match`, the change is refused unless that is
-        still the task's `revision`.
+        A running task goes on if only its priority, labels, requester or steps that have not begun
+        change. Otherwise its robots stop, and it is awarded anew. With `if_match`, the change is
+        refused unless that is still the task's `revision`.
         """
         from muster.client.models import AmendmentModel, parse
 
@@ -316,9 +317,63 @@ class AsyncClient:
         """Take a task from its robots, so that others do it."""
         return await self.request(types.TakeBack(_id(request_id), task_id))
 
-    async def confirm(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
-        """Continue a mission that is waiting at a `confirm` step."""
-        return await self.request(types.Confirm(_id(request_id), task_id))
+    async def confirm(
+        self,
+        task_id: TaskId,
+        *,
+        request_id: str | None = None,
+        step: int | str = '',
+        outcome: types.StepOutcome = 'done',
+        values: Mapping[str, Any] | None = None,
+    ) -> Response:
+        """Answer a `confirm` step, or decide a step whose outcome is unknown.
+
+        With `step`, a number or a name, it is refused unless the mission waits at that step.
+        """
+        answer = {'task_id': task_id, 'step': step, 'outcome': outcome, 'values': values}
+        return await self.perform('confirm', request_id=request_id, **answer)
+
+    async def stations(self) -> list[StationStatus]:
+        """The stations, with their states, loads, claims and commands."""
+        return list((await self.status()).stations)
+
+    async def report_station(
+        self,
+        name: str,
+        state: types.StationState,
+        *,
+        count: int | None = None,
+        loads: Sequence[str] | None = None,
+        values: Mapping[str, Any] | None = None,
+        reason: str = '',
+        valid_s: float = 0.0,
+        request_id: str | None = None,
+    ) -> Response:
+        """Report a station's state. With `valid_s`, it is unknown again after that time."""
+        report = {'count': count, 'loads': loads, 'values': values, 'reason': reason}
+        return await self.perform(
+            'report_station',
+            request_id=request_id,
+            name=name,
+            state=state,
+            valid_s=valid_s,
+            **report,
+        )
+
+    async def report_command(
+        self,
+        name: str,
+        number: int,
+        outcome: types.CommandOutcome,
+        *,
+        values: Mapping[str, Any] | None = None,
+        detail: str = '',
+        request_id: str | None = None,
+    ) -> Response:
+        """Report on a station's command. Only one caller's `sent` is accepted, so send the command
+        to the equipment only after that."""
+        report = {'number': number, 'outcome': outcome, 'values': values, 'detail': detail}
+        return await self.perform('report_command', request_id=request_id, name=name, **report)
 
     async def interrupt(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
         """Stop a task, and keep it waiting until `resume_task`."""
@@ -339,13 +394,14 @@ class AsyncClient:
         skips_missed: bool = False,
         request_id: str | None = None,
         skips_if_open: bool = False,
+        whenever: str | None = None,
     ) -> Response:
         """Add or replace a recurring task; `task` has the fields of a task or a mission."""
         from muster.client.models import ScheduleModel, parse
 
         fields = {'name': name, 'task': _as_json(task), 'every_s': every_s, 'cron': cron}
         fields |= {'time_zone': time_zone, 'skips_missed': skips_missed}
-        fields['skips_if_open'] = skips_if_open
+        fields |= {'skips_if_open': skips_if_open, 'whenever': whenever}
         schedule = parse(ScheduleModel, fields).to_schedule()
         return await self.request(types.SetSchedule(_id(request_id), schedule))
 

@@ -21,8 +21,10 @@ from pydantic import AfterValidator, BeforeValidator, ConfigDict, Discriminator,
 
 from muster.client.errors import InvalidRequestError
 from muster.core.patches import patch_of
+from muster.core.step_checks import rule_flaws
 from muster.core.types import MISSION, Patch, Pose2D, Role, Schedule, Step, Stop, Submit, TaskSpec
 from muster.runtime.files import moments
+from muster.runtime.files.step_rules import StepRules
 from muster.runtime.files.stops import stop_of
 from muster.runtime.files.units import parse_duration
 
@@ -136,6 +138,8 @@ class PlaceModel(Model):
     """A place of the world."""
 
     place: Name
+    group: Text = ''
+    """A group of stations, of which any will do. It takes precedence."""
 
 
 class PoseModel(Model):
@@ -165,7 +169,7 @@ def _stops(stops: list[StopModel]) -> tuple[Stop, ...]:
     def one(stop: StopModel) -> Stop:
         if isinstance(stop, PoseModel):
             return Stop(pose=Pose2D(stop.x, stop.y, stop.yaw, stop.level))
-        return stop_of(stop) if isinstance(stop, str) else Stop(place=stop.place)
+        return stop_of(stop) if isinstance(stop, str) else Stop(place=stop.group or stop.place)
 
     return tuple(map(one, stops))
 
@@ -195,11 +199,21 @@ class RoleModel(Model):
     quantities: dict[Name, Amount] = {}
 
 
-class StepModel(Model):
+def _checked_follow_up(value: dict[str, Any]) -> dict[str, Any]:
+    try:
+        work = parse_work(value)
+    except InvalidRequestError as error:
+        raise ValueError(str(error)) from None
+    if work.deadline or work.earliest_start:
+        raise ValueError('the times of a follow-up count from its creation: give durations')
+    return value
+
+
+class StepModel(StepRules, Model):
     """One step of a mission."""
 
     kind: Name
-    """A skill, or `confirm` to wait for a confirmation."""
+    """A skill; or `confirm`, `command` or `follow_up`."""
     stops: list[StopModel] = []
     parameters: Parameters = {}
     duration_s: Duration = 0.0
@@ -207,12 +221,17 @@ class StepModel(Model):
     restart_from: Byte = 0
     """The step, counted from 1, at which a takeover during this step begins; 0: the default."""
     timeout_s: Duration = 0.0
-    """A mission that is not confirmed within this time fails; 0: never."""
+    """The step fails if it takes longer; 0: never."""
+    task: Annotated[Parameters, AfterValidator(_checked_follow_up)] | None = None
+    """For the kind `follow_up`: the task or mission to create."""
+    status: Text = ''
+    """The team sets it, and ignores it in requests."""
 
     def to_step(self) -> Step:
         """The step as the ledger holds it."""
         converted = {'stops': _stops(self.stops), 'parameters': _parameters(self.parameters)}
-        return Step(**{**dict(self), **converted})
+        task = None if self.task is None else parse_work(self.task).to_spec(0.0)
+        return Step(**{**dict(self), **self.rules(), **converted, 'task': task, 'status': ''})
 
 
 class WorkOptions(Model):
@@ -380,6 +399,13 @@ class MissionModel(WorkOptions):
     """Clean-up steps."""
     on_failure: list[StepModel] = []
 
+    @pydantic.model_validator(mode='after')
+    def _check_rules(self) -> Any:
+        fields = ('steps', 'on_cancel', 'on_failure')
+        if flaws := [x for name in fields for x in rule_flaws(_steps(getattr(self, name)), name)]:
+            raise ValueError('\n'.join(flaws))
+        return self
+
     def to_spec(self, now: float) -> TaskSpec:
         """The mission as a task; relative times count from team time `now` [s]."""
         return TaskSpec(**{**self.spec_fields(now), 'kind': MISSION})
@@ -434,11 +460,13 @@ class RecurrenceModel(Model):
     """Missed occurrences make no task; otherwise they make one together."""
     skips_if_open: bool = False
     """An occurrence makes no task while that of the last one has not ended."""
+    whenever: Name | None = None
+    """A station or group: a task is made whenever it has a load, or room, for one."""
 
     @pydantic.model_validator(mode='after')
     def _check_times(self) -> Any:
-        if (self.every_s is None) == (self.cron is None):
-            raise ValueError('give either every_s or cron')
+        if [self.every_s, self.cron, self.whenever].count(None) != 2:
+            raise ValueError('give either every_s or cron, or else whenever')
         if self.task.deadline or self.task.earliest_start:
             raise ValueError(NO_MOMENTS)
         return self
@@ -453,6 +481,7 @@ class RecurrenceModel(Model):
             time_zone=self.time_zone,
             skips_missed=self.skips_missed,
             skips_if_open=self.skips_if_open,
+            whenever=self.whenever or '',
         )
 
 

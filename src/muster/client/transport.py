@@ -19,6 +19,7 @@ from muster.core.ledger.task import Task
 from muster.core.radio import MotionBound
 from muster.core.remedies import Remedy
 from muster.core.rollout.status import Models
+from muster.core.stations import StationStatus
 from muster.core.types import (
     Delivery,
     HelpRequest,
@@ -92,6 +93,7 @@ class Status(msgspec.Struct, frozen=True, kw_only=True):
     vehicles: tuple[VehicleView, ...] = ()
     is_shut_down: bool = False
     """The robots may be switched off; see `Client.shutdown`."""
+    stations: tuple[StationStatus, ...] = ()
 
 
 class Condition(msgspec.Struct, frozen=True):

@@ -22,6 +22,7 @@ from muster.client.sites import SiteRecord
 from muster.client.transport import Alert, Closure
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
+from muster.core.stations import StationStatus
 from muster.core.types import (
     Delivery,
     HelpRequest,
@@ -126,6 +127,7 @@ class ScheduleRecord(msgspec.Struct, frozen=True, kw_only=True):
     last_task: TaskId
     tasks_made: int
     skips_if_open: bool = False
+    whenever: str | None = None
 
 
 class Schedules(msgspec.Struct, frozen=True):
@@ -175,6 +177,12 @@ class Vehicles(msgspec.Struct, frozen=True):
     """The wheeled vehicles that the team commands or watches."""
 
     vehicles: tuple[VehicleView, ...]
+
+
+class Stations(msgspec.Struct, frozen=True):
+    """The stations of the team."""
+
+    stations: tuple[StationStatus, ...]
 
 
 class Closures(msgspec.Struct, frozen=True):
@@ -260,6 +268,7 @@ def record_of_schedule(status: ScheduleStatus) -> ScheduleRecord:
         time_zone=one.time_zone,
         skips_missed=one.skips_missed,
         skips_if_open=one.skips_if_open,
+        whenever=one.whenever or None,
         next_at=status.next_at,
         last_task=status.last_task,
         tasks_made=status.tasks_made,
@@ -276,6 +285,7 @@ def schedule_of_record(record: ScheduleRecord) -> ScheduleStatus:
         time_zone=record.time_zone,
         skips_missed=record.skips_missed,
         skips_if_open=record.skips_if_open,
+        whenever=record.whenever or '',
     )
     return ScheduleStatus(
         schedule=schedule,
@@ -309,9 +319,13 @@ def _work(spec: TaskSpec, suffix: str = '') -> dict[str, Any]:
 def _readable(fields: dict[str, Any]) -> dict[str, Any]:
     if 'stops' in fields:
         fields['stops'] = [
-            {'place': stop['place']} if 'place' in stop else stop.get('pose', {'x': 0.0, 'y': 0.0})
+            {key: stop[key] for key in ('place', 'group') if key in stop}
+            if 'place' in stop
+            else stop.get('pose', {'x': 0.0, 'y': 0.0})
             for stop in fields['stops']
         ]
+    if 'task' in fields:
+        fields['task'] = _work(msgspec.convert(fields['task'], TaskSpec), '_in_s')
     if 'parameters' in fields:
         fields['parameters'] = json.loads(fields['parameters'])
     return fields
@@ -329,7 +343,8 @@ def _spec(work: Mapping[str, Any], suffix: str = '') -> TaskSpec:
 def _stored(fields: Mapping[str, Any]) -> dict[str, Any]:
     stops = [stop if 'place' in stop else {'pose': stop} for stop in fields.get('stops', ())]
     parameters = json.dumps(fields['parameters']) if 'parameters' in fields else ''
-    return {**fields, 'stops': stops, 'parameters': parameters}
+    task = {'task': _spec(fields['task'], '_in_s')} if 'task' in fields else {}
+    return {**fields, **task, 'stops': stops, 'parameters': parameters}
 
 
 def encode(value: Any) -> bytes:

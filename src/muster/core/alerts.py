@@ -23,6 +23,7 @@ OF_THE_LEADER = frozenset(
         *('tasks_blocked', 'task_keeps_failing', 'restored_tasks', 'evacuation_incomplete'),
         *('vehicle_unfit', 'vehicle_not_stopped', 'vehicle_loaded', 'vehicle_size_unknown'),
         *('broker_unreachable', 'webhook_stalled', 'dead_spot', 'task_keeps_restarting'),
+        *('station_blocked', 'outcome_unknown'),
         'stray_load',
     }
 )

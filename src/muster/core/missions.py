@@ -8,16 +8,22 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import msgspec
+from msgspec.structs import replace
 
+from muster.core.loads import CARRY, open_picks
 from muster.core.loads import DROP as DROP
 from muster.core.loads import PICK as PICK
 from muster.core.loads import open_pick as open_pick
-from muster.core.types import MEET, Progress, Step, TaskSpec
+from muster.core.types import CONFIRM, MEET, Progress, Step, StepStatus, Stop, TaskSpec
 
 GO_TO, CHARGE = 'go_to', 'charge'
 """Kinds of tasks that bodies have to know to walk by themselves, and to use docks."""
 CLEANUP_OF = 'cleanup_of'
 """The label of a clean-up task that names its mission."""
+STEP_ERROR = 'step_error'
+"""The value that says why a step has failed."""
+RULES = ('name', 'once', 'optional', 'retries', 'when', 'inputs', 'station', 'command', 'task')
+"""The fields of a step that need `Feature.JOBS`."""
 
 
 def restart_point(steps: Sequence[Step], index: int) -> int:
@@ -29,9 +35,73 @@ def restart_point(steps: Sequence[Step], index: int) -> int:
     """
     if steps[index].restart_from:
         return min(steps[index].restart_from - 1, index)
-    if (picked := open_pick(steps, index)) is not None:
-        return restart_point(steps, picked)
+    if picks := open_picks(steps, index):
+        return restart_point(steps, picks[0])
     return index if steps[index].stops or not index else restart_point(steps, index - 1)
+
+
+def with_deliveries_done(steps: Sequence[Step], index: int) -> tuple[Step, ...]:
+    """Mark what a takeover at `steps[index]` must not repeat, because its load was delivered."""
+    if steps[index].restart_from:
+        return tuple(steps)
+    held, again = open_picks(steps, index), range(restart_point(steps, index), index)
+    moves = [n for n in again if steps[n].kind in (PICK, DROP, CARRY) and n not in held]
+    made = (n for n in moves if steps[n].status in ('', StepStatus.DONE))
+    last = max((n for n in made if not open_picks(steps, n + 1)), default=-1)
+    done = {*moves, *range(again.start, last)}
+    return tuple(
+        replace(one, status=one.status or StepStatus.DONE) if n in done else one
+        for n, one in enumerate(steps)
+    )
+
+
+def replayed_step(steps: Sequence[Step], index: int) -> Step:
+    """Return what a robot does at a step that has ended: nothing, or a walk to its last stop if
+    the next work is done on the spot."""
+    step = steps[index]
+    for later in steps[index + 1 :] if step.stops and step.status == StepStatus.DONE else ():
+        if later.stops and later.status != StepStatus.SKIPPED:
+            break
+        if later.status not in StepStatus.FINAL and (later.is_skill or later.kind == CONFIRM):
+            return Step(kind=GO_TO, stops=step.stops[-1:])
+    return Step(kind=step.kind, status=step.status)
+
+
+def first_open_step(steps: Sequence[Step], first: int) -> int:
+    """Return the first step from `first` on at which a robot has something to do, or the last."""
+    while first < len(steps) - 1 and replayed_step(steps, first).status in StepStatus.FINAL:
+        first += 1
+    return first
+
+
+def has_rules(spec: TaskSpec) -> bool:
+    """Whether the team's ledger must decide what a robot does at the steps of a task."""
+    return any(
+        step.status or (step.timeout_s and step.is_skill) or any(getattr(step, x) for x in RULES)
+        for step in (*spec.steps, *spec.on_cancel, *spec.on_failure)
+    )
+
+
+def as_asked(step: Step) -> Step:
+    """Return a step without what the ledger has added to it."""
+    return replace(step, status='', stops=asked_stops(step.stops))
+
+
+def asked_stops(stops: Sequence[Stop]) -> tuple[Stop, ...]:
+    """Return stops that name their groups in place of the stations that were chosen."""
+    return tuple(Stop(place=one.group) if one.group else one for one in stops)
+
+
+def common_steps(old: Sequence[Step], new: Sequence[Step]) -> int:
+    """Return the number of leading steps that an amendment leaves as they are."""
+    pairs = list(zip(old, new, strict=False))
+    return next((n for n, (a, b) in enumerate(pairs) if as_asked(a) != as_asked(b)), len(pairs))
+
+
+def with_kept_steps(old: TaskSpec, new: TaskSpec) -> TaskSpec:
+    """Return an amended mission whose unchanged leading steps keep their statuses and stations."""
+    same = common_steps(old.steps, new.steps)
+    return replace(new, steps=(*old.steps[:same], *new.steps[same:]))
 
 
 def from_step(spec: TaskSpec, first: int) -> TaskSpec:
@@ -52,6 +122,8 @@ def step_spec(mission: TaskSpec, step: Step, index: int) -> TaskSpec:
         priority=mission.priority,
         requester=mission.requester,
         first_step=index,
+        once=step.once,
+        keeps_load=step.optional or step.retries > 0,
     )
 
 

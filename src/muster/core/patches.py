@@ -12,10 +12,10 @@ from typing import Any
 import msgspec
 from msgspec.structs import replace
 
-from muster.core.missions import from_step
+from muster.core.missions import RULES, as_asked, asked_stops, from_step
 from muster.core.types import UNREADABLE, Patch, RequestId, Step, TaskId, TaskSpec
 
-CHANGEABLE = frozenset(TaskSpec.__struct_fields__) - {'first_step', 'once'}
+CHANGEABLE = frozenset(TaskSpec.__struct_fields__) - {'first_step', 'once', 'keeps_load'}
 DESCRIPTIVE = frozenset({'labels', 'requester'})
 """Fields on which no plan depends."""
 UNOBTRUSIVE = DESCRIPTIVE | {'priority'}
@@ -50,14 +50,14 @@ def patched(old: TaskSpec, new: TaskSpec, fields: Sequence[str], keeps_labels: b
 
 def differences(old: TaskSpec, new: TaskSpec) -> set[str]:
     """The names of the fields that differ, without those that the ledger derives."""
-    old, new = from_step(old, 0), from_step(new, 0)
+    old, new = _as_asked(old), _as_asked(new)
     return {name for name in CHANGEABLE if getattr(old, name) != getattr(new, name)}
 
 
 def revision_of(spec: TaskSpec) -> str:
     """A digest of what is asked for. It is the same in the ledger and in every client, and does
     not change as the work goes on."""
-    fields = _canonical(from_step(spec, 0))
+    fields = _canonical(_as_asked(spec))
     for name in ('steps', 'on_cancel', 'on_failure'):
         fields[name] = [_canonical(step) for step in fields[name]]
     return hashlib.blake2b(_ENCODER.encode(fields), digest_size=8).hexdigest()
@@ -73,8 +73,19 @@ def reason_if_stale(task_id: TaskId, spec: TaskSpec, if_match: Sequence[str]) ->
     )
 
 
+def _as_asked(spec: TaskSpec) -> TaskSpec:
+    steps, stops = tuple(map(as_asked, spec.steps)), asked_stops(spec.stops)
+    return from_step(replace(spec, steps=steps, stops=stops), 0)
+
+
 def _canonical(work: TaskSpec | Step) -> dict[str, Any]:
     fields = msgspec.structs.asdict(work)
+    # Revisions are in stored logs, so a field that release 0.4 lacks counts only if it is set.
+    for name in (*RULES, 'status') if isinstance(work, Step) else ('once', 'keeps_load'):
+        if not fields[name]:
+            del fields[name]
+    if 'task' in fields:
+        fields['task'] = revision_of(fields['task'])
     fields['stops'] = [stop.place or stop.pose for stop in work.stops]
     try:
         fields['parameters'] = msgspec.json.decode(work.parameters or '{}')

@@ -12,13 +12,14 @@ from __future__ import annotations
 import enum
 import functools
 import math
-from typing import Annotated, Any, Literal, TypeAlias
+from typing import Annotated, Any, Final, Literal, TypeAlias
 
 import msgspec
 from msgspec.structs import force_setattr
 
 from muster.core.model_versions import ModelFile, ModelReport, RolloutAction, RolloutPlan
 from muster.core.site_versions import SiteHistory
+from muster.core.waits import Wait
 
 RobotId: TypeAlias = str
 TaskId: TypeAlias = str
@@ -160,6 +161,8 @@ class Stop(_Sparse, frozen=True):
 
     place: str = ''
     pose: Pose2D = Pose2D(0.0, 0.0)
+    group: str = ''
+    """The group of stations that was asked for. The ledger sets `place` to one of them."""
 
 
 CARGO_MARK = 'parcel '
@@ -217,6 +220,37 @@ WAITS = (CONFIRM, MEET)
 """The kinds of steps at which the body does nothing until the ledger clears them."""
 HAND_OVER = 'hand_over'
 """The kind of an order that becomes three missions: see `muster.core.ledger.hand_over`."""
+COMMAND, FOLLOW_UP = 'command', 'follow_up'
+"""The kinds of steps that the ledger performs. A skill of such a name remains a skill."""
+
+
+class StepStatus:
+    """The values of `Step.status`. A step that may still run, or run again, has none."""
+
+    STARTED: Final = 'started'
+    DONE: Final = 'done'
+    FAILED: Final = 'failed'
+    SKIPPED: Final = 'skipped'
+    FINAL: Final = (DONE, FAILED, SKIPPED)
+
+
+Operand: TypeAlias = bool | int | float | str
+
+
+class Condition(_Sparse, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """A test of an earlier step's status, or of one of its values."""
+
+    step: str
+    status: str = ''
+    value: str = ''
+    equals: Operand | None = None
+    not_equals: Operand | None = None
+    above: float | None = None
+    below: float | None = None
+    at_least: float | None = None
+    at_most: float | None = None
+    one_of: tuple[Operand, ...] | None = None
+    exists: bool | None = None
 
 
 class Step(_Sparse, frozen=True, kw_only=True):
@@ -232,9 +266,29 @@ class Step(_Sparse, frozen=True, kw_only=True):
     """The step, counted from 1, at which a new attempt begins if this one was under way. 0: the
     rule of `muster.core.missions.restart_point`."""
     timeout_s: float = 0.0
-    """[s] after which a mission that is not confirmed fails; 0: never."""
+    """[s] after which the step fails; 0: never."""
     status: str = ''
     """Set by the ledger. A step that is `skipped` or `failed` has moved no load."""
+    name: str = ''
+    once: bool = False
+    optional: bool = False
+    retries: int = 0
+    when: tuple[Condition, ...] = ()
+    inputs: dict[str, str] = {}
+    """Parameters that are taken from earlier steps, each as `STEP.VALUE`."""
+    station: str = ''
+    command: str = ''
+    task: TaskSpec | None = None
+    """The task that a `FOLLOW_UP` step creates. Its times count from then."""
+
+    def __hash__(self) -> int:
+        """Steps are keys of caches, although `inputs` and `task` cannot be hashed."""
+        return hash((self.kind, self.stops, self.parameters))
+
+    @property
+    def is_skill(self) -> bool:
+        """The robot's body performs it."""
+        return not (self.kind in WAITS or self.command or self.task)
 
 
 class TaskResult(msgspec.Struct, frozen=True):
@@ -243,9 +297,9 @@ class TaskResult(msgspec.Struct, frozen=True):
     values: dict[str, Any] = {}
     files: tuple[ModelFile, ...] = ()
 
-    def of_step(self, number: int) -> TaskResult:
+    def of_step(self, number: int, name: str = '') -> TaskResult:
         """Return the result of a mission's step as a part of the mission's."""
-        name = f'step_{number}'
+        name = name or f'step_{number}'
         files = (msgspec.structs.replace(one, name=f'{name}.{one.name}') for one in self.files)
         return TaskResult({name: self.values} if self.values else {}, tuple(files))
 
@@ -267,6 +321,8 @@ class Progress(_Sparse, frozen=True, kw_only=True):
     """The robot may go ahead: the top group has recorded it, and confirmed it if that is due."""
     result: TaskResult | None = None
     """Of the step before. The ledger adds it to the task's."""
+    action: Step | None = None
+    """What the robot is to do, if the ledger has decided that. It passes one with a status."""
 
 
 TEAM = 'team'
@@ -319,6 +375,8 @@ class TaskSpec(_Sparse, frozen=True, kw_only=True):
     """Set by the ledger: the index of the step at which the next attempt begins."""
     once: bool = False
     """Set by the robot for a step that is marked `once`: the skill must not repeat its work."""
+    keeps_load: bool = False
+    """Set by the robot for a step after whose failure the mission goes on with its load."""
 
 
 class Schedule(_Sparse, frozen=True, kw_only=True):
@@ -337,6 +395,8 @@ class Schedule(_Sparse, frozen=True, kw_only=True):
     """Occurrences that were missed make no task; otherwise they make one together."""
     skips_if_open: bool = False
     """An occurrence makes no task while that of the last one has not ended."""
+    whenever: str = ''
+    """Makes it a standing order, which occurs whenever this station has a load or room for it."""
 
     def __post_init__(self) -> None:
         super().__post_init__()
@@ -634,11 +694,46 @@ class Check(msgspec.Struct, frozen=True, tag='check', omit_defaults=True):
     """As in `Submit`."""
 
 
-class Confirm(msgspec.Struct, frozen=True, tag='confirm'):
-    """A mission that waits at a `CONFIRM` step is to go on."""
+StepOutcome: TypeAlias = Literal['done', 'repeat', 'failed']
+StationState: TypeAlias = Literal['ready', 'empty', 'full', 'faulty', 'unknown']
+CommandOutcome: TypeAlias = Literal['sent', 'refused', 'done', 'failed', 'unknown']
+
+
+class Confirm(msgspec.Struct, frozen=True, tag='confirm', omit_defaults=True):
+    """Answers a `CONFIRM` step, or decides a step whose outcome is unknown."""
 
     request_id: RequestId
     task_id: TaskId
+    step: int | str = ''
+    """Its number or its name. Empty: whichever `CONFIRM` step the mission is at."""
+    outcome: StepOutcome = 'done'
+    values: dict[str, Any] | None = None
+    """They become the values of the step."""
+
+
+class ReportStation(msgspec.Struct, frozen=True, tag='report_station'):
+    """Equipment or a person reports the state of a station."""
+
+    request_id: RequestId
+    name: str
+    state: StationState
+    count: int | None = None
+    loads: tuple[str, ...] | None = None
+    values: dict[str, Any] | None = None
+    reason: str = ''
+    valid_s: float = 0.0
+    """[s] after which the state becomes unknown; 0: never."""
+
+
+class ReportCommand(msgspec.Struct, frozen=True, tag='report_command'):
+    """A link claims a station's command before it sends it, or reports its outcome."""
+
+    request_id: RequestId
+    name: str
+    number: int
+    outcome: CommandOutcome
+    values: dict[str, Any] | None = None
+    detail: str = ''
 
 
 class Interrupt(msgspec.Struct, frozen=True, tag='interrupt'):
@@ -743,6 +838,8 @@ Request: TypeAlias = (
     | ShutDown
     | SaveJob
     | RemoveJob
+    | ReportStation
+    | ReportCommand
 )
 
 
@@ -859,6 +956,18 @@ class PlannedAbsence(msgspec.Struct, frozen=True):
         return self if self.is_starting else PlannedAbsence(at, is_starting=True)
 
 
+class TaskHold(msgspec.Struct, frozen=True):
+    """Keeps a task's robot from going on with one step."""
+
+    step: int
+    """An index; 0 for a task that is no mission."""
+    wait: Wait
+    only_if_loaded: bool = False
+    """The station may be full of the load that this robot has just put down."""
+    has_alternative: bool = False
+    """Another station of the group would do."""
+
+
 class Duty(_Sparse, frozen=True):
     """Who works at present, by order of operators; it holds until they say otherwise."""
 
@@ -884,6 +993,7 @@ class Duty(_Sparse, frozen=True):
     crossings: dict[RobotId, Crossing] = {}
     dead_spots: tuple[DeadSpot, ...] = ()
     shutdown: PlannedAbsence | None = None
+    holds: dict[TaskId, TaskHold] = {}
 
     @property
     def is_shut_down(self) -> bool:

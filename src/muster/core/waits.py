@@ -52,6 +52,8 @@ class WaitKind(str, enum.Enum):
     ROBOT = 'robot'
     SKILL = 'skill'
     RADIO = 'radio'
+    STATION = 'station'
+    OUTCOME = 'outcome'
     OTHER = 'other'
 
     @classmethod
@@ -85,6 +87,8 @@ _WORDS = {
     WaitKind.READINESS: '{by} to stand ready for {detail}',
     WaitKind.FILES: 'a robot whose files have {by}',
     WaitKind.RADIO: 'permission to enter {by}, which has no radio',
+    WaitKind.STATION: '{by}, which is {detail}',
+    WaitKind.OUTCOME: 'somebody to say whether {detail} was done',
     WaitKind.ROBOT: 'a robot',
     WaitKind.SKILL: 'its skill {by}, which reports no progress',
 }

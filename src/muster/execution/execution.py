@@ -122,6 +122,12 @@ class Execution:
         may_wait = self._authority.asks_for_help or last.trouble is Trouble.NEEDS_HELP
         may_wait |= last.outcome is Outcome.TASK_FAILED and None in body.loads.values()
         is_from_before = self.spec.first_step > 0 and self.cargo is None
+        if (
+            self.spec.keeps_load
+            and is_from_before
+            and (self.stop_reason or last.outcome in FAILURES)
+        ):
+            return True
         return self.spec.kind == DRIVE or (
             may_wait and is_from_before and last.outcome in FAILURES
         )

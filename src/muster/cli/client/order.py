@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
+import click
+
 from muster.cli.arguments.options import (
     asked_again,
     new_request_id,
@@ -34,6 +36,10 @@ def perform(operation: str, arguments: Mapping[str, Any], said: str = '', **how:
     """Ask for an operation of the table, and print what its row says, unless `said` is given."""
     row = OPERATIONS[operation]
     assert row.cli is not None
+    try:
+        row.build('', **arguments)
+    except ValueError as error:
+        raise click.UsageError(str(error)) from None
     try:
         order(
             lambda key: row.build(key, **arguments),

@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, Literal, get_args, get_origin
 
 import click
 
@@ -38,7 +39,11 @@ def _command(
         perform(chosen[0] if chosen else row.name, arguments, **given)
 
     parameters: list[click.Parameter] = [
-        *(click.Argument([key], type=one.type) for key, one in names.items() if one.required),
+        *(
+            click.Argument([key], type=_click_type(one.type))
+            for key, one in names.items()
+            if one.required
+        ),
         *(
             click.Option([f'--{flag}'], is_flag=True, help=text)
             for flag, (_, text) in flags.items()
@@ -48,9 +53,30 @@ def _command(
         if not one.required:
             flag, metavar, text = form.options.get(key, (f'--{key.replace("_", "-")}', None, ''))
             parameters.append(
-                click.Option([flag, key], default=one.default, metavar=metavar, help=text)
+                click.Option(
+                    [flag, key],
+                    type=_click_type(one.type),
+                    default=one.default,
+                    metavar=metavar,
+                    help=text,
+                )
             )
     return click.command(name, help=form.help, params=parameters)(order_options(run))
+
+
+def _click_type(kind: Any) -> Any:
+    """Lists and mappings are written as JSON. The request's own type checks the result."""
+    if get_origin(kind) is Literal:
+        return click.Choice(get_args(kind))
+    members = get_args(kind) or (kind,)
+    return next((one for one in (str, bool, int, float) if one in members), _from_json)
+
+
+def _from_json(text: str) -> Any:
+    try:
+        return json.loads(text)
+    except (ValueError, RecursionError) as error:
+        raise click.BadParameter(f'it must be JSON: {error}') from None
 
 
 def __getattr__(name: str) -> click.Command:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -63,6 +64,12 @@ _PLAIN: dict[str, dict[str, Any]] = {
     metavar='REVISION',
     help='Refuse the change unless the task still has this revision: see `muster tasks --json`.',
 )
+@click.option(
+    '--steps',
+    type=click.Path(dir_okay=False, path_type=Path),
+    metavar='FILE',
+    help='Take all steps from this mission file.',
+)
 @request_id_option
 @timeout_option('How long to wait for the answer.')
 @url_option
@@ -75,13 +82,14 @@ def amend(
     timeout: float,
     as_json: bool,
     if_match: str | None = None,
+    steps: Path | None = None,
     **options: Any,
 ) -> None:
     """Change a task. Fields that you do not give keep their values.
 
-    TASK is the task's id, such as task_0007. A running task goes on if only its priority or labels
-    change. Otherwise its robots stop, and it is awarded again. Each STOP is the name of a place,
-    or x,y or x,y,yaw. Without any STOP, the task keeps its stops.
+    TASK is the task's id, such as task_0007. A running task goes on if only its priority, its
+    labels or steps that have not begun change. Otherwise its robots stop, and it is awarded again.
+    Each STOP is a place, or x,y or x,y,yaw. Without any STOP, the task keeps its stops.
 
     \b
     Examples:
@@ -89,18 +97,23 @@ def amend(
       muster amend task_0007 shelf_b_south --without deadline
       muster amend task_0007 --needs payload_kg=12 --soft-deadline 90 --late-cost 3
     """
+    from muster.client.models import MissionModel
     from muster.core.patches import patch_of
     from muster.runtime.files.moments import as_stated
+    from muster.runtime.files.yaml_file import read_yaml
 
     check_together(options)
-    if not stops and not dropped and not given_fields(options, 0.0):
+    new_steps = {'steps': read_yaml(steps, MissionModel).to_spec(0.0).steps} if steps else {}
+    if not (stops or dropped or steps or given_fields(options, 0.0)):
         raise click.UsageError(
             'nothing to change: give STOPs, options, or --without what is asked for no more'
         )
     request_id = request_id or new_request_id()
     with connect() as team:
         fields = {field: value for name in dropped for field, value in _PLAIN[name].items()}
-        fields |= given_fields(options, team.now()) | ({'stops': stops} if stops else {})
+        fields |= (
+            given_fields(options, team.now()) | ({'stops': stops} if stops else {}) | new_steps
+        )
         if options['late_cost'] is not None and not _has_soft_deadline(team, task, fields):
             raise click.UsageError(
                 '--late-cost is the price of missing a --soft-deadline: give one'

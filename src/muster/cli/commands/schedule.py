@@ -57,6 +57,12 @@ def schedule() -> None:
 @click.option(
     '--time-zone', metavar='ZONE', help='Time zone of --cron, such as Europe/Berlin or UTC.'
 )
+@click.option(
+    '--whenever',
+    default='',
+    metavar='STATION',
+    help='Make a task whenever this station has a load, or room, for one.',
+)
 @click.option('--skip-missed', is_flag=True, help='Make no task for missed occurrences.')
 @click.option(
     '--skip-if-open', is_flag=True, help='Make no task while the last one has not ended.'
@@ -72,6 +78,7 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
     \b
     Examples:
       muster schedule add shelves inspect shelf_a_north --every 15m
+      muster schedule add totes carry_parcel conveyor rack --whenever conveyor
       muster schedule add dawn --mission patrol.yaml --cron "0 6 * * *" --time-zone Europe/Berlin
     """
     from muster.cli.client.submission import with_options
@@ -86,8 +93,8 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
         )
     if bool(kind) == bool(options['mission']):
         raise click.UsageError('give either KIND and STOPs, or --mission')
-    if bool(options['every']) == bool(options['cron']):
-        raise click.UsageError('give either --every or --cron')
+    if sum(bool(options[name]) for name in ('every', 'cron', 'whenever')) != 1:
+        raise click.UsageError('give either --every or --cron, or else --whenever')
     if bool(options['cron']) != bool(options['time_zone']):
         raise click.UsageError(
             '--cron needs a --time-zone, such as Europe/Berlin; --every has none'
@@ -109,6 +116,7 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
         time_zone=options['time_zone'] or 'UTC',
         skips_missed=options['skip_missed'],
         skips_if_open=options['skip_if_open'],
+        whenever=options['whenever'],
     )
     how = {one: options[one] for one in ('request_id', 'timeout', 'as_json')}
     order(lambda request_id: SetSchedule(request_id, recurring), 'the schedule is set', **how)
@@ -135,12 +143,19 @@ def list_(as_json: bool) -> None:
         table = Table('schedule', 'what', 'when', 'next', 'tasks', 'last', box=None)
         for one in found:
             recurring = one.schedule
-            cells = recurring.name, what(recurring.spec), _when(recurring), _next(one.next_at, now)
+            cells = (
+                recurring.name,
+                what(recurring.spec),
+                _when(recurring),
+                '' if recurring.whenever else _next(one.next_at, now),
+            )
             table.add_row(*map(Text, (*cells, str(one.tasks_made), one.last_task)))
         print_rich(table)
 
 
 def _when(recurring: Schedule) -> str:
+    if recurring.whenever:
+        return f'whenever {recurring.whenever} is ready'
     if recurring.cron:
         return f'{recurring.cron} ({recurring.time_zone})'
     return f'every {recurring.every_s:g} s'

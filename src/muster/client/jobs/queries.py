@@ -55,6 +55,7 @@ def status(link: Link) -> Job[Status]:
         help=told.help,
         closed_lanes=tuple(Closure(*lane) for lane in told.closed_lanes),
         vehicles=told.vehicles,
+        stations=told.stations,
     )
 
 

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.loads import LOADS, most_held
-from muster.core.types import WAITS, TaskSpec
+from muster.core.types import Step, TaskSpec
 
 CONFIRMATION = SkillProfile(min_stops=0, max_stops=0, duration_s=30.0)
 """What a wait for a confirmation is planned with, unless its step says otherwise."""
@@ -26,7 +26,7 @@ def skill_of(spec: TaskSpec, skills: Mapping[str, SkillProfile]) -> SkillProfile
     if missing_skill(spec, skills):
         return None
     steps = (*spec.steps, *spec.on_cancel, *spec.on_failure)
-    parts = [CONFIRMATION if step.kind in WAITS else skills[step.kind] for step in steps]
+    parts = [_profile_of(step, skills) for step in steps]
     needs: dict[str, float] = {}
     for part in parts:
         for name, amount in part.needs.items():
@@ -49,12 +49,18 @@ def skill_of(spec: TaskSpec, skills: Mapping[str, SkillProfile]) -> SkillProfile
     )
 
 
+def _profile_of(step: Step, skills: Mapping[str, SkillProfile]) -> SkillProfile:
+    if step.task is not None:
+        return SkillProfile(min_stops=0, max_stops=0, duration_s=0.0)
+    return skills[step.kind] if step.is_skill else CONFIRMATION
+
+
 def kinds_of(spec: TaskSpec) -> tuple[str, ...]:
     """The skills that a task uses."""
     if not spec.steps:
         return (spec.kind,)
     steps = (*spec.steps, *spec.on_cancel, *spec.on_failure)
-    return tuple(dict.fromkeys(step.kind for step in steps if step.kind not in WAITS))
+    return tuple(dict.fromkeys(step.kind for step in steps if step.is_skill))
 
 
 def missing_skill(spec: TaskSpec, skills: Mapping[str, SkillProfile]) -> str:

@@ -5,18 +5,21 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Callable, Iterable, Mapping
 
 from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.stations import StationAlerts
 from muster.core.coordinator.status.stuck_tasks import CODE as TASKS_BLOCKED
 from muster.core.coordinator.status.stuck_tasks import Robots, StuckTasks
 from muster.core.floor.evacuation import RollCall
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Immobility
 from muster.core.floor.walker import Walker
+from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.progress.alerts import (
@@ -30,6 +33,7 @@ from muster.core.progress.alerts import (
     subject_of,
 )
 from muster.core.progress.monitor import ProgressMonitor
+from muster.core.remedies import Remedy
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, RobotId, TaskId
 
@@ -57,6 +61,7 @@ class ProgressService:
         """As of the last look."""
         self._robot_alerts = RobotAlerts()
         self._tasks = StuckTasks(explain)
+        self._stations = StationAlerts()
         self._roll_call = RollCall()
 
     def tick(
@@ -96,9 +101,14 @@ class ProgressService:
             ),
         )
         lines += self._tasks.lines(config, ledger, robots, now.work, now.node)
-        if ledger.duty.shutdown is not None:
+        lines = [_with_steps(one, ledger) for one in lines]
+        if ledger.duty.shutdown is None:
+            lines += self._stations.lines(
+                ledger, config.recovery.station.alert_s, now.work, now.node
+            )
+        else:
             lines = [one for one in lines if not _is_planned(one, walkers, ledger)]
-        alerts, undecided = [], self._undecided(robots, ledger)
+        alerts, undecided = [], self._undecided(robots, ledger) | self._stations.undecided
         for code in CODES:
             text, remedies = merged(lines, code)
             causes = tuple(x for line in lines if line.code == code for x in line.causes)
@@ -136,6 +146,19 @@ class ProgressService:
             if (name := line.partition(' ')[0]) in walkers
         )
         return Warn(EVACUATION, bool(text), text, True, remedies, causes)
+
+
+def _with_steps(line: Line, ledger: Ledger) -> Line:
+    """Have each confirmation name its step, so that an old button cannot confirm a later one."""
+    remedies = []
+    for one in line.remedies:
+        task = ledger.tasks.get(str(one.arguments.get('task_id')))
+        if one.operation == 'confirm' and task and task.progress and ledger.all_have(Feature.JOBS):
+            one = Remedy(
+                one.label, one.operation, one.arguments | {'step': str(task.progress.step + 1)}
+            )
+        remedies.append(one)
+    return dataclasses.replace(line, remedies=tuple(remedies))
 
 
 def _is_planned(line: Line, walkers: Mapping[RobotId, Walker], ledger: Ledger) -> bool:

@@ -66,6 +66,7 @@ from muster.core.coordinator.status.outlook import FloorUse, draw_floor
 from muster.core.coordinator.status.portrait import draw_group
 from muster.core.coordinator.status.resources import draw_resources
 from muster.core.coordinator.status.result_copies import Keepers
+from muster.core.coordinator.status.stations import station_statuses
 from muster.core.coordinator.status.stray_alert import StrayAlert
 from muster.core.coordinator.status.team_alerts import TeamAlerts
 from muster.core.coordinator.status.webhook_alert import WebhookAlert
@@ -807,6 +808,7 @@ def _board(
         schedules=schedule_statuses(replica.ledger, config),
         jobs=replica.ledger.jobs,
         controls=Controls(
+            stations=station_statuses(replica.ledger),
             is_evacuating=replica.ledger.duty.is_evacuating,
             paused=replica.ledger.duty.paused,
             is_shut_down=replica.ledger.duty.is_shut_down,

@@ -15,8 +15,10 @@ from msgspec.structs import replace
 
 from muster.core.floor.messages import UNKNOWN_LEVEL, Hold, Strip
 from muster.core.ledger.features import SUPPORTED
+from muster.core.ledger.jobs.review import with_jobs
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.robots import TURNS_APART
+from muster.core.ledger.state import Applied
 from muster.core.ledger.task import RESTORED
 from muster.core.ledger.work import release
 from muster.core.time_steps import EARLIEST_DATE
@@ -39,7 +41,11 @@ def restored_ledger(saved: Ledger, walkers: Collection[RobotId], now: float) -> 
     ledger.receipts, ledger.outcomes = saved.receipts, saved.outcomes
     ledger.forgotten, ledger.stated = saved.forgotten, dict(saved.stated)
     ledger.awards_made, ledger.deliveries = saved.awards_made, saved.deliveries
-    ledger.jobs = saved.jobs
+    ledger.jobs, ledger.job_records = saved.jobs, dict(saved.job_records)
+    for name, station in saved.stations.items():
+        if station.command is not None and station.command.is_open:
+            station = replace(station, command=replace(station.command, state='unknown'))
+        ledger.stations[name] = replace(station, state='unknown', reason='the team was restored')
     ledger.learned = replace(saved.learned, own={})  # the weights are not in a backup
     for task in ledger.open_tasks():
         if task.spec.requester == TEAM:  # the team asks again if the need is still there
@@ -48,6 +54,7 @@ def restored_ledger(saved: Ledger, walkers: Collection[RobotId], now: float) -> 
         else:
             held = ledger.move(task, task.state, is_interrupted=True, backup='')
             release(ledger, held, RESTORED)
+    with_jobs(ledger, Applied())
     for name, entry in saved.schedules.items():  # occurrences since the backup may have been done
         is_dated = entry.after >= EARLIEST_DATE
         ledger.schedules[name] = replace(entry, after=max(entry.after, now)) if is_dated else entry
@@ -71,6 +78,7 @@ def ledger_beneath(saved: Ledger) -> Ledger:
     ledger.duty = replace(
         saved.duty,
         help=(),
+        holds={},
         crossings={},
         leaving={},
         left={},

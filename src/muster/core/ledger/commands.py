@@ -14,6 +14,7 @@ from muster.core.alerts import OpenAlert
 from muster.core.floor.messages import Hold
 from muster.core.learning.model import TeamModel
 from muster.core.model_versions import ModelFile, RolloutAction, RolloutPlan, Rollouts, Stage
+from muster.core.stations import StationConfig
 from muster.core.time_steps import TimeStep
 from muster.core.types import (
     UNREADABLE,
@@ -37,6 +38,8 @@ from muster.core.types import (
     RobotProfile,
     Schedule,
     Standing,
+    Step,
+    StepOutcome,
     TaskId,
     TaskResult,
     TaskSpec,
@@ -215,12 +218,15 @@ class SetSite(msgspec.Struct, frozen=True, tag='site'):
     """Former names of places that the new file uses again."""
 
 
-class ConfirmTask(msgspec.Struct, frozen=True, tag='confirm'):
+class ConfirmTask(msgspec.Struct, frozen=True, tag='confirm', omit_defaults=True):
     """A mission that waits for a confirmation goes on."""
 
     request_id: RequestId
     task_id: TaskId
     at: float
+    step: int | str = ''
+    outcome: StepOutcome = 'done'
+    values: dict[str, Any] | None = None
 
 
 class InterruptTask(msgspec.Struct, frozen=True, tag='interrupt'):
@@ -299,6 +305,14 @@ class ClearStep(msgspec.Struct, frozen=True, tag='clear_step'):
 
     task_id: TaskId
     progress: Progress
+
+
+class FollowSteps(msgspec.Struct, frozen=True, tag='follow_steps'):
+    """The group above has amended or marked the steps of a mission that goes on."""
+
+    task_id: TaskId
+    order: int
+    steps: tuple[Step, ...]
 
 
 class FollowLanes(msgspec.Struct, frozen=True, tag='follow_lanes'):
@@ -481,6 +495,8 @@ class EndTask(msgspec.Struct, frozen=True, tag='end'):
     is_impossible: bool = False
     """Of a task that failed: no robot could do it as it is described."""
     result: TaskResult | None = None
+    found_empty: str | msgspec.UnsetType = msgspec.UNSET
+    """The station at which the robot has found no load."""
 
 
 class NoteCargo(msgspec.Struct, frozen=True, tag='cargo'):
@@ -576,6 +592,13 @@ class FailTask(msgspec.Struct, frozen=True, tag='fail'):
     attempt: int
     reason: str
     at: float
+
+
+class ReviewStations(msgspec.Struct, frozen=True, tag='review_stations'):
+    """A report, a command or an earliest start is due, or the team file has other stations."""
+
+    at: float
+    configs: dict[str, StationConfig] | None = None
 
 
 class FireSchedule(msgspec.Struct, frozen=True, tag='fire_schedule'):
@@ -841,6 +864,8 @@ Command: TypeAlias = (
     | SteerLearning
     | FireSchedule
     | ClearStep
+    | FollowSteps
+    | ReviewStations
     | ApplyRequest
     | RefuseRequest
     | TakeOrders

@@ -66,6 +66,8 @@ class Feature(enum.IntFlag):
     """`Cargo.event`, `Task.loads`, and the requests `FindLoad` and `RemoveLoad`."""
     DISPATCH = enum.auto()
     """`Task.waits_since`, and the commands `NoteDemand` and `SetIdleOrders`."""
+    JOBS = enum.auto()
+    """Stations, standing orders, the rules of steps, and amendments that stop no mission."""
 
 
 _ALL = sum(Feature)

@@ -40,6 +40,8 @@ from muster.core.ledger import (
 )
 from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import with_meetings
+from muster.core.ledger.jobs import reports
+from muster.core.ledger.jobs.review import with_jobs
 from muster.core.ledger.receipts import work_digest
 from muster.core.ledger.state import Applied, Change, LedgerContents, LedgerState, RosterEntry
 from muster.core.types import UNREADABLE, ProtocolError
@@ -72,7 +74,9 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.NoteDelivery: controls.note_delivery,
     commands.NoteHelp: controls.note_help,
     commands.AnswerHelp: controls.answer_help,
-    commands.ConfirmTask: requests.confirm,
+    commands.ConfirmTask: reports.confirm,
+    commands.ReviewStations: reports.review_stations,
+    commands.FollowSteps: missions.follow_steps,
     commands.InterruptTask: requests.interrupt,
     commands.SetSchedule: schedules.set_schedule,
     commands.RemoveSchedule: schedules.remove_schedule,
@@ -143,9 +147,11 @@ class Ledger(LedgerState):
         result = Applied(response=known[0]) if known else _EFFECTS[type(command)](self, command)
         if result.response is not None and len(self.requests) > answers:
             self.work_digests[result.response.request_id] = work_digest(command)
+        result = with_jobs(self, result)
         if self.vehicles:
             result = with_meetings(self, result, getattr(command, 'at', 0.0))
-        return missions.with_cleanups(self, result)
+        schedules.count_failures(self, result)
+        return with_jobs(self, missions.with_cleanups(self, result))
 
     def encode(self) -> bytes:
         """All that the ledger holds, as a snapshot."""

@@ -9,22 +9,43 @@ team always knows where to go on, even when a whole squad is lost.
 
 from __future__ import annotations
 
-import msgspec
+from typing import Any
 
+import msgspec
+from msgspec.structs import replace
+
+from muster.core.conditions import result_key
 from muster.core.ledger.cargo import is_handed_over, last_taken
-from muster.core.ledger.commands import ClearStep, NoteStep
+from muster.core.ledger.commands import ClearStep, FollowSteps, NoteStep
+from muster.core.ledger.features import Feature
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.missions import (
     CLEANUP_OF,
     PICK,
+    STEP_ERROR,
+    first_open_step,
     from_step,
+    has_rules,
     is_later,
     is_same_step,
     restart_point,
     step_in_words,
+    with_deliveries_done,
+    with_kept_steps,
 )
-from muster.core.types import CONFIRM, MEET, MISSION, WAITS, Progress, TaskSpec, TaskState
+from muster.core.types import (
+    CONFIRM,
+    MEET,
+    MISSION,
+    WAITS,
+    Outcome,
+    Progress,
+    StepStatus,
+    TaskResult,
+    TaskSpec,
+    TaskState,
+)
 
 CLEANUP_PRIORITY = 255
 _ENDS = ('task_cancelled', 'task_failed')
@@ -72,25 +93,105 @@ def note_step(state: LedgerState, command: NoteStep) -> Applied:
         return Applied()
     task, index = state.tasks[command.task_id], command.progress.step
     steps, is_top = task.spec.steps, not task.order
-    needs_confirmation = steps[index].kind == CONFIRM
-    progress = msgspec.structs.replace(
-        command.progress, is_cleared=is_top and steps[index].kind not in WAITS
-    )
+    is_plain = is_top and task.id not in state.job_records  # `jobs.review` decides the others.
+    progress = replace(command.progress, is_cleared=is_plain and steps[index].kind not in WAITS)
     changes = []
     if task.state is TaskState.AWARDED:  # word of its start is sent lazily, and may be lost
         task = state.move(task, TaskState.EXECUTING, started_at=command.at)
         changes.append(Change('task_started', task.id, task.attempt, task.robot))
     result = progress.result.after(task.result) if progress.result else task.result
-    task = state.move(task, task.state, progress=progress, result=result)
+    if task.progress is not None and task.progress.attempt == progress.attempt:
+        changes += finish_step(state, task, progress.result, command.at)
+    task = state.move(state.tasks[task.id], task.state, progress=progress, result=result)
     if task.cargo is not None and is_handed_over(task, task.cargo):
         state.move(task, task.state, cargo=None)
-    if is_top:
-        data = {'step': index + 1, 'kind': steps[index].kind, 'robot': progress.robot}
-        about = task.id, task.attempt, task.robot, step_in_words(steps, index), data
-        changes.append(
-            Change('confirmation_needed' if needs_confirmation else 'step_started', *about)
-        )
+    if is_plain:
+        changes.append(step_change(task))
     return Applied(tuple(changes))
+
+
+def step_change(task: Task) -> Change:
+    """Return the change which says that a mission's current step begins."""
+    assert task.progress is not None
+    steps, index = task.spec.steps, task.progress.step
+    kind = 'confirmation_needed' if steps[index].kind == CONFIRM else 'step_started'
+    data = {'step': index + 1, 'kind': steps[index].kind, 'robot': task.progress.robot}
+    return Change(kind, task.id, task.attempt, task.robot, step_in_words(steps, index), data)
+
+
+def finish_step(
+    state: LedgerState, task: Task, result: TaskResult | None, at: float
+) -> list[Change]:
+    """Mark the step that a robot has left with this result, if it is `once` or has failed."""
+    if task.id not in state.job_records or task.progress is None:
+        return []
+    index, step = task.progress.step, task.spec.steps[task.progress.step]
+    values = (result.values if result else {}).get(result_key(step, index), {})
+    if step.optional and STEP_ERROR in values and step.status not in StepStatus.FINAL:
+        return end_step(state, task, index, StepStatus.FAILED, at, values, str(values[STEP_ERROR]))
+    if step.status == StepStatus.STARTED:
+        set_step_status(state, task, index, StepStatus.DONE)
+    return []
+
+
+def set_step_status(state: LedgerState, task: Task, index: int, status: str) -> Task:
+    """Change the status of one step."""
+    steps = list(task.spec.steps)
+    steps[index] = replace(steps[index], status=status)
+    spec = replace(task.spec, steps=tuple(steps))
+    if task.state is TaskState.PENDING:
+        spec = from_step(spec, first_open_step(steps, spec.first_step))
+    return state.move(task, task.state, spec=spec)
+
+
+def end_step(
+    state: LedgerState,
+    task: Task,
+    index: int,
+    status: str,
+    at: float,
+    values: dict[str, Any] | None = None,
+    detail: str = '',
+) -> list[Change]:
+    """End a step for good. If one fails that is not optional, its mission fails."""
+    task, step = set_step_status(state, task, index, status), task.spec.steps[index]
+    if status == StepStatus.FAILED:
+        values = {**(values or {}), STEP_ERROR: detail}
+    if values:
+        result = TaskResult(values).of_step(index + 1, step.name).after(task.result)
+        task = state.move(task, task.state, result=result)
+    words = step_in_words(task.spec.steps, index) + (detail and f': {detail}')
+    about = task.id, task.attempt, task.robot, words
+    if status == StepStatus.FAILED and not step.optional:
+        state.move(task, TaskState.FAILED, detail=words, ended_at=at)
+        return [Change('task_failed', *about, {'outcome': Outcome.TASK_FAILED.name})]
+    return [Change('step_ended', *about, {'step': index + 1, 'status': status})]
+
+
+def follow_steps(state: LedgerState, command: FollowSteps) -> Applied:
+    """Take a mission's steps from the group above. A robot may have reached one that is gone."""
+    task = state.tasks.get(command.task_id)
+    if task is None or task.order != command.order or task.state.is_final:
+        return Applied()
+    steps, progress = command.steps, task.progress
+    if progress is not None and progress.step >= len(steps):
+        gone = task.spec.steps[len(steps) : progress.step + 1]
+        steps += tuple(replace(one, status=StepStatus.SKIPPED) for one in gone)
+        progress = replace(progress, is_cleared=True, action=steps[-1])
+    spec = from_step(replace(task.spec, steps=steps), task.spec.first_step)
+    state.move(task, task.state, spec=spec, progress=progress)
+    return Applied((Change('steps_followed', task.id, task.attempt, task.robot),))
+
+
+def needs_team_ledger(state: LedgerState, task: Task) -> bool:
+    """Whether only the team's ledger can tell how a task goes on, so a squad must not retry it."""
+    steps, progress = task.spec.steps, task.progress
+    if any(one.kind == MEET for one in steps) or task.found_empty or task.id in state.duty.holds:
+        return True
+    if progress is None or not state.all_have(Feature.JOBS):
+        return False
+    is_decided = progress.action is not None or has_rules(task.spec)
+    return is_decided or with_deliveries_done(steps, progress.step) != steps
 
 
 def clear_step(state: LedgerState, command: ClearStep) -> Applied:
@@ -108,7 +209,11 @@ def cleared(progress: Progress) -> Progress:
 
 def awaits_confirmation(task: Task) -> bool:
     """A robot stands at a `CONFIRM` step. To be asked of the top group's task."""
-    return _is_waiting(task) and not awaits_partner(task)
+    if task.progress is None or not _is_waiting(task):
+        return False
+    is_begun = task.progress.action is not None
+    steps = task.spec.steps[task.progress.step :][:1]
+    return all(one.kind == CONFIRM and (is_begun or not one.station) for one in steps)
 
 
 def awaits_partner(task: Task) -> bool:
@@ -130,10 +235,12 @@ def steps_done(task: Task) -> int:
     return task.progress.step if task.progress and is_current else task.spec.first_step
 
 
-def next_attempt(task: Task, amended: TaskSpec | None) -> tuple[TaskSpec, Progress | None]:
+def next_attempt(
+    task: Task, amended: TaskSpec | None, state: LedgerState | None = None
+) -> tuple[TaskSpec, Progress | None]:
     """The specification and progress with which a task waits for its next attempt. An amended
     mission keeps its progress if the steps that are done stay as they were."""
-    spec, progress = amended or task.spec, task.progress
+    spec, progress = with_kept_steps(task.spec, amended) if amended else task.spec, task.progress
     if progress is None:
         return spec if amended is None else from_step(spec, 0), None
     done = progress.step
@@ -142,7 +249,10 @@ def next_attempt(task: Task, amended: TaskSpec | None) -> tuple[TaskSpec, Progre
     # No robot stands at the step any more, so there is nothing to confirm. A squad still has to
     # report it.
     kept = progress if task.order else cleared(progress)
-    return from_step(spec, restart_point(spec.steps, done)), kept
+    is_by_robot = state is not None and not (task.hand_over or progress.robot in state.vehicles)
+    if state is not None and is_by_robot and state.all_have(Feature.JOBS):
+        spec = replace(spec, steps=with_deliveries_done(spec.steps, done))
+    return from_step(spec, first_open_step(spec.steps, restart_point(spec.steps, done))), kept
 
 
 def with_cleanups(state: LedgerState, result: Applied) -> Applied:

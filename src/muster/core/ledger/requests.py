@@ -28,9 +28,9 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import make_tasks
 from muster.core.ledger.missions import awaits_confirmation, cleared, next_attempt
-from muster.core.ledger.state import Applied, Change, LedgerState, lane
+from muster.core.ledger.state import Applied, Change, JobRecord, LedgerState, lane
 from muster.core.ledger.task import Task
-from muster.core.missions import step_in_words
+from muster.core.missions import common_steps, from_step, step_in_words, with_kept_steps
 from muster.core.patches import DESCRIPTIVE, UNOBTRUSIVE, differences, patched, reason_if_stale
 from muster.core.text import no_such_robot
 from muster.core.time_steps import read_stated
@@ -39,6 +39,7 @@ from muster.core.types import (
     Request,
     RequestId,
     Response,
+    StepStatus,
     TaskId,
     TaskSpec,
     TaskState,
@@ -115,6 +116,8 @@ def amend(state: LedgerState, command: AmendTask) -> Applied:
         spec = patched(old, spec, command.fields, command.keeps_labels)
     if reason := reason_if_stale(task.id, old, command.if_match) or _forgotten(state, spec):
         return reject(state, command.request_id, reason, task.id)
+    if reason := _reason_to_keep_steps(task, spec):
+        return reject(state, command.request_id, reason, task.id)
     goes_on = state.all_have(Feature.PATCHES) and _goes_on(task, spec)
     spec = _without_dropped(state, spec)
     stated = state.stated.get(task.id, {}).items()
@@ -122,16 +125,45 @@ def amend(state: LedgerState, command: AmendTask) -> Applied:
     state.note_stated(task.id, kept | read_stated(command.times, command.at))
     if goes_on:
         state.move(task, task.state, spec=patched(old, spec, tuple(UNOBTRUSIVE), False))
+    elif _changes_only_later_steps(state, task, spec):
+        state.job_records.setdefault(task.id, JobRecord())
+        progress = task.progress
+        if progress is not None and progress.action is None and not state.job_wait(task.id):
+            progress = msgspec.structs.replace(progress, action=old.steps[progress.step])
+        spec = from_step(with_kept_steps(old, spec), old.first_step)
+        state.move(task, task.state, spec=spec, progress=progress)
     elif task.is_held:
         trouble = task.trouble or 'an operator has changed the task'
         state.move(task, task.state, amended=spec, trouble=trouble)
     else:
         # An award that is on its way is one of the task as it was: it must not count any more.
         attempt = task.attempt + 1
-        spec, progress = next_attempt(task, spec)
+        spec, progress = next_attempt(task, spec, state)
         state.move(task, task.state, spec=spec, progress=progress, attempt=attempt, backup='')
     change = Change('task_amended', task.id, task.attempt, task.robot)
     return accept(state, command.request_id, task.id, change)
+
+
+def _reason_to_keep_steps(task: Task, spec: TaskSpec) -> str:
+    """A mission whose earlier steps change begins anew, which would repeat a `once` step."""
+    steps = task.spec.steps
+    for index in range(common_steps(steps, spec.steps), len(steps)):
+        step = steps[index]
+        if (step.once or step.command) and step.status not in ('', StepStatus.SKIPPED):
+            return (
+                f'steps: {step_in_words(steps, index)} has begun and must not run twice; change '
+                'only the steps after it, or cancel the mission'
+            )
+    return ''
+
+
+def _changes_only_later_steps(state: LedgerState, task: Task, spec: TaskSpec) -> bool:
+    if not state.all_have(Feature.JOBS | Feature.PATCHES) or task.state is not TaskState.EXECUTING:
+        return False
+    if task.progress is None or task.amended or task.robot in state.vehicles:
+        return False
+    is_of_steps = differences(task.spec, spec) <= UNOBTRUSIVE | {'steps', 'stops'}
+    return is_of_steps and common_steps(task.spec.steps, spec.steps) > task.progress.step
 
 
 def _goes_on(task: Task, spec: TaskSpec) -> bool:

@@ -37,7 +37,7 @@ def set_schedule(state: LedgerState, command: SetSchedule) -> Applied:
     if (old.every_s, old.cron, old.time_zone) != (new.every_s, new.cron, new.time_zone):
         since = max(command.at, entry.after)
         entry = msgspec.structs.replace(entry, since=since, after=since)
-    state.schedules[new.name] = msgspec.structs.replace(entry, schedule=new)
+    state.schedules[new.name] = msgspec.structs.replace(entry, schedule=new, failures=0)
     change = Change('schedule_set', detail=new.name, data={SCHEDULE: new.name})
     return accept(state, command.request_id, '', change)
 
@@ -86,6 +86,16 @@ def fire(state: LedgerState, command: FireSchedule) -> Applied:
         changes += *others, Change('task_submitted', task.id, data=data)
     state.schedules[name] = entry
     return Applied(tuple(changes))
+
+
+def count_failures(state: LedgerState, result: Applied) -> None:
+    """Note how the tasks of standing orders end, so that one which keeps failing slows down."""
+    for change in result.changes if state.stations else ():
+        if change.kind in ('task_done', 'task_failed'):
+            name = state.tasks[change.task_id].spec.labels.get(SCHEDULE, '')
+            if (entry := state.schedules.get(name)) and entry.schedule.whenever:
+                failures = entry.failures + 1 if change.kind == 'task_failed' else 0
+                state.schedules[name] = msgspec.structs.replace(entry, failures=failures)
 
 
 @rule.register(SaveJob)

@@ -30,6 +30,7 @@ from muster.core.missions import from_step
 from muster.core.model_versions import Rollouts
 from muster.core.queues import MOST_OVERTAKEN as MOST_OVERTAKEN  # released under this name
 from muster.core.queues import Rank, Urgency, rank
+from muster.core.stations import Station, StationConfig, Visit
 from muster.core.time_steps import Stated, TimeStep
 from muster.core.types import (
     TEAM,
@@ -50,6 +51,7 @@ from muster.core.types import (
     TaskState,
 )
 from muster.core.vehicles.records import VehicleRecord
+from muster.core.waits import Wait
 
 AFTERLIFE = 2
 """Incarnation of a squad that is dissolved: it has one life, whoever leads it."""
@@ -198,6 +200,17 @@ class ScheduleEntry(msgspec.Struct, frozen=True):
     """All occurrences up to this time are dealt with."""
     last_task: TaskId = ''
     tasks_made: int = 0
+    failures: int = 0
+    """How many tasks of a standing order have failed in a row."""
+
+
+class JobRecord(msgspec.Struct, frozen=True, omit_defaults=True):
+    """What the team's ledger keeps of an open task that uses stations or has rules."""
+
+    visits: tuple[Visit, ...] = ()
+    wait: Wait | None = None
+    """While this is set, the task is not auctioned."""
+    overtaken: int = 0
 
 
 class LedgerContents(msgspec.Struct, frozen=True):
@@ -249,6 +262,8 @@ class LedgerContents(msgspec.Struct, frozen=True):
     alerts: tuple[OpenAlert, ...] | msgspec.UnsetType = msgspec.UNSET
     kept_work: dict[RobotId, KeptWork] | msgspec.UnsetType = msgspec.UNSET
     restarted: dict[RobotId, float] | msgspec.UnsetType = msgspec.UNSET
+    stations: dict[str, Station] | msgspec.UnsetType = msgspec.UNSET
+    job_records: dict[TaskId, JobRecord] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -321,6 +336,11 @@ class LedgerState:
         self.schedules: dict[str, ScheduleEntry] = {}
         self.jobs: tuple[SavedJob, ...] = ()
         """By name."""
+        self.stations: dict[str, Station] = {}
+        self.job_records: dict[TaskId, JobRecord] = {}
+        self.changed_jobs: dict[TaskId, None] = {}
+        """With `needs_job_review`, what `jobs.review` has yet to see within one command."""
+        self.needs_job_review = False
         self.rollouts = Rollouts()
         self.learned = TeamModel()
         self.duty = Duty()
@@ -390,6 +410,8 @@ class LedgerState:
             restarted=dict(self.restarted) or msgspec.UNSET,
             kept_work=dict(self.kept_work) or msgspec.UNSET,
             jobs=self.jobs or msgspec.UNSET,
+            stations=dict(self.stations) or msgspec.UNSET,
+            job_records=dict(self.job_records) or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -418,6 +440,8 @@ class LedgerState:
         self.crowding = contents.crowding or 0.0
         self.schedules = {one.schedule.name: one for one in contents.schedules or ()}
         self.jobs = contents.jobs or ()
+        self.stations = dict(contents.stations or {})
+        self.job_records = dict(contents.job_records or {})
         self.rollouts = contents.rollouts or Rollouts()
         self.learned = contents.learned or TeamModel()
         self.awards_made = contents.awards_made
@@ -447,8 +471,25 @@ class LedgerState:
             if task.is_held and not task.crew:
                 task = msgspec.structs.replace(task, crew=(task.robot,))
             self.enter(task)
+        self.changed_jobs = {}
 
     # What others ask
+
+    def station_configs(self) -> dict[str, StationConfig]:
+        """Return the stations as they were described to the ledger."""
+        return {name: one.config for name, one in self.stations.items()}
+
+    def wanted_stations(self, described: Mapping[str, StationConfig]) -> dict[str, StationConfig]:
+        """Return a team file's stations, and those that open tasks still name."""
+        dropped = {k: x.config for k, x in self.stations.items() if k not in described}
+        jobs = self.job_records.values() if dropped else ()
+        named = {visit.wanted for job in jobs for visit in job.visits}
+        return {**described, **{k: x for k, x in dropped.items() if named & {k, x.group}}}
+
+    def job_wait(self, task_id: TaskId) -> Wait | None:
+        """Return what keeps a task from claiming its stations, or from its next step."""
+        job = self.job_records.get(task_id)
+        return job.wait if job is not None else None
 
     def all_have(self, feature: Feature | int) -> bool:
         """Whether a feature may be used: every robot of the team, in any squad, has it."""
@@ -662,6 +703,12 @@ class LedgerState:
         number = self.duty.number + 1
         self.duty = msgspec.structs.replace(self.duty, number=number, **fields)
 
+    def set_job_wait(self, task_id: TaskId, wait: Wait | None) -> None:
+        """Withhold a task from auctions, or offer it again."""
+        self.job_records[task_id] = msgspec.structs.replace(self.job_records[task_id], wait=wait)
+        self._waiting.pop(task_id, None)
+        self._index(self.tasks[task_id])
+
     def make_task(self, request_id: RequestId, spec: TaskSpec, at: float) -> Task:
         """Enter a new task under the next number."""
         task_id = task_name(self.tasks_made + 1)
@@ -757,13 +804,15 @@ class LedgerState:
                 self.move(mate, mate.state, ready=())
 
     def _index(self, task: Task) -> None:
+        if (task.spec.steps or self.stations) and not task.order and self.all_have(Feature.JOBS):
+            self.changed_jobs[task.id] = None
         self._inherited = None
         if task.state.is_final:
             return
         self._open[task.id], spec = task, task.spec
         if spec.deadline_s or spec.predecessors or spec.starts_with or spec.requester == TEAM:
             self._special[task.id] = task
-        if task.state is TaskState.PENDING and not task.is_interrupted:
+        if task.state is TaskState.PENDING and not (task.is_interrupted or self.job_wait(task.id)):
             newest = next(reversed(self._waiting), '')
             self._is_waiting_sorted &= _age(newest) <= _age(task.id)
             self._waiting[task.id] = task

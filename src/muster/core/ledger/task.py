@@ -134,6 +134,8 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """ROS messages have no field for it, so clients get it with `Client.result`."""
     hand_over: HandOver | msgspec.UnsetType = msgspec.UNSET
     """ROS messages have no field for this either; clients see the label `hand_over`."""
+    found_empty: str | msgspec.UnsetType = msgspec.UNSET
+    """`EndTask.found_empty`, until the team's ledger has taken note of it."""
     waits_since: float | msgspec.UnsetType = msgspec.UNSET
     """In a squad: the team time from which it ages, so that a move does not make it young."""
     loads: tuple[Cargo, ...] | msgspec.UnsetType = msgspec.UNSET

@@ -26,10 +26,10 @@ from muster.core.ledger.commands import (
     ReturnTask,
     TradeTasks,
 )
-from muster.core.ledger.missions import next_attempt
+from muster.core.ledger.missions import finish_step, needs_team_ledger, next_attempt
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task, wants_credit
-from muster.core.types import MEET, Outcome, RobotId, TaskId, TaskState
+from muster.core.types import Outcome, RobotId, TaskId, TaskState
 
 
 def award(state: LedgerState, command: AwardTasks) -> Applied:
@@ -40,7 +40,7 @@ def award(state: LedgerState, command: AwardTasks) -> Applied:
         if (
             task is not None
             and task.state is TaskState.PENDING
-            and not task.is_interrupted
+            and not (task.is_interrupted or state.job_wait(task.id))
             and one.attempt == task.attempt + 1
             and all(map(state.is_present, _crew(one)))
             and not state.busy_with_mates(task).intersection(_crew(one))
@@ -138,7 +138,25 @@ def end(state: LedgerState, command: EndTask) -> Applied:
     if not trouble and len(task.crew) == 1 and task.amended is None:
         # Whatever it was to stop for, the task was done before it could.
         task = state.move(task, task.state, trouble='')
-    return _leave(state, task, command.robot, trouble, command.at, failures, command.detail)
+    if command.found_empty:
+        task = state.move(task, task.state, found_empty=command.found_empty)
+    ended = []
+    if not trouble and task.id in state.job_records and task.progress is not None:
+        ended, following = (
+            finish_step(state, task, command.result, command.at),
+            task.progress.step + 1,
+        )
+        progress, task = (
+            msgspec.structs.replace(task.progress, step=following),
+            state.tasks[task.id],
+        )
+        if following < len(task.spec.steps):
+            trouble, task = (
+                'steps were added as it ended',
+                state.move(task, task.state, progress=progress),
+            )
+    left = _leave(state, task, command.robot, trouble, command.at, failures, command.detail)
+    return Applied((*ended, *left.changes))
 
 
 def credit(state: LedgerState, command: CreditTask) -> Applied:
@@ -276,8 +294,7 @@ def _leave(
         done = state.move(task, TaskState.DONE, detail=detail, ended_at=at)
         found = {'result': msgspec.to_builtins(done.result)} if done.result else {}
         return Applied((_of(done, 'task_done', detail, outcome=Outcome.SUCCEEDED.name, **found),))
-    # Only the team's ledger knows how far a hand-over has come, so a squad does not try again.
-    if task.is_returned or (task.order and any(one.kind == MEET for one in task.spec.steps)):
+    if task.is_returned or (task.order and needs_team_ledger(state, task)):
         return Applied((_give_back(state, task, task.trouble, at),))
     if not task.failed_by or task.amended is not None:
         return Applied((release(state, task, task.trouble),))
@@ -312,7 +329,7 @@ def _give_back(state: LedgerState, task: Task, reason: str, at: float) -> Change
 def release(state: LedgerState, task: Task, reason: str, failures: int | None = None) -> Change:
     """The attempt is over, and the task waits for another."""
     failed_on = task.failed_on if failures is None else (*task.failed_on, task.failed_by)
-    spec, progress = next_attempt(task, task.amended)
+    spec, progress = next_attempt(task, task.amended, state)
     state.move(
         task,
         TaskState.PENDING,

@@ -101,6 +101,7 @@ class News(msgspec.Struct, frozen=True, array_like=True):
     is_impossible: bool = False
     """No robot could do it as it is described."""
     result: TaskResult | None = None
+    found_empty: str = ''
 
 
 class Wish(msgspec.Struct, frozen=True, array_like=True):

@@ -36,8 +36,8 @@ class Role(str, enum.Enum):
     """Each role includes those before it."""
 
     DISPATCHER = 'dispatcher'
-    """Submits, amends, takes back, interrupts, confirms and cancels tasks, sets schedules and
-    saves jobs."""
+    """Submits, amends, takes back, interrupts, confirms and cancels tasks, sets schedules, saves
+    jobs and reports on stations."""
     OPERATOR = 'operator'
     """Pauses, resumes, closes lanes, clears floor, sends robots home, steers roll-outs, releases
     stops, ends evacuations, acknowledges alerts, changes the site, and helps and drives robots."""

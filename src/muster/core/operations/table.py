@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from muster.core.operations import assistance, models, robots, site, tasks, team
+from muster.core.operations import assistance, models, robots, site, stations, tasks, team
 from muster.core.operations.row import Operation
 from muster.core.types import Request
 
 OPERATIONS: Mapping[str, Operation] = {
     row.name: row
-    for subject in (tasks, team, robots, site, assistance, models)
+    for subject in (tasks, stations, team, robots, site, assistance, models)
     for row in subject.ROWS
 }
 _BY_TYPE: dict[type, list[Operation]] = {}

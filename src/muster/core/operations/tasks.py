@@ -9,13 +9,25 @@ from functools import partial
 
 from muster.core import types
 from muster.core.ledger.features import Feature
+from muster.core.missions import has_rules
 from muster.core.operations.row import Cli, Http, Operation, Role, Ros
+from muster.core.operations.stations import VALUES_OPTION, values_flaw
 
 
 def _feature_of_spec(request: types.Submit | types.Amend | types.Patch | types.Check) -> int:
     spec = request.spec
     is_new = spec.steps or spec.robot or spec.labels or spec.is_interruptible
-    return Feature.MISSIONS if is_new else 0
+    return Feature.JOBS if has_rules(spec) else Feature.MISSIONS if is_new else 0
+
+
+def _feature_of_schedule(request: types.SetSchedule) -> int:
+    if request.schedule.whenever or has_rules(request.schedule.spec):
+        return Feature.JOBS
+    return Feature.CONTROLS if request.schedule.skips_if_open else Feature.MISSIONS
+
+
+def _feature_of_confirmation(request: types.Confirm) -> int:
+    return Feature.JOBS if request.values or request.outcome != 'done' else Feature.MISSIONS
 
 
 _row = partial(Operation, role=Role.DISPATCHER)
@@ -73,13 +85,14 @@ ROWS = (
     _row(
         'confirm',
         types.Confirm,
-        feature=Feature.MISSIONS,
+        feature=_feature_of_confirmation,
+        check=lambda request, team: values_flaw(request.values),
         command='ConfirmTask',
         ros=Ros('CONFIRM', task_id='task_id'),
         http=Http(
             'POST',
             '/tasks/{task_id}/confirm',
-            'Let a mission go on that waits at a `confirm` step.',
+            'Answer a `confirm` step, or decide a step whose outcome is unknown.',
             'confirm_task',
         ),
         cli=Cli(
@@ -87,8 +100,13 @@ ROWS = (
             '{task} confirmed',
             'Continue a mission that is waiting for a confirmation.\n\n'
             "TASK is the mission's id, such as task_0007. The request is refused unless a robot "
-            'is waiting at a confirm step.',
+            'is waiting at a confirm step, or --step names a step whose outcome is unknown.',
             'task confirm',
+            options={
+                'step': ('--step', 'STEP', 'The number or name of the step that you mean.'),
+                'outcome': ('--outcome', 'OUTCOME', 'done (the default), repeat or failed.'),
+                **VALUES_OPTION,
+            },
         ),
     ),
     _interrupt(
@@ -123,7 +141,7 @@ ROWS = (
     _work(
         'set_schedule',
         types.SetSchedule,
-        feature=lambda one: Feature.CONTROLS if one.schedule.skips_if_open else Feature.MISSIONS,
+        feature=_feature_of_schedule,
         command='SetSchedule',
         ros=Ros('SET_SCHEDULE'),
         cli=Cli('schedule add', 'the schedule is set'),
@@ -143,7 +161,11 @@ ROWS = (
             'Remove a schedule. Tasks that it has already created are kept.',
         ),
     ),
-    _work('save_job', types.SaveJob, feature=Feature.KEPT_WAITS),
+    _work(
+        'save_job',
+        types.SaveJob,
+        feature=lambda job: Feature.JOBS if has_rules(job.spec) else Feature.KEPT_WAITS,
+    ),
     _row(
         'remove_job',
         types.RemoveJob,

@@ -23,7 +23,10 @@ UNHEARD_S = 10.0
 """[s] that a robot gets for its first report."""
 KEEPS_FAILING = 'task_keeps_failing'
 KEEPS_RESTARTING, DEAD_SPOT = 'task_keeps_restarting', 'dead_spot'
+STATION_BLOCKED, OUTCOME_UNKNOWN = 'station_blocked', 'outcome_unknown'
 CODES = (
+    STATION_BLOCKED,
+    OUTCOME_UNKNOWN,
     KEEPS_RESTARTING,
     DEAD_SPOT,
     KEEPS_FAILING,

@@ -68,6 +68,8 @@ class RecoveryTable:
     """A skill reports no progress, or a confirmation is missing, far beyond the estimate."""
     other: Recovery = Recovery(alert_s=30)
     """A robot waits for an input, an area, a closed lane, help, or something unknown."""
+    station: Recovery = Recovery(give_back_s=30, alert_s=30)
+    """A station is not ready, or runs a command."""
 
     def __post_init__(self) -> None:
         for cause, row in vars(self).items():

@@ -82,7 +82,8 @@ def renamed_spec(spec: TaskSpec, names: Mapping[str, str]) -> TaskSpec:
     """Return a task with the present names of its places; the same object if it has them."""
     steps = (*spec.steps, *spec.on_cancel, *spec.on_failure)
     works: tuple[TaskSpec | Step, ...] = (spec, *steps)
-    if not any(stop.place in names for work in works for stop in work.stops):
+    is_named = any(stop.place in names for work in works for stop in work.stops)
+    if not (is_named or any(step.task for step in steps)):
         return spec
     return replace(
         _renamed(spec, names),
@@ -93,4 +94,6 @@ def renamed_spec(spec: TaskSpec, names: Mapping[str, str]) -> TaskSpec:
 
 
 def _renamed(work: _Work, names: Mapping[str, str]) -> _Work:
+    if isinstance(work, Step) and work.task is not None:
+        return replace(work, task=renamed_spec(work.task, names))
     return replace(work, stops=tuple(renamed_stop(stop, names) for stop in work.stops))

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import NamedTuple
 
-from muster.core.missions import CHARGE, DROP, GO_TO, PICK, needs_hands
+from muster.core.missions import CHARGE, DROP, GO_TO, PICK, has_rules, needs_hands
 from muster.core.types import WAITS, Step, Stop, TaskSpec
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import START_CHARGING, Factsheet
@@ -67,6 +67,8 @@ def legs_of(
     """
     if spec.robots_needed > 1:
         raise CannotDoError('is a vehicle, and joins no coalition')
+    if has_rules(spec):
+        raise CannotDoError('is a vehicle, and does no steps with rules such as `once` or `when`')
     if needs_hands(spec):
         raise CannotDoError('is a vehicle, and neither loads nor unloads another')
     steps = spec.steps or (Step(kind=spec.kind, stops=spec.stops, parameters=spec.parameters),)

@@ -40,6 +40,7 @@ from muster.core.types import (
     Amend,
     ApplySite,
     Check,
+    Confirm,
     Patch,
     Pose2D,
     Request,
@@ -154,6 +155,8 @@ def _field(message: ros.TaskRequest, path: str, kind: Any) -> Any:
 
 def request_to_msg(request: Request) -> ros.TaskRequest:
     form = operation_of(request).ros
+    if isinstance(request, Confirm) and request != Confirm(request.request_id, request.task_id):
+        form = None  # The constant's form has no fields for the step and its outcome.
     message = ros.TaskRequest(request_id=text_to_msg(request.request_id))
     message.operation = getattr(ros.TaskRequest, form.constant) if form else _TAGGED
     if form is None or isinstance(request, ApplySite):
@@ -169,7 +172,12 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
             message.spec = spec_to_msg(spec, Extras(patch=selection))
         case SetSchedule(schedule=one):
             when = Recurrence(
-                one.every_s, one.cron, one.time_zone, one.skips_missed, one.skips_if_open
+                one.every_s,
+                one.cron,
+                one.time_zone,
+                one.skips_missed,
+                one.skips_if_open,
+                one.whenever,
             )
             message.task_id = text_to_msg(one.name)
             message.spec = spec_to_msg(one.spec, Extras(schedule=when))
@@ -221,7 +229,10 @@ def spec_from_msg(message: ros.TaskSpec) -> TaskSpec:
         parameters, extras = message.parameters, Extras()
     return TaskSpec(
         kind=message.kind,
-        stops=tuple(map(_stop_from_msg, message.stops)),
+        stops=tuple(
+            msgspec.structs.replace(_stop_from_msg(stop), group=extras.groups.get(index, ''))
+            for index, stop in enumerate(message.stops)
+        ),
         capabilities=tuple(message.capabilities),
         robots_needed=message.robots_needed,
         duration_s=message.duration_s,
@@ -256,6 +267,7 @@ def spec_from_msg(message: ros.TaskSpec) -> TaskSpec:
         on_failure=extras.on_failure,
         first_step=extras.first_step,
         once=extras.once,
+        keeps_load=extras.keeps_load,
     )
 
 

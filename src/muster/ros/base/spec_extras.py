@@ -30,6 +30,7 @@ class Recurrence(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown
     skips_missed: bool = False
     skips_if_open: bool = False
     """Release 0.2.0 refuses a request with it."""
+    whenever: str = ''
 
 
 class Selection(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):
@@ -59,6 +60,9 @@ class Extras(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fie
     parameters: str | None = None
     """The skill's parameters as they were written, where they cannot share the object."""
     once: bool = False
+    keeps_load: bool = False
+    groups: dict[int, str] = {}
+    """`Stop.group` by the index of the stop."""
 
 
 _NONE = Extras()
@@ -78,6 +82,8 @@ def extras_of(spec: TaskSpec, more: Extras | None = None) -> Extras:
         on_failure=spec.on_failure,
         first_step=spec.first_step,
         once=spec.once,
+        keeps_load=spec.keeps_load,
+        groups={index: stop.group for index, stop in enumerate(spec.stops) if stop.group},
     )
 
 

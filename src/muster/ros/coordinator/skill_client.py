@@ -184,7 +184,15 @@ class SkillClient:
     def _end(self, outcome: Outcome, detail: str, trouble: int = Trouble.NONE) -> None:
         assert self._task is not None
         how = outcome, detail, trouble == Trouble.NOT_POSSIBLE, HELP_CAUSES.get(trouble, '')
-        self._ended, self._handle = SkillEnded(self._task.task_id, self._task.attempt, *how), None
+        self._ended, self._handle = (
+            SkillEnded(
+                self._task.task_id,
+                self._task.attempt,
+                *how,
+                found_nothing=trouble == Trouble.NOT_FOUND,
+            ),
+            None,
+        )
         self._enter(Phase.STORING, STOPPING_S if self._stop_reason else STORING_S)
         self._report_end(may_wait=True)
 

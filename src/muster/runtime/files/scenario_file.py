@@ -28,6 +28,7 @@ from pydantic import (
 )
 
 from muster.core.ledger.hand_over.parts import STOPS
+from muster.core.step_checks import rule_flaws
 from muster.core.types import (
     CONFIRM,
     HAND_OVER,
@@ -45,6 +46,7 @@ from muster.runtime.faults.handling import Handling
 from muster.runtime.files.moments import UNIX_TIMES
 from muster.runtime.files.share import find_config
 from muster.runtime.files.site_entries import seconds_since_1970
+from muster.runtime.files.step_rules import StepRules
 from muster.runtime.files.team_file import Amounts, Team, read_team
 from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.files.world_file import World
@@ -97,7 +99,7 @@ class RoleEntry(Strict):
     quantities: Amounts = Field(default_factory=dict)
 
 
-class StepEntry(Strict):
+class StepEntry(StepRules, Strict):
     """One step of a mission."""
 
     kind: str
@@ -105,7 +107,7 @@ class StepEntry(Strict):
     duration_s: float = Field(default=0.0, ge=0)
     parameters: dict[str, Any] = Field(default_factory=dict)
     timeout_s: Time = Field(default=0.0, ge=0, allow_inf_nan=False)
-    """confirm: [s] after which the mission fails unconfirmed; 0 = it waits for ever."""
+    """[s] after which the step fails; 0 = never."""
     answer_after_s: Time | None = Field(default=None, ge=0, allow_inf_nan=False)
     """confirm: [s] of waiting after which the scenario confirms; left out, nobody does."""
 
@@ -118,6 +120,7 @@ class StepEntry(Strict):
             parameters=parameters,
             duration_s=self.duration_s,
             timeout_s=self.timeout_s,
+            **self.rules(),
         )
 
 
@@ -436,6 +439,7 @@ def _task_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
             offences += _skill_offences(task, where, team, world)
         if (task.kind == MISSION) != bool(task.steps) or (task.steps and task.stops):
             offences.append(f'{where} needs either stops, or steps and the kind {MISSION}')
+        offences += rule_flaws([one.step() for one in task.steps], f'{where}.steps')
         for number, step in enumerate(task.steps):
             offences += _step_offences(step, f'{where}.steps[{number}]', team, world)
         offences += [
@@ -462,14 +466,20 @@ def _task_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
 
 
 def _step_offences(step: StepEntry, where: str, team: Team, world: World) -> Iterator[str]:
+    if step.station and step.station not in _station_names(team):
+        yield f'{where}.station is {step.station!r}; add it to `stations` of the team file'
     if step.kind == CONFIRM:
         if step.stops:
             yield f'{where}.stops means nothing to {CONFIRM}: put a go_to step before it'
         return
-    yield from _skill_offences(step, where, team, world)
-    for name in ('timeout_s', 'answer_after_s'):
-        if name in step.model_fields_set:
-            yield f'{where}.{name} means nothing to {step.kind}: move it to a {CONFIRM} step'
+    if not step.command:
+        yield from _skill_offences(step, where, team, world)
+    if step.answer_after_s is not None:
+        yield f'{where}.answer_after_s means nothing to {step.kind}: move it to a {CONFIRM} step'
+
+
+def _station_names(team: Team) -> set[str]:
+    return {*team.stations, *(one.group for one in team.stations.values() if one.group)}
 
 
 def _skill_offences(
@@ -487,7 +497,7 @@ def _skill_offences(
             f'{skill.stops[0]} to {skill.stops[1]}'
         )
     for stop in work.stops:
-        if isinstance(stop, str) and stop not in world.places:
+        if isinstance(stop, str) and stop not in world.places and stop not in _station_names(team):
             yield f'{where}.stops names {stop!r}, which is no place of {world.name}'
 
 

@@ -39,6 +39,7 @@ from muster.runtime.files.obstructions import blocked_lanes, blocked_places
 from muster.runtime.files.policy_entry import PolicyEntry
 from muster.runtime.files.robots.model_file import read_model
 from muster.runtime.files.share import find_config
+from muster.runtime.files.station_entry import StationEntry, station_mistakes
 from muster.runtime.files.text_file import warn
 from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
 from muster.runtime.files.world_file import World, read_world
@@ -433,6 +434,8 @@ class Team(Strict):
     signature."""
     tools: tuple[str, ...] = ()
     """Names of things that one robot at a time can use."""
+    stations: dict[str, StationEntry] = Field(default_factory=dict, max_length=1000)
+    """Places with a state and a capacity, by name. Tasks wait until they are ready."""
     costs: tuple[str, ...] = ()
     """The team's own costs: names of entry points in the group `muster.costs`."""
     ladders: tuple[str, ...] = ()
@@ -653,6 +656,7 @@ def _for_team(team: Team, world: World, world_file: Path, name: str) -> World:
 
 
 def _unknown_to_the_world(team: Team, world: World) -> Iterator[str]:
+    yield from station_mistakes(team.stations, world.places)
     if team.vda5050 is not None:
         yield from team.vda5050.mistakes_in_world(world.places, world.levels)
     for number, robot in enumerate(team.robots):

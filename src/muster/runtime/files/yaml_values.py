@@ -73,6 +73,10 @@ def _for_model(model: type[BaseModel]) -> Converter:
     return convert
 
 
+ONE_OR_MORE = 'one or more'
+"""Marks a list whose only item may be written without brackets."""
+
+
 def _converter(annotation: Any, unit: str) -> Converter:
     origin, arguments = get_origin(annotation), get_args(annotation)
     if origin is Annotated:
@@ -80,6 +84,9 @@ def _converter(annotation: Any, unit: str) -> Converter:
         return _converter(arguments[0], next(marks, unit))
     if origin in (Union, types.UnionType):
         return _for_union([one for one in arguments if one is not type(None)], unit)
+    if unit == ONE_OR_MORE:
+        items = _converter(annotation, '')
+        return lambda value, at, notes: items([value] if type(value) is dict else value, at, notes)
     if origin in (tuple, list):
         return _for_list([_converter(one, unit) for one in arguments if one is not ...])
     if origin is dict:

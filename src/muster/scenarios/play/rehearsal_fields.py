@@ -19,7 +19,9 @@ from muster.scenarios.play.rehearsal_faults import FALLS, STOPS
 from muster.simulation.bodies.parcels import FETCHING
 
 HONOURED: Mapping[str, str] = {
-    'Team': 'team world robots skills motion coordination between_squads allocation tools costs '
+    'StationEntry': 'capacity group reported count',
+    'Team': 'stations '
+    'team world robots skills motion coordination between_squads allocation tools costs '
     'retention learning body witnesses help progress vda5050',
     'Vda5050Entry': 'vehicles',
     'VehicleEntry': 'name control capabilities quantities speed radius_m actions home charger '

@@ -369,7 +369,9 @@ class ExecutorBody(SimulatedBody):
         if files := self._authority.results.files:
             self.result_files += files.pop().contents.items()
         result = self._authority.results.take(work.task_id, work.attempt)
-        self.tell(SkillEnded(work.task_id, work.attempt, *how, result))
+        self.tell(
+            SkillEnded(work.task_id, work.attempt, *how, result, last.trouble is Trouble.NOT_FOUND)
+        )
 
     def _report(self) -> None:
         executor = self.executor

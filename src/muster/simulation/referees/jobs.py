@@ -14,7 +14,7 @@ from muster.core.coordinator.status.occurrences import MISSED_AFTER_S
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.schedules import OCCURRENCE
 from muster.core.missions import restart_point
-from muster.core.types import WAITS, RobotId, Step, TaskId, TaskState
+from muster.core.types import RobotId, Step, TaskId, TaskState
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.referee import InvariantViolationError
 
@@ -54,7 +54,9 @@ class JobReferee:
             reached = range(last, min(following + 1, len(steps)))
             allowed = {_next_on_body(steps, one) for one in _restarts(steps, reached)}
             self._bites['missions taken over after their first step'] += index > 0
-        if index not in allowed:
+        # A step that the ledger has ended is passed, or replaced by a walk to its stop.
+        is_passed = all(x.status or not x.is_skill for x in steps[min(allowed) : index])
+        if index not in allowed and not (index > min(allowed) and is_passed):
             self._fail('I11', f'{robot} begins step {index} of {task.id} after step {last}')
         self._begun[task.id] = start.attempt, index
 
@@ -70,7 +72,7 @@ class JobReferee:
                 and task.robot not in self.vehicles
             ):
                 self._bites['missions done'] += 1
-                if _next_on_body(steps, last + 1) < len(steps):
+                if any(one.is_skill and not one.status for one in steps[last + 1 :]):
                     self._fail('I11', f'{task.id} is done after step {last} of {len(steps)}')
 
     def check_at_end(self, every_s: float) -> None:
@@ -91,7 +93,7 @@ class JobReferee:
 
 def _next_on_body(steps: Sequence[Step], index: int) -> int:
     """The first step from this one on that a body performs; their number if there is none."""
-    return next((n for n in range(index, len(steps)) if steps[n].kind not in WAITS), len(steps))
+    return next((n for n in range(index, len(steps)) if steps[n].is_skill), len(steps))
 
 
 def _restarts(steps: Sequence[Step], reached: Sequence[int]) -> set[int]:

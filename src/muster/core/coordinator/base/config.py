@@ -30,6 +30,7 @@ from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
 from muster.core.site_versions import SiteHistory
+from muster.core.stations import StationConfig
 from muster.core.traffic.spots import Spots
 from muster.core.types import (
     ConfigurationError,
@@ -171,6 +172,8 @@ class CoordinatorConfig:
     seats: tuple[str, ...] = ()
     parking: tuple[str, ...] = ()
     """The places of these two kinds, where robots may stay for long."""
+    stations: Mapping[str, StationConfig] = field(default_factory=dict)
+    """By the names of their places."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

@@ -147,6 +147,8 @@ class SkillEnded(msgspec.Struct, frozen=True):
     help_cause: str = ''
     """`ASKED`, `STUCK` or `FALLEN`, if the attempt has failed in one of these ways."""
     result: TaskResult | None = None
+    found_nothing: bool = False
+    """The load to pick up was not there."""
 
 
 class ModelsSensed(msgspec.Struct, frozen=True):

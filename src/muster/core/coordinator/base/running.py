@@ -54,6 +54,8 @@ class Running:
     """It has worked on the spot, which another attempt would have to repeat."""
     is_suspended: bool = False
     """The lease has lapsed, and the robot has not yet decided that the attempt goes on."""
+    found_empty: str = ''
+    """The station at which the body has found no load."""
 
     @property
     def is_charging(self) -> bool:

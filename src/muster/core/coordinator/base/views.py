@@ -14,6 +14,7 @@ from muster.core.alerts import OpenAlert
 from muster.core.ledger.task import Task
 from muster.core.radio import MotionBound
 from muster.core.site_versions import SiteHistory
+from muster.core.stations import StationStatus
 from muster.core.types import (
     WITNESS,
     Acknowledgement,
@@ -238,6 +239,7 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     is_shut_down: bool = False
     is_absence_planned: bool = False
     """From a shutdown until all robots are back, or have been awaited for long enough."""
+    stations: tuple[StationStatus, ...] = ()
 
     def acknowledgement(
         self, robot: RobotId, code: str, at: float, alert_id: str | None = None

@@ -147,9 +147,13 @@ class Help:
             return self._close(failure)  # the next attempt begins by picking the parcel up again
         elif may_move:
             self.request, running.wait, running.activity = None, None, 'starting'
-            self.repeat += 1
-            return self.repeat
+            return self.next_repeat()
         return None
+
+    def next_repeat(self) -> int:
+        """Return the `StartTask.repeat` with which the body accepts the same step again."""
+        self.repeat += 1
+        return self.repeat
 
     def _cause(self, running: Running, end: SkillEnded, report: RobotReport) -> str:
         task, when = self._ledger.tasks.get(running.task_id), self._rules.when

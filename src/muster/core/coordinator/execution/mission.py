@@ -10,23 +10,39 @@ ledger has cleared it (`muster.core.ledger.missions`), and stands still in betwe
 from __future__ import annotations
 
 import msgspec
+from msgspec.structs import replace
 
-from muster.core.allocation.mission_profile import CONFIRMATION
-from muster.core.coordinator.base.effects import StartTask
+from muster.core.allocation.capabilities import shortfall
+from muster.core.allocation.mission_profile import CONFIRMATION, skill_of
+from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.planning.meeting_spots import step_for_body
+from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import NoteStep
 from muster.core.missions import (
+    STEP_ERROR,
+    from_step,
     is_same_step,
-    open_pick,
     step_in_words,
     step_spec,
     timeout_in_words,
 )
-from muster.core.types import CONFIRM, MEET, WAITS, Cargo, Outcome, Progress, TaskResult
+from muster.core.types import (
+    ASKED,
+    CONFIRM,
+    MEET,
+    STUCK,
+    WAITS,
+    Outcome,
+    Progress,
+    Step,
+    StepStatus,
+    TaskResult,
+    TaskSpec,
+)
 from muster.core.waits import Wait, WaitKind
 
 _AT_FIRST = {CONFIRM: Wait(WaitKind.CONFIRMATION), MEET: Wait(WaitKind.PARTNER)}
@@ -42,31 +58,88 @@ class MissionRun:
         self._steps = running.spec.steps
         self._index = running.spec.first_step
         self._is_body_busy = False
+        self._state = state
         self._waits_since: float | None = None
+        self._action: Step | None = None
+        """The current step as the ledger has resolved it, if it has."""
+        self._failures = 0
+        self._worked_s, self._ticked_at = 0.0, 0.0
+        self._has_timed_out = False
+        self._last_result: TaskResult | None = None
+        self._unable = ''
+        """Why this robot cannot do the steps that an amendment has added."""
         running.has_begun = True
         self._note()
 
     def tick(self, now: float) -> SkillEnded | None:
         """Start the next step if it is cleared. Call it after any reason to stop is set."""
         running = self.running
+        elapsed_s, self._ticked_at = now - self._ticked_at, now
+        if not running.stopping_because and not self._follow_steps():
+            return replace(self._end(Outcome.SUCCEEDED, ''), result=self._last_result)
         if self._is_body_busy:
+            self._watch_timeout(elapsed_s)
             return None
         if running.stopping_because:
             return self._end(Outcome.STOPPED, running.stopping_because)
         if running.is_suspended:
             return None
         task, step = self._ledger.tasks[running.task_id], self._steps[self._index]
-        known = task.progress
-        if known is not None and known.is_cleared and is_same_step(self._progress(), known):
-            if step.kind in WAITS:
-                return self._advance('confirmed')
-            self.start_step()
-        elif step.kind in WAITS:
+        known = task.progress if is_same_step(self._progress(), task.progress) else None
+        if known is not None and known.is_cleared:
+            return self._begin(step, known.action)
+        if step.kind in WAITS:
             self._waits_since = now if self._waits_since is None else self._waits_since
             if step.timeout_s and now - self._waits_since > step.timeout_s:
+                if step.optional:
+                    return self._pass_failure(timeout_in_words(step), None)
                 detail = f'{self._words()}: {timeout_in_words(step)}'
                 return self._end(Outcome.TASK_FAILED, detail, is_impossible=True)
         return None
+
+    def _begin(self, step: Step, action: Step | None) -> SkillEnded | None:
+        if action is not None and action.status in StepStatus.FINAL:
+            return self._advance(f'{self._words()}: {action.status}')
+        if (action or step).kind in WAITS:
+            return self._advance('confirmed')
+        if self._unable:
+            return self._end(Outcome.STOPPED, self._unable)
+        self._action = None if any(one.kind == MEET for one in self._steps) else action
+        self.start_step(self._state.help.next_repeat() if self._failures else 0)
+        return None
+
+    def _follow_steps(self) -> bool:
+        """Take amended and marked steps from the ledger; False if the current one is gone."""
+        running, steps = self.running, self._ledger.tasks[self.running.task_id].spec.steps
+        if self._index >= len(steps):
+            return False
+        if steps is not self._steps:
+            spec = from_step(replace(running.spec, steps=steps), running.spec.first_step)
+            self._unable = self._unable or self._lack_for(spec)
+            self._steps, running.spec = steps, spec
+        return True
+
+    def _lack_for(self, spec: TaskSpec) -> str:
+        skills, has = self._config.skills, self._config.profile
+        skill = skill_of(spec, skills)
+        if skill is None or shortfall(spec, skill, None, has.capabilities, has.quantities):
+            return 'the amended steps need another robot'
+        if self._config.tools and tools_for(spec, skills) != tools_for(self.running.spec, skills):
+            return 'the amended steps need other tools'
+        return ''
+
+    def _watch_timeout(self, elapsed_s: float) -> None:
+        """Time does not count while the robot is suspended, paused, held or being helped."""
+        running, state = self.running, self._state
+        is_held = running.is_suspended or state.is_paused() or state.help.request is not None
+        if not (is_held or running.task_id in self._ledger.duty.holds):
+            self._worked_s += elapsed_s
+        if 0 < self._current().timeout_s < self._worked_s and not self._has_timed_out:
+            self._has_timed_out = True
+            self._outbox.stop(StopTask(running.task_id, running.attempt, 'the step has timed out'))
+
+    def _current(self) -> Step:
+        return self._action or self._steps[self._index]
 
     @property
     def step(self) -> int:
@@ -76,6 +149,10 @@ class MissionRun:
     def start_step(self, repeat: int = 0) -> None:
         """Give the body the current step."""
         running, task = self.running, self._ledger.tasks[self.running.task_id]
+        steps = list(task.spec.steps)
+        steps[self._index] = self._action or steps[self._index]
+        task = replace(task, spec=replace(task.spec, steps=tuple(steps)))
+        self._worked_s, self._has_timed_out = 0.0, False
         step = spec_for_attempt(self._ledger, task).steps[self._index]
         step = step_for_body(self._config, self._ledger, task, self._index, step)
         self._is_body_busy, running.wait = True, None
@@ -93,26 +170,54 @@ class MissionRun:
         """Show a step's progress as that of the whole."""
         self._show(min(max(event.progress, 0.0), 1.0), event.activity)
 
+    def recovers_from(self, event: SkillEnded) -> bool:
+        """Whether a step has failed, and its own rules say how the mission goes on."""
+        step, event = self._current(), self._with_timeout(event)
+        has_failed = event.outcome is Outcome.TASK_FAILED or event.help_cause == STUCK
+        if not has_failed or self.running.stopping_because or event.help_cause == ASKED:
+            return False
+        if step.once:  # One that was cut short has an unknown outcome, which is no failure.
+            return step.optional and not (self._has_timed_out or self.running.is_suspended)
+        return step.optional or self._may_retry(event)
+
+    def _may_retry(self, event: SkillEnded) -> bool:
+        return self._failures < self._current().retries and not event.is_impossible
+
+    def _with_timeout(self, event: SkillEnded) -> SkillEnded:
+        is_stopped = event.outcome is Outcome.STOPPED and not self.running.stopping_because
+        if not (self._has_timed_out and is_stopped):
+            return event
+        detail = f'not done within {self._current().timeout_s:g} s'
+        return replace(event, outcome=Outcome.TASK_FAILED, detail=detail)
+
+    def _pass_failure(self, detail: str, result: TaskResult | None) -> SkillEnded | None:
+        step = self._steps[self._index]
+        where = ''.join(f' at {stop.place}' for stop in step.stops[-1:] if stop.place)
+        error = f'{step.kind}{where}: {detail}'[:300]
+        result = TaskResult({STEP_ERROR: error}).after(result)
+        return self._advance(error, result.of_step(self.step, step.name))
+
     def step_ended(self, event: SkillEnded) -> SkillEnded | None:
         """The body has ended a step."""
-        self._is_body_busy = False
-        result = event.result and event.result.of_step(self.step)
+        self._is_body_busy, event = False, self._with_timeout(event)
+        result = event.result and event.result.of_step(self.step, self._current().name)
         if event.outcome is Outcome.SUCCEEDED:
             return self._advance(event.detail, result)
+        if self.recovers_from(event):
+            if not self._may_retry(event):
+                return self._pass_failure(event.detail, event.result)
+            self._failures += 1
+            return None
         detail = f'{self._words()}: {event.detail}'
         return msgspec.structs.replace(event, detail=detail, result=result)
-
-    def holds(self, cargo: Cargo) -> bool:
-        """Whether a parcel was taken up by an earlier step, and no step has dropped it."""
-        is_ours = cargo.attempt == self.running.attempt and not cargo.left_at
-        return is_ours and open_pick(self._steps, self._index) == cargo.step
 
     def _advance(self, detail: str, result: TaskResult | None = None) -> SkillEnded | None:
         if self._index + 1 == len(self._steps):
             return msgspec.structs.replace(self._end(Outcome.SUCCEEDED, detail), result=result)
         self._index += 1
         self.running.has_worked = False  # The ledger keeps the steps that are done.
-        self._waits_since = None
+        self._waits_since, self._action, self._failures = None, None, 0
+        self._last_result = result
         self._note(result)
         return None
 

@@ -35,6 +35,7 @@ from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.make_room import MakeRoom
 from muster.core.coordinator.execution.mission import MissionRun
 from muster.core.coordinator.execution.right_of_way import RightOfWay
+from muster.core.coordinator.execution.station_waits import StationWaits
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.unloading import Unloading
 from muster.core.coordinator.execution.waiting import Waiting
@@ -117,6 +118,7 @@ class Performer:
         self._look_due = -math.inf
         self._unloading = Unloading(config, replica.ledger, self.state.claims, replica.incarnation)
         self._mission: MissionRun | None = None
+        self._stations = StationWaits(config, replica.ledger)
 
     # What comes in
 
@@ -188,6 +190,13 @@ class Performer:
         state, step = self.state, self._mission.step if self._mission is not None else 0
         if state.help.request is not None:
             state.help.drive_ended(now)
+        elif station := self._stations.found_empty(running, event, step):
+            running.found_empty, detail = station, f'{station} has no load'
+            self._end_step(
+                running, SkillEnded(event.task_id, event.attempt, Outcome.STOPPED, detail), now
+            )
+        elif self._mission is not None and self._mission.recovers_from(event):
+            self._end_step(running, event, now)
         elif state.help.ask(running, event, step, state.report, now):
             running.has_begun = True
             state.claims.make(BeginTask(event.task_id, event.attempt, self._config.me))
@@ -267,6 +276,7 @@ class Performer:
                 detail,
                 is_impossible=event.is_impossible,
                 result=event.result,
+                found_empty=running.found_empty or msgspec.UNSET,
             )
             self.state.claims.make(end)
 
@@ -311,12 +321,16 @@ class Performer:
         work_now = now.work
         self._note_hold_up(work_now)
         self._unloading.tick(self.state.report.is_fit, work_now)
+        step = self._mission.step if self._mission is not None else 0
+        self._stations.tick(self.state.running, step, self.waiting.body.is_holding, work_now)
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
             self._see_to_help(self.state.running, work_now)
         if self._mission is not None and (end := self._mission.tick(work_now)) is not None:
             self._end_mission(self._mission, end, work_now)
-        self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease)
+        self._way.tick(
+            self.state.running, self.state.is_present(), self.state.has_lease, self._stations.wait
+        )
         self.waiting.tick(self._way.standstill, now)
         self.bidding.tick(now)
         if self._described_at != self._replica.applied_index:
@@ -377,7 +391,8 @@ class Performer:
             lambda: state.outlook().free_in_s,
             now,
             is_barred=state.is_barred,
-            is_unconfirmed=self._mission is not None and self._mission.is_unconfirmed(now),
+            is_unconfirmed=self._stations.is_overdue
+            or (self._mission is not None and self._mission.is_unconfirmed(now)),
             is_paused=state.is_paused(),
             needs_help=state.help.request is not None,
         )
@@ -594,6 +609,8 @@ class Performer:
             return 'the ledger has taken it back'
         if ledger.tasks[running.task_id].trouble:
             return ledger.tasks[running.task_id].trouble
+        if self._stations.reason_to_stop and not is_waiting:
+            return self._stations.reason_to_stop
         reason = (
             self._reason_to_give_up(running, prospect.has_work)
             if lapse and running.spec.exclusive

@@ -86,14 +86,21 @@ class RightOfWay:
         """The body stands in a zone in which it may not walk."""
         return self._seen.is_inside and self._cleared != self._seen.zone
 
-    def tick(self, running: Running | None, is_present: bool, has_authority: bool) -> None:
+    def tick(
+        self,
+        running: Running | None,
+        is_present: bool,
+        has_authority: bool,
+        hold: Wait | None = None,
+    ) -> None:
         """Bring reservation and body in line with what the body needs.
 
         Parameters
         ----------
         is_present : the ledger knows this life of this robot.
+        hold : a station's reason for the body to stand.
         """
-        wait = standstill(self._config, self._ledger)
+        wait = standstill(self._config, self._ledger) or hold
         if wait != self.standstill or self._must_tell:
             self.standstill, self._must_tell = wait, False
             self._tell()

@@ -29,6 +29,7 @@ from muster.core.coordinator.requests.reception import Reception
 from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
 from muster.core.coordinator.requests.spelling import Spelling
 from muster.core.coordinator.status.occurrences import due_occurrences
+from muster.core.coordinator.status.stations import due_review
 from muster.core.learning.model import MAX_ROBOTS, Update
 from muster.core.learning.own_models import StepResult, Training
 from muster.core.learning.rounds import ROUND_S, Aggregator
@@ -58,6 +59,8 @@ SEVERITIES = {
     'task_troubled': Severity.WARNING,
     'schedule_missed': Severity.WARNING,
     'rollout_rolled_back': Severity.WARNING,
+    'outcome_unknown': Severity.WARNING,
+    'steps_followed': Severity.DEBUG,
     'trade_void': Severity.DEBUG,
     'resources_assigned': Severity.DEBUG,
     'circle_broken': Severity.WARNING,
@@ -218,6 +221,8 @@ class LeaderTerm(abc.ABC):
         blockers = self.blockers(now)
         if blockers != self._ledger.blockers and self._ledger.all_have(Feature.BLOCKERS):
             self._replica.propose('blockers', SetBlockers(blockers, now.node))
+        if review := due_review(self._config, self._ledger, now.node):
+            self._replica.propose('stations', review)
         for one in due_occurrences(self._ledger, self._config, now.node):
             self._replica.propose(f'schedule {one.name} {one.after}', one)
         for ladder, rollout in self._ledger.rollouts.by_ladder.items():

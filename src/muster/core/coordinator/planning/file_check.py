@@ -47,6 +47,8 @@ def file_digests(config: CoordinatorConfig) -> dict[str, int]:
     docks = () if config.site_version else config.docks  # the ledger's site is the same for all
     for kind, names in (('tool', config.tools), ('dock', docks), ('cost', config.costs)):
         entries |= {f'{kind} {name!r}': 0 for name in names}
+    for name, station in config.stations.items():
+        entries[f'station {name!r}'] = zlib.crc32(msgspec.msgpack.encode(station))
     return dict(sorted(entries.items()))
 
 

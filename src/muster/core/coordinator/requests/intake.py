@@ -33,6 +33,7 @@ from muster.core.coordinator.requests.job_checks import (
     step_lists,
 )
 from muster.core.coordinator.requests.rescue import STAND_BY
+from muster.core.coordinator.requests.station_checks import station_flaws
 from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.hand_over.parts import parts_of
 from muster.core.ledger.ledger import Ledger
@@ -45,7 +46,6 @@ from muster.core.types import (
     MEET,
     MISSION,
     NOTICES,
-    WAITS,
     AcknowledgeAlert,
     ApplySite,
     NoteDelivery,
@@ -136,6 +136,9 @@ def _objections(
     now: float,
 ) -> Iterator[str]:
     yield from label_flaws(spec)
+    yield from station_flaws(spec, config.stations)
+    if spec.once or spec.keeps_load:
+        yield 'once: only a step has such rules; submit a mission with this task as its step'
     if any(step.kind == MEET for steps in step_lists(spec).values() for step in steps):
         yield (
             f'steps: only the missions of a {HAND_OVER} have {MEET} steps, and they cannot be '
@@ -161,9 +164,14 @@ def _objections_to_work(
     yield from mission_flaws(spec)
     for field, steps in step_lists(spec).items():
         for index, step in enumerate(steps):
-            if step.kind not in WAITS:
+            if step.task is not None:
+                reasons = _objections(step.task, config, ledger, (), 0.0)
+                yield from (f'{field}[{index}].task.{reason}' for reason in reasons)
+            elif step.is_skill:
                 reasons = _objections_to_work(step_spec(spec, step, 0), config, ledger, (), now)
                 yield from (f'{field}[{index}].{reason}' for reason in reasons)
+            if not step.is_skill and (step.command or step.inputs):
+                yield from (f'{field}[{index}].{x}' for x in _parameters(step_spec(spec, step, 0)))
     spec = from_step(spec, 0)
     skill = skill_of(spec, config.skills)
     if skill is None:

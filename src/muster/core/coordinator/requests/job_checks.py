@@ -10,10 +10,11 @@ import re
 from collections.abc import Iterator
 
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.requests.station_checks import standing_order_flaws
+from muster.core.step_checks import rule_flaws
 from muster.core.types import (
     CONFIRM,
     MISSION,
-    WAITS,
     SaveJob,
     Schedule,
     Step,
@@ -64,6 +65,7 @@ def mission_flaws(spec: TaskSpec) -> Iterator[str]:
     for field, steps in step_lists(spec).items():
         if len(steps) > MOST_STEPS:
             yield f'{field}: {len(steps)} of them, but {MOST_STEPS} is the most'
+        yield from rule_flaws(steps, field)
         for index, step in enumerate(steps):
             yield from (f'{field}[{index}].{flaw}' for flaw in _step_flaws(step, index))
 
@@ -76,8 +78,6 @@ def _step_flaws(step: Step, index: int) -> Iterator[str]:
             yield f'{name}: {getattr(step, name)}, but must be finite and not negative'
     if step.kind == CONFIRM and step.stops:
         yield f'stops: {CONFIRM} takes none, as the robot waits where it is; put a go_to before it'
-    if step.kind not in WAITS and step.timeout_s:
-        yield f'timeout_s: only {CONFIRM} has one; give the mission a deadline instead'
 
 
 def saved_job_flaws(job: SaveJob) -> Iterator[str]:
@@ -97,7 +97,9 @@ def schedule_flaws(schedule: Schedule, config: CoordinatorConfig, now: float) ->
         yield f'name: {schedule.name[:64]!r} must be 1 to 64 letters, digits, ".", "_" or "-"'
     if schedule.spec.predecessors or schedule.spec.starts_with:
         yield 'a recurring task cannot depend on other tasks; make a mission of them'
-    if bool(schedule.every_s) == bool(schedule.cron):
+    if schedule.whenever:
+        yield from standing_order_flaws(schedule, config.stations)
+    elif bool(schedule.every_s) == bool(schedule.cron):
         yield 'a schedule needs either every_s or cron, and not both'
     elif schedule.cron:
         try:

@@ -36,6 +36,7 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.features import Feature, names
 from muster.core.ledger.receipts import file_digest, refusal_of_reuse, work_digest
 from muster.core.operations.table import operation_of
+from muster.core.stations import visits_of
 from muster.core.types import (
     Amend,
     ApplySite,
@@ -166,7 +167,7 @@ class Reception:
                 return  # the operator repeats it
         if self._site and is_behind(self._site[0], ledger) and isinstance(request, NAMING_PLACES):
             return  # likewise
-        if self._must_wait_for_site(request):
+        if self._must_wait_for_site(request) or self._lacks_stations(request):
             self._waiting.setdefault(request.request_id, as_asked)
         elif isinstance(request, Check):
             self._outbox.reply(self._checked(request, now))
@@ -201,6 +202,15 @@ class Reception:
         return isinstance(request, NAMING_PLACES) and (
             self._replica.is_under_way(self._site_key)
             or any(isinstance(one, ApplySite) for one in self._waiting.values())
+        )
+
+    def _lacks_stations(self, request: Request) -> bool:
+        """Whether a request must wait until the ledger has the stations of the team file."""
+        ledger = self._replica.ledger
+        if not (self._site and isinstance(request, (*NAMING_PLACES, types.ReportStation))):
+            return False
+        return ledger.all_have(Feature.JOBS) and bool(
+            self._site[0].stations.keys() - ledger.stations
         )
 
     def _consider_site(
@@ -298,6 +308,9 @@ class Reception:
     def _lacks_feature(self, request: Request) -> str:
         """Why some robots would misread a request; empty if none would."""
         feature = operation_of(request).feature_for(request)
+        spec = getattr(getattr(request, 'schedule', request), 'spec', None)
+        if spec is not None and self._site and any(visits_of(spec, self._site[0].stations)):
+            feature = Feature.JOBS
         if not feature or self._replica.ledger.all_have(feature):
             return ''
         return _LACKING.get(feature) or NOT_ALL_UPGRADED.format(names(feature))

@@ -110,6 +110,11 @@ def _conflicts(
     for name, entry in ledger.schedules.items():
         if found := flaw(entry.schedule.spec):
             yield f'schedule {name}: {found}; change or remove it first'
+    for name, station in ledger.station_configs().items():
+        if name not in new.roadmap.places:
+            yield f'{name} is a station; keep that place, or first remove it from the team file'
+        if station.group in new.roadmap.places:
+            yield f'{station.group} is a group of stations; give the place another name'
     for a, b in sorted(ledger.closed_lanes & old.roadmap.lanes):
         if lane(renames.get(a, a), renames.get(b, b)) not in new.roadmap.lanes:
             yield (

@@ -22,6 +22,7 @@ from muster.core.types import (
     SaveJob,
     SetSchedule,
     Step,
+    Stop,
     Submit,
     TaskSpec,
 )
@@ -35,7 +36,10 @@ class Spelling:
 
     def __init__(self, config: CoordinatorConfig) -> None:
         self._kinds = Names({*config.skills, MISSION, CONFIRM, HAND_OVER})
-        self._places = Names(config.roadmap.places)
+        self._groups = {
+            x.group: name for name, x in reversed([*config.stations.items()]) if x.group
+        }
+        self._places = Names({*config.roadmap.places, *self._groups})
         robots = config.founders.values()
         capabilities = {name for robot in robots for name in robot.capabilities}
         capabilities.update(*((VEHICLE, *one.capabilities) for one in config.vehicles.values()))
@@ -47,7 +51,14 @@ class Spelling:
             return replace(request, spec=self._spec(request.spec))
         if isinstance(request, SetSchedule):
             schedule = request.schedule
-            return replace(request, schedule=replace(schedule, spec=self._spec(schedule.spec)))
+            return replace(
+                request,
+                schedule=replace(
+                    schedule,
+                    spec=self._spec(schedule.spec),
+                    whenever=self._places.of(schedule.whenever),
+                ),
+            )
         return request
 
     def _spec(self, spec: TaskSpec) -> TaskSpec:
@@ -55,17 +66,24 @@ class Spelling:
             self._work(spec),
             robot=spec.robot.lower(),
             capabilities=tuple(map(self._capabilities.of, spec.capabilities)),
-            steps=tuple(map(self._work, spec.steps)),
-            on_cancel=tuple(map(self._work, spec.on_cancel)),
-            on_failure=tuple(map(self._work, spec.on_failure)),
+            steps=tuple(map(self._step, spec.steps)),
+            on_cancel=tuple(map(self._step, spec.on_cancel)),
+            on_failure=tuple(map(self._step, spec.on_failure)),
         )
 
+    def _step(self, step: Step) -> Step:
+        station, task = self._places.of(step.station), step.task and self._spec(step.task)
+        return replace(self._work(step), status='', station=station, task=task)
+
     def _work(self, work: _Work) -> _Work:
-        stops = tuple(
-            replace(stop, place=self._places.of(stop.place)) if stop.place else stop
-            for stop in work.stops
-        )
+        stops = tuple(map(self._stop, work.stops))
         return replace(work, kind=self._kinds.of(work.kind), stops=stops)
+
+    def _stop(self, stop: Stop) -> Stop:
+        """A group's first station stands in for it until the task has claimed one."""
+        name = self._places.of(stop.group or stop.place)
+        group = name if name in self._groups else ''
+        return replace(stop, place=self._groups.get(name, name), group=group)
 
 
 class Names:

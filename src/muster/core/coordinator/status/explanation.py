@@ -154,6 +154,8 @@ def _priced(offer: Offer, crew: Sequence[RobotId]) -> PricedOffer:
 
 
 def _awaited(ledger: LedgerState, task: Task, now: float) -> Iterator[Wait]:
+    if (wait := ledger.job_wait(task.id)) and wait.kind in (WaitKind.STATION, WaitKind.OUTCOME):
+        yield wait
     if awaits_confirmation(task):
         yield Wait(WaitKind.CONFIRMATION)
     if awaits_partner(task):

@@ -6,15 +6,23 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Iterator
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.ledger.commands import FireSchedule
+from muster.core.ledger.jobs.claims import ClaimTable
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.schedules import SCHEDULE
 from muster.core.ledger.state import ScheduleEntry
+from muster.core.stations import members_of, visits_of
 from muster.core.types import ScheduleStatus
 
 MISSED_AFTER_S = 60.0
 """[s] of delay from which an occurrence counts as missed. Longer than any failover."""
+BACKOFF_S, LONGEST_BACKOFF_S = 10.0, 600.0
+"""[s] between the tasks of a standing order after a failure. It doubles with each further one."""
+MOST_UNSTARTED = 4
+"""A standing order has at most so many tasks that no robot has begun."""
 _ROUNDING = 1e-5
 """Of an interval: more than the error of times since 1970."""
 
@@ -22,6 +30,8 @@ _ROUNDING = 1e-5
 def next_occurrence(entry: ScheduleEntry, config: CoordinatorConfig) -> float:
     """[s] team time; inf if there is none, or this computer lacks the time zone."""
     schedule = entry.schedule
+    if schedule.whenever:
+        return math.inf
     if schedule.every_s:
         passed = math.floor((entry.after - entry.since) / schedule.every_s + _ROUNDING)
         return entry.since + (passed + 1) * schedule.every_s
@@ -37,7 +47,31 @@ def due_occurrences(ledger: Ledger, config: CoordinatorConfig, at: float) -> lis
         FireSchedule(name, entry.after, due, at - MISSED_AFTER_S, at)
         for name, entry in ledger.schedules.items()
         if (due := next_occurrence(entry, config)) <= at
+    ] + list(_due_standing_orders(ledger, at))
+
+
+def _due_standing_orders(ledger: Ledger, at: float) -> Iterator[FireSchedule]:
+    """An order is due if its station has a load, or room, that no task has claimed."""
+    for name, entry in ledger.schedules.items():
+        order, pause_s = entry.schedule, BACKOFF_S * 2 ** min(entry.failures - 1, 10)
+        is_resting = entry.failures and abs(at - entry.after) < min(pause_s, LONGEST_BACKOFF_S)
+        if not order.whenever or is_resting or _has_enough_tasks(ledger, entry):
+            continue
+        configs, table = ledger.station_configs(), ClaimTable(ledger)
+        visits = (one for one in visits_of(order.spec, configs) if one.wanted == order.whenever)
+        move = next((one for one in visits if one.action != 'use'), None)
+        if move and not all(table.obstacle('', x, move) for x in members_of(move.wanted, configs)):
+            yield FireSchedule(name, entry.after, max(at, entry.after + 0.001), 0.0, at)
+
+
+def _has_enough_tasks(ledger: Ledger, entry: ScheduleEntry) -> bool:
+    order, jobs = entry.schedule, ledger.job_records
+    own = [
+        x for x in map(ledger.tasks.__getitem__, jobs) if x.spec.labels.get(SCHEDULE) == order.name
     ]
+    unstarted = [task for task in own if not (task.started_at or task.cargo)]
+    lacks_claim = any(not any(one.station for one in jobs[task.id].visits) for task in unstarted)
+    return lacks_claim or len(unstarted) >= MOST_UNSTARTED or bool(own and order.skips_if_open)
 
 
 def schedule_statuses(ledger: Ledger, config: CoordinatorConfig) -> tuple[ScheduleStatus, ...]:

@@ -41,6 +41,7 @@ from muster.core.ledger.commands import (
     FollowPins,
     FollowRollouts,
     FollowSeats,
+    FollowSteps,
     Order,
     ReturnTask,
     SetBlockers,
@@ -200,6 +201,7 @@ class Agent:
             key = f'clear {task_id} {progress.attempt} {progress.step}'
             task = ledger.tasks.get(task_id)
             if task is not None and task.progress != progress:
+                self._follow_steps(task)
                 self.unit.replica.propose(key, ClearStep(task_id, progress))
         self._looked_at = -math.inf
 
@@ -382,6 +384,7 @@ class Agent:
             else:
                 reason = self._why_not_here(task, now)
                 self._follow_priority(task, order, now)
+                self._follow_steps(task)
             if reason:
                 is_unwanted = task.id in self._stopped and self._stopped[task.id].is_unwanted
                 back = ReturnTask(task.id, task.order, reason, now.node, is_unwanted)
@@ -400,6 +403,16 @@ class Agent:
             request_id = f'{self.unit.name}:priority:{task.id}:{replica.applied_index}'
             amend = AmendTask(request_id, task.id, spec, now.node, ('priority',))
             replica.propose(f'priority {task.id}', amend)
+
+    def _follow_steps(self, task: Task) -> None:
+        """Pass on steps that were amended or marked while the mission was running."""
+        replica, order = self.unit.replica, self._orders.get(task.id)
+        if order is None or order.spec is None or not replica.ledger.all_have(Feature.JOBS):
+            return
+        if order.attempt == task.order and order.spec.steps != task.spec.steps:
+            replica.propose(
+                f'steps {task.id} {self._seen}', FollowSteps(task.id, task.order, order.spec.steps)
+            )
 
     def _why_not_here(self, task: Task, now: Instant) -> str:
         if task.attempt - first_attempt(task.order) > 0.9 * ATTEMPTS_PER_ORDER:
@@ -480,4 +493,5 @@ def _ended(task: Task) -> News:
         task.failures,
         task.is_impossible,
         task.result,
+        task.found_empty or '',
     )

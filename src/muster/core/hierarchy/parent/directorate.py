@@ -119,6 +119,8 @@ TOLD_AT_THE_TOP = frozenset(
         *OF_HELP,
         *('model_learned', 'learning_steered', 'floor_cleared', 'time_stepped'),
         *('crossing_granted', 'crossing_ended'),
+        *('station_reported', 'command_issued', 'command_reported', 'step_ended'),
+        *('task_blocked', 'task_unblocked', 'outcome_unknown'),
     }
 )
 """What concerns operators. That a task is done, its squad has told, unless a person did it."""
@@ -548,6 +550,7 @@ class Directorate(LeaderTerm):
                 news.failures,
                 news.is_impossible,
                 news.result,
+                news.found_empty or msgspec.UNSET,
             )
             if news.outcome is not Outcome.SUCCEEDED:
                 self._dealer.returned(news.task_id, unit, now)

@@ -21,7 +21,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.ranks import ready_at
 from muster.core.ledger.task import Task
 from muster.core.membership.units import OrderGiven
-from muster.core.types import GroupId, TaskId, TaskSpec
+from muster.core.types import GroupId, Step, TaskId, TaskSpec
 
 MOST_ORDERS = 100
 """In one message; companies are not parted for it, for their members wait for one another."""
@@ -40,8 +40,8 @@ class OrderBook:
         self._unit = unit
         self._told: dict[TaskId, int] = {}
         """Attempts that the unit has, and need not stop."""
-        self._priorities: dict[TaskId, int] = {}
-        """As they were told. That of a running task can change without a new attempt."""
+        self._terms: dict[TaskId, tuple[int, tuple[Step, ...]]] = {}
+        """The priorities and steps that were told. They can change without a new attempt."""
         self._stopped: dict[TaskId, int] = {}
         """Those that it was told to stop."""
         self._steps: list[OrderGiven] = []
@@ -72,11 +72,11 @@ class OrderBook:
         fresh = [task for task in wanted.values() if self._told.get(task.id) != task.attempt]
         for task in wanted.values():
             is_told = self._told.get(task.id) == task.attempt
-            if is_told and self._priorities[task.id] != task.spec.priority:
+            if is_told and self._terms[task.id] != (task.spec.priority, task.spec.steps):
                 self._steps.append(
                     OrderGiven(task.id, task.attempt, self._ordered(ledger, task, ()))
                 )
-        self._priorities = {task.id: task.spec.priority for task in wanted.values()}
+        self._terms = {task.id: (task.spec.priority, task.spec.steps) for task in wanted.values()}
         fresh.sort(key=lambda task: (task.group, len(task.id), task.id))
         for group, members in groupby(fresh, lambda task: task.group):
             company = list(members)

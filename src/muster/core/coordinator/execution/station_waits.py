@@ -1,0 +1,64 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Stops a robot while the ledger holds its step, and reports the stations that it finds empty."""
+
+from __future__ import annotations
+
+import math
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.events import SkillEnded
+from muster.core.coordinator.base.running import Running
+from muster.core.ledger.features import Feature
+from muster.core.ledger.ledger import Ledger
+from muster.core.loads import CARRY, PICK, named_load
+from muster.core.stations import steps_of
+from muster.core.waits import Wait
+
+
+class StationWaits:
+    """Follows the hold on one robot's task. Steps count from 1, and 0 means no mission."""
+
+    def __init__(self, config: CoordinatorConfig, ledger: Ledger) -> None:
+        self.wait: Wait | None = None
+        self.is_overdue = False
+        self.reason_to_stop = ''
+        """Set when the task should wait without this robot."""
+        self._config, self._ledger = config, ledger
+        self._since = math.inf
+
+    def tick(self, running: Running | None, step: int, is_loaded: bool, now: float) -> None:
+        """Update the fields at a work time. A robot keeps a load that has nowhere else to go."""
+        hold = self._ledger.duty.holds.get(running.task_id) if running is not None else None
+        if (
+            hold is None
+            or hold.step != max(step - 1, 0)
+            or (hold.only_if_loaded and not is_loaded)
+        ):
+            self.wait, self.is_overdue, self.reason_to_stop, self._since = (
+                None,
+                False,
+                '',
+                math.inf,
+            )
+            return
+        assert running is not None
+        self.wait, self._since = hold.wait, min(self._since, now)
+        self.is_overdue = now - self._since > self._config.recovery.station.give_back_s
+        current = steps_of(running.spec)[hold.step]
+        must_finish = current.once and current.is_skill and current.status
+        may_leave = (hold.has_alternative or not is_loaded) and not must_finish
+        self.reason_to_stop = f'it waits for {hold.wait.words}' * (self.is_overdue and may_leave)
+
+    def found_empty(self, running: Running, end: SkillEnded, step: int) -> str:
+        """Return the station at which a pick of any load has found none, if that is this end."""
+        task, index = self._ledger.tasks.get(running.task_id), max(step - 1, 0)
+        if not (end.found_nothing and task and self._ledger.all_have(Feature.JOBS)):
+            return ''
+        current = (task.progress and task.progress.action) or steps_of(running.spec)[index]
+        has_lifted = any(one and one.step == index for one in (task.cargo, *(task.loads or ())))
+        if current.kind not in (PICK, CARRY) or has_lifted or named_load(current.parameters):
+            return ''
+        place = current.stops[0].place if current.stops else ''
+        return place if place in self._config.stations else ''

@@ -1,0 +1,154 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The leader's duties for stations: their status, their alerts, and when a review is due."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+
+from muster.core.alerts import Subject
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.ledger.commands import ReviewStations
+from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.claims import IN_USE, ClaimTable
+from muster.core.ledger.jobs.reports import has_expired, is_command_overdue
+from muster.core.ledger.jobs.steps import RUNNING
+from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.task import Task
+from muster.core.missions import step_in_words
+from muster.core.progress.alerts import OUTCOME_UNKNOWN, STATION_BLOCKED, Line
+from muster.core.remedies import Remedy
+from muster.core.stations import OUT_OF_SERVICE, Station, StationStatus, members_of
+from muster.core.types import StepStatus
+from muster.core.waits import Wait, WaitKind
+
+MOST_MISSES = 2
+"""So many picks or tasks of a standing order may fail in a row without an alert."""
+COMMAND_S = 300.0
+"""[s] for which a command may run without an alert, if its step states no `duration_s`."""
+
+
+def station_statuses(ledger: Ledger) -> tuple[StationStatus, ...]:
+    """Return all stations, in the order of the team file."""
+    table = ClaimTable(ledger)
+    waits = (one.wait for one in ledger.job_records.values())
+    waiting = Counter(x.blocked_by for x in waits if x and x.blocked_by and x.detail != RUNNING)
+    return tuple(
+        StationStatus(
+            name=name,
+            capacity=one.config.capacity,
+            group=one.config.group,
+            state=one.state,
+            count=None if one.state == 'unknown' else one.count,
+            loads=one.loads,
+            values=one.values,
+            reason=one.reason,
+            claims=table.claimants(name),
+            waiting=waiting[name] + waiting[one.config.group],
+            command=one.command,
+            valid_until=one.valid_until,
+        )
+        for name, one in ledger.stations.items()
+    )
+
+
+def due_review(config: CoordinatorConfig, ledger: Ledger, at: float) -> ReviewStations | None:
+    """Return what the leader is to propose about stations at a team time."""
+    if not (config.stations or ledger.stations) or not ledger.all_have(Feature.JOBS):
+        return None
+    if (configs := ledger.wanted_stations(config.stations)) != ledger.station_configs():
+        return ReviewStations(at, configs)
+    is_due = any(has_expired(x, at) or is_command_overdue(x, at) for x in ledger.stations.values())
+    is_due = is_due or any(
+        ledger.tasks[task_id].spec.earliest_start_s <= at
+        for task_id, job in ledger.job_records.items()
+        if job.wait is not None and job.wait.kind is WaitKind.START_TIME
+    )
+    return ReviewStations(at) if is_due else None
+
+
+class StationAlerts:
+    """Finds the waits for stations and outcomes that no task will end."""
+
+    def __init__(self) -> None:
+        self._since: dict[Subject, float] = {}
+
+    @property
+    def undecided(self) -> frozenset[Subject]:
+        """The subjects of all causes, including those that are too new for an alert."""
+        return frozenset(self._since)
+
+    def lines(self, ledger: Ledger, alert_s: float, now: float, at: float) -> list[Line]:
+        """Return a line for each cause that has lasted, at a work time and a team time."""
+        found = {line.subject: line for line in _causes(ledger, at)}
+        self._since = {subject: self._since.get(subject, now) for subject in found}
+        return [
+            line
+            for subject, line in found.items()
+            if line.code == OUTCOME_UNKNOWN or now - self._since[subject] >= alert_s
+        ]
+
+
+def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
+    """Of several causes with one subject, the last is shown."""
+    awaited: dict[str, Wait] = {}
+    for task_id, job in ledger.job_records.items():
+        if job.wait is not None and job.wait.kind is WaitKind.OUTCOME:
+            yield _about_outcome(ledger.tasks[task_id])
+        elif job.wait and job.wait.blocked_by and job.wait.detail not in (IN_USE, RUNNING):
+            awaited[job.wait.blocked_by] = job.wait
+    for name, wait in awaited.items():
+        first = next(iter(members_of(name, ledger.station_configs())), name)
+        text = f'tasks wait for {wait.words}; see to it, and run `muster station set {first}`'
+        remedy = Remedy(
+            f'I have emptied {first}', 'report_station', {'name': first, 'state': 'empty'}
+        )
+        remedies = (remedy,) if wait.detail == 'full' else ()
+        yield Line(STATION_BLOCKED, text, remedies, subject=Subject('station', name))
+    for name, station in ledger.stations.items():
+        if text := _trouble(name, station, ledger, at):
+            yield Line(STATION_BLOCKED, text, subject=Subject('station', name))
+    for name, entry in ledger.schedules.items():
+        if entry.failures > MOST_MISSES:
+            text = f'the tasks of the standing order {name} keep failing; see `muster tasks`'
+            yield Line(STATION_BLOCKED, text, subject=Subject('schedule', name))
+
+
+def _trouble(name: str, station: Station, ledger: Ledger, at: float) -> str:
+    if station.state in OUT_OF_SERVICE:
+        reason = station.reason and f' ({station.reason})'
+        return f'{name} is {station.state}{reason}; check it, or run `muster station set`'
+    if station.misses > MOST_MISSES:
+        return f'{name} reports a load, but robots find none; check its sensor and its place'
+    if (command := station.command) is None or not command.is_open:
+        return ''
+    if command.state == 'pending':
+        return f'nothing sends {command.name} to {name}; start the link to its equipment'
+    task = ledger.tasks.get(command.task_id)
+    is_orphan = task is None or task.state.is_final
+    planned_s = task.spec.steps[command.step - 1].duration_s if task else 0.0
+    is_late = command.state == 'sent' and at - command.issued_at > (planned_s or COMMAND_S)
+    if is_late or (is_orphan and command.state == 'unknown'):
+        return (
+            f'{name} has not reported the end of {command.name}; look at it, and run '
+            f'`muster station command {name} {command.number} done`, or `failed`'
+        )
+    return ''
+
+
+def _about_outcome(task: Task) -> Line:
+    steps = task.spec.steps
+    index = [one.status for one in steps].index(StepStatus.STARTED)
+    text = (
+        f'{step_in_words(steps, index)} of {task.id} was started, and its outcome is unknown; '
+        f'find out, and run `muster confirm {task.id} --step {index + 1} --outcome done`, '
+        '`repeat` or `failed`'
+    )
+    labels = {'done': 'It was done', 'repeat': 'It was not done: run it', 'failed': 'Give it up'}
+    remedies = tuple(
+        Remedy(label, 'confirm', {'task_id': task.id, 'step': str(index + 1), 'outcome': outcome})
+        for outcome, label in labels.items()
+    )
+    return Line(OUTCOME_UNKNOWN, text, remedies, subject=Subject('task', task.id))

@@ -1,0 +1,231 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Brings claims and steps up to date after a command has changed a task or a station."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from msgspec.structs import replace
+
+from muster.core.ledger.jobs.claims import IN_USE, ClaimTable
+from muster.core.ledger.jobs.reports import set_outcome
+from muster.core.ledger.jobs.steps import apply_conditions, begin_step, pass_step, wait_for_outcome
+from muster.core.ledger.jobs.stock import follow_visits
+from muster.core.ledger.missions import end_step, step_change
+from muster.core.ledger.receipts import task_number
+from muster.core.ledger.state import Applied, Change, JobRecord, LedgerState
+from muster.core.ledger.task import Task
+from muster.core.missions import from_step, has_rules
+from muster.core.queues import MOST_OVERTAKEN, Rank, rank
+from muster.core.stations import OUT_OF_SERVICE, Visit, members_of, steps_of
+from muster.core.types import StepStatus, TaskHold, TaskId, TaskState
+from muster.core.waits import Wait, WaitKind
+
+
+def with_jobs(state: LedgerState, result: Applied) -> Applied:
+    """Return a command's result with all that follows from it for stations and steps."""
+    changes = []
+    while state.changed_jobs or state.needs_job_review:
+        changed, state.changed_jobs = state.changed_jobs, {}
+        for task_id in changed:
+            changes += _follow_task(state, state.tasks[task_id])
+        state.needs_job_review = False
+        if state.job_records or state.duty.holds:
+            changes += _Review(state).run()
+    return replace(result, changes=(*result.changes, *changes)) if changes else result
+
+
+def _follow_task(state: LedgerState, task: Task) -> list[Change]:
+    job = state.job_records.get(task.id)
+    visits = follow_visits(state, task, job.visits if job else ())
+    if not task.state.is_final:
+        if job or visits or has_rules(task.spec):
+            state.job_records[task.id] = replace(job or JobRecord(), visits=visits)
+        return []
+    state.job_records.pop(task.id, None)
+    for name, station in state.stations.items() if job else ():
+        command = station.command
+        if command and (command.task_id, command.state) == (task.id, 'pending'):
+            return set_outcome(state, name, 'failed', state.last_stamp, detail='its task ended')
+    return []
+
+
+class _Review:
+    """One pass over the tasks that use stations or have rules, in the order of service."""
+
+    def __init__(self, state: LedgerState) -> None:
+        self._state, self._at = state, state.last_stamp
+        self._table = ClaimTable(state)
+        self._changes: list[Change] = []
+        self._holds: dict[TaskId, TaskHold] = {}
+        self._reserved: set[str] = set()
+        self._refused: dict[object, Wait] = {}
+        """Most tasks of a long backlog ask for the same, so each refusal is worked out once."""
+
+    def run(self) -> list[Change]:
+        state = self._state
+        for task in sorted(map(state.tasks.__getitem__, state.job_records), key=self._rank):
+            if task.state is TaskState.PENDING:
+                self._set_wait(task, self._admit(task))
+            else:
+                self._set_wait(task, None if task.trouble else self._guide(task))
+        if self._holds != state.duty.holds:
+            state.change_duty(holds=self._holds)
+        return self._changes
+
+    def _rank(self, task: Task) -> Rank:
+        overtaken = self._state.job_records[task.id].overtaken
+        return rank(
+            self._state.urgency_of(task), task_number(task.id), overtaken, self._has_begun(task)
+        )
+
+    def _has_begun(self, task: Task) -> bool:
+        """Whether a task keeps its claims, because a robot or a load depends on them."""
+        visits = self._state.job_records[task.id].visits
+        has_acted = any(one.is_over or (one.is_begun and one.action != 'take') for one in visits)
+        return task.is_held or has_acted or task.cargo is not None
+
+    def _admit(self, task: Task) -> Wait | None:
+        """Claim the stations of a task that no robot has, or return what it waits for."""
+        job, has_begun = self._state.job_records[task.id], self._has_begun(task)
+        if (wait := wait_for_outcome(self._state, task)) or not job.visits:
+            return wait
+        is_new = not has_begun and not any(one.station for one in job.visits)
+        key = (
+            (job.visits, *((x.optional, x.command) for x in task.spec.steps))
+            if is_new
+            else task.id
+        )
+        wait = self._other_wait(task) or self._refused.get(key)
+        bound = wait or self._table.bind(task, job.visits, reserved=self._reserved)
+        if not isinstance(bound, Wait):
+            self._claim(task, bound)
+            if is_new:
+                self._count_overtakes(task, (one.wanted for one in bound if one.station))
+            return None
+        if bound.kind is WaitKind.STATION:
+            self._refused[key] = bound
+        if not (has_begun or is_new):
+            self._claim(task, tuple(replace(x, station='', is_begun=False) for x in job.visits))
+            self._state.needs_job_review = True
+        if bound.detail == IN_USE and job.overtaken >= MOST_OVERTAKEN:
+            configs = self._state.station_configs()
+            self._reserved.update(x for one in job.visits for x in members_of(one.wanted, configs))
+        return bound
+
+    def _other_wait(self, task: Task) -> Wait | None:
+        """A task that could not begin anyway takes no station away from others."""
+        if task.is_interrupted:
+            return Wait(WaitKind.RESUMPTION)
+        if task.spec.earliest_start_s > self._at:
+            return Wait(WaitKind.START_TIME)
+        states = map(self._state.state_of, task.spec.predecessors)
+        return Wait(WaitKind.PREDECESSOR) if {*states} - {TaskState.DONE} else None
+
+    def _guide(self, task: Task) -> Wait | None:
+        """Decide the next step of a task that a robot has, and hold the robot if it must wait."""
+        progress = task.progress
+        if progress is None or not task.includes(progress.attempt):
+            return None if task.spec.steps else self._watch(task, 0)
+        if progress.is_cleared:
+            return self._watch(task, progress.step)
+        wait = self._decide(task, progress.step, is_begun=progress.action is not None)
+        if wait is not None:
+            self._holds[task.id] = TaskHold(progress.step, wait)
+        return wait
+
+    def _decide(self, task: Task, index: int, is_begun: bool) -> Wait | None:
+        state, step = self._state, task.spec.steps[index]
+        if step.status in StepStatus.FINAL:
+            pass_step(state, task, index)
+        elif step.status or is_begun:
+            return wait_for_outcome(state, task)
+        elif ended := apply_conditions(state, task, index, self._at):
+            self._changes += ended
+        else:
+            bound = self._table.bind(task, state.job_records[task.id].visits, index)
+            if not isinstance(bound, Wait):
+                self._begin(task, index, bound)
+            elif step.optional and bound.detail != IN_USE:
+                detail = f'{bound.blocked_by} is {bound.detail}'
+                self._changes += end_step(
+                    state, task, index, StepStatus.FAILED, self._at, detail=detail
+                )
+            else:
+                return bound
+        return None
+
+    def _begin(self, task: Task, index: int, bound: tuple[Visit, ...]) -> None:
+        state = self._state
+        visits = tuple(
+            replace(one, is_begun=True, is_counted=False)
+            if one.step == index and not one.is_over and (one.action == 'put' or not one.is_begun)
+            else one
+            for one in bound
+        )
+        self._claim(task, visits)
+        moved = state.tasks[task.id]
+        if moved is not task and task.robot in state.vehicles:
+            # A vehicle's route is fixed when it is awarded.
+            state.move(moved, moved.state, trouble='it needs another station of the group')
+            self._changes.append(Change('task_troubled', task.id, task.attempt, task.robot))
+            return
+        self._changes += step_change(task), *begin_step(state, moved, index, visits, self._at)
+
+    def _watch(self, task: Task, index: int) -> Wait | None:
+        """Hold a robot whose station has broken down or filled up while it walks there."""
+        visits = self._state.job_records[task.id].visits
+        for visit in (one for one in visits if one.step == index and not one.is_over):
+            if (station := self._state.stations.get(visit.station)) is None:
+                continue
+            is_down = station.state in OUT_OF_SERVICE
+            if is_down or (visit.action == 'put' and not station.room):
+                wait = Wait(WaitKind.STATION, visit.station, station.state if is_down else 'full')
+                has_other = not isinstance(self._table.bind(task, visits, index), Wait)
+                self._holds[task.id] = TaskHold(index, wait, not is_down, has_other)
+                return wait
+        return None
+
+    def _claim(self, task: Task, visits: tuple[Visit, ...]) -> None:
+        """Record a task's claims, and send its stops to the stations that were chosen."""
+        state = self._state
+        if visits != state.job_records[task.id].visits:
+            state.job_records[task.id] = replace(state.job_records[task.id], visits=visits)
+            self._table.record(task.id, visits)
+        steps = list(steps_of(task.spec))
+        for visit in (one for one in visits if one.station and one.stop >= 0):
+            stops = list(steps[visit.step].stops)
+            stops[visit.stop] = replace(stops[visit.stop], place=visit.station)
+            steps[visit.step] = replace(steps[visit.step], stops=tuple(stops))
+        if tuple(steps) != steps_of(task.spec):
+            field = {'steps': tuple(steps)} if task.spec.steps else {'stops': steps[0].stops}
+            spec = from_step(replace(task.spec, **field), task.spec.first_step)
+            state.move(task, task.state, spec=spec)
+
+    def _count_overtakes(self, served: Task, stations: Iterable[str]) -> None:
+        records, taken, number = self._state.job_records, set(stations), task_number(served.id)
+        for task_id, job in records.items():
+            is_rival = job.wait is not None and any(one.wanted in taken for one in job.visits)
+            if is_rival and task_number(task_id) < number:
+                records[task_id] = replace(job, overtaken=job.overtaken + 1)
+
+    def _set_wait(self, task: Task, wait: Wait | None) -> None:
+        before = self._state.job_records[task.id].wait
+        if wait is not None:
+            wait = wait.after(before, self._at)
+        if wait == before:
+            return
+        self._state.set_job_wait(task.id, wait)
+        robot = task.robot if task.is_held else ''
+        if wait is None:
+            self._changes.append(Change('task_unblocked', task.id, task.attempt, robot))
+        elif wait.kind is WaitKind.OUTCOME:
+            self._changes.append(
+                Change('outcome_unknown', task.id, task.attempt, robot, wait.detail)
+            )
+        elif wait.kind is WaitKind.STATION and before is None:
+            self._changes.append(
+                Change('task_blocked', task.id, task.attempt, robot, wait.activity)
+            )

@@ -1,0 +1,152 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Decides what happens at the step that a mission's robot has reached.
+
+The entry that lets a robot begin a `once` step also marks it as started (invariant I18). Only a
+report of its end, or a person's decision, changes that mark.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from typing import Any
+
+from msgspec.structs import replace
+
+from muster.core.conditions import MissingValueError, holds, value_of, with_parameters
+from muster.core.ledger.cargo import spec_for_attempt
+from muster.core.ledger.hand_over.meetings import make_tasks
+from muster.core.ledger.missions import end_step, set_step_status
+from muster.core.ledger.state import Change, LedgerState
+from muster.core.ledger.task import Task
+from muster.core.loads import DROP, PARCEL, PICK, named_load, open_picks
+from muster.core.missions import replayed_step, step_in_words
+from muster.core.stations import StationCommand, Visit
+from muster.core.types import WAITS, Step, StepStatus, TaskState
+from muster.core.waits import Wait, WaitKind
+
+FOLLOW_UP_OF = 'follow_up_of'
+"""The label of a follow-up task that names its mission."""
+RUNNING = 'running a command'
+"""The detail of a task's wait for its own command."""
+
+
+def wait_for_outcome(state: LedgerState, task: Task) -> Wait | None:
+    """Return the wait for a step that has started, and whose end no robot will report."""
+    for index, step in enumerate(task.spec.steps):
+        if step.status != StepStatus.STARTED:
+            continue
+        for name, station in state.stations.items() if step.command else ():
+            command = station.command
+            if command and command.task_id == task.id and command.state in ('pending', 'sent'):
+                return Wait(WaitKind.STATION, name, RUNNING)
+        if step.command or task.state is TaskState.PENDING:
+            return Wait(WaitKind.OUTCOME, detail=step_in_words(task.spec.steps, index))
+    return None
+
+
+def apply_conditions(state: LedgerState, task: Task, index: int, at: float) -> list[Change]:
+    """Skip or fail a step that is not to run."""
+    steps, step = task.spec.steps, task.spec.steps[index]
+    held = open_picks(steps, index)
+    lacks_load = not held and any(one.kind == PICK and one.status for one in steps[:index])
+    try:
+        if all(holds(one, steps, task.result) for one in step.when):
+            _inputs(task, step)
+            if not (step.kind == DROP and lacks_load):
+                return []
+    except MissingValueError as error:
+        return end_step(state, task, index, StepStatus.FAILED, at, detail=str(error))
+    if step.kind == DROP and held and not any(one.kind == DROP for one in steps[index + 1 :]):
+        detail = 'the conditions skip every drop, so the load has no destination'
+        return end_step(state, task, index, StepStatus.FAILED, at, detail=detail)
+    return end_step(state, task, index, StepStatus.SKIPPED, at)
+
+
+def begin_step(
+    state: LedgerState, task: Task, index: int, visits: Sequence[Visit], at: float
+) -> list[Change]:
+    """Begin a step whose conditions hold and whose stations are claimed."""
+    step = task.spec.steps[index]
+    inputs, changes = _inputs(task, step), []
+    if step.task is not None:
+        changes.append(_follow_up(state, task, index, inputs, at))
+        return changes + end_step(state, task, index, StepStatus.DONE, at)
+    if not named_load(step.parameters) and (load := _own_load(visits, index)):
+        inputs.setdefault(PARCEL, load)
+    step = replace(step, parameters=with_parameters(step.parameters, inputs))
+    steps = (*task.spec.steps[:index], step, *task.spec.steps[index + 1 :])
+    step = spec_for_attempt(state, replace(task, spec=replace(task.spec, steps=steps))).steps[
+        index
+    ]
+    if step.command:
+        name = next((one.station for one in visits if one.step == index), '')
+        if not name:
+            detail = f'the team has no station {step.station} any more'
+            return end_step(state, task, index, StepStatus.FAILED, at, detail=detail)
+        changes.append(_issue(state, name, task, index, step, at))
+    if step.once or step.command:
+        task = set_step_status(state, task, index, StepStatus.STARTED)
+    _instruct(state, task, step, is_cleared=not (step.command or step.kind in WAITS))
+    return changes
+
+
+def pass_step(state: LedgerState, task: Task, index: int) -> None:
+    """Let the robot go past a step that has ended."""
+    _instruct(state, task, replayed_step(task.spec.steps, index), is_cleared=True)
+
+
+def _instruct(state: LedgerState, task: Task, action: Step, is_cleared: bool) -> None:
+    assert task.progress is not None
+    progress = replace(task.progress, action=action, is_cleared=is_cleared)
+    state.move(task, task.state, progress=progress)
+
+
+def _inputs(task: Task, step: Step) -> dict[str, Any]:
+    return {key: value_of(one, task.spec.steps, task.result) for key, one in step.inputs.items()}
+
+
+def _own_load(visits: Sequence[Visit], index: int) -> str:
+    """Return the load that the mission has put on the station from which this step takes one."""
+    station = next((x.station for x in visits if x.step == index and x.action == 'take'), '')
+    earlier = [one for one in visits if one.station == station and one.step < index]
+    taken = {name for one in earlier if one.action == 'take' for name in one.loads}
+    put = (name for one in earlier if one.action == 'put' for name in one.loads)
+    return next((name for name in put if station and name not in taken), '')
+
+
+def _issue(state: LedgerState, name: str, task: Task, index: int, step: Step, at: float) -> Change:
+    state.turns_taken += 1
+    command = StationCommand(
+        number=state.turns_taken,
+        name=step.command,
+        parameters=step.parameters,
+        task_id=task.id,
+        step=index + 1,
+        issued_at=at,
+        timeout_s=step.timeout_s,
+    )
+    state.stations[name] = replace(state.stations[name], command=command)
+    data = {'station': name, 'number': command.number, 'step': command.step}
+    return Change('command_issued', task.id, task.attempt, task.robot, step.command, data)
+
+
+def _follow_up(
+    state: LedgerState, task: Task, index: int, inputs: dict[str, Any], at: float
+) -> Change:
+    spec = task.spec.steps[index].task
+    assert spec is not None
+    texts = {k: (x if isinstance(x, str) else json.dumps(x))[:256] for k, x in inputs.items()}
+    spec = replace(
+        spec,
+        parameters=with_parameters(spec.parameters, {} if spec.steps else inputs),
+        labels={**spec.labels, **(texts if spec.steps else {}), FOLLOW_UP_OF: task.id},
+        requester=spec.requester or task.spec.requester,
+        earliest_start_s=spec.earliest_start_s and at + spec.earliest_start_s,
+        deadline_s=spec.deadline_s and at + spec.deadline_s,
+    )
+    made, _ = make_tasks(state, f'follow_up:{task.id}:{index + 1}', spec, at)
+    data = {'kind': made.spec.kind, 'request_id': made.request_id, FOLLOW_UP_OF: task.id}
+    return Change('task_submitted', made.id, data=data)

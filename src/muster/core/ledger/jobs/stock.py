@@ -1,0 +1,90 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Follows each task's visits, and counts the loads that it takes from and puts on stations."""
+
+from __future__ import annotations
+
+import msgspec
+from msgspec.structs import replace
+
+from muster.core.ledger.load_history import newest_of
+from muster.core.ledger.missions import steps_done
+from muster.core.ledger.state import LedgerState
+from muster.core.ledger.task import Task
+from muster.core.loads import UNNAMED, open_picks
+from muster.core.stations import Visit, steps_of, visits_of
+from muster.core.types import StepStatus, TaskState
+
+MOST_NAMES = 64
+"""The ledger keeps the names of so many loads at one station."""
+
+
+def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> tuple[Visit, ...]:
+    """Return a task's visits as they are now, and apply the finished ones to their stations."""
+    by_key, steps, visits = {one.key: one for one in known}, steps_of(task.spec), []
+    is_done = task.state is TaskState.DONE
+    reached = len(steps) if is_done else task.progress.step if task.progress else 0
+    for planned in visits_of(task.spec, state.station_configs()):
+        visit, status = by_key.get(planned.key, planned), steps[planned.step].status
+        if visit.station not in state.stations:
+            visit = planned
+        if visit.action == 'use':  # A takeover may repeat its step.
+            is_over = status in StepStatus.FINAL or visit.step < steps_done(task)
+            station = '' if visit.is_over and not is_over else visit.station
+            visit = replace(visit, is_over=is_over, station=station)
+        elif status in (StepStatus.SKIPPED, StepStatus.FAILED):
+            visit = replace(visit, is_over=True)
+        elif not visit.is_over:
+            visit = _with_load(replace(visit, amount=planned.amount), task)
+            has_lifted = task.cargo is not None and task.cargo.step == visit.step
+            if visit.step < reached or (visit.action == 'take' and has_lifted):
+                visit = _finish(state, visit)
+        visits.append(visit)
+    if task.found_empty:
+        _note_miss(state, task.found_empty)
+        state.move(task, task.state, found_empty=msgspec.UNSET)
+        visits = [x if x.is_over else replace(x, is_begun=False, is_counted=False) for x in visits]
+    return tuple(visits)
+
+
+def attribute_change(state: LedgerState, name: str, change: int) -> None:
+    """A sensor reports a move before the robot does. Keep that move from being counted twice."""
+    action, left = 'put' if change > 0 else 'take', abs(change)
+    for task_id, job in state.job_records.items():
+        visits = list(job.visits)
+        for position, visit in enumerate(visits):
+            is_open = visit.is_begun and not (visit.is_counted or visit.is_over)
+            if left > 0 and is_open and (visit.station, visit.action) == (name, action):
+                visits[position], left = replace(visit, is_counted=True), left - visit.amount
+                state.job_records[task_id] = replace(job, visits=tuple(visits))
+
+
+def _with_load(visit: Visit, task: Task) -> Visit:
+    cargo = task.cargo
+    if not task.spec.steps and task.state is TaskState.EXECUTING:
+        visit = replace(visit, is_begun=visit.action == 'take' or cargo is not None)
+    if visit.loads or not visit.is_begun:
+        return visit
+    held = open_picks(task.spec.steps, visit.step) if visit.action == 'put' else ()
+    moved = (name for name, one in newest_of(task).items() if one.step in (visit.step, *held))
+    return replace(visit, loads=tuple(name for name in moved if not name.startswith(UNNAMED)))
+
+
+def _finish(state: LedgerState, visit: Visit) -> Visit:
+    if station := state.stations.get(visit.station):
+        others = tuple(one for one in station.loads if one not in visit.loads)
+        change = 0 if visit.is_counted else visit.amount
+        if visit.action == 'take':
+            station, change = replace(station, loads=others, misses=0), -change
+        else:
+            station = replace(station, loads=(*others, *visit.loads)[-MOST_NAMES:])
+        stock = station.available + change, station.room - change
+        state.stations[visit.station] = station.with_stock(*stock)
+    return replace(visit, is_over=True, is_counted=True)
+
+
+def _note_miss(state: LedgerState, name: str) -> None:
+    if station := state.stations.get(name):
+        station = replace(station, misses=station.misses + 1)
+        state.stations[name] = station.with_stock(0, station.config.capacity)

@@ -1,0 +1,175 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Stations, their commands, and the visits that a task pays them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any, Literal
+
+import msgspec
+from msgspec.structs import replace
+
+from muster.core.loads import CARRY, DROP, PICK, named_load, open_picks
+from muster.core.types import StationState, Step, TaskId, TaskSpec
+
+OUT_OF_SERVICE = ('faulty', 'unknown')
+Action = Literal['take', 'put', 'use']
+
+
+class StationConfig(msgspec.Struct, frozen=True, kw_only=True):
+    """A station as the team file describes it. It has the name of its place."""
+
+    capacity: int = 1
+    group: str = ''
+    is_reported: bool = False
+    """Equipment reports its state, which is unknown until then."""
+    count: int = 0
+    """The number of loads with which any other station begins."""
+
+
+class StationCommand(msgspec.Struct, frozen=True, kw_only=True):
+    """A command that a step has issued to a station's equipment."""
+
+    number: int
+    """Unique in the team. A later command has a higher one."""
+    name: str
+    parameters: str = ''
+    """A JSON object."""
+    task_id: TaskId = ''
+    step: int = 0
+    """Counted from 1."""
+    state: Literal['pending', 'sent', 'done', 'failed', 'unknown'] = 'pending'
+    issued_at: float = 0.0
+    """[s] team time."""
+    timeout_s: float = 0.0
+
+    @property
+    def is_open(self) -> bool:
+        """The equipment may still act on it."""
+        return self.state not in ('done', 'failed')
+
+
+class Station(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+    """The ledger's record of a station."""
+
+    config: StationConfig
+    state: StationState = 'unknown'
+    available: int = 0
+    """The number of loads that may be taken before the next report."""
+    room: int = 0
+    """The number that may be put down. After a report without a count, both may be the capacity,
+    so a report that is never renewed cannot cause more moves than that."""
+    loads: tuple[str, ...] = ()
+    """The names of its loads, as far as they are known."""
+    values: dict[str, Any] = {}
+    reason: str = ''
+    valid_until: float = 0.0
+    """[s] team time at which the state becomes unknown; 0: never."""
+    valid_s: float = 0.0
+    command: StationCommand | None = None
+    misses: int = 0
+    """How many robots in a row have found no load here."""
+
+    @property
+    def count(self) -> int | None:
+        """The number of its loads, if that is known."""
+        return self.available if self.available + self.room == self.config.capacity else None
+
+    def with_stock(self, available: int, room: int) -> Station:
+        """Return the record after loads were moved. A station stays out of service."""
+        available, room = (max(0, min(one, self.config.capacity)) for one in (available, room))
+        state: StationState = 'empty' if not available else 'ready' if room else 'full'
+        return replace(
+            self,
+            state=self.state if self.state in OUT_OF_SERVICE else state,
+            available=available,
+            room=room,
+            loads=self.loads[-available:] if available else (),
+        )
+
+
+class StationStatus(msgspec.Struct, frozen=True, kw_only=True):
+    """A station as clients see it."""
+
+    name: str
+    capacity: int = 1
+    group: str = ''
+    state: StationState = 'unknown'
+    count: int | None = None
+    """The number of its loads, if that is known."""
+    loads: tuple[str, ...] = ()
+    values: dict[str, Any] = {}
+    reason: str = ''
+    claims: tuple[TaskId, ...] = ()
+    """The tasks for which it keeps a load, room or itself."""
+    waiting: int = 0
+    """The number of tasks that wait for it or for its group."""
+    command: StationCommand | None = None
+    """The newest one."""
+    valid_until: float = 0.0
+    """[s] team time at which the state becomes unknown; 0: never."""
+
+
+class Visit(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+    """One use of a station by one step. A task that is no mission counts as step 0."""
+
+    step: int
+    action: Action
+    wanted: str
+    """A station, or a group of stations."""
+    stop: int = -1
+    """The index of the step's stop that names it, if one does."""
+    amount: int = 1
+    loads: tuple[str, ...] = ()
+    station: str = ''
+    """The station that is claimed for it; empty while none is."""
+    is_begun: bool = False
+    is_counted: bool = False
+    """The station's stock includes this move."""
+    is_over: bool = False
+
+    @property
+    def key(self) -> tuple[int, int, str, str]:
+        return self.step, self.stop, self.action, self.wanted
+
+
+def members_of(name: str, stations: Mapping[str, StationConfig]) -> list[str]:
+    """Return the stations that a name stands for, in the order of the team file."""
+    if name in stations:
+        return [name]
+    return [member for member, one in stations.items() if name and one.group == name]
+
+
+def steps_of(spec: TaskSpec) -> tuple[Step, ...]:
+    """Return a mission's steps, or any other task as one step."""
+    return spec.steps or (Step(kind=spec.kind, stops=spec.stops, parameters=spec.parameters),)
+
+
+def visits_of(spec: TaskSpec, stations: Mapping[str, StationConfig]) -> Iterator[Visit]:
+    """Yield the visits of a task in their order. Walking to a station or looking at it is none."""
+    steps = steps_of(spec)
+    for index, step in enumerate(steps if stations else ()):
+        if members_of(step.station, stations):
+            yield Visit(step=index, action='use', wanted=step.station)
+        for position, stop in enumerate(step.stops):
+            action, wanted = _action_at(step, position), stop.group or stop.place
+            if not members_of(wanted, stations) or (action == 'use' and not stop.group):
+                continue
+            name = named_load(step.parameters)
+            drops_all = step.kind == DROP and not name
+            yield Visit(
+                step=index,
+                action=action,
+                wanted=wanted,
+                stop=position,
+                amount=max(len(open_picks(steps, index)), 1) if drops_all else 1,
+                loads=(name,) if name else (),
+            )
+
+
+def _action_at(step: Step, position: int) -> Action:
+    if step.kind in (PICK, CARRY) and position == 0:
+        return 'take'
+    return 'put' if step.kind in (DROP, CARRY) and position == len(step.stops) - 1 else 'use'
