@@ -62,7 +62,7 @@ class Delegation:
         """Have the allocator add some tasks to a plan."""
         ranks, by_rank = self._planner.ranks, dict[int, list[plugins.Task]]()
         for task in tasks:
-            waited_s = now.node - (task.waits_since or task.submitted_at)
+            waited_s = ranks.waited_s(task, now.node)
             by_rank.setdefault(ranks.of(task), []).append(
                 plugins.Task(task.id, task.spec, waited_s)
             )
@@ -71,7 +71,11 @@ class Delegation:
             robots=closing.robots,
             ranks=self._planner.priorities(closing.stated),
             tasks=by_rank,
-            overdue=frozenset(task.id for task in tasks if ranks.age(task)),
+            overdue=frozenset(
+                task.id
+                for task in tasks
+                if ranks.waited_s(task, now.node) > 2 * self._config.aging_s
+            ),
         )
         self.open, self._number, config = closing, self._number + 1, self._config
         self._asked_at = now.steady

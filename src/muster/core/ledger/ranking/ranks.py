@@ -33,6 +33,10 @@ class Ranks:
         since = ready_at(self._ledger, task)
         return 0 if since is None else self._periods_since(since)
 
+    def waited_s(self, task: Task, now: float) -> float:
+        """[s] for which a task has been ready at a team time."""
+        return max(0.0, now - (ready_at(self._ledger, task) or task.spec.earliest_start_s or now))
+
     def sorted(self, tasks: Iterable[Task]) -> list[Task]:
         """Sort tasks that come oldest first by falling rank. A long, fresh list is sorted fast."""
         found = list(tasks)
