@@ -15,6 +15,7 @@ from typing import Any
 import msgspec
 import pytest
 
+from muster.core.coordinator.status.loads import LoadEntry, LoadRecord
 from muster.core.learning.model import ErrorSample
 from muster.core.learning.status import Comparison, Learning
 from muster.core.ledger.task import Task
@@ -666,6 +667,21 @@ def test_a_parcel_is_drawn_where_a_robot_sees_it(page: Any, stage: PageStage) ->
     show.document.hear_objects('g1_1', [('parcel_2', *middle), ('fallen g1_2', 0.0, 0.0)])
     show.go_on()
     expect(page.locator('#map-team')).to_have_attribute('data-central', 'parcel')
+
+
+def test_a_load_shows_its_history_and_its_name_stays_text(page: Any, stage: PageStage) -> None:
+    show, name = Show(stage), '<i>T/1</i>'
+    history = (LoadEntry('picked', 1.0, 'task_0001', 'g1_1', 'pick_north'),)
+    show.document.hear_loads((LoadRecord(name, history),))
+    show.go_on()
+    page.click('#tab-loads')
+    page.get_by_text(name).click()
+    history += (LoadEntry('delivered', 9.0, 'task_0001', 'g1_1', 'station_1', is_assumed=True),)
+    show.document.hear_loads((LoadRecord(name, history),))
+    show.go_on()
+    expect(page.locator('.load li:visible')).to_contain_text(['pick_north', 'station_1'])
+    page.get_by_label('Find a load').fill('another')
+    expect(page.locator('.load')).to_be_hidden()
 
 
 def test_the_header_fits_a_phone_and_any_wider_screen(page: Any, stage: PageStage) -> None:

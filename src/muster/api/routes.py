@@ -271,6 +271,12 @@ async def set_schedule(call: Call, key: str) -> Request:
     return types.SetSchedule(key, call.body.named(call.path['name']))
 
 
+@_route('GET', '/loads', wire.Loads)
+async def list_loads(call: Call) -> wire.Loads:
+    """List the loads that robots have moved recently, each with its history."""
+    return wire.Loads(tuple(await call.team.loads()))
+
+
 @_route('GET', '/jobs', wire.Jobs)
 async def list_jobs(call: Call) -> wire.Jobs:
     """List the saved jobs."""

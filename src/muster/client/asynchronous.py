@@ -55,6 +55,7 @@ from muster.client.transport import (
 )
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
 from muster.core.model_versions import RolloutAction
@@ -421,6 +422,18 @@ class AsyncClient:
     async def remove_job(self, name: str, *, request_id: str | None = None) -> Response:
         """Forget a saved job."""
         return await self.request(types.RemoveJob(_id(request_id), name))
+
+    async def loads(self) -> list[LoadRecord]:
+        """The loads that robots have moved recently, each with its history."""
+        return await self._transport.loads()
+
+    async def find_load(self, name: str, place: str, *, request_id: str | None = None) -> Response:
+        """Say that a load lies at a place."""
+        return await self.request(types.FindLoad(_id(request_id), name, place))
+
+    async def remove_load(self, name: str, *, request_id: str | None = None) -> Response:
+        """Say that a load has left the site."""
+        return await self.request(types.RemoveLoad(_id(request_id), name))
 
     async def jobs(self) -> list[types.SavedJob]:
         """The saved jobs, by name."""

@@ -36,6 +36,7 @@ from muster.client.transport import (
     Survey,
 )
 from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.history import Action
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
@@ -203,6 +204,9 @@ class HttpTransport:
     async def schedules(self) -> list[ScheduleStatus]:
         found = await self._read('/schedules', wire.Schedules)
         return [wire.schedule_of_record(record) for record in found.schedules]
+
+    async def loads(self) -> list[LoadRecord]:
+        return list((await self._read('/loads', wire.Loads)).loads)
 
     async def jobs(self) -> list[SavedJob]:
         return [*map(wire.job_of_record, (await self._read('/jobs', wire.Jobs)).jobs)]

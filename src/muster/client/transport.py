@@ -14,6 +14,7 @@ from muster.client.sites import SiteChange, SiteEdit, SiteSource
 from muster.core.alerts import NO_LEADER, SHUT_DOWN, UNHEARD
 from muster.core.coordinator.base.views import ResourceView, RobotView, SquadView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
 from muster.core.radio import MotionBound
@@ -202,6 +203,8 @@ class Transport(SiteSource, Protocol):
         and the present cursor."""
 
     async def schedules(self) -> list[ScheduleStatus]: ...
+
+    async def loads(self) -> list[LoadRecord]: ...
 
     async def jobs(self) -> list[SavedJob]: ...
 

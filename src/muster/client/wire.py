@@ -20,6 +20,7 @@ from msgspec import inspect
 
 from muster.client.sites import SiteRecord
 from muster.client.transport import Alert, Closure
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
 from muster.core.stations import StationStatus
@@ -141,6 +142,12 @@ class JobRecord(msgspec.Struct, frozen=True):
 
     name: str
     task: Work
+
+
+class Loads(msgspec.Struct, frozen=True):
+    """The loads that robots have moved recently."""
+
+    loads: tuple[LoadRecord, ...]
 
 
 class Jobs(msgspec.Struct, frozen=True):

@@ -23,6 +23,7 @@ from std_msgs.msg import String
 
 from muster.client.ros.alerts import ActiveAlerts
 from muster.client.ros.forecasts import ForecastObserver
+from muster.client.ros.loads import LoadObserver
 from muster.client.ros.model_observer import ModelObserver
 from muster.client.ros.readings import (
     on_level,
@@ -150,6 +151,11 @@ class TeamObserver:
     def models(self) -> ModelObserver:
         """It subscribes when it is first used."""
         return ModelObserver(self._node)
+
+    @cached_property
+    def loads(self) -> LoadObserver:
+        """It subscribes when it is first used."""
+        return LoadObserver(self._node)
 
     def departed(self, silent_s: float) -> set[RobotId]:
         """The robots that the leader no longer lists, and that have been silent for that long."""

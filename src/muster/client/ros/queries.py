@@ -17,6 +17,7 @@ from muster.client.ros.inquiry import Inquiry
 from muster.client.ros.team_link import FIND_S, LATCHED_S, Job, TeamLink, until
 from muster.client.transport import ANSWER_S, StopReport
 from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.rollout.status import Models
 from muster.core.types import RobotId, SavedJob, ScheduleStatus, TaskId
 from muster.ros.base.conversions import explanation_from_msg, text_to_msg
@@ -31,6 +32,15 @@ def schedules(link: TeamLink) -> Job[list[ScheduleStatus]]:
     yield from link.caught_up()
     yield from until(lambda: link.observer.schedules_version[0] >= team.term, LATCHED_S)
     return list(link.observer.schedules)
+
+
+def loads(link: TeamLink) -> Job[list[LoadRecord]]:
+    """Return none for a team of a release that keeps no history of loads."""
+    observer = link.observer.loads
+    team = yield from link.found()
+    yield from link.caught_up()
+    yield from until(lambda: observer.newest.term >= team.term, 2 * LATCHED_S)
+    return list(observer.newest.loads)
 
 
 def jobs(link: TeamLink) -> Job[list[SavedJob]]:

@@ -40,6 +40,7 @@ from muster.client.transport import (
     Survey,
 )
 from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.rollout.status import Models
 from muster.core.types import (
     Request,
@@ -156,6 +157,9 @@ class RosTransport(JobTransport[TeamLink]):
 
     async def schedules(self) -> list[ScheduleStatus]:
         return await self.run(queries.schedules)
+
+    async def loads(self) -> list[LoadRecord]:
+        return await self.run(queries.loads)
 
     async def jobs(self) -> list[SavedJob]:
         return await self.run(queries.jobs)

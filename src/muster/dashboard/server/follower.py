@@ -157,6 +157,8 @@ class Follower:
         self._shown_at, self._has_news = time.monotonic(), False
         document, heard, steady = self._document, link.observer, time.monotonic()
         document.hear_schedules(heard.schedules)
+        if self._audience.size:  # The list is sent only to a server whose page has been opened.
+            document.hear_loads(heard.loads.newest.loads)
         document.hear_jobs(heard.jobs)
         document.hear_controls(heard.controls)
         document.hear_alerts(alerts := active_alerts(heard))

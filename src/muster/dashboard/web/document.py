@@ -17,6 +17,7 @@
     cut_off    pending tasks to which closed lanes leave no way, by id
     schedules  by `#` and name
     jobs       saved, likewise
+    loads      by `#` and name, with their histories
     parcels    by name: where each was last seen, or else where the world file puts it
     controls   the evacuation, paused robots, requests for help, site versions
     alerts     that have not ended, by id, with their subjects, remedies and acknowledgements
@@ -43,6 +44,7 @@ from muster.client.transport import Alert, missing_voters
 from muster.core.alerts import OF_THE_LEADER
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
 from muster.core.rollout.agent import LadderStatus
@@ -194,6 +196,10 @@ class TeamDocument:
             self._told_schedules = schedules
             self._schedules = {f'#{one.schedule.name}': schedule_row(one) for one in schedules}
 
+    def hear_loads(self, loads: tuple[LoadRecord, ...]) -> None:
+        """Take in the history of all loads."""
+        self._parcels.hear(loads)
+
     def hear_jobs(self, jobs: tuple[SavedJob, ...]) -> None:
         """Take in all saved jobs."""
         if jobs is not self._told_jobs:
@@ -334,6 +340,7 @@ class TeamDocument:
             'schedules': self._schedules,
             'jobs': self._jobs,
             'models': self._models,
+            'loads': self._parcels.histories,
             'parcels': self._parcels.shown,
             'alerts': self._alerts,
             'controls': controls_row(self._controls),

@@ -8,8 +8,12 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 
+import msgspec
+
 from muster.core.allocation.mission_profile import kinds_of
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.cargo import FETCHERS
+from muster.core.ledger.load_history import UNDER_WAY
 from muster.core.ledger.task import Task
 from muster.core.types import LEVEL_MARK, Pose2D, separation
 from muster.dashboard.web.merge_patch import Document
@@ -18,6 +22,8 @@ from muster.runtime.files.world_file import World
 
 STILL_M = 0.05
 """[m] that a parcel must move before the page is told."""
+USUAL_M = 0.25
+"""[m] at which a load is drawn that the world file does not list."""
 
 
 class Parcels:
@@ -25,6 +31,9 @@ class Parcels:
 
     def __init__(self, world: World | None) -> None:
         self.shown: Document = {}
+        self.histories: Document = {}
+        self._loads: tuple[LoadRecord, ...] = ()
+        self._listed = {one.name for one in world.parcels} if world is not None else set()
         self._seen_at: dict[str, Pose2D] = {}
         if world is not None:
             self.shown = {
@@ -39,6 +48,24 @@ class Parcels:
             name: self.shown[name] for name in self._seen_at if name in parcels.shown
         }
         return parcels
+
+    def hear(self, loads: tuple[LoadRecord, ...]) -> None:
+        """Take in the team's records. The map has an unlisted load only while it is under way."""
+        if loads is self._loads:
+            return
+        known, self._loads = set(self._loads), loads
+        self.histories = {
+            f'#{one.name}': {'name': one.name, 'history': msgspec.to_builtins(list(one.history))}
+            for one in loads
+        }
+        wanted = self._listed | {one.name for one in loads if one.history[-1].event in UNDER_WAY}
+        shown = {name: row for name, row in self.shown.items() if name in wanted}
+        self._seen_at = {name: at for name, at in self._seen_at.items() if name in wanted}
+        for one in loads:
+            if one.name in wanted and one.at is not None and one not in known:
+                row = shown.get(one.name, {'size': USUAL_M})
+                shown[one.name] = {**row, 'at': point_of(one.at), 'is_seen': True}
+        self.shown = shown
 
     def see(self, sightings: Iterable[tuple[str, float, float]], own_level: str) -> None:
         """Take in what a robot sees. An object on another level has it after its name."""

@@ -24,6 +24,7 @@ from std_msgs.msg import Header, String
 
 from muster.core.coordinator.base.views import Board, Controls, DiskView
 from muster.core.coordinator.radio.own_crossing import motion_bounds
+from muster.core.coordinator.status.loads import LoadRecord, load_records
 from muster.core.coordinator.status.outlook import Outlook, TaskWaits
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
@@ -108,6 +109,8 @@ class Bulletin:
         self._level = ''
         self._bounds: dict[str, MotionBound] = {}
         self._schedules: tuple[int, tuple[ScheduleStatus, ...], tuple[SavedJob, ...]] | None = None
+        self._load_reports: object = None
+        self._loads: tuple[int, tuple[LoadRecord, ...]] | None = None
         self._controls: tuple[int, Controls] | None = None
         self._status_due = -math.inf
         self._diagnostics_due = -math.inf
@@ -215,6 +218,8 @@ class Bulletin:
         if not board.group and (board.view.term, board.controls) != self._controls:
             self._controls = board.view.term, board.controls
             self._tell_json(names.TEAM_CONTROLS, board, controls=board.controls)
+        if not board.group:
+            self._show_loads(board)
         self._tell(status, team_view_to_msg(board.view, stamp))
         if not board.group and (board.view.term, board.schedules, board.jobs) != self._schedules:
             self._schedules = board.view.term, board.schedules, board.jobs
@@ -245,6 +250,15 @@ class Bulletin:
                 left.popleft() if is_long else None,
             )
             self._write_on()
+
+    def _show_loads(self, board: Board) -> None:
+        reports = board.view.term, [task.loads for task in board.tasks if task.loads]
+        if reports == self._load_reports:
+            return
+        self._load_reports, loads = reports, (board.view.term, load_records(board.tasks))
+        if loads != self._loads:
+            self._loads = loads
+            self._tell_json(names.TEAM_LOADS, board, loads=loads[1])
 
     def _tell_json(self, topic: str, board: Board, **content: object) -> None:
         told = {'term': board.view.term, 'log_index': board.log_index, **content}

@@ -14,6 +14,7 @@ import { consensusView } from './panel/consensus.js';
 import { eventsView } from './panel/events.js';
 import { helpView } from './panel/help.js';
 import { historyView } from './panel/history.js';
+import { loadsView } from './panel/loads.js';
 import { modelsView } from './panel/models.js';
 import { Panel } from './panel/panel.js';
 import { robotsView } from './panel/robots.js';
@@ -54,6 +55,7 @@ const panel = new Panel(team, [
   historyView(),
   site,
   help,
+  loadsView(team, choose),
 ]);
 const chosen = details(team, steering, map, choose);
 

@@ -265,6 +265,7 @@
  * @property {Record<string, Lift>} lifts likewise
  * @property {Record<string, Schedule>} schedules by # and name
  * @property {Record<string, Job>} jobs likewise
+ * @property {Record<string, {name: string, history: LoadEntry[]}>} loads likewise
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Alert>} alerts by id
@@ -278,4 +279,6 @@
  *
  * @typedef {{kind: 'task' | 'robot' | 'squad' | 'place' | 'lane' | 'new' | 'schedule' | 'job', id: string}} Choice
  */
+/** @typedef {{event: string, time: number, task_id: string, robot?: string, where?: string, is_assumed?: boolean}} LoadEntry */
+
 export {};

@@ -17,6 +17,7 @@ const WARNINGS = {
   help_take: ({ robot }) => `Only you can then answer or drive ${robot}, under Help.`,
   take_back: () => 'Robots that are at it stop and hold, and do not get it again.',
   cancel: () => 'A cancelled task does not come back.',
+  remove_load: ({ name }) => `The team forgets where ${name} was left.`,
   skip_delivery: () => 'The receiver never gets what it has refused. Later events are sent.',
 };
 
