@@ -57,6 +57,8 @@ class FairnessReferee:
                 or old.spec.priority < new.spec.priority
             ):
                 continue
+            if ledger.job_wait(old.id):
+                continue
             passed = self._passed.setdefault(old.id, Counter())
             passed[robot] += 1
             if passed[robot] > auction.schedule_capacity:

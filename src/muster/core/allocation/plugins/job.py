@@ -32,6 +32,8 @@ class Job:
 
     stated: Formulation
     robots: Sequence[RobotModel]
+    at_work: frozenset[RobotId]
+    """Those that hold a task, which their last heartbeat may not show yet."""
     ranks: Sequence[int]
     """Of each slot."""
     tasks: Mapping[int, Sequence[Task]]
@@ -46,8 +48,9 @@ class Job:
             stated = with_room(self.stated, routes, self.ranks, rank)
             possible, _, _ = mend(stated.problem, stated.tab, routes)
             stated = replace(stated, routes=tuple(map(tuple, possible)))
-            answer = allocator.assign(Round(stated, self.robots, tasks))
-            unspoilt = Round(stated, self.robots, tasks)  # The allocator may write into its own.
+            answer = allocator.assign(Round(stated, self.robots, tasks, self.at_work))
+            # The allocator may have written into its own round.
+            unspoilt = Round(stated, self.robots, tasks, self.at_work)
             won = _by_robot(unspoilt, answer)
             self._check(unspoilt, won)
             routes = tuple(unspoilt.route_with(robot, won[robot]) for robot in stated.robots)

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Protocol, runtime_checkable
@@ -34,11 +34,8 @@ class Robot:
     """Where, when and with what charge [0..1] it will end what it is doing."""
     queue: tuple[TaskId, ...]
     """The tasks that it holds and has not begun."""
-
-    @property
-    def is_idle(self) -> bool:
-        """It could begin a task at once."""
-        return not self.queue and self.free_in_s < IDLE_S
+    is_idle: bool
+    """It holds no task, and could begin one at once."""
 
 
 @dataclass(frozen=True)
@@ -57,7 +54,11 @@ class Round:
     """
 
     def __init__(
-        self, stated: Formulation, models: Sequence[RobotModel], tasks: Sequence[Task]
+        self,
+        stated: Formulation,
+        models: Sequence[RobotModel],
+        tasks: Sequence[Task],
+        at_work: Collection[RobotId],
     ) -> None:
         self.tasks = tuple(tasks)
         self.robots = tuple(
@@ -67,6 +68,7 @@ class Round:
                 free_in_s=float(ready),
                 battery=one.outlook.battery,
                 queue=stated.names(route),
+                is_idle=not (route or one.robot in at_work or ready >= IDLE_S),
             )
             for one, ready, route in zip(models, stated.problem.ready, stated.routes, strict=True)
         )

@@ -81,7 +81,7 @@ class Auctioneer:
         self._planner = planner
         self._private = private
         self._backups = Backups(replica.ledger, watch, planner, private)
-        self._delegation = Delegation(config.auction, outbox, planner, replica.raft.term)
+        self._delegation = Delegation(config.auction, outbox, planner, replica)
         self._auction: Auction | None = None
         self._called_at = 0.0
         self._number = 0

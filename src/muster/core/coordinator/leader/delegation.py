@@ -20,6 +20,7 @@ from muster.core.allocation.tables import LAST, PREDS
 from muster.core.coordinator.base.effects import Allocate, Warn
 from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.ledger.task import Task
 from muster.core.types import Instant, Severity
@@ -43,11 +44,14 @@ class Closing:
 class Delegation:
     """One leader's exchange with the allocator. The driver enforces the time limit."""
 
-    def __init__(self, config: AuctionConfig, outbox: Outbox, planner: Planner, term: int) -> None:
+    def __init__(
+        self, config: AuctionConfig, outbox: Outbox, planner: Planner, replica: Replica
+    ) -> None:
         self.open: Closing | None = None
         """The auction whose answer is awaited."""
         self._config, self._outbox, self._planner = config, outbox, planner
-        self._number, self._asked_at = term << 32, math.inf
+        self._number, self._asked_at = replica.raft.term << 32, math.inf
+        self._ledger = replica.ledger
         self._retry_at: float | None = None
 
     def tasks_for_allocator(self, closing: Closing, now: Instant) -> list[Task]:
@@ -69,6 +73,7 @@ class Delegation:
         job = Job(
             stated=replace(closing.stated, routes=plan.routes),
             robots=closing.robots,
+            at_work=frozenset(filter(self._ledger.count_held, closing.stated.robots)),
             ranks=self._planner.priorities(closing.stated),
             tasks=by_rank,
             overdue=frozenset(
