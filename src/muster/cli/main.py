@@ -35,7 +35,7 @@ from muster.runtime.preparation import prepare_at_first_use
 
 GROUPS = {
     'Try and simulate': ('init', 'demo', 'up', 'rehearse', 'simulate', 'campaign', 'inject'),
-    'Prepare a site': ('import', 'check'),
+    'Prepare a site': ('import', 'check', 'equipment'),
     'Give work': (
         *('submit', 'mission', 'submit-all', 'schedule', 'confirm', 'amend', 'interrupt'),
         *('take-back', 'cancel', 'task', 'open-rmf'),

@@ -14,6 +14,8 @@ from msgspec.structs import replace
 from muster.core.loads import CARRY, DROP, PICK, named_load, open_picks
 from muster.core.types import StationState, Step, TaskId, TaskSpec
 
+LINK = '_link'
+"""The value of a station that names the link which serves its equipment."""
 OUT_OF_SERVICE = ('faulty', 'unknown')
 Action = Literal['take', 'put', 'use']
 

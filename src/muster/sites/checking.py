@@ -18,6 +18,7 @@ from typing import Any
 from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError
 from muster.runtime.configure import coordinator_config
+from muster.runtime.equipment_file import equipment_path, read_equipment
 from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.health_file import read_health
 from muster.runtime.files.robots.model_file import ModelFile
@@ -46,6 +47,7 @@ KINDS = {
     'team': {'robots', 'skills', 'team', 'world'},
     'robot model': {'urdf', 'feet', 'base_height_m'},
     'gait': {'joints', 'observations'},
+    'equipment': {'servers', 'stations'},
 }
 """Fields by which a file is recognised."""
 REPORTED_BY_READERS = {'place_blocked': ', but there is ', 'dock_in_zone': ': the dock '}
@@ -58,7 +60,7 @@ class FileReport:
 
     file: str
     kind: str
-    """scenario, team, robot model, gait, or a site format; empty if the file cannot be read."""
+    """scenario, team, robot model, gait, equipment, or a site format; empty if unreadable."""
     findings: tuple[Finding, ...]
 
     def count(self, severity: Severity) -> int:
@@ -92,6 +94,8 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
             findings += _check_model(path)
         elif kind == 'gait':
             read_yaml(path, GaitFile)
+        elif kind == 'equipment':
+            read_equipment(path)
         else:
             site = load_site(path, **options)
             kind = site.format
@@ -172,6 +176,12 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
         return
     findings += _in(path, check_team(team, world))
     findings += _in(path, check_vehicles(team, world, path.parent))
+    if team.equipment:
+        equipment_file = equipment_path(team, path)
+        try:
+            read_equipment(equipment_file, team)
+        except ConfigurationError as error:
+            findings += _invalid(equipment_file, error)
     for name in dict.fromkeys(robot.gait for robot in team.robots if robot.gait):
         gait_file = find_config(name, 'gaits', beside=path.parent)
         try:

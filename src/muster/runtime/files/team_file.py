@@ -436,6 +436,8 @@ class Team(Strict):
     """Names of things that one robot at a time can use."""
     stations: dict[str, StationEntry] = Field(default_factory=dict, max_length=1000)
     """Places with a state and a capacity, by name. Tasks wait until they are ready."""
+    equipment: str = ''
+    """The file that links stations to machines, relative to the team file."""
     costs: tuple[str, ...] = ()
     """The team's own costs: names of entry points in the group `muster.costs`."""
     ladders: tuple[str, ...] = ()

@@ -19,6 +19,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from muster.core.types import WITNESS, ConfigurationError
+from muster.runtime.equipment_file import equipment_path, read_equipment
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team
 from muster.runtime.processes.isolation import RANGE, TEAM_VARIABLE, simulation_environment
@@ -136,7 +137,8 @@ def process_specs(
     Raises
     ------
     ConfigurationError
-        if a robot is not in the team, or one of its ladder files is not there.
+        if a robot is not in the team, one of its ladder files is not there, or the equipment file
+        has a mistake.
     """
     names = team.member_names
     for name in robots:
@@ -175,10 +177,13 @@ def process_specs(
         if ladders := ladder_files(team, team_file, name):
             more = ('--data', str(data_folder), *ros_arguments)
             specs.append(_inference_spec(name, ladders, more, environment, restart))
+    # A client looks for teams of this machine unless it is told a domain.
+    variables = {'ROS_DOMAIN_ID': (inherited or {}).get('ROS_DOMAIN_ID') or '0', **environment}
+    if team.equipment:
+        read_equipment(equipment_path(team, team_file), team)
+        is_local = is_simulated and not allows_network
+        specs += [_equipment_spec(team_file, one, variables, is_local) for one in robots or names]
     if dashboard_port is not None:
-        # It looks for teams of this machine unless it is told a domain.
-        domain = (inherited or {}).get('ROS_DOMAIN_ID') or '0'
-        variables = {'ROS_DOMAIN_ID': domain, **environment}
         specs.append(dashboard_spec(team_file, dashboard_port, variables, dashboard_options))
     return tuple(specs)
 
@@ -296,6 +301,20 @@ def dashboard_spec(
         package='muster',
         executable='muster',
         arguments=('dashboard', '--port', str(port), *team, *options),
+        environment=environment,
+        is_node=False,
+    )
+
+
+def _equipment_spec(
+    team_file: Path, member: str, environment: Mapping[str, str], is_local: bool
+) -> ProcessSpec:
+    options = ('--local-only',) if is_local else ()
+    return ProcessSpec(
+        name=f'{member}_equipment',
+        package='muster',
+        executable='muster',
+        arguments=('equipment', 'serve', str(team_file), '--name', member, *options),
         environment=environment,
         is_node=False,
     )

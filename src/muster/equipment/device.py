@@ -1,0 +1,74 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The interface between a station's link and a protocol."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Awaitable, Callable, Collection
+from dataclasses import dataclass, field
+from typing import Any, Literal, Protocol
+
+from muster.core.stations import StationCommand
+from muster.core.types import MusterError
+
+
+class UnreachableError(MusterError):
+    """This computer gets no usable answer. Anything that was being sent may have arrived."""
+
+
+class CommandError(MusterError):
+    """The command was certainly not started."""
+
+
+@dataclass(frozen=True)
+class Reading:
+    """The present state of a station, as its equipment tells it."""
+
+    state: str
+    reason: str = ''
+    count: int | None = None
+    loads: tuple[str, ...] | None = None
+    values: dict[str, Any] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Verdict:
+    """The end of a command."""
+
+    outcome: Literal['done', 'failed', 'unknown']
+    detail: str = ''
+    values: dict[str, Any] = field(default_factory=dict)
+
+
+Transmission = Callable[[], Awaitable[Verdict | None]]
+"""Sends one message. The last of a command starts it, and may already return its end."""
+
+
+class Device(Protocol):
+    """The equipment of one station. Every method may raise `UnreachableError`."""
+
+    async def read(self) -> Reading: ...
+
+    async def prepare(self, command: StationCommand) -> list[Transmission]:
+        """Check a command without sending anything, or raise `CommandError`."""
+        ...
+
+    async def verdict(self, command: StationCommand) -> Verdict | None:
+        """Ask how a command has ended, whoever sent it. Return None if nothing shows an end."""
+        ...
+
+
+def parameters_of(command: StationCommand, known: Collection[str]) -> dict[str, Any]:
+    """Decode a command's parameters, or raise `CommandError`."""
+    try:
+        given = json.loads(command.parameters or '{}')
+    except ValueError:
+        given = None
+    if not isinstance(given, dict):
+        raise CommandError(f'the parameters of {command.name} must be a JSON object')
+    if others := sorted(given.keys() - known):
+        takes = ', '.join(sorted(known)) or 'none'
+        raise CommandError(f'{command.name} has no parameter {others[0]!r}; it takes {takes}')
+    return given

@@ -1,0 +1,182 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""One session with an OPC UA server, opened when it is needed.
+
+The library's own reconnection stays off, so that no write waits for a connection and arrives late.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import os
+import time
+from collections.abc import AsyncIterator, Iterable
+from contextlib import asynccontextmanager, suppress
+from pathlib import Path
+from typing import Any
+
+from asyncua import Client, ua
+from asyncua.crypto import security_policies, uacrypto
+from cryptography import x509
+
+from muster.core.types import MusterError
+from muster.equipment.device import UnreachableError
+from muster.runtime.equipment_file import CERTIFICATE_FILES, ServerEntry
+
+ANSWER_S, CLOSE_S = 4.0, 1.0
+RETRY_S, LOGIN_RETRY_S = 1.0, 30.0
+"""[s] between tries to connect. A server may lock an account that fails often."""
+IDLE_S = 10.0
+"""[s] after which an unused session is closed, by the link or else by the server."""
+_LOGIN = 'check the username and the password'
+_TRUST = 'have the server trust certificate_file, and check server_certificate_file'
+_REMEDIES = {
+    'BadUserAccessDenied': _LOGIN,
+    'BadIdentityTokenInvalid': _LOGIN,
+    'BadIdentityTokenRejected': _LOGIN,
+    'BadSecurityChecksFailed': _TRUST,
+    'BadCertificateUntrusted': _TRUST,
+}
+
+
+class Session:
+    """Shared by the stations of one server. `folder` holds the equipment file."""
+
+    def __init__(self, entry: ServerEntry, folder: Path) -> None:
+        self._entry, self._folder = entry, folder
+        self._client: Any = None
+        self._namespaces: list[str] = []
+        self._opening = asyncio.Lock()
+        self._problem = ''
+        self._retry_at = self._used_at = -math.inf
+
+    @asynccontextmanager
+    async def connected(self, only: Any = None) -> AsyncIterator[Any]:
+        """Yield the client. A failure closes it, and raises `UnreachableError`.
+
+        With `only`, no new connection replaces that client: a restarted server has forgotten the
+        earlier writes of a command, and may number its namespaces differently.
+        """
+        client, self._used_at = only, time.monotonic()
+        try:
+            client = only or await self._open()
+            yield client
+        except MusterError:
+            raise
+        except Exception as error:  # The library raises many kinds, including plain ones.
+            if client is self._client:
+                self._note(error)
+                await self.close()
+            raise UnreachableError(self._problem) from error
+
+    def node_id(self, text: str) -> Any:
+        """Resolve a node id for the present connection. No server has the null id."""
+        index = 0
+        if text.startswith('ns'):
+            namespace, _, text = text.partition(';')
+            key, _, name = namespace.partition('=')
+            if key == 'nsu' and name not in self._namespaces:
+                return ua.NodeId()
+            index = self._namespaces.index(name) if key == 'nsu' else int(name)
+        if text.startswith('s='):
+            return ua.NodeId(text[2:], index)
+        return ua.NodeId.from_string(f'ns={index};{text}')
+
+    async def read(self, nodes: Iterable[str], attribute: str = 'Value') -> dict[str, Any]:
+        """Return the `DataValue` of each node, all from one request."""
+        names = list(dict.fromkeys(nodes))
+        if not names:
+            return {}
+        async with self.connected() as client:
+            ids = [self.node_id(name) for name in names]
+            found = await client.uaclient.read_attributes(ids, ua.AttributeIds[attribute])
+            return dict(zip(names, found, strict=True))
+
+    async def close_if_idle(self) -> None:
+        if time.monotonic() - self._used_at > IDLE_S:
+            await self.close()
+
+    async def close(self) -> None:
+        client, self._client = self._client, None
+        if client is not None:
+            await _disconnect(client)
+
+    async def _open(self) -> Any:
+        async with self._opening:
+            if self._client is not None:
+                return self._client
+            if time.monotonic() < self._retry_at:
+                raise UnreachableError(self._problem)
+            client = await self._new_client()
+            try:
+                await client.connect()
+                self._namespaces = await client.get_namespace_array()
+            except Exception as error:
+                self._note(error)
+                await _disconnect(client)
+                raise UnreachableError(self._problem) from error
+            self._client = client
+            return client
+
+    def _note(self, error: Exception) -> None:
+        is_answer = isinstance(error, ua.UaStatusCodeError)
+        name = type(error).__name__
+        remedy = _REMEDIES.get(name, 'check the server, the network and the security settings')
+        problem = f'answers {name}' if is_answer else 'does not answer'
+        self._problem = f'{self._entry.url} {problem}; {remedy}'
+        self._retry_at = time.monotonic() + (LOGIN_RETRY_S if remedy == _LOGIN else RETRY_S)
+
+    async def _new_client(self) -> Any:
+        entry = self._entry
+        client = Client(entry.url, timeout=ANSWER_S, watchdog_intervall=ANSWER_S)
+        client.name = client.description = 'muster'
+        client.session_timeout = round(1000 * IDLE_S)
+        if entry.username:
+            client.set_user(entry.username)
+            client.set_password(self._password())
+        if entry.security != 'none':
+            try:
+                await self._secure(client)
+            except (ValueError, TypeError, IndexError, x509.ExtensionNotFound) as error:
+                raise UnreachableError(
+                    f'the certificates for {entry.url} are unusable; give PEM or DER files, a key '
+                    "without a password, and a URI in the certificate's subjectAltName"
+                ) from error
+        return client
+
+    async def _secure(self, client: Any) -> None:
+        own, key, server = (
+            uacrypto.CertProperties(data, 'pem' if b'-----BEGIN' in data else 'der')
+            for data in map(self._file, CERTIFICATE_FILES)
+        )
+        certificate = await uacrypto.load_certificate(own.path_or_content, own.extension)
+        names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
+        client.application_uri = names.get_values_for_type(x509.UniformResourceIdentifier)[0]
+        policy = getattr(security_policies, f'SecurityPolicy{self._entry.security}')
+        await client.set_security(policy, own, key, server_certificate=server)
+
+    def _password(self) -> str:
+        if self._entry.password_file:
+            return self._file('password_file').decode('utf-8-sig', 'replace').rstrip('\r\n')
+        variable = self._entry.password_variable
+        if variable not in os.environ:
+            raise UnreachableError(f'{variable} is not set; set it to the password on each member')
+        return os.environ[variable]
+
+    def _file(self, field: str) -> bytes:
+        path: Path = self._folder / getattr(self._entry, field)
+        try:
+            return path.read_bytes()
+        except OSError as error:
+            raise UnreachableError(
+                f'{field} {path} cannot be read ({error.strerror}); copy it to each member'
+            ) from error
+
+
+async def _disconnect(client: Any) -> None:
+    with suppress(Exception):  # The connection may be broken in any way.
+        await asyncio.wait_for(client.disconnect(), CLOSE_S)
+    with suppress(Exception):
+        client.disconnect_socket()

@@ -1,0 +1,243 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Equipment files, which map stations to OPC UA nodes and to Open-RMF's workcells.
+
+Everything that can be checked without the equipment is checked here, and no field holds a secret.
+docs/equipment.md describes the fields.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from ipaddress import ip_address
+from pathlib import Path
+from typing import Annotated, Any, Literal
+from urllib.parse import urlsplit
+
+from pydantic import AfterValidator, ConfigDict, Field, field_validator, model_validator
+
+from muster.runtime.files.call_entry import PARAMETER, references
+from muster.runtime.files.team_file import Team
+from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
+
+REFERENCES = ('$number', '$task', '$step')
+STATES = ('ready', 'empty', 'full', 'faulty')
+CERTIFICATE_FILES = ('certificate_file', 'key_file', 'server_certificate_file')
+_NODE = re.compile(
+    r'(ns=\d{1,4};|nsu=[^;]+;)?(i=\d{1,10}|s=.+|g=[\da-fA-F-]{36}|b=[\w+/]+=*)', re.ASCII
+)
+
+
+def _node_id(text: str) -> str:
+    if not _NODE.fullmatch(text):
+        raise ValueError(
+            f'{text!r} is no OPC UA node id; write it like ns=2;s=Press.State, ns=2;i=1001 or '
+            'nsu=urn:plant;s=Press.State'
+        )
+    return text
+
+
+def _single(value: Any) -> Any:
+    if not isinstance(value, bool | int | float | str):
+        raise ValueError('must be a single value; write a number, a text, true or false')
+    for _, one in references(value, ''):
+        if one not in REFERENCES and not (one.startswith(PARAMETER) and one != PARAMETER):
+            known = ', '.join((*REFERENCES, f'{PARAMETER}NAME'))
+            raise ValueError(f'{one!r} is none of {known}; write $$ for a dollar sign')
+    return value
+
+
+NodeId = Annotated[str, AfterValidator(_node_id)]
+Value = Annotated[Any, AfterValidator(_single)]
+
+
+class ServerEntry(Strict):
+    """An OPC UA server. Paths are relative to the equipment file."""
+
+    model_config = ConfigDict(hide_input_in_errors=True)
+
+    url: str
+    security: Literal['Basic256Sha256', 'Aes128Sha256RsaOaep', 'Aes256Sha256RsaPss', 'none'] = (
+        'Basic256Sha256'
+    )
+    certificate_file: str = ''
+    key_file: str = ''
+    server_certificate_file: str = ''
+    username: str = ''
+    password_file: str = ''
+    password_variable: str = ''
+
+    @property
+    def is_local(self) -> bool:
+        host = urlsplit(self.url).hostname or ''
+        try:
+            return ip_address(host).is_loopback
+        except ValueError:
+            return host == 'localhost'
+
+    @model_validator(mode='before')
+    @classmethod
+    def _holds_no_secret(cls, given: Any) -> Any:
+        if isinstance(given, dict) and ('password' in given or '@' in str(given.get('url'))):
+            raise ValueError(
+                'a password does not belong in this file, which is copied to every robot; use '
+                'username, with password_file or password_variable'
+            )
+        return given
+
+    @field_validator('url')
+    @classmethod
+    def _is_an_endpoint(cls, url: str) -> str:
+        found = re.fullmatch(r'opc\.tcp://([\w.-]+|\[[\da-fA-F:]+\]):(\d{1,5})(/\S*)?', url)
+        if not (found and 0 < int(found[2]) < 2**16 and urlsplit(url).hostname):
+            raise ValueError('must name a host and a port, as in opc.tcp://plc.example:4840')
+        return url
+
+    @model_validator(mode='after')
+    def _fields_go_together(self) -> ServerEntry:
+        missing = [name for name in CERTIFICATE_FILES if not getattr(self, name)]
+        if self.security != 'none' and missing:
+            raise ValueError(
+                f'an encrypted connection needs {", ".join(missing)}; name the files, or write '
+                'security: none'
+            )
+        if self.security == 'none' and len(missing) < len(CERTIFICATE_FILES):
+            raise ValueError('has a certificate, but security is none; remove one or the other')
+        if bool(self.password_file) + bool(self.password_variable) != bool(self.username):
+            raise ValueError('for a login, give username and password_file or password_variable')
+        return self
+
+
+class StateEntry(Strict):
+    """A node, and the values of it that stand for each state. Any other value is `unknown`."""
+
+    node: NodeId
+    ready: tuple[Value, ...] = ()
+    empty: tuple[Value, ...] = ()
+    full: tuple[Value, ...] = ()
+    faulty: tuple[Value, ...] = ()
+
+    def state_of(self, value: object) -> str:
+        return next((state for state in STATES if value in getattr(self, state)), 'unknown')
+
+    @model_validator(mode='after')
+    def _each_value_has_one_state(self) -> StateEntry:
+        values = [value for state in STATES for value in getattr(self, state)]
+        if not values:
+            raise ValueError('maps no value to a state; list some, as in ready: [1]')
+        if twice := [value for value in values if values.count(value) > 1]:
+            raise ValueError(f'lists {twice[0]!r} twice; give each value one state')
+        return self
+
+
+class MethodEntry(Strict):
+    """A call of an OPC UA method."""
+
+    object: NodeId
+    method: NodeId
+    arguments: tuple[Value, ...] = ()
+
+
+class CommandEntry(Strict):
+    """How a command is given, and how its end is recognised."""
+
+    write: dict[NodeId, Value] = Field(default_factory=dict)
+    call: MethodEntry | None = None
+    done: dict[NodeId, Value] = Field(default_factory=dict)
+    failed: dict[NodeId, Value] = Field(default_factory=dict)
+    values: dict[str, NodeId] = Field(default_factory=dict)
+    defaults: dict[str, Value] = Field(default_factory=dict)
+
+    @property
+    def parameters(self) -> set[str]:
+        """Names of the step's parameters that the command uses."""
+        parts = [self.write, self.done, self.failed, [*self.call.arguments] if self.call else []]
+        used = (one for _, one in references(parts, '') if one.startswith(PARAMETER))
+        return {one.removeprefix(PARAMETER) for one in used}
+
+    @model_validator(mode='after')
+    def _fields_go_together(self) -> CommandEntry:
+        if not (self.write or self.call):
+            raise ValueError('does nothing; give write or call')
+        if self.failed and not self.done:
+            raise ValueError('has failed, but no done; say how success is recognised too')
+        if self.done and self.done.items() <= self.write.items():
+            raise ValueError('done only repeats write; name a node that the equipment sets')
+        if unused := sorted(self.defaults.keys() - self.parameters):
+            raise ValueError(
+                f'defaults.{unused[0]} is not used; write {PARAMETER}{unused[0]}, or remove it'
+            )
+        return self
+
+
+class MappingEntry(Strict):
+    """The equipment of one station."""
+
+    server: str = ''
+    state: StateEntry | None = None
+    count: NodeId | None = None
+    loads: NodeId | None = None
+    values: dict[str, NodeId] = Field(default_factory=dict)
+    commands: dict[str, CommandEntry] = Field(default_factory=dict)
+    dispenser: str = ''
+    ingestor: str = ''
+    remembers_requests: bool = False
+    timeout_s: float = Field(default=120.0, ge=1, allow_inf_nan=False)
+
+    @model_validator(mode='after')
+    def _has_one_protocol(self) -> MappingEntry:
+        if sum(map(bool, (self.server, self.dispenser, self.ingestor))) != 1:
+            raise ValueError('give exactly one of server, dispenser and ingestor')
+        of_opc_ua = {'state', 'count', 'loads', 'values', 'commands'}
+        if wrong := self.model_fields_set & ({'remembers_requests'} if self.server else of_opc_ua):
+            protocol = 'OPC UA' if self.server else 'Open-RMF'
+            raise ValueError(f'{protocol} has no use for {min(wrong)}; remove it')
+        if self.server and not (self.state or self.count or self.loads):
+            raise ValueError('reads nothing about the station; give state, count or loads')
+        return self
+
+
+class EquipmentFile(Strict):
+    """An equipment file."""
+
+    servers: dict[str, ServerEntry] = Field(default_factory=dict)
+    stations: dict[str, MappingEntry] = Field(min_length=1)
+    valid_s: float = Field(default=15.0, ge=3, le=3600)
+    """[s] for which a report counts. A shorter time notices a lost link sooner, and makes more
+    ledger entries."""
+
+
+def equipment_path(team: Team, team_file: Path) -> Path:
+    """Find the equipment file of a team, or raise ConfigurationError."""
+    path = team_file.parent / team.equipment
+    if not path.is_file():
+        problem = f'there is no file {path}' if team.equipment else 'is not given'
+        raise file_error(team_file, [f'equipment: {problem}; give its path from the team file'])
+    return path
+
+
+def read_equipment(path: Path, team: Team | None = None) -> EquipmentFile:
+    """Read an equipment file. ConfigurationError lists every mistake, with its line."""
+    equipment = read_yaml(path, EquipmentFile)
+    if mistakes := list(_mistakes(equipment, team)):
+        raise file_error(path, mistakes)
+    return equipment
+
+
+def _mistakes(equipment: EquipmentFile, team: Team | None) -> Iterator[str]:
+    for name, entry in equipment.stations.items():
+        if entry.server and entry.server not in equipment.servers:
+            known = ', '.join(equipment.servers) or 'none'
+            yield f'stations.{name}.server: {entry.server!r} is not in servers ({known}); add it'
+        if team is None:
+            continue
+        if name not in team.stations:
+            known = ', '.join(team.stations) or 'none'
+            yield f'stations.{name}: is none of the stations of the team file ({known}); add it'
+        elif not team.stations[name].reported:
+            yield (
+                f'stations.{name}: would count as ready before its equipment is heard; write '
+                'reported: true for it in the team file'
+            )

@@ -1,0 +1,96 @@
+// Copyright 2026 The muster maintainers
+// SPDX-License-Identifier: Apache-2.0
+
+// A press behind node-opcua, on loopback: node press.js PORT FOLDER
+//
+// It has no guard against repeats: every write of Request, and every call of Start, is a cycle.
+// Each line of input is a JSON order of the test, and is answered with the press's memory.
+// That memory survives a restart, as a controller's retained variables do.
+
+const fs = require('fs');
+const readline = require('readline');
+const ua = require(process.env.NODE_OPCUA);
+
+const [port, folder] = process.argv.slice(2);
+const file = `${folder}/memory.json`;
+const TYPES = {
+  State: 'Int16', Parts: 'Byte', Part: 'String', Program: 'UInt16', Force: 'Float',
+  Request: 'UInt32', Done: 'UInt32', Failed: 'UInt32', Cycles: 'UInt32',
+};
+const blank = () => ({
+  State: 1, Parts: 0, Part: '', Program: 0, Force: 0, Request: 0, Done: 0, Failed: 0, Cycles: 0,
+  quality: {}, answer: 'Good',
+});
+const memory = fs.existsSync(file) ? JSON.parse(fs.readFileSync(file)) : blank();
+
+function change(values) {
+  fs.writeFileSync(file, JSON.stringify(Object.assign(memory, values)));
+}
+
+function start(number) {
+  change({ Request: number, State: 2, Cycles: memory.Cycles + 1 });
+  return ua.StatusCodes[memory.answer];
+}
+
+function addPress(space) {
+  const names = space.registerNamespace('urn:press');
+  const press = names.addObject({
+    organizedBy: space.rootFolder.objects, browseName: 'Press', nodeId: 's=Press',
+  });
+  const writers = {
+    Request: ({ value }) => start(value),
+    Program: ({ value }) => (change({ Program: value }), ua.StatusCodes.Good),
+  };
+  for (const [name, dataType] of Object.entries(TYPES)) {
+    const value = {
+      timestamped_get: () => new ua.DataValue({
+        value: { dataType, value: memory[name] ?? NaN },
+        statusCode: ua.StatusCodes[memory.quality[name] ?? 'Good'],
+        sourceTimestamp: new Date(),
+      }),
+    };
+    if (writers[name]) value.timestamped_set = async (data) => writers[name](data.value);
+    names.addVariable({
+      componentOf: press, browseName: name, nodeId: `s=${name}`, dataType, value,
+      minimumSamplingInterval: 100,
+    });
+  }
+  names.addMethod(press, {
+    browseName: 'Start',
+    nodeId: 's=Start',
+    inputArguments: [{ name: 'number', dataType: ua.DataType.UInt32 }],
+    outputArguments: [{ name: 'cycles', dataType: ua.DataType.UInt32 }],
+  }).bindMethod(async ([number], _) => ({
+    statusCode: start(number.value),
+    outputArguments: [{ dataType: 'UInt32', value: memory.Cycles }],
+  }));
+}
+
+async function main() {
+  const manager = (name) => new ua.OPCUACertificateManager({
+    rootFolder: `${folder}/${name}`, automaticallyAcceptUnknownCertificate: true,
+  });
+  const server = new ua.OPCUAServer({
+    host: '127.0.0.1',
+    hostname: '127.0.0.1',
+    port: Number(port),
+    allowAnonymous: false,
+    userManager: { isValidUser: (name, word) => name === 'muster' && word === 'open sesame' },
+    serverCertificateManager: manager('pki'),
+    userCertificateManager: manager('users'),
+  });
+  await server.initialize();
+  addPress(server.engine.addressSpace);
+  await server.start();
+  fs.copyFileSync(server.certificateFile, `${folder}/server.pem`);
+  for await (const line of readline.createInterface({ input: process.stdin })) {
+    const { reset, finish, ...values } = JSON.parse(line);
+    if (reset) change(blank());
+    if (finish) change({ [finish]: memory.Request, State: 1, Force: 41.5 });
+    change(values);
+    console.log(`memory ${JSON.stringify({ ...memory, sessions: server.currentSessionCount })}`);
+  }
+  process.exit();
+}
+
+main();

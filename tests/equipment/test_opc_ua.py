@@ -1,0 +1,155 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The link against node-opcua, encrypted and with a login. The team runs in virtual time."""
+
+import json
+
+import pytest
+from click.testing import CliRunner
+from tests.equipment.cell import Cell, write_team
+from tests.equipment.press import Press
+
+from muster.cli.main import cli
+from muster.core.types import TaskState
+from muster.equipment.plant import Plant
+from muster.runtime.equipment_file import read_equipment
+
+pytestmark = pytest.mark.slow
+MAPPING = """\
+servers: {plc: SERVER}
+stations:
+  press:
+    server: plc
+    state: {node: @State, ready: [1], full: [2], faulty: [3]}
+    count: @Parts
+    loads: @Part
+    values: {force: @Force}
+    commands:
+      cycle:
+        write: {@Program: $parameters.program, @Request: $number}
+        defaults: {program: 1}
+        done: {@Done: $number}
+        failed: {@Failed: $number}
+        values: {force: @Force}
+      start:
+        call: {object: @Press, method: @Start, arguments: [$number]}
+      stale: {write: {@Request: $number}, done: {@State: 1}}
+      forbidden: {write: {@Cycles: 7, @Request: $number}}
+      misspelt: {write: {@Request: $number}, done: {@Dome: $number}}
+""".replace('@', 'nsu=urn:press;s=')
+
+
+@pytest.fixture(scope='module')
+def server(tmp_path_factory):
+    with Press(tmp_path_factory.mktemp('press')) as one:
+        yield one
+
+
+@pytest.fixture
+def press(server):
+    server.set(reset=True)
+    return server
+
+
+def write_files(folder, entry):
+    return write_team(folder, MAPPING.replace('SERVER', json.dumps(entry)))
+
+
+@pytest.fixture
+def cell(press, tmp_path, monkeypatch):
+    monkeypatch.setattr('muster.equipment.opc_ua_session.RETRY_S', 0.0)
+    path = write_files(tmp_path, press.entry).with_name('equipment.yaml')
+    with Cell(tmp_path) as one:
+        plant = one.open(Plant(read_equipment(path), path, team='cell', environment={}))
+        one.link('a', plant.devices['press'])
+        one.until(lambda: one.station.count == 0)
+        yield one
+
+
+def test_only_good_and_mapped_values_make_a_state(cell, press):
+    press.set(Parts=1, Part='007 ', Force=None)
+    cell.until(lambda: cell.station.loads == ('007',))
+    assert (cell.station.count, cell.station.values['force']) == (1, None)
+    for change, state, word in (
+        ({'quality': {'State': 'BadSensorFailure'}}, 'unknown', 'BadSensorFailure'),
+        ({'quality': {'Parts': 'UncertainLastUsableValue'}}, 'unknown', 'Uncertain'),
+        ({'quality': {'Force': 'BadSensorFailure'}, 'State': 3, 'Force': 2}, 'faulty', '3'),
+        ({'State': 77}, 'unknown', '77'),
+    ):
+        press.set(**change)
+        cell.run(2)
+        assert (cell.station.state, word in cell.station.reason) == (state, True)
+    cell.order('cycle')
+    cell.run(5)
+    assert (press['Cycles'], cell.station.values['force']) == (0, None)
+
+
+def test_a_cycle_outlasts_a_restart_and_ends_only_on_a_good_value(cell, press):
+    task = cell.order('cycle', program=12)
+    cell.until(lambda: press['Cycles'])
+    press.kill()
+    cell.until(lambda: cell.station.state == 'unknown')
+    press.start()
+    cell.until(lambda: cell.station.state == 'full')
+    press.set(finish='Done', quality={'Done': 'UncertainLastUsableValue'})
+    cell.until_command('unknown')
+    press.set(quality={})
+    assert cell.end_of(task).state is TaskState.DONE
+    assert cell.team.client.result(task).values == {'step_1': {'force': 41.5}}
+    assert (press['Cycles'], press['Program']) == (1, 12)
+
+
+def test_a_write_with_a_doubtful_answer_is_not_repeated(cell, press):
+    press.set(answer='BadTimeout')
+    task = cell.order('cycle')
+    cell.until_command('unknown')
+    press.set(finish='Failed')
+    assert (cell.end_of(task).state, press['Cycles']) == (TaskState.FAILED, 1)
+
+
+def test_a_method_returns_its_result(cell, press):
+    task = cell.order('start')
+    assert cell.end_of(task).state is TaskState.DONE
+    assert cell.team.client.result(task).values == {'step_1': {'result': 1}}
+    assert press['Request'] == cell.station.command.number
+
+
+def test_a_command_that_cannot_work_fails_without_a_cycle(cell, press):
+    for command, parameters, words in (
+        ('cycle', {'program': 70000}, 'UInt16'),
+        ('cycle', {'programme': 1}, 'programme'),
+        ('weld', {}, 'line 9'),
+        ('stale', {}, 'line 18'),
+        ('forbidden', {}, 'BadNotWritable'),
+        ('misspelt', {}, 'line 20'),
+    ):
+        task = cell.end_of(cell.order(command, **parameters))
+        assert task.state is TaskState.FAILED
+        assert words in task.detail
+    assert press['Cycles'] == 0
+
+
+PLAIN = {'security': 'none', 'certificate_file': '', 'key_file': '', 'server_certificate_file': ''}
+
+
+@pytest.mark.parametrize(
+    ('change', 'state', 'words'),
+    [
+        (PLAIN, 'ready', 'line 20'),
+        ({'security': 'Aes128Sha256RsaOaep'}, 'ready', 'Dome'),
+        ({'security': 'Aes256Sha256RsaPss'}, 'ready', 'Dome'),
+        ({'password_file': '', 'password_variable': 'PLC_WORD'}, 'unknown', 'password'),
+        ({'password_file': 'absent'}, 'unknown', 'absent'),
+        ({'key_file': 'team.yaml'}, 'unknown', 'PEM'),
+        ({'server_certificate_file': 'other.pem'}, 'unknown', '127.0.0.1'),
+    ],
+)
+def test_read_tries_the_login_and_the_mapping(press, tmp_path, change, state, words):
+    (tmp_path / 'other.pem').write_bytes((press.folder / 'muster.pem').read_bytes())
+    command = ['equipment', 'read', str(write_files(tmp_path, press.entry | change)), '--json']
+    result = CliRunner().invoke(cli, command, env={'PLC_WORD': 'not-the-word'})
+    found = json.loads(result.stdout)['press']
+    assert (result.exit_code, found['state'], press['Cycles']) == (1, state, 0)
+    assert words in found['errors'][0]
+    assert 'not-the-word' not in result.output
