@@ -20,17 +20,20 @@ from muster.core.types import ConfigurationError
 NAME = re.compile('[a-z][a-z0-9_]{0,39}')
 TAKEN = {'muster', 'muster_sim', 'muster_msgs', 'launch', 'resource', 'rclpy', 'setup', 'build'}
 """A package with one of these names would hide a module or a folder that the project needs."""
+JOBS = ('totes', 'machine', 'round')
 
 
 @click.command()
 @click.argument('folder', type=click.Path(file_okay=False, path_type=Path))
 @click.option('--name', help="Of the package and the team; by default, the folder's.")
+@click.option('--job', type=click.Choice(JOBS), help='Write a working example of this job.')
 @json_option
-def init(folder: Path, name: str | None, as_json: bool) -> None:
+def init(folder: Path, name: str | None, as_json: bool, job: str | None = None) -> None:
     """Write a new project: a team, a world, a scenario and a skill.
 
-    The project is a Python package and a ROS 2 package, with a test and a launch file. No file
-    that is there already is changed.
+    The project is a Python package and a ROS 2 package, with a test and a launch file. With --job
+    it has a mission and a guide instead of a skill, and needs no installation. No file that is
+    there already is changed.
 
     \b
     Example:
@@ -41,7 +44,7 @@ def init(folder: Path, name: str | None, as_json: bool) -> None:
     from muster.sites.writing import write_files
 
     name = _checked(name or re.sub('[^a-z0-9]+', '_', folder.resolve().name.lower()).strip('_'))
-    templates, files = share_folder() / 'config' / 'project', {}
+    templates, files = share_folder() / 'config' / (f'jobs/{job}' if job else 'project'), {}
     for template in sorted(templates.rglob('*.in')):
         parts = template.relative_to(templates).with_suffix('').parts
         path = folder.joinpath(*(name if one == 'package' else one for one in parts))
@@ -56,7 +59,8 @@ def init(folder: Path, name: str | None, as_json: bool) -> None:
         return
     quoted = shlex.quote(str(folder.absolute()))
     echo(f'{folder}: the project {name} is written. Next:')
-    echo(f'  pip install -e {quoted}\n  muster rehearse {quoted}/scenario.yaml')
+    echo(f'  cat {quoted}/README.md' if job else f'  pip install -e {quoted}')
+    echo(f'  muster rehearse {quoted}/scenario.yaml')
 
 
 def _checked(name: str) -> str:

@@ -28,6 +28,7 @@ from pydantic import (
 )
 
 from muster.core.ledger.hand_over.parts import STOPS
+from muster.core.operations.stations import values_flaw
 from muster.core.step_checks import rule_flaws
 from muster.core.types import (
     CONFIRM,
@@ -252,6 +253,14 @@ class RequestEntry(_Timed):
     """A `task_id` may be the name of one of the scenario's tasks."""
 
 
+class MachineEntry(Strict):
+    """Stands in for the equipment of a station, and answers each of its commands."""
+
+    cycle_s: float = Field(default=10.0, ge=0, allow_inf_nan=False)
+    values: dict[str, Any] = Field(default_factory=dict)
+    """They become the values of each command's step."""
+
+
 class Move(_Timed):
     """People carry a robot to another spot."""
 
@@ -324,6 +333,7 @@ class Scenario(Strict):
     bodies: dict[str, BodyEntry] = Field(default_factory=dict)
     """By robot. Its coordinator still plans with the values of the team file."""
     requests: tuple[RequestEntry, ...] = ()
+    machines: dict[str, MachineEntry] = Field(default_factory=dict)
     moves: tuple[Move, ...] = ()
     sensors: Sensors = Sensors()
     handling: Handling = Handling()
@@ -339,6 +349,11 @@ class Scenario(Strict):
         if date and not UNIX_TIMES[0] <= seconds_since_1970(date) < UNIX_TIMES[1]:
             raise ValueError(f'is {date}, but must be within the years 2020 to 2099')
         return date
+
+    @property
+    def needs_client(self) -> bool:
+        """Some of it is played through a client of the team."""
+        return bool(self.requests or self.machines)
 
     def kinds(self) -> list[str]:
         """The kind of every task, and of every step of a mission."""
@@ -414,6 +429,11 @@ def read_scenario(path: Path) -> Stage:
         found = move_offences(move.robot, move.to, team, world)
         offences += (f'moves[{index}].{field} {why}' for field, why in found)
     offences += _load_offences(scenario, world)
+    for name, machine in scenario.machines.items():
+        if name not in team.stations:
+            offences.append(f'machines.{name} is no station; add it to those of the team file')
+        if flaw := values_flaw(machine.values):
+            offences.append(f'machines.{name}.{flaw}')
     names = {task.name for task in scenario.tasks}
     for index, request in enumerate(scenario.requests):
         try:

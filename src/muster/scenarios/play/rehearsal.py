@@ -97,7 +97,7 @@ class Rehearsal:
         if slows_heartbeats:
             stage = replace(stage, team=with_slow_heartbeats(stage.team))
         self._stage = stage
-        has_clients = has_clients or bool(stage.scenario.requests)
+        has_clients = has_clients or stage.scenario.needs_client
         robots = [entry.name for entry in stage.team.robots]
         is_supplied = supplies_parcels or not stage.world.parcels
         world, spare = (

@@ -62,9 +62,10 @@ HONOURED: Mapping[str, str] = {
     'Restriction': 'lanes lifts stairs requires max_width_m',
     'OccupancyMap': 'level resolution origin png',
     'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '
-    'sensors switched_off date handling loads',
+    'sensors switched_off date handling loads machines',
     'Handling': 'sight_m recognises_loads grasp_s release_s failed_grasps wrong_grasps '
     'slips_per_m',
+    'MachineEntry': 'cycle_s values',
     'LoadMove': 'at name to',
     'RequestEntry': 'at operation arguments',
     'Move': 'at robot to',
@@ -92,6 +93,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'health': 'bodies have no temperatures or computers',
         'ladders': _NO_MODELS,
         'trains': 'no model is trained',
+        'equipment': "no link runs; a scenario's `machines` answer commands",
         'keys': 'messages are not signed',
         'operators': 'requests are not signed',
     },

@@ -21,6 +21,7 @@ from muster.core.types import MusterError, RequestId, Response, TaskId
 from muster.runtime.files.scenario_file import RequestEntry
 from muster.runtime.scenario_requests import OF_WORK, is_call
 from muster.scenarios.play.director import Director
+from muster.scenarios.play.machines import MachinePlayer
 
 PATIENCE_S = 60.0
 """[s] for which a request is repeated while nobody answers."""
@@ -60,6 +61,7 @@ class RequestPlayer:
         ordered = sorted(enumerate(self._requests), key=lambda one: one[1].at)
         self._due = {at: dict(some) for at, some in itertools.groupby(ordered, lambda x: x[1].at)}
         self._told = 0
+        self._machines = MachinePlayer(director.scenario.machines, self._client, start)
 
     @property
     def is_over(self) -> bool:
@@ -67,6 +69,7 @@ class RequestPlayer:
 
     def step(self, now: float, answers: Mapping[RequestId, Response]) -> list[RequestLine]:
         """Begin what is due once its tasks have been submitted, and return the new outcomes."""
+        self._machines.step(now)
         for at in list(itertools.takewhile(lambda at: at <= now, self._due)):
             named = self._tasks & {x.arguments.get('task_id') for x in self._due[at].values()}
             if all(self._prefix + name in answers for name in named):
@@ -104,7 +107,7 @@ class RequestPlayer:
 def requests_over_ros(
     director: Director, environment: Mapping[str, str]
 ) -> Iterator[RequestPlayer]:
-    """A player for a team in real time. It connects only if the scenario has requests."""
+    """A player for a team in real time. It connects only if the scenario needs a client."""
     from muster.client.ros.transport import RosTransport
 
     def start(work: Work) -> None:
@@ -112,11 +115,11 @@ def requests_over_ros(
 
     transport = RosTransport(environment)
     try:
-        if director.scenario.requests:
+        if director.scenario.needs_client:
             asyncio.run(transport.open())
         yield RequestPlayer(director, transport, start)
     finally:
-        if director.scenario.requests:
+        if director.scenario.needs_client:
             asyncio.run(transport.close())
 
 
