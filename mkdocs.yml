@@ -58,6 +58,7 @@ nav:
       - Installing: installing.md
       - Deploying: deploying.md
       - Batteries: batteries.md
+      - Expecting demand: demand.md
       - Real bodies: bodies.md
       - Unitree G1 and Booster T1: humanoids.md
       - Two G1s in a lab: lab.md

@@ -968,6 +968,16 @@ class TaskHold(msgspec.Struct, frozen=True):
     """Another station of the group would do."""
 
 
+class IdleOrder(_Sparse, frozen=True):
+    """The leader's advice to one robot, from its forecast of demand."""
+
+    post: Stop | None = None
+    """Where to wait without work."""
+    charges: bool = False
+    at_least: float = 0.0
+    """[0..1] to which it is to charge even before ordinary tasks."""
+
+
 class Duty(_Sparse, frozen=True):
     """Who works at present, by order of operators; it holds until they say otherwise."""
 
@@ -993,6 +1003,7 @@ class Duty(_Sparse, frozen=True):
     crossings: dict[RobotId, Crossing] = {}
     dead_spots: tuple[DeadSpot, ...] = ()
     shutdown: PlannedAbsence | None = None
+    idle_orders: dict[RobotId, IdleOrder] = {}
     holds: dict[TaskId, TaskHold] = {}
 
     @property

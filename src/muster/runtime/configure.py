@@ -81,6 +81,7 @@ def coordinator_config(
         motion=_motion(team.motion),
         auction=_auction(times, team.allocation),
         docks=world.docks(),
+        idle=times.idle,
         seats=tuple(name for name, one in world.places.items() if one.kind == SEAT),
         parking=tuple(name for name, one in world.places.items() if one.kind == PARKING),
         evacuation_places=tuple(

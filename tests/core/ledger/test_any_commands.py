@@ -18,6 +18,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from muster.core import alerts
+from muster.core.demand.history import Minute
 from muster.core.floor.messages import Hold, Strip
 from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import (
@@ -63,6 +64,7 @@ from muster.core.ledger.commands import (
     MergeUnit,
     NoteCargo,
     NoteDelivery,
+    NoteDemand,
     NoteDepartures,
     NoteHelp,
     NoteStartUp,
@@ -84,6 +86,7 @@ from muster.core.ledger.commands import (
     SetEvacuation,
     SetFloor,
     SetHome,
+    SetIdleOrders,
     SetLane,
     SetModel,
     SetPause,
@@ -116,6 +119,7 @@ from muster.core.types import (
     Duty,
     HelpAction,
     HelpRequest,
+    IdleOrder,
     Leave,
     Outcome,
     Pause,
@@ -240,6 +244,8 @@ class Dice:
             ApplyRequest: lambda: ApplyRequest(
                 request, (Leave(request, robot), ShutDown(request))[attempt % 2], at
             ),
+            NoteDemand: lambda: NoteDemand(Minute(number(0, 500), {'go_to@a': 1}), (1.0,), {}),
+            SetIdleOrders: lambda: SetIdleOrders({robot: IdleOrder(charges=True)}),
             NoteStartUp: lambda: NoteStartUp(at, (robot,), one((True, False)), at),
             RefuseRequest: lambda: RefuseRequest(request, why, at),
             TakeOrders: lambda: TakeOrders(self.orders(one(TASKS), number(1, 3)), at),

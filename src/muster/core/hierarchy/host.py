@@ -71,6 +71,7 @@ from muster.core.coordinator.status.stray_alert import StrayAlert
 from muster.core.coordinator.status.team_alerts import TeamAlerts
 from muster.core.coordinator.status.webhook_alert import WebhookAlert
 from muster.core.coordinator.vehicles.service import VehicleService
+from muster.core.demand.history import view_of
 from muster.core.floor.graph import FloorGraph
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, origin_of, squads_in
 from muster.core.hierarchy.base.unit import Unit
@@ -821,5 +822,6 @@ def _board(
             vehicles=vehicles,
             alerts=alerts,
             without_radio=motion_bounds(replica.ledger),
+            demand=view_of(replica.ledger.demand) if config.idle == 'forecast' else None,
         ),
     )

@@ -11,6 +11,7 @@ from typing import Any, TypeAlias
 import msgspec
 
 from muster.core.alerts import OpenAlert
+from muster.core.demand.history import Minute
 from muster.core.floor.messages import Hold
 from muster.core.learning.model import TeamModel
 from muster.core.model_versions import ModelFile, RolloutAction, RolloutPlan, Rollouts, Stage
@@ -27,6 +28,7 @@ from muster.core.types import (
     GroupId,
     HelpAction,
     HelpRequest,
+    IdleOrder,
     LearningAction,
     Outcome,
     Pause,
@@ -760,6 +762,20 @@ class SetRadio(msgspec.Struct, frozen=True, tag='radio'):
     dead_spots: tuple[DeadSpot, ...]
 
 
+class NoteDemand(msgspec.Struct, frozen=True, tag='demand'):
+    """Add a minute to the history of orders, with the forecast as `History` holds it."""
+
+    minute: Minute
+    ahead: tuple[float, ...]
+    origins: dict[str, float]
+
+
+class SetIdleOrders(msgspec.Struct, frozen=True, tag='idle_orders'):
+    """Replace the advice on where robots wait and who charges."""
+
+    orders: dict[RobotId, IdleOrder]
+
+
 class NoteStartUp(msgspec.Struct, frozen=True, tag='start_up'):
     """These members are back after a shutdown."""
 
@@ -892,6 +908,8 @@ Command: TypeAlias = (
     | LoseRobot
     | KeepWork
     | SetRadio
+    | NoteDemand
+    | SetIdleOrders
     | NoteStartUp
     | DissolveUnit
     | MergeUnit

@@ -8,7 +8,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from muster.core.learning.model import TeamModel
-from muster.core.ledger.commands import SetModel, SteerLearning
+from muster.core.ledger.commands import NoteDemand, SetIdleOrders, SetModel, SteerLearning
 from muster.core.ledger.requests import accept
 from muster.core.ledger.state import Applied, Change, LedgerState
 
@@ -23,6 +23,19 @@ def set_model(state: LedgerState, command: SetModel) -> Applied:
         return Applied()
     detail = f'version {model.version} predicts recent work better'
     return Applied((Change('model_learned', detail=detail, data={'version': model.version}),))
+
+
+def note_demand(state: LedgerState, command: NoteDemand) -> Applied:
+    """Record the orders of a minute."""
+    state.demand = state.demand.after(command.minute, command.ahead, command.origins)
+    return Applied()
+
+
+def set_idle_orders(state: LedgerState, command: SetIdleOrders) -> Applied:
+    """Record what follows from the forecast. The groups below follow the duty."""
+    if command.orders != state.duty.idle_orders:
+        state.change_duty(idle_orders=command.orders)
+    return Applied()
 
 
 def steer(state: LedgerState, command: SteerLearning) -> Applied:

@@ -86,6 +86,8 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.AdvanceRollout: rollouts.advance,
     commands.FollowRollouts: rollouts.follow,
     commands.SetModel: learning.set_model,
+    commands.NoteDemand: learning.note_demand,
+    commands.SetIdleOrders: learning.set_idle_orders,
     commands.SteerLearning: learning.steer,
     commands.NoteStep: missions.note_step,
     commands.ClearStep: missions.clear_step,

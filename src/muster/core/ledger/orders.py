@@ -67,7 +67,12 @@ def follow_duty(state: LedgerState, command: FollowDuty) -> Applied:
     new, old = command.duty.shutdown, state.duty.shutdown
     if new is None or old is None or new.since != old.since:
         state.restarted = {}
-    state.duty = command.duty
+    before, state.duty = state.duty, command.duty
+    same = msgspec.structs.replace(
+        state.duty, number=before.number, idle_orders=before.idle_orders
+    )
+    if same == before and before.idle_orders != state.duty.idle_orders:
+        return Applied()  # This happens with most tasks, and is no news for operators.
     carry_renames_over(state)
     return Applied((Change('duty_followed', detail=in_words(command.duty)),))
 

@@ -18,6 +18,7 @@ from typing import Any
 import msgspec
 
 from muster.core.alerts import OpenAlert
+from muster.core.demand.history import History
 from muster.core.floor.messages import Hold
 from muster.core.formats import SNAPSHOT
 from muster.core.learning.model import TeamModel
@@ -264,6 +265,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     restarted: dict[RobotId, float] | msgspec.UnsetType = msgspec.UNSET
     stations: dict[str, Station] | msgspec.UnsetType = msgspec.UNSET
     job_records: dict[TaskId, JobRecord] | msgspec.UnsetType = msgspec.UNSET
+    demand: History | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -343,6 +345,7 @@ class LedgerState:
         self.needs_job_review = False
         self.rollouts = Rollouts()
         self.learned = TeamModel()
+        self.demand = History()
         self.duty = Duty()
         """Who is to work at present."""
         self.alerts: tuple[OpenAlert, ...] = ()
@@ -410,6 +413,7 @@ class LedgerState:
             restarted=dict(self.restarted) or msgspec.UNSET,
             kept_work=dict(self.kept_work) or msgspec.UNSET,
             jobs=self.jobs or msgspec.UNSET,
+            demand=self.demand if self.demand.minutes else msgspec.UNSET,
             stations=dict(self.stations) or msgspec.UNSET,
             job_records=dict(self.job_records) or msgspec.UNSET,
         )
@@ -444,6 +448,7 @@ class LedgerState:
         self.job_records = dict(contents.job_records or {})
         self.rollouts = contents.rollouts or Rollouts()
         self.learned = contents.learned or TeamModel()
+        self.demand = contents.demand or History()
         self.awards_made = contents.awards_made
         self.turns_taken = contents.turns_taken
         self.members = dict(contents.members)

@@ -49,6 +49,9 @@ class RobotSchedule(msgspec.Struct, frozen=True, array_like=True, omit_defaults=
     is_predictable: bool
     """It is in full health, and has no costs or refusals of its own."""
     pace: Pace | None = None
+    percent: int = 100
+    is_busy: bool = True
+    """Its charge, and whether it holds any task."""
 
 
 class Summary(msgspec.Struct, frozen=True, array_like=True):

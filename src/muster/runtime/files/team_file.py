@@ -292,6 +292,7 @@ class Coordination(Strict):
     voters: Voters = 'auto'
     bid_timeout_s: float = Field(default=1.0, gt=0)
     schedule_capacity: int = Field(default=8, ge=1)
+    idle: Literal['stay', 'home', 'forecast'] = 'stay'
     work_wait_s: float = Field(default=RadioConfig.work_wait_s, ge=0, le=3600)
     load_wait_s: float = Field(default=RadioConfig.load_wait_s, ge=0, le=3600)
     retreat_m: float = Field(default=RadioConfig.retreat_m, ge=0, le=20)

@@ -47,7 +47,7 @@ from muster.sites.trial import standing_places
 from muster.sites.writing import world_text
 
 DEFAULT_ROBOT = {'capabilities': ['walk', 'camera', 'arms']}
-SHORT_AXES = {'allocator': 'allocation'}
+SHORT_AXES = {'allocator': 'allocation', 'idle': 'coordination'}
 """Fields of a team file that an axis may name without their section."""
 PLACEMENT = ('name', 'start', 'level', 'home')
 """Fields that a copy of a robot's entry does not inherit."""

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
+from typing import Literal
 
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.consensus_bundle import BundleConfig
@@ -172,6 +173,8 @@ class CoordinatorConfig:
     seats: tuple[str, ...] = ()
     parking: tuple[str, ...] = ()
     """The places of these two kinds, where robots may stay for long."""
+    idle: Literal['stay', 'home', 'forecast'] = 'stay'
+    """Where a robot without work waits."""
     stations: Mapping[str, StationConfig] = field(default_factory=dict)
     """By the names of their places."""
 

@@ -26,6 +26,11 @@ class Errand(enum.Enum):
     SET_DOWN = 'a load where it is not in the way'
     LET_GO = 'of the parcel of a mission that has ended early'
     LAST_STOP = 'off the lanes, before its battery is empty'
+    IDLE = 'to where it waits for work'
+
+
+CASUAL_ERRANDS = (Errand.WAY_AHEAD, Errand.MAKE_ROOM, Errand.IDLE)
+"""A robot on one of these is free: any task ends it."""
 
 
 @dataclass

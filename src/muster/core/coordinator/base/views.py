@@ -11,6 +11,7 @@ import math
 import msgspec
 
 from muster.core.alerts import OpenAlert
+from muster.core.demand.history import DemandView
 from muster.core.ledger.task import Task
 from muster.core.radio import MotionBound
 from muster.core.site_versions import SiteHistory
@@ -239,6 +240,8 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     is_shut_down: bool = False
     is_absence_planned: bool = False
     """From a shutdown until all robots are back, or have been awaited for long enough."""
+    demand: DemandView | None = None
+    """The forecast of a team with `idle: forecast`, beside what came."""
     stations: tuple[StationStatus, ...] = ()
 
     def acknowledgement(

@@ -32,6 +32,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.base.sites import CHANGED
+from muster.core.coordinator.execution.energy.advice import Advice
 from muster.core.coordinator.execution.energy.docks import LAST_RESERVE, Docks
 from muster.core.coordinator.planning.endurance import Endurance, Stopover, endurance
 from muster.core.coordinator.planning.planner import Planner
@@ -129,6 +130,7 @@ class Charging:
         self.docks = Docks(config, ledger, planner)
         self._is_hungry = False
         self._urgent: list[TaskId] = []
+        self._advice = Advice(config, ledger, self.docks)
         self._over: set[int] = set()
         """Turns that have ended here or were given up, though the ledger still shows them."""
         self._stay: _Stay | None = None
@@ -193,7 +195,7 @@ class Charging:
         metres = roadmap.distance(report.pose, pose)
         way_s = 0.0 if math.isinf(metres) else metres / max(motion.speed, 1e-3)
         level = max(0.0, report.battery - way_s * motion.walking_w / motion.battery_j)
-        missing = max(0.0, stay.enough - level)
+        missing = max(0.0, max(stay.enough, self._advice.at_least) - level)
         charge_s = missing * motion.battery_j / motion.charge_w
         if motion.swap_s:
             charge_s, missing = motion.swap_s, 1.0 - level
@@ -206,6 +208,7 @@ class Charging:
         running: Running | None,
         schedule: Sequence[Task],
         now: Instant,
+        has_lease: bool = True,
     ) -> None:
         """Look at the schedule with the battery as it is, if anything of it has changed."""
         if report.battery < self._motion.charge_below:
@@ -216,6 +219,7 @@ class Charging:
             stay.lowest = min(stay.lowest, report.battery)
             stay.has_risen |= report.battery > stay.lowest
         self.docks.update(report, now.work)
+        self._advice.update(report, is_charging=self._stay is not None, has_lease=has_lease)
         if self._stay is not None and self.is_stuck and not self.is_docked(report):
             left = self.docks.charge_on_arrival(report, report.pose, report.battery)
             self._stay.is_blocked = any(left[x] > 0 for x in left if x != self._stay.dock)
@@ -252,6 +256,11 @@ class Charging:
         )
 
     @property
+    def is_wanted(self) -> bool:
+        """The robot would go to a dock if it had no work."""
+        return bool(self.docks.open) and (self._is_hungry or self._advice.charges)
+
+    @property
     def wanted_docks(self) -> list[Pose2D]:
         """The docks of which the robot needs one now; empty if it need not charge."""
         docks = self._team.docks if self._is_hungry and self.docks.can_charge else ()
@@ -259,6 +268,8 @@ class Charging:
 
     def reason_to_wait(self, task: Task) -> str:
         """Why the body must not begin a task of the schedule yet; empty when it may."""
+        if self._advice.holds_back(task):
+            return 'it is its turn to charge'
         if self._looked_at is None or task.id in self._look.at_once:
             return ''
         return 'its battery would not last for it and for the way to a dock'
@@ -318,7 +329,7 @@ class Charging:
         """Take a place in a queue or give it up, as the robot's wish has it."""
         turns = self._turns()
         has_asked = turns or self._queued_at or self._asks_for
-        if not (has_asked or self._over or self._is_hungry or self._looked_at):
+        if not (has_asked or self._over or self.is_wanted or self._looked_at):
             return
         self._queued_at = {
             turn.number: self._queued_at.get(turn.number, now.work) for turn in turns.values()
@@ -428,6 +439,9 @@ class Charging:
             return ''
         if has_work:
             return 'it has enough for the work that waits'
+        if self._advice.has_ended:
+            self._is_hungry = False
+            return 'it has enough, and work is expected'
         can_spare = stay.is_for_work or report.battery >= PLENTY
         if turn.standing is Standing.IN_THE_WAY or (
             turn.standing is Standing.AWAITED and can_spare
@@ -469,6 +483,8 @@ class Charging:
             if not prospect.has_work or is_patient:
                 nearest = self.docks.soonest(report)
                 wish = Stopover(nearest, enough) if nearest else None
+        if wish is None and self._advice.charges and not prospect.has_work:
+            wish = Stopover(self.docks.soonest(report), enough)
         if wish is None:
             return None
         near = self.docks.within_reach(report)

@@ -13,7 +13,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 
-from muster.core.coordinator.base.running import Errand, Running
+from muster.core.coordinator.base.running import CASUAL_ERRANDS, Running
 from muster.core.ledger.state import Reservation
 
 BARRED = 'an obstacle or a robot that cannot move bars its way'
@@ -79,7 +79,7 @@ class HoldUp:
             running, self.long_wait = None, None
         if running is not self._running:
             self._running, self._overruns_at = running, math.inf
-            if running is not None and running.errand not in (Errand.WAY_AHEAD, Errand.MAKE_ROOM):
+            if running is not None and running.errand not in CASUAL_ERRANDS:
                 planned_s = estimate_s()
                 allowance_s = min(max(planned_s, LEAST_OVERRUN_S), MOST_OVERRUN_S)
                 self._overruns_at = now + planned_s + allowance_s

@@ -22,7 +22,7 @@ from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed, Whereabouts
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.base.running import Errand, Running
+from muster.core.coordinator.base.running import CASUAL_ERRANDS, Errand, Running
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.together import next_together
 from muster.core.coordinator.execution.backlog import Backlog
@@ -32,6 +32,7 @@ from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.energy.last_stop import NEARLY_EMPTY
 from muster.core.coordinator.execution.evacuation import EVACUATING
 from muster.core.coordinator.execution.heartbeats import Heartbeats
+from muster.core.coordinator.execution.idling import Idling
 from muster.core.coordinator.execution.make_room import MakeRoom
 from muster.core.coordinator.execution.mission import MissionRun
 from muster.core.coordinator.execution.right_of_way import RightOfWay
@@ -107,6 +108,7 @@ class Performer:
         self._tools = Tools(self.state)
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
         self._way_ahead = WayAhead(config, replica.incarnation, replica.ledger)
+        self._idling = Idling(config, replica.ledger, replica.incarnation)
         self.room = MakeRoom(config, replica.incarnation)
         self.departure = Departure(self.state, self._tools)
         self.waiting = Waiting(config, replica, self.state, self.departure, self._open_errands)
@@ -241,6 +243,7 @@ class Performer:
         if outcome is Outcome.STOPPED and running.stopping_because:
             detail = running.stopping_because
         self.waiting.ended(running, outcome, detail)
+        self._idling.ended(running, outcome)
         match running.errand:
             case Errand.CHARGE:
                 self.state.charging.ended(running, outcome, detail, now)
@@ -410,7 +413,7 @@ class Performer:
         if running is not None:
             key = (running.task_id, running.attempt)
             state.schedule = tuple([task for task in mine if (task.id, task.attempt) != key])
-        state.charging.consider(state.report, running, state.schedule, now)
+        state.charging.consider(state.report, running, state.schedule, now, state.has_lease)
         state.watch_battery(now.work)
         chosen, prospect = self._choose(running, now)
         work_now = now.work
@@ -465,6 +468,15 @@ class Performer:
             self._set_out(self._way_ahead.set_out(state.report, later, now.node, work_now))
         if state.running is None and self._may_go_ahead():
             self._set_out(self.room.set_out(work_now))
+        if state.running is None and self.room.spot is None and self._is_idle():
+            self._set_out(self._idling.set_out(state.report.pose))
+
+    def _is_idle(self) -> bool:
+        """Whether the robot may walk to a waiting place: it has no task, and wants no dock."""
+        state = self.state
+        if self._config.idle == 'stay' or state.schedule or state.charging.is_wanted:
+            return False
+        return self._may_go_ahead() and not state.reason_to_retire()
 
     def _open_errands(self) -> dict[Errand | None, list[Pose2D]]:
         """The errands that the robot has yet to do, with the goals that it needs a route to."""
@@ -633,8 +645,15 @@ class Performer:
             return reason or self.state.charging.reason_to_stop(self.state.report, has_work)
         if errand is Errand.WAY_AHEAD and not self._way_ahead.leads_to(self.state.schedule):
             return 'it has nothing to do there any more'
-        if errand in (Errand.WAY_AHEAD, Errand.MAKE_ROOM) and has_work:
+        if errand in CASUAL_ERRANDS and has_work:
             return 'something can begin'
+        if errand is Errand.IDLE and (running := self.state.running) is not None:
+            is_stalled = self.waiting.is_stalled(self._time.now.work)
+            return (
+                self._idling.reason_to_stop(running, is_stalled)
+                if self._is_idle()
+                else 'it is needed'
+            )
         return 'it has made room' if errand is Errand.MAKE_ROOM and self.room.spot is None else ''
 
     def _start_alone(self, now: Instant) -> None:

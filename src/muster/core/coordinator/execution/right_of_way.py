@@ -203,6 +203,8 @@ class RightOfWay:
 
 def urgency_of(running: Running | None, ledger: Ledger) -> Urgency:
     """What a robot claims in queues. An operator may have changed that since its task began."""
+    if running is not None and running.errand is Errand.IDLE:
+        return Urgency(0)
     if running is None or running.errand not in (None, Errand.WAY_AHEAD, Errand.MAKE_ROOM):
         return Urgency(FIRST)
     task = ledger.tasks.get(running.task_id)

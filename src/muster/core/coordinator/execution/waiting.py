@@ -137,6 +137,11 @@ class Waiting:
         is_overdue, waited_s = bool(state.hold_up.reason), int(min(self._waited_s, seconds))
         return Stall(int(seconds), cause, self.wait, task, detail, is_overdue, waited_s)
 
+    def is_stalled(self, now: float) -> bool:
+        """Whether the body has made no progress for longer than its wait explains."""
+        usual_s = expected_s(self.wait, self._config.roadmap.rules.lifts)
+        return self._headway.seconds(now) > usual_s + STALL_S
+
     def _will_ask_for_help(self, running: Running) -> bool:
         """Whether the team's rules call a person when the skill gives up."""
         when = self._config.help.when

@@ -12,7 +12,7 @@ from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.base.running import Errand, Running
+from muster.core.coordinator.base.running import CASUAL_ERRANDS, Running
 from muster.core.coordinator.base.standstill import standstill
 from muster.core.coordinator.execution.charging import Charging
 from muster.core.coordinator.execution.energy.battery_alert import BatteryAlert
@@ -171,7 +171,7 @@ class WorkState:
 
     def outlook(self) -> Outlook:
         running = self.running
-        if running is not None and running.errand in (Errand.WAY_AHEAD, Errand.MAKE_ROOM):
+        if running is not None and running.errand in CASUAL_ERRANDS:
             running = None  # A robot on its way ahead can do something else at any moment.
         if running is not None and running.is_charging:
             outlook = self.charging.outlook(self.report)

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import abc
 import math
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any, ClassVar
 
 from msgspec.structs import replace
@@ -23,8 +23,10 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.oblivion import Oblivion
+from muster.core.coordinator.leader.readiness import Readiness
 from muster.core.coordinator.leader.timekeeper import Timekeeper
 from muster.core.coordinator.planning.hopeless import hopeless
+from muster.core.coordinator.planning.idle.workers import Worker
 from muster.core.coordinator.requests.reception import Reception
 from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
 from muster.core.coordinator.requests.spelling import Spelling
@@ -39,6 +41,7 @@ from muster.core.ledger.commands import (
     NoteHelp,
     NoteStartUp,
     SetBlockers,
+    SetIdleOrders,
     SetModel,
 )
 from muster.core.ledger.controls import START_UP_S, Restarts, count_restarts, is_help_news
@@ -119,6 +122,8 @@ class LeaderTerm(abc.ABC):
         )
         self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s)
+        expects_work = is_top and config.idle == 'forecast'
+        self._readiness = Readiness(config, replica, self._workers) if expects_work else None
         self._house_kept_at = -math.inf
         self._stages = StagePlanner()
         self._aggregator = Aggregator(config.trains)
@@ -137,6 +142,8 @@ class LeaderTerm(abc.ABC):
     def site_changed(self) -> None:
         """Judge and plan by the site that the configuration has now."""
         self._spelling = Spelling(self._config)
+        if self._readiness is not None:
+            self._readiness.site_changed()
 
     def heard_update(
         self, member: str, update: Update, now: Instant, most_robots: int = MAX_ROBOTS
@@ -233,6 +240,10 @@ class LeaderTerm(abc.ABC):
                 self._replica.propose(f'rollout {ladder}', advance)
         if self._config.learning and self._ledger.all_have(Feature.LEARNING):
             self._close_round(now)
+        if self._readiness is not None and self._ledger.all_have(Feature.DISPATCH):
+            self._readiness.tick(now)
+        elif self._ledger.duty.idle_orders:  # The setting has been turned off.
+            self._replica.propose('idle orders', SetIdleOrders({}))
         if old := self._oblivion.due(now):
             self._replica.propose('forget tasks', old)
 
@@ -261,6 +272,10 @@ class LeaderTerm(abc.ABC):
     @abc.abstractmethod
     def common_features(self, now: Instant) -> int:
         """The ledger features that all the group's robots have, by the roster."""
+
+    @abc.abstractmethod
+    def _workers(self, now: Instant) -> Iterator[Worker]:
+        """The group's robots that can take work."""
 
     @abc.abstractmethod
     def _count_robots(self) -> int:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 import statistics
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 import msgspec
@@ -39,6 +39,7 @@ from muster.core.coordinator.peers.accord import Accord
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.registrar import Registrar, later_life
 from muster.core.coordinator.planning.file_check import skill_to_learn
+from muster.core.coordinator.planning.idle.workers import Worker, workers_of_squad
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
 from muster.core.coordinator.requests.rescue import fallen_among
@@ -243,6 +244,9 @@ class Leadership(LeaderTerm):
 
     def common_features(self, now: Instant) -> int:
         return self._roster.common_features(now.steady - self._replica.raft.elected_at)
+
+    def _workers(self, now: Instant) -> Iterator[Worker]:
+        return workers_of_squad(self._config, self._ledger, self.watch, now.steady)
 
     def _count_robots(self) -> int:
         return len(self._roster)

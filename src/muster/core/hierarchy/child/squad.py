@@ -279,7 +279,14 @@ class Squad:
         tasks = tuple(task.id for task in to_come)
         is_predictable = is_nominal and self._watch.is_foreseeable(robot, now.steady)
         return RobotSchedule(
-            robot, outlook.pose, outlook.free_in_s, tasks, is_predictable, report.pace
+            robot,
+            outlook.pose,
+            outlook.free_in_s,
+            tasks,
+            is_predictable,
+            report.pace,
+            percent=int(100 * min(1.0, report.battery) + 1e-6),
+            is_busy=bool(self.replica.ledger.count_held(robot)),
         )
 
     def _summary_of(self, model: RobotModel, to_come: list[Task]) -> Summary:

@@ -11,7 +11,7 @@ there is one, the whole is a unit itself.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 import msgspec
@@ -29,6 +29,10 @@ from muster.core.coordinator.leader.leader_term import (
     REVIEW_S,
     SEVERITIES,
     LeaderTerm,
+)
+from muster.core.coordinator.planning.idle.workers import (
+    Worker,
+    workers_in_summary,
 )
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.requests.team_view import CheckedTeam
@@ -442,6 +446,11 @@ class Directorate(LeaderTerm):
         crews = [self._crews.get(unit, {}) for unit in self._heard(now)]
         known = {robot for squads in crews for crew in squads.values() for robot in crew}
         return known - set(self.silent(now))
+
+    def _workers(self, now: Instant) -> Iterator[Worker]:
+        crews, summaries = self._crews_now(), self.attendance.summaries
+        for unit in self.attendance.present(now):
+            yield from workers_in_summary(self._config, summaries[unit], crews.get(unit, {}))
 
     def _count_robots(self) -> int:
         known = sum(len(crew) for squads in self._crews.values() for crew in squads.values())

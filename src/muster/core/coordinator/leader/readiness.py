@@ -1,0 +1,123 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Records demand, and tells robots where to wait and when to charge, under `idle: forecast`.
+
+The history and the orders are in the team's ledger, so the next leader goes on with them. Orders
+are advice: docks, floor and leases are granted as without them.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterable, Mapping, Sequence
+
+import numpy as np
+
+from muster.core.coordinator.base.config import WALK, CoordinatorConfig
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.planning.idle.arrivals import Arrivals
+from muster.core.coordinator.planning.idle.turns import charging_orders
+from muster.core.coordinator.planning.idle.waiting_places import WaitingPlaces
+from muster.core.coordinator.planning.idle.workers import Worker
+from muster.core.coordinator.status.occurrences import next_occurrence
+from muster.core.demand.forecast import AHEAD, Floats
+from muster.core.demand.history import MINUTE_S, Origin
+from muster.core.ledger.commands import SetIdleOrders
+from muster.core.missions import CHARGE
+from muster.core.types import IdleOrder, Instant, Pose2D, RobotId, TaskState
+
+LOOK_S, PLAN_S = 0.5, 5.0
+"""[s] between looks at who is idle, and between plans while that stays the same."""
+SOON = 3
+"""Minutes whose work decides how many robots can be spared."""
+NEARNESS = np.array([0.5, *0.4 ** np.arange(AHEAD - 1)])
+"""How much the orders of each minute count for where robots wait."""
+FULL_LOAD, BACKLOG = 0.9, 3
+"""No lull is in sight from this share of the robots' time, or so many waiting tasks for each."""
+BUSY = (0.15, 0.6)
+"""Limits of the chance that a waiting robot has been taken."""
+_KEY = 'idle orders'
+
+
+class Readiness:
+    """Kept by the team's leader for one term."""
+
+    def __init__(
+        self,
+        config: CoordinatorConfig,
+        replica: Replica,
+        workers: Callable[[Instant], Iterable[Worker]],
+    ) -> None:
+        self._config, self._replica, self._ledger = config, replica, replica.ledger
+        self._workers = workers
+        self._arrivals = Arrivals(config, replica.ledger, next_occurrence)
+        self._looks_at = self._plans_at = -math.inf
+        self._states: dict[RobotId, bool] = {}
+        self.site_changed()
+
+    def site_changed(self) -> None:
+        """Look for waiting places on the site that the configuration has now."""
+        self._places = WaitingPlaces(self._config)
+
+    def tick(self, now: Instant) -> None:
+        """Propose what has changed."""
+        if now.steady < self._looks_at or self._replica.is_under_way(_KEY):
+            return
+        self._looks_at, workers = now.steady + LOOK_S, list(self._workers(now))
+        before, self._states = self._states, {one.name: one.is_busy for one in workers}
+        if not workers or (before == self._states and now.steady < self._plans_at):
+            return
+        self._plans_at, duty = now.steady + PLAN_S, self._ledger.duty
+        expected = self._arrivals.expected(now.node)
+        if (note := self._arrivals.note(now.node)) is not None:
+            self._replica.propose('demand', note)
+        if not (duty.team_pause or duty.shutdown):
+            orders = self._plan(workers, expected, now.node)
+            if orders != duty.idle_orders:
+                self._replica.propose(_KEY, SetIdleOrders(orders))
+
+    def _plan(
+        self, workers: Sequence[Worker], expected: Mapping[Origin, Floats], now: float
+    ) -> dict[RobotId, IdleOrder]:
+        config, ledger, count = self._config, self._ledger, len(workers)
+        load = sum(expected.values(), np.zeros(AHEAD)) * self._arrivals.task_s() / MINUTE_S
+        soon, most = float(load[:SOON].max()), float(load.max())
+        at_docks = {robot for queue in ledger.queues().values() for robot in queue}
+        at_work = sum(one.is_busy for one in workers)
+        backlog = sum(task.state is TaskState.AWARDED for task in ledger.held_tasks())
+        orders = charging_orders(
+            [one for one in workers if one.motion.charge_w and one.can_do(CHARGE, config)],
+            ledger.duty.idle_orders,
+            at_docks,
+            docks=len(config.docks),
+            spare=count - max(at_work, round(soon + math.sqrt(soon))),
+            is_loaded=bool(load.mean() >= FULL_LOAD * count) or backlog >= BACKLOG * count,
+        )
+        idle = [
+            x for x in workers if x.can_do(WALK, config) and not (x.is_busy or x.name in orders)
+        ]
+        posts = self._places.assign(
+            idle,
+            {name: x.post for name, x in ledger.duty.idle_orders.items() if x.post is not None},
+            {origin: float(rates @ NEARNESS) for origin, rates in expected.items()},
+            self._taken(workers),
+            wanted=max(1, math.ceil(most + 3 * math.sqrt(most))),
+            busy=float(np.clip(soon / count, *BUSY)),
+        )
+        return orders | {name: IdleOrder(post=stop) for name, stop in posts.items()}
+
+    def _taken(self, workers: Sequence[Worker]) -> list[Pose2D]:
+        """Where the bodies stand that take no orders, and the homes that some are sent to."""
+        config, ledger, names = self._config, self._ledger, {one.name for one in workers}
+        strips = (
+            x for name, hold in ledger.floor.items() if name not in names for x in hold.strips
+        )
+        homes = (
+            config.roadmap.places.get(config.home_places.get(x, ''), config.starts.get(x))
+            for x in ledger.duty.at_home
+        )
+        return [
+            *(Pose2D(x.line[-1].real, x.line[-1].imag, 0.0, x.level) for x in strips),
+            *filter(None, homes),
+        ]

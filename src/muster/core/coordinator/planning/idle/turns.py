@@ -1,0 +1,87 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Decides which robots charge before they have to: in lulls, and under load in turns.
+
+Robots that start a shift together otherwise run low together, and then queue for the docks.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+
+from muster.core.coordinator.planning.idle.workers import Worker
+from muster.core.types import IdleOrder, RobotId
+
+FAST_UNTIL = 0.8
+"""[0..1] above which batteries charge slowly, so that a dock serves another robot better."""
+SPARE, NEEDED = (0.7, 0.95), (0.45, 0.65)
+"""[0..1] between which an idle robot charges if the team can spare it, and if it cannot."""
+SHORTEST_TURN = 0.2
+"""[0..1] that is worth a walk to a dock."""
+CHANGE_S = 30.0
+"""[s] for which a dock is empty between two robots."""
+MARGIN = 0.05
+"""[0..1] above the reserve, for the end of a task and the walk to a dock."""
+
+
+def charging_orders(
+    workers: Sequence[Worker],
+    orders: Mapping[RobotId, IdleOrder],
+    at_docks: Collection[RobotId],
+    *,
+    docks: int,
+    spare: int,
+    is_loaded: bool,
+) -> dict[RobotId, IdleOrder]:
+    """The robots that are to charge, or to go on charging.
+
+    Parameters
+    ----------
+    workers : those that can charge.
+    at_docks : the robots that have a dock, or wait for one.
+    spare : robots that the expected work does not need.
+    is_loaded : no lull is in sight.
+    """
+    found: dict[RobotId, IdleOrder] = {}
+    others: list[Worker] = []
+    ranked = sorted(workers, key=lambda one: one.battery)
+    is_awaited = any(x.battery < SPARE[0] and x.name not in at_docks for x in ranked)
+    for one in ranked:
+        order = orders.get(one.name, IdleOrder())
+        most = min((SPARE if len(found) < spare else NEEDED)[1], FAST_UNTIL if is_awaited else 1.0)
+        if not (order.charges or one.name in at_docks):
+            others.append(one)
+        elif is_loaded and one.battery < order.at_least:
+            found[one.name] = order
+        elif not one.is_busy and one.battery < min(most, one.motion.charge_to - 0.01):
+            found[one.name] = IdleOrder(charges=True)
+    while others and len({*at_docks, *found}) < docks:
+        one, least = others[0], (SPARE if len(found) < spare else NEEDED)[0]
+        least = min(least, one.motion.charge_to - SHORTEST_TURN)
+        if is_loaded and (until := _turn(others, docks)):
+            found[one.name] = IdleOrder(charges=True, at_least=until)
+        elif not (one.is_busy or one.motion.swap_s) and one.battery < least:
+            found[one.name] = IdleOrder(charges=True)
+        del others[0]
+    return found
+
+
+def _turn(ranked: Sequence[Worker], docks: int) -> float:
+    """[0..1] to which the first robot is to charge now, so that no other queues; 0: not yet."""
+    first, motion = ranked[0], ranked[0].motion
+    top = min(FAST_UNTIL, motion.charge_to)
+    lasts_s = [
+        (x.battery - x.motion.battery_reserve - MARGIN)
+        * x.motion.battery_j
+        / max(x.motion.walking_w, 1.0)
+        for x in ranked
+    ]
+    whole_s = motion.swap_s or (top - first.battery) * motion.fill_s
+    shares_s = (
+        seconds / (n // docks) - CHANGE_S for n, seconds in enumerate(lasts_s) if n >= docks
+    )
+    share_s = min(shares_s, default=whole_s)
+    if first.battery > top - SHORTEST_TURN or (lasts_s[0] > 0 and share_s >= whole_s):
+        return 0.0
+    return round(min(top, first.battery + max(SHORTEST_TURN, share_s / motion.fill_s)), 2)

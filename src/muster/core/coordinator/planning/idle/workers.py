@@ -1,0 +1,72 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The little that the team's leader must know of a robot, in whichever squad it is."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from muster.core.allocation.config import MotionProfile
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.ledger.ledger import Ledger
+from muster.core.membership.units import Summary
+from muster.core.membership.watch import Watch
+from muster.core.types import Pose2D, RobotId, RobotProfile
+
+
+@dataclass(frozen=True)
+class Worker:
+    """A robot that can take work."""
+
+    name: RobotId
+    pose: Pose2D
+    battery: float
+    is_busy: bool
+    capabilities: tuple[str, ...]
+    motion: MotionProfile
+
+    def can_do(self, kind: str, config: CoordinatorConfig) -> bool:
+        skill = config.skills.get(kind)
+        return skill is not None and set(skill.requires) <= set(self.capabilities)
+
+
+def workers_in_summary(
+    config: CoordinatorConfig, summary: Summary, crew: Mapping[RobotId, RobotProfile]
+) -> Iterator[Worker]:
+    """As the leader of their squad reports them."""
+    for one in summary.schedules:
+        if (has := crew.get(one.robot)) is not None:
+            yield Worker(
+                name=one.robot,
+                pose=one.free_at,
+                battery=one.percent / 100,
+                is_busy=one.is_busy,
+                capabilities=has.capabilities,
+                motion=config.motion.of(has.motion),
+            )
+
+
+def workers_of_squad(
+    config: CoordinatorConfig, ledger: Ledger, watch: Watch, now: float
+) -> Iterator[Worker]:
+    """As their heartbeats show them at a steady time."""
+    for name, has in ledger.members.items():
+        seen = watch.sighting(name)
+        if seen is None or not (watch.is_alive(name, now) and seen.report.is_fit):
+            continue
+        report = seen.report
+        if not (
+            report.is_limping or name in ledger.leaving or ledger.duty.reason_to_pass_over(name)
+        ):
+            yield Worker(
+                name=name,
+                pose=report.pose,
+                battery=report.battery,
+                is_busy=bool(ledger.count_held(name)),
+                capabilities=tuple(
+                    x for x in has.capabilities if x not in report.lost_capabilities
+                ),
+                motion=config.motion.of(has.motion),
+            )

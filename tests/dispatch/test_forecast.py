@@ -1,0 +1,54 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The forecast finds the pattern in a history of orders, and invents none."""
+
+import msgspec
+import numpy as np
+import pytest
+
+from muster.core.demand.forecast import predict
+from muster.core.demand.history import History, Minute
+
+A, B = 'go_to@a', 'go_to@b'
+
+
+def history_of(minutes, rates, seed=0):
+    rng, history = np.random.default_rng(seed), History()
+    for number in range(minutes):
+        orders = {origin: int(rng.poisson(rate)) for origin, rate in rates(number).items()}
+        history = history.after(Minute(number, orders), (), {})
+    return history
+
+
+def forecast(minutes, rates, seed):
+    return predict(history_of(minutes, rates, seed), {}, 60.0 * minutes)
+
+
+@pytest.mark.parametrize('seed', range(5))
+def test_steady_demand_gets_a_flat_forecast(seed):
+    found = forecast(120, lambda minute: {A: 3, B: 1}, seed)
+    assert found[A] == pytest.approx(3, rel=0.25) and found[B] == pytest.approx(1, rel=0.35)
+
+
+@pytest.mark.parametrize('seed', range(5))
+def test_demand_that_has_moved_is_followed_within_minutes(seed):
+    found = forecast(66, lambda minute: {A if minute < 60 else B: 3}, seed)
+    assert found[B][0] > 2 * found[A][0]
+
+
+@pytest.mark.parametrize('seed', range(5))
+def test_a_wave_is_expected_before_it_comes(seed):
+    found = forecast(4 * 17 - 5, lambda minute: {A: 4 * (minute % 17 < 4)}, seed)
+    assert found[A][:3].max() < 0.5 and found[A][6:8].min() > 2
+
+
+def test_the_morning_rush_is_expected_after_a_quiet_night():
+    found = forecast(2 * 1440 + 475, lambda minute: {A: 3 * (480 <= minute % 1440 < 540)}, 0)
+    assert found[A][:5].max() < 0.01 and found[A][5:].min() > 1.5
+
+
+def test_the_history_stays_small_and_drops_minutes_that_a_clock_took_back():
+    history = history_of(3000, lambda minute: {f'go_to@place_{minute}': 1})
+    assert len(msgspec.msgpack.encode(history)) < 60_000
+    assert history.after(Minute(2990, {}), (), {}).minutes[-2].number == 2989
