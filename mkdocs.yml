@@ -74,6 +74,7 @@ nav:
       - Daily work: operations.md
       - Dashboard and recordings: dashboard.md
       - Missions, schedules and order lists: missions.md
+      - Loads: loads.md
       - Troubleshooting: troubleshooting.md
       - Maintenance: maintenance.md
       - Backup and restore: backup.md

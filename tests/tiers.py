@@ -30,6 +30,7 @@ BACKGROUND = (
     'runtime/test_action_chunks',
     'sim/',
     'simulation/',
+    'loads/',
     'sites/',
     'traffic/',
     'vda5050/',
@@ -48,6 +49,7 @@ SLOW = (
     'runtime/test_action_chunks',
     'sim/',
     'simulation/',
+    'loads/',
     'traffic/',
 )
 """Tests whose paths begin so are left to the slow tier, as are those with the `SLOW_MARKS`."""

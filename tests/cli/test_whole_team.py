@@ -156,6 +156,27 @@ def test_a_demo_answers_the_confirmation_of_a_mission(muster, tmp_path):
     assert again['verdicts'][0]['evidence'].endswith('by the commands that reached the bodies')
 
 
+@pytest.mark.soak
+def test_clumsy_hands_bring_a_kit_of_loads_that_the_scenario_has_added(muster, tmp_path):
+    from tests.loads.plant import step, write_team
+
+    steps = [step('pick', 'conveyor', parcel=name) for name in 'cb']
+    steps += [step('drop', 's0', parcel='c'), step('drop', 'press')]
+    scenario = {
+        'title': 'kit',
+        'team': str(write_team(tmp_path, starts=['s1'], holds=[2])),
+        'time_limit_s': 200,
+        'handling': {'sight_m': 3, 'grasp_s': 1, 'failed_grasps': 0.3, 'wrong_grasps': 0.3},
+        'loads': [{'name': name, 'to': 'conveyor'} for name in 'abc'],
+        'tasks': [{'name': 'kit', 'at': 1, 'kind': 'mission', 'steps': steps}],
+    }
+    (tmp_path / 'kit.yaml').write_text(json.dumps(scenario))
+    result = muster('demo', 'kit.yaml', '--json')
+    assert result.returncode == 0, result.stdout + result.stderr
+    verdicts = {one['invariant']: one for one in json.loads(result.stdout)['verdicts']}
+    assert (verdicts['I17']['checked'], verdicts['I17']['offences']) == (2, [])
+
+
 @pytest.mark.soak  # CI runs `make demo` itself
 def test_a_demo_passes_and_leaves_its_record(muster, tmp_path):
     (tmp_path / 'short.yaml').write_text(SHORT)

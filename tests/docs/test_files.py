@@ -68,6 +68,8 @@ MODELS: dict[str, type[BaseModel]] = {
     'Scenario files': scenario_file.Scenario,
     'tasks': scenario_file.Arrival,
     'requests': scenario_file.RequestEntry,
+    'handling': scenario_file.Handling,
+    'loads': scenario_file.LoadMove,
     'moves': scenario_file.Move,
     'sensors': scenario_file.Sensors,
     'bodies': scenario_file.BodyEntry,

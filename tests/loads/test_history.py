@@ -3,11 +3,15 @@
 
 """What operators learn of loads, and what scenarios and tests can do to them."""
 
+import contextlib
 import json
 
 import pytest
+from click.testing import CliRunner
+from tests.api.api_server import Server
 from tests.loads.plant import carried_past, done, move, places, plant, write_team
 
+from muster.cli.main import cli
 from muster.client import RefusedError
 from muster.core.ledger.commands import ForgetTasks
 from muster.core.ledger.ledger import Ledger
@@ -51,6 +55,24 @@ def test_a_stray_load_has_an_alert_until_it_is_dealt_with(squads, remedy, tmp_pa
             assert places(team) == {'a': 'bin'} and not last.is_assumed
         team.run(3)
         assert not strays(team)
+
+
+@pytest.mark.real_time
+def test_the_command_shows_a_history_through_the_api(tmp_path):
+    name = '[red]T/1'
+    with plant(tmp_path, {name: 'conveyor'}) as team:
+        done(team, move(team, 'conveyor', 'cart'))
+        with contextlib.closing(Server(team, tmp_path)) as server:
+
+            def muster(*words):
+                token = {'MUSTER_TOKEN': server.owner_token}
+                return CliRunner().invoke(cli, [*words, '--url', server.url], env=token)
+
+            assert muster('load', 'found', name, 'bin').exit_code == 0
+            (load,) = json.loads(muster('loads', '--json').stdout)
+            assert [one['where'] for one in load['history']] == ['conveyor', 'cart', 'bin']
+            assert muster('loads', name).stdout.count(name) == 3
+            assert muster('loads', 'unknown').exit_code == 1
 
 
 def test_a_wall_hides_a_load_within_range(tmp_path):

@@ -127,6 +127,7 @@ def unknown_loads(op):
     """These robots have no hands, so tests/loads tries the requests on known loads."""
     op.is_refused('find_load', name='T/1', place='west')
     op.is_refused('remove_load', name='T/1')
+    assert op.team.loads() == []
 
 
 @covers('report_station report_command confirm')

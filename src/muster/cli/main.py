@@ -52,6 +52,7 @@ GROUPS = {
         'result',
         'explain',
         'resources',
+        'loads',
         'station',
         'watch',
         'dashboard',

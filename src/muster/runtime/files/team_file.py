@@ -466,6 +466,12 @@ class Team(Strict):
                 'network is localhost, but members have an address or an interface; write '
                 '`network: subnet`'
             )
+        managed = {kind for kind, one in self.skills.items() if one.ros and one.ros.manages_loads}
+        if managed and managed != {'pick', 'drop'}:
+            yield (
+                f'skills.{min(managed)}.ros.manages_loads is on for {", ".join(sorted(managed))}; '
+                'set it for both pick and drop, and for no other skill'
+            )
         if self.motion.flaw:
             yield f'motion: {self.motion.flaw}'
         if self.trains and not self.learning:

@@ -82,8 +82,9 @@ def caught_load(
     near = {x: at for x, at in seen.items() if separation(at, body.pose) < LIES_AT_M}
     moved = {x: separation(at, before.get(x, at)) for x, at in near.items() if x not in kept}
     names = sorted(moved, key=lambda name: name != wanted)
-    if max(moved.values(), default=0.0) > STIRRED_M:
-        return max(names, key=moved.__getitem__)
+    at_hands = (x for x in names if x == wanted or separation(near[x], body.pose) < IN_HANDS_M)
+    if stirred := [name for name in at_hands if moved[name] > STIRRED_M]:
+        return max(stirred, key=moved.__getitem__)
     if wanted in before and wanted not in seen:
         return wanted
     return min(names, key=lambda name: separation(near[name], body.pose), default='')
