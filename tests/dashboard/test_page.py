@@ -548,7 +548,7 @@ def test_a_mission_shows_its_steps_and_is_confirmed_interrupted_and_resumed(
     expect(page.get_by_role('button', name='Confirm', exact=True)).to_be_hidden()
     asked = [msgspec.structs.replace(one, request_id='') for one in stage.contact.asked]
     assert asked == [
-        Confirm('', mission.id),
+        Confirm('', mission.id, step=2),
         Interrupt('', mission.id),
         Interrupt('', mission.id, False),
     ]

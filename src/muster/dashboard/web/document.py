@@ -17,6 +17,7 @@
     cut_off    pending tasks to which closed lanes leave no way, by id
     schedules  by `#` and name
     jobs       saved, likewise
+    stations   likewise
     loads      by `#` and name, with their histories
     parcels    by name: where each was last seen, or else where the world file puts it
     controls   the evacuation, paused robots, requests for help, site versions
@@ -80,6 +81,7 @@ from muster.dashboard.web.rows import (
     team_row,
     vehicle_row,
 )
+from muster.dashboard.web.stations import station_rows
 from muster.dashboard.web.tail import Tail
 from muster.dashboard.web.traffic import LiveTraffic
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, LedgerTask, Record
@@ -176,6 +178,7 @@ class TeamDocument:
         self._schedules: Document = {}
         self._told_jobs: tuple[SavedJob, ...] = ()
         self._jobs: Document = {}
+        self._stations: Document = {}
         self._models: Document = {'rollouts': [], 'ladders': []}
         self._parcels = Parcels(None)
         self._robot_rows: Document = {}
@@ -207,6 +210,8 @@ class TeamDocument:
 
     def hear_controls(self, controls: Controls) -> None:
         """Take in what operators have set."""
+        if controls.stations != self._controls.stations:
+            self._stations = station_rows(controls.stations)
         self._controls = controls
 
     def hear_alerts(self, alerts: tuple[Alert, ...]) -> None:
@@ -339,6 +344,7 @@ class TeamDocument:
             'cut_off': self._find_cut_off([view.pose for view in bodies.values()]),
             'schedules': self._schedules,
             'jobs': self._jobs,
+            'stations': self._stations,
             'models': self._models,
             'loads': self._parcels.histories,
             'parcels': self._parcels.shown,

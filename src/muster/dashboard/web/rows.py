@@ -29,6 +29,7 @@ from muster.core.types import (
     SavedJob,
     ScheduleStatus,
     Severity,
+    Step,
     Stop,
     TaskSpec,
     asked_by,
@@ -209,7 +210,7 @@ def task_row(task: Task) -> Document:
         'changes': task.amended is not None,
         'labels': [f'{name}={value}' for name, value in spec.labels.items()],
         'for_robot': spec.robot,
-        'steps': [{'kind': one.kind, 'stops': [*map(_stop, one.stops)]} for one in spec.steps],
+        'steps': [*map(_step, spec.steps)],
         'step': steps_done(task),
         'awaits_confirmation': awaits_confirmation(task),
         'is_interrupted': task.is_interrupted and not task.state.is_final,
@@ -234,6 +235,7 @@ def schedule_row(status: ScheduleStatus) -> Document:
         'name': schedule.name,
         **_work(schedule.spec),
         'every_s': schedule.every_s,
+        'whenever': schedule.whenever,
         'cron': schedule.cron,
         'time_zone': schedule.time_zone,
         'next': round(status.next_at, 1),
@@ -246,6 +248,12 @@ def job_row(job: SavedJob) -> Document:
     """A saved job. Its specification is text, because a merge patch cannot carry a null."""
     spec = msgspec.json.encode(job.spec).decode()
     return {'name': job.name, **_work(job.spec), 'spec': spec}
+
+
+def _step(step: Step) -> Document:
+    stops = [step.station] if step.command else [*map(_stop, step.stops)]
+    notes = {'name': step.name or step.command, 'status': step.status}
+    return {'kind': step.kind, 'stops': stops} | {key: one for key, one in notes.items() if one}
 
 
 def _work(spec: TaskSpec) -> Document:

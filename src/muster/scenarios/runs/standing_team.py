@@ -112,8 +112,9 @@ def _run(
                     }
                 )
             given_up: set[str] = set()
+            has_machines = director is not None and director.scenario.machines
             while not run.dead.keys() >= {robot.name for robot in team.robots}:
-                if player is not None and not player.has_asked_all:
+                if player is not None and (has_machines or not player.has_asked_all):
                     player.step()
                 run.work()
                 show()

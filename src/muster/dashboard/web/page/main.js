@@ -20,6 +20,7 @@ import { Panel } from './panel/panel.js';
 import { robotsView } from './panel/robots.js';
 import { schedulesView } from './panel/schedules.js';
 import { siteView } from './panel/site.js';
+import { stationsView } from './panel/stations.js';
 import { tasksView } from './panel/tasks.js';
 import { trafficView } from './panel/traffic.js';
 import { byId, element } from './parts/elements.js';
@@ -55,6 +56,7 @@ const panel = new Panel(team, [
   historyView(),
   site,
   help,
+  stationsView(team, choose),
   loadsView(team, choose),
 ]);
 const chosen = details(team, steering, map, choose);

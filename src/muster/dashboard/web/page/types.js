@@ -63,7 +63,7 @@
  * @property {boolean} [changes]
  * @property {string[]} [labels] each as name=value
  * @property {string} [for_robot]
- * @property {{kind: string, stops: Stop[]}[]} [steps] of a mission
+ * @property {{kind: string, stops: Stop[], name?: string, status?: string}[]} [steps] of a mission
  * @property {number} [step] how many of them are done
  * @property {boolean} [awaits_confirmation]
  * @property {boolean} [is_interrupted]
@@ -76,6 +76,7 @@
  * @property {string} kind
  * @property {Stop[]} stops
  * @property {number} every_s
+ * @property {string} whenever the station of a standing order
  * @property {string} cron
  * @property {string} time_zone
  * @property {number} next 0: never
@@ -113,6 +114,20 @@
  * @property {number} [slowest_ms]
  *
  * @typedef {{label: string, operation: string, arguments: Record<string, string | boolean>}} Remedy
+ *
+ * @typedef {object} Station
+ * @property {string} name
+ * @property {string} group
+ * @property {number} capacity
+ * @property {'ready' | 'empty' | 'full' | 'faulty' | 'unknown'} state
+ * @property {number} [count] of its loads, if that is known
+ * @property {string} reason
+ * @property {string[]} loads
+ * @property {string[]} claims tasks
+ * @property {number} waiting tasks
+ * @property {string} link the member that reads its equipment
+ * @property {string[]} values each with its name
+ * @property {{name: string, number: number, task: string, state: string, is_open: boolean}} [command]
  *
  * @typedef {object} Alert
  * @property {number} since
@@ -264,6 +279,7 @@
  * @property {Record<string, Door>} doors by # and name
  * @property {Record<string, Lift>} lifts likewise
  * @property {Record<string, Schedule>} schedules by # and name
+ * @property {Record<string, Station>} stations by # and name
  * @property {Record<string, Job>} jobs likewise
  * @property {Record<string, {name: string, history: LoadEntry[]}>} loads likewise
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models

@@ -5,6 +5,7 @@
 
 import { element, icon } from '../parts/elements.js';
 import { isOpen, plain, STATES } from '../parts/words.js';
+import { stationDetails } from './station.js';
 
 const MOST = 6;
 
@@ -15,6 +16,7 @@ const MOST = 6;
  * @param {(choice: import('../types.js').Choice) => void} choose
  */
 export function placeDetails(team, name, steering, choose) {
+  const station = stationDetails(team, name, steering);
   const tasks = element('ul');
   const send = () => choose({ kind: 'new', id: name });
   const choices = element(
@@ -26,8 +28,9 @@ export function placeDetails(team, name, steering, choose) {
   return {
     title: name,
     sign: icon('fit'),
-    node: element('div.body', {}, tasks, choices),
+    node: element('div.body', {}, station.node, tasks, choices),
     update() {
+      station.update();
       const here = Object.entries(team.now.tasks).filter(
         ([, task]) => isOpen(task) && task.stops.includes(name),
       );

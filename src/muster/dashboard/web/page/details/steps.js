@@ -8,6 +8,9 @@ import { plain, stops } from '../parts/words.js';
 
 /** @typedef {import('../types.js').Task} Task */
 
+/** By the status of a step. @type {Record<string, string>} */
+const SIGNS = { done: 'DONE', failed: 'FAILED', skipped: 'CANCELLED' };
+
 export function missionSteps() {
   const node = element('ol.mission', { 'aria-label': 'Steps' });
   /** @type {Task['steps']} */
@@ -24,13 +27,14 @@ export function missionSteps() {
       [shown, state] = [task.steps, now];
       const done = task.step ?? 0;
       const items = (task.steps ?? []).map((step, index) => {
-        const sign = index < done ? 'DONE' : index > done ? 'DEBUG' : signOf(task);
+        const sign = SIGNS[step.status ?? ''] ?? (index < done ? 'DONE' : index > done ? 'DEBUG' : signOf(task));
+        const about = [stops(step), step.name, step.status !== 'done' && step.status].filter(Boolean).join(' · ');
         return element(
           'li',
           { 'aria-current': index === done && 'step' },
           icon(sign),
           element('span.ordinal', {}, `${index + 1}.`),
-          element('span', {}, element('b', {}, plain(step.kind)), ' ', element('span.quiet', {}, stops(step))),
+          element('span', {}, element('b', {}, plain(step.kind)), ' ', element('span.quiet', {}, about)),
         );
       });
       node.replaceChildren(...items);

@@ -7,6 +7,7 @@ import { element, icon, show } from '../parts/elements.js';
 import { expectedEnd, moment, waitsFor } from '../parts/outlook.js';
 import { age, clock, duration, isOpen, plain, stateOf, stops } from '../parts/words.js';
 import { confirm } from '../steer/confirm.js';
+import { remedyButton } from '../steer/remedy.js';
 import { facts } from './facts.js';
 import { result } from './result.js';
 import { missionSteps, signOf } from './steps.js';
@@ -45,6 +46,8 @@ export function taskDetails(team, id, steering) {
   const outcome = element('section.result');
   let hasResult = false;
   const choices = element('div.choices');
+  const decision = element('div.choices.decision', { hidden: true });
+  let offered = '[]';
   /** Of the state that is explained. */
   let explained = '';
   /** @type {Record<string, any>} */
@@ -67,7 +70,9 @@ export function taskDetails(team, id, steering) {
       // A double click must not confirm the next step too.
       if (event.detail > 1) return;
       node.disabled = true;
-      await steering.ask({ ...request, task_id: id }, () => `${id} ${said}.`);
+      // A confirmation that arrives late must not answer a later step.
+      const step = request.type === 'confirm' ? { step: (team.now.tasks[id]?.step ?? 0) + 1 } : {};
+      await steering.ask({ ...request, ...step, task_id: id }, () => `${id} ${said}.`);
       node.disabled = false;
     });
     return node;
@@ -118,6 +123,17 @@ export function taskDetails(team, id, steering) {
     await steering.ask({ type: 'cancel', task_id: id }, () => `${id} is cancelled.`);
   }
 
+  /** Offer the remedies of the alert about a step whose outcome is unknown. */
+  function offerDecision() {
+    const alert = Object.values(team.now.alerts).find((one) => one.kind === 'outcome_unknown' && one.subject === id);
+    const remedies = (!steering.mayNot && alert?.remedies) || [];
+    if (JSON.stringify(remedies) === offered) return;
+    offered = JSON.stringify(remedies);
+    decision.hidden = !remedies.length;
+    const question = element('p', {}, `The outcome of step ${remedies[0]?.arguments.step} is unknown. Go and look, then decide.`);
+    decision.replaceChildren(question, ...remedies.map((one) => remedyButton(steering, one)));
+  }
+
   /** @param {Task} task */
   function offerPriorities(task) {
     if (priority.dataset.value === String(task.priority)) return;
@@ -137,7 +153,7 @@ export function taskDetails(team, id, steering) {
   return {
     title: id,
     sign,
-    node: element('div.body', {}, told.node, steps.node, outcome, choices, reasons),
+    node: element('div.body', {}, told.node, steps.node, decision, outcome, choices, reasons),
     update() {
       const task = team.now.tasks[id];
       if (!task) return false;
@@ -163,6 +179,7 @@ export function taskDetails(team, id, steering) {
         labels: (task.labels ?? []).join(', '),
       });
       steps.set(task);
+      offerDecision();
       goOn.hidden = !task.awaits_confirmation;
       resume.hidden = !task.is_interrupted;
       interrupt.hidden = !isOpen(task) || Boolean(task.is_interrupted);

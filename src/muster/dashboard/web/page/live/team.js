@@ -28,6 +28,7 @@ function blank() {
     lifts: {},
     schedules: {},
     jobs: {},
+    stations: {},
     loads: {},
     models: {},
     parcels: {},

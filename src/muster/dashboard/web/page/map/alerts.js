@@ -15,13 +15,14 @@ import { pointOf } from './waiting.js';
  * @param {import('../live/team.js').Team['now']} now
  * @returns {(Point | null | undefined)[]}
  */
-function pointsOf({ subject, subject_kind: kind, where }, { floor, tasks }) {
+function pointsOf({ subject, subject_kind: kind, where }, { floor, stations, tasks }) {
   if (where) return [where];
   const named = (/** @type {any[]} */ things = []) => things.filter((one) => one.name === subject);
   if (kind === 'door') return named(floor.doors).map(({ posts: [a, b, c, d], level }) => [(a + c) / 2, (b + d) / 2, level]);
   const stops = {
     lift: named(floor.lifts).flatMap((lift) => lift.places),
     lane: subject.split(' to '),
+    station: Object.values(stations).flatMap(({ name, group }) => ([name, group].includes(subject) ? [name] : [])),
     task: tasks[subject]?.stops?.slice(0, 1),
   }[kind];
   return (stops ?? []).map((stop) => pointOf(stop, floor));

@@ -19,6 +19,7 @@ import { Levels } from './levels.js';
 import { Motion } from './motion.js';
 import { drawCourse, drawHeldFloor, drawWaits } from './movement.js';
 import { drawParcels } from './parcels.js';
+import { drawStations } from './stations.js';
 import { past } from './past.js';
 import { drawNames, drawRobot } from './robots.js';
 import { drawOrder, drawVehicle } from './vehicles.js';
@@ -224,7 +225,7 @@ export class TeamMap {
       if (!this.#site.bounds && this.#view.isFitted) this.fit();
     }
     if (!patch || patch.robots || patch.tasks || patch.floor || patch.closed || patch.team) this.#soon();
-    if (patch?.parcels || patch?.vehicles || patch?.alerts) this.#soon();
+    if (patch?.parcels || patch?.stations || patch?.vehicles || patch?.alerts) this.#soon();
     if (patch?.traffic && this.#showsHeat) this.#soon();
   }
 
@@ -332,6 +333,7 @@ export class TeamMap {
     // Of a whole squad the ways would hide the floor.
     const isOne = this.#chosen?.kind !== 'squad';
     const canvas = { ink, view, colours, levels };
+    if (!this.#past) drawStations(ink, view, Object.values(now.stations), levels.floor.places, colours);
     drawHeldFloor(canvas, Object.values(this.#past?.robots ?? now.robots));
     for (const one of robots) {
       const isChosen = one.isChosen && isOne;

@@ -22,8 +22,9 @@ export function alertList(team, choose, steering) {
   /** @param {Alert} alert */
   function headline({ subject, subject_kind: kind, kind: code }) {
     const text = `${NAMED_BY_KIND.includes(kind) ? `${kind} ` : ''}${subject || 'team'}: ${plain(code)}`;
-    if (!OPENS[kind]) return element('b.headline', {}, text);
-    return element('button.headline', { type: 'button', onclick: () => choose({ kind: OPENS[kind], id: subject }) }, text);
+    const opens = kind === 'station' && team.now.stations[`#${subject}`] ? 'place' : OPENS[kind];
+    if (!opens) return element('b.headline', {}, text);
+    return element('button.headline', { type: 'button', onclick: () => choose({ kind: opens, id: subject }) }, text);
   }
 
   /** Who has seen an alert, or the button that says so. @param {string} id @param {Alert} alert */

@@ -81,11 +81,11 @@ export function schedulesView(team, steering, choose) {
 }
 
 /** @param {Schedule} schedule @param {number} now */
-function timing({ every_s, cron, time_zone, next, made, last_task }, now) {
+function timing({ every_s, whenever, cron, time_zone, next, made, last_task }, now) {
   const interval = every_s % 60 ? `${+every_s.toFixed(3)} s` : duration(every_s);
+  const times = [cron ? `${cron} (${time_zone})` : `every ${interval}`, next ? `next in ${duration(next - now)}` : 'does not occur again'];
   return [
-    cron ? `${cron} (${time_zone})` : `every ${interval}`,
-    next ? `next in ${duration(next - now)}` : 'does not occur again',
+    ...(whenever ? [`whenever ${whenever} is ready`] : times),
     made ? `${made} made, last ${last_task}` : '',
   ]
     .filter(Boolean)

@@ -16,6 +16,8 @@ const WARNINGS = {
   confirm_pose: ({ robot }) => `${robot} must really stand where the map shows it. ${MAY_MOVE}`,
   help_take: ({ robot }) => `Only you can then answer or drive ${robot}, under Help.`,
   take_back: () => 'Robots that are at it stop and hold, and do not get it again.',
+  confirm: ({ outcome }) =>
+    outcome === 'repeat' ? `If the step did run, it now runs twice. A machine may start at once. ${MAY_MOVE}` : MAY_MOVE,
   cancel: () => 'A cancelled task does not come back.',
   remove_load: ({ name }) => `The team forgets where ${name} was left.`,
   skip_delivery: () => 'The receiver never gets what it has refused. Later events are sent.',
