@@ -86,6 +86,11 @@ def controls_row(controls: Controls) -> Document:
     return {
         'is_evacuating': controls.is_evacuating,
         **({'is_shut_down': True} if controls.is_shut_down else {}),
+        **(
+            {'demand': msgspec.json.decode(msgspec.json.encode(controls.demand))}
+            if controls.demand
+            else {}
+        ),
         'paused': list(controls.paused),
         'help': [{name: getattr(one, name) for name in _OF_HELP} for one in controls.help],
         'sites': [

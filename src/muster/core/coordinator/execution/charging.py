@@ -388,7 +388,7 @@ class Charging:
             dock=wish.dock,
             pose=pose,
             number=turn.number,
-            enough=max(wish.until, motion.charge_at_least),
+            enough=max(min(wish.until, self._advice.at_most), motion.charge_at_least),
             is_for_work=is_for_work,
             lowest=report.battery,
         )

@@ -81,7 +81,8 @@ class Readiness:
         self, workers: Sequence[Worker], expected: Mapping[Origin, Floats], now: float
     ) -> dict[RobotId, IdleOrder]:
         config, ledger, count = self._config, self._ledger, len(workers)
-        load = sum(expected.values(), np.zeros(AHEAD)) * self._arrivals.task_s() / MINUTE_S
+        task_s = self._arrivals.task_s()
+        load = sum(expected.values(), np.zeros(AHEAD)) * task_s / MINUTE_S
         soon, most = float(load[:SOON].max()), float(load.max())
         at_docks = {robot for queue in ledger.queues().values() for robot in queue}
         at_work = sum(one.is_busy for one in workers)
@@ -91,6 +92,7 @@ class Readiness:
             ledger.duty.idle_orders,
             at_docks,
             docks=len(config.docks),
+            task_s=task_s,
             spare=count - max(at_work, round(soon + math.sqrt(soon))),
             is_loaded=bool(load.mean() >= FULL_LOAD * count) or backlog >= BACKLOG * count,
         )

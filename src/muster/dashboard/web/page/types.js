@@ -286,7 +286,7 @@
  * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Alert>} alerts by id
  * @property {{is_evacuating?: boolean, is_shut_down?: boolean, paused?: string[],
- *   help?: HelpRequest[], sites?: SiteVersion[]}} controls
+ *   help?: HelpRequest[], sites?: SiteVersion[], demand?: import('./panel/demand.js').Demand}} controls
  * @property {Record<string, Event>} events
  * @property {Record<string, Record<string, Point>>} walked
  * @property {Record<string, Record<string, number>>} charge

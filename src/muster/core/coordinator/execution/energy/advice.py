@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.execution.energy.docks import Docks
+from muster.core.coordinator.planning.idle.turns import FAST_UNTIL
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.queues import HIGH_PRIORITY
@@ -36,6 +37,11 @@ class Advice:
             self.charges = is_charging or (is_worth_it and self._docks.has_free(report))
             self.at_least = order.at_least if self.charges and report.battery < target else 0.0
         self.has_ended = is_charging and was_advised and not self.charges
+
+    @property
+    def at_most(self) -> float:
+        """[0..1] beyond which a robot that charges in turns does not provide for later tasks."""
+        return (self.at_least or FAST_UNTIL) if self._config.idle == 'forecast' else 1.0
 
     def holds_back(self, task: Task) -> bool:
         """Whether a task waits for the robot's turn. Urgent, timed and shared ones do not."""

@@ -17,12 +17,11 @@ FAST_UNTIL = 0.8
 """[0..1] above which batteries charge slowly, so that a dock serves another robot better."""
 SPARE, NEEDED = (0.7, 0.95), (0.45, 0.65)
 """[0..1] between which an idle robot charges if the team can spare it, and if it cannot."""
-SHORTEST_TURN = 0.2
-"""[0..1] that is worth a walk to a dock."""
-CHANGE_S = 30.0
-"""[s] for which a dock is empty between two robots."""
-MARGIN = 0.05
-"""[0..1] above the reserve, for the end of a task and the walk to a dock."""
+SHORTEST_CHARGE, SHORTEST_TURN = 0.2, 0.4
+"""[0..1] that is worth a walk to a dock: to an idle robot, and to a busy one."""
+LEAD_TASKS = 2.5
+"""Tasks' durations before its reserve at which a robot is due. It ends a task first, and begins
+none that would not leave it the walk to a dock."""
 
 
 def charging_orders(
@@ -33,6 +32,7 @@ def charging_orders(
     docks: int,
     spare: int,
     is_loaded: bool,
+    task_s: float,
 ) -> dict[RobotId, IdleOrder]:
     """The robots that are to charge, or to go on charging.
 
@@ -42,6 +42,7 @@ def charging_orders(
     at_docks : the robots that have a dock, or wait for one.
     spare : robots that the expected work does not need.
     is_loaded : no lull is in sight.
+    task_s : [s] that a task takes, and so for which a dock is empty between two busy robots.
     """
     found: dict[RobotId, IdleOrder] = {}
     others: list[Worker] = []
@@ -58,8 +59,8 @@ def charging_orders(
             found[one.name] = IdleOrder(charges=True)
     while others and len({*at_docks, *found}) < docks:
         one, least = others[0], (SPARE if len(found) < spare else NEEDED)[0]
-        least = min(least, one.motion.charge_to - SHORTEST_TURN)
-        if is_loaded and (until := _turn(others, docks)):
+        least = min(least, one.motion.charge_to - SHORTEST_CHARGE)
+        if is_loaded and (until := _turn(others, docks, task_s)):
             found[one.name] = IdleOrder(charges=True, at_least=until)
         elif not (one.is_busy or one.motion.swap_s) and one.battery < least:
             found[one.name] = IdleOrder(charges=True)
@@ -67,21 +68,18 @@ def charging_orders(
     return found
 
 
-def _turn(ranked: Sequence[Worker], docks: int) -> float:
+def _turn(ranked: Sequence[Worker], docks: int, task_s: float) -> float:
     """[0..1] to which the first robot is to charge now, so that no other queues; 0: not yet."""
     first, motion = ranked[0], ranked[0].motion
     top = min(FAST_UNTIL, motion.charge_to)
     lasts_s = [
-        (x.battery - x.motion.battery_reserve - MARGIN)
-        * x.motion.battery_j
-        / max(x.motion.walking_w, 1.0)
+        (x.battery - x.motion.battery_reserve) * x.motion.battery_j / max(x.motion.walking_w, 1.0)
+        - LEAD_TASKS * task_s
         for x in ranked
     ]
     whole_s = motion.swap_s or (top - first.battery) * motion.fill_s
-    shares_s = (
-        seconds / (n // docks) - CHANGE_S for n, seconds in enumerate(lasts_s) if n >= docks
-    )
+    shares_s = (seconds / (n // docks) - task_s for n, seconds in enumerate(lasts_s) if n >= docks)
     share_s = min(shares_s, default=whole_s)
-    if first.battery > top - SHORTEST_TURN or (lasts_s[0] > 0 and share_s >= whole_s):
+    if first.battery > top - SHORTEST_CHARGE or (lasts_s[0] > 0 and share_s >= whole_s):
         return 0.0
     return round(min(top, first.battery + max(SHORTEST_TURN, share_s / motion.fill_s)), 2)

@@ -8,6 +8,7 @@ import { chart, plot } from '../parts/chart.js';
 import { element } from '../parts/elements.js';
 import { barRow, group } from '../parts/figures.js';
 import { duration } from '../parts/words.js';
+import { demandGroups } from './demand.js';
 import { holdupGroups, holdups } from './holdups.js';
 
 /** @typedef {import('../types.js').Traffic} Traffic */
@@ -23,11 +24,12 @@ export function trafficView(map) {
     if (node.hidden) return;
     const { traffic } = map;
     const present = holdups(map.team.now);
-    const content = JSON.stringify([traffic, present]);
+    const { demand } = map.team.now.controls;
+    const content = JSON.stringify([traffic, present, demand]);
     if (content === shown) return;
     shown = content;
     const nothing = element('p.nothing', {}, 'Nothing has been measured yet.');
-    list.replaceChildren(...holdupGroups(present), ...(traffic.span_s ? [throughput(traffic), ...waiting(traffic)] : [nothing]));
+    list.replaceChildren(...holdupGroups(present), ...demandGroups(demand), ...(traffic.span_s ? [throughput(traffic), ...waiting(traffic)] : [nothing]));
   }
 
   map.onLookBack = update;

@@ -1,0 +1,29 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The page shows the forecast beside what came."""
+
+# ruff: noqa: F811
+
+import pytest
+
+from muster.core.coordinator.base.views import Controls
+from muster.core.demand.history import History, Minute, view_of
+
+from .page_hands import playwright
+from .test_page import Show, browser, complaints, page, stage  # noqa: F401
+
+
+@pytest.mark.browser
+def test_expected_and_actual_orders_are_shown(page, stage):
+    show, history, origin = Show(stage), History(), 'go_to@<b>inbound'
+    for number in range(20):
+        minute = Minute(number, {origin: number % 5}, expected=1.5, came=number % 5)
+        history = history.after(minute, (3.0,) * 10, {origin: 30.0})
+    show.document.hear_controls(Controls(demand=view_of(history)))
+    show.go_on()
+    page.locator('#tab-traffic').click()
+    groups = page.locator('.traffic .group')
+    playwright.expect(groups.filter(has_text='30 orders')).to_contain_text('40 came')
+    row = groups.locator('.wait-row', has_text='<b>inbound')
+    playwright.expect(row.locator('.number')).to_have_text(['180', '120'])
