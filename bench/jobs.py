@@ -20,16 +20,33 @@ def main() -> int:
     options = parser(__doc__)
     options.add_argument('--seeds', type=int, nargs='+', default=[1])
     options.add_argument('--seconds', type=float, help=f'of each run; by default {SECONDS:g}')
+    options.add_argument('--calm-seconds', type=float, help='shortens the runs without faults')
     options.add_argument('--only', nargs='+', choices=JOBS)
     options.add_argument('--traces', type=Path, help='a folder for the trace of each run')
     given = options.parse_args()
-    if given.seconds is not None and not QUICK_S <= given.seconds <= 86400:
-        options.error(f'--seconds must be within {QUICK_S:g} to 86400')
+    if not all(x is None or QUICK_S <= x <= 86400 for x in (given.seconds, given.calm_seconds)):
+        options.error(f'a run must last {QUICK_S:g} to 86400 seconds')
     seconds = given.seconds or (QUICK_S if given.quick else SECONDS)
-    columns = 'job', 'seed', 'has_faults', 'done', 'failed', 'visits', 'excused_visits', *COUNTS
+    columns = (
+        'job',
+        'seed',
+        'has_faults',
+        'done',
+        'per_hour',
+        'failed',
+        'visits',
+        'excused_visits',
+        *COUNTS,
+    )
     report = Report('jobs', f'Four robots in two squads for {seconds:g} s', columns)
     results = [
-        run_job(job, seed, seconds, has_faults, given.traces)
+        run_job(
+            job,
+            seed,
+            seconds if has_faults else given.calm_seconds or seconds,
+            has_faults,
+            given.traces,
+        )
         for job in given.only or (['machine'] if given.quick else JOBS)
         for seed in given.seeds
         for has_faults in (False, True)
@@ -43,12 +60,16 @@ def main() -> int:
 
 
 def figures_of(results: list[Result]) -> dict[str, float]:
-    def done(job: str, has_faults: bool) -> int:
-        return sum(x.done for x in results if (x.job, x.has_faults) == (job, has_faults))
+    def total(name: str, job: str, has_faults: bool) -> float:
+        return sum(getattr(x, name) for x in results if (x.job, x.has_faults) == (job, has_faults))
 
-    ratios = {f'{x.job}_vs_calm': done(x.job, True) / max(done(x.job, False), 1) for x in results}
+    ratios = {
+        f'{x.job}_vs_calm': total('per_hour', x.job, True)
+        / max(total('per_hour', x.job, False), 1)
+        for x in results
+    }
     visits = sum(one.visits for one in results if one.has_faults)
-    loads = done('totes', True) + done('machine', True)
+    loads = total('done', 'totes', True) + total('done', 'machine', True)
     return {
         **{name: sum(getattr(one, name) for one in results) for name in COUNTS},
         **ratios,

@@ -104,7 +104,8 @@ class Plant:
         self.pressed: Counter[str] = Counter()
         self.stamped: Counter[tuple[str, int]] = Counter()
         """By task and step."""
-        self.readings: set[tuple[str, int]] = set()
+        self.readings: dict[tuple[str, int], float] = {}
+        self.now = 0.0
         self.cycle_ends: dict[int, float] = {}
         """By the number of the command."""
         self.overfilled: set[tuple[str, ...]] = set()
@@ -118,6 +119,7 @@ class Plant:
         self.contents = {
             name: [k for k, x in loads.items() if x.place == name] for name in CAPACITY
         }
+        self.now = now
         self.overfilled.update((k, *x) for k, x in self.contents.items() if len(x) > CAPACITY[k])
         stray = (name for name, one in loads.items() if one.place not in CAPACITY)
         self.on_floor_since = {name: self.on_floor_since.get(name, now) for name in stray}
@@ -152,7 +154,7 @@ class HandWork:
             return SkillStep(activity='working', progress=share)
         if not self._reads:
             return SkillStep(outcome=Outcome.SUCCEEDED)
-        plant.readings.add(key)
+        plant.readings.setdefault(key, plant.now)
         if plant.rng.random() < 0.1:
             return SkillStep(outcome=Outcome.TASK_FAILED, detail='the gauge cannot be read')
         return SkillStep(

@@ -39,6 +39,8 @@ class Result:
     has_faults: bool
     done: int = 0
     """Loads that have reached the rack, or gauges that were visited."""
+    per_hour: float = 0.0
+    """Counted from the first of them, so that runs of different lengths can be compared."""
     failed: int = 0
     visits: int = 0
     excused_visits: int = 0
@@ -114,6 +116,8 @@ class Shift:
     def judge(self) -> None:
         plant, result, team = self._plant, self._result, self._team
         result.done = len(plant.arrived) + len(plant.readings)
+        first = min((*plant.arrived.values(), *plant.readings.values()), default=0.0)
+        result.per_hour = round(3600 * (result.done - 1) / max(team.now - first, 1.0), 1)
         result.once_repeated += sum(
             n - 1 for n in (*plant.pressed.values(), *plant.stamped.values())
         )
@@ -125,7 +129,7 @@ class Shift:
         for task in done:
             points = {(task.id, n) for n, x in enumerate(task.spec.steps, 1) if x.kind == 'read'}
             loads = {one.name for one in task.loads or ()}
-            is_right = points <= plant.readings if points else bool(loads) and loads <= good
+            is_right = points <= plant.readings.keys() if points else bool(loads) and loads <= good
             result.wrongly_done += not is_right
             good -= loads  # No load counts for two tasks.
         effects = self._took_effect | {'gap': team.simulation.bites[IN_GAP]}
