@@ -12,7 +12,7 @@ from harness import Report, exit_status, parser, publish
 from jobs_plant import JOBS
 from jobs_run import Result, run_job
 
-SECONDS, QUICK_S = 7200.0, 420.0
+SECONDS, QUICK_S = 7200.0, 300.0
 COUNTS = ('wrongly_done', 'loads_lost', 'once_repeated', 'stations_overfilled', 'silent_stalls')
 
 
@@ -47,7 +47,7 @@ def main() -> int:
             has_faults,
             given.traces,
         )
-        for job in given.only or (['machine'] if given.quick else JOBS)
+        for job in given.only or (['totes'] if given.quick else JOBS)
         for seed in given.seeds
         for has_faults in (False, True)
     ]

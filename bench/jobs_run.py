@@ -210,7 +210,10 @@ class Shift:
                 self._result.visits += not is_excused
                 team.trace.append(f'operator visits {alert.id}: {alert.text}')
             for remedy in alert.remedies:
-                if self._is_true_outcome(remedy.arguments):
+                is_gone = (
+                    remedy.operation == 'remove_load' and alert.subject in self._plant.arrived
+                )
+                if is_gone or self._is_true_outcome(remedy.arguments):
                     team.client.apply_remedy(remedy)
 
     def _is_true_outcome(self, answer: dict[str, str | bool]) -> bool:

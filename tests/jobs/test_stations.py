@@ -4,7 +4,7 @@
 """Stations, groups, standing orders and commands, judged by where the loads truly are."""
 
 import pytest
-from virtual_plant import RACK, SQUADS, Plant, step, work
+from tests.virtual_plant import RACK, SQUADS, Plant, step, work
 
 from muster.client import RefusedError
 from muster.core.types import TaskState

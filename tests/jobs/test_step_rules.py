@@ -6,7 +6,7 @@
 import math
 
 import pytest
-from virtual_plant import SKILLS, SPURS, SQUADS, Plant, step, work
+from tests.virtual_plant import SKILLS, SPURS, SQUADS, Plant, step, work
 
 from muster.client import RefusedError
 from muster.core.types import TaskState

@@ -964,8 +964,8 @@ class TaskHold(msgspec.Struct, frozen=True):
     wait: Wait
     only_if_loaded: bool = False
     """The station may be full of the load that this robot has just put down."""
-    has_alternative: bool = False
-    """Another station of the group would do."""
+    frees_robot: bool = False
+    """Even a robot with a load gives the task back, because waiting would gain nothing."""
 
 
 class IdleOrder(_Sparse, frozen=True):

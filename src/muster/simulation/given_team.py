@@ -124,6 +124,11 @@ class GivenTeamRun(TeamRun):
         self._mission_referee.vehicles = first.vehicles
         self.fairness = FairnessReferee(self.agenda, first, self._newest)
         self.referee.on_began = self._began
+        self._check_commit, self.referee.on_committed = self.referee.on_committed, self._committed
+
+    def _committed(self, group: GroupId, command: Command | None, ledger: Ledger) -> None:
+        self._check_commit(group, command, ledger)
+        self._mission_referee.committed(command)
 
     def _began(self, robot: RobotId, start: StartTask) -> None:
         self._mission_referee.began(robot, start)

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Checks missions and schedules: I11, steps in order; I12, one task for each occurrence."""
+"""Checks missions and schedules: I11, order of steps; I12, one task each time; I18, `once`."""
 
 from __future__ import annotations
 
@@ -9,11 +9,13 @@ from collections import Counter
 from collections.abc import Callable, Container, Sequence
 from itertools import pairwise
 
+from muster.core.conditions import find_step
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.status.occurrences import MISSED_AFTER_S
+from muster.core.ledger.commands import Command, ConfirmTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.schedules import OCCURRENCE
-from muster.core.missions import restart_point
+from muster.core.missions import GO_TO, restart_point
 from muster.core.types import RobotId, Step, TaskId, TaskState
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.referee import InvariantViolationError
@@ -35,6 +37,15 @@ class JobReferee:
         self._bites = bites
         self._begun: dict[TaskId, tuple[int, int]] = {}
         """By mission: the attempt and the step that a body began last."""
+        self._once: set[tuple[TaskId, int]] = set()
+        """The `once` steps that a body has begun, and that nobody has asked to have repeated."""
+
+    def committed(self, command: Command | None) -> None:
+        """Take note of a person's decision that a step is to run again."""
+        if isinstance(command, ConfirmTask) and command.outcome == 'repeat':
+            task = self._newest().tasks.get(command.task_id)
+            index = find_step(task.spec.steps, command.step) if task else None
+            self._once -= {(command.task_id, index)}
 
     def began(self, robot: RobotId, start: StartTask) -> None:
         """A body begins a task, or a step."""
@@ -46,6 +57,16 @@ class JobReferee:
         steps, index = task.spec.steps, start.spec.first_step
         if not steps:
             return
+        if (
+            index < len(steps)
+            and steps[index].once
+            and start.spec.kind == steps[index].kind != GO_TO
+        ):
+            asked = self._newest().duty.help_for(robot)
+            is_ordered = start.repeat and asked is not None and asked.answer == 'retry'
+            if (task.id, index) in self._once and not is_ordered:
+                self._fail('I18', f'{robot} begins step {index + 1} of {task.id} a second time')
+            self._once.add((task.id, index))
         attempt, last = self._begun.get(task.id, (start.attempt, -1))
         following = _next_on_body(steps, last + 1)
         allowed = {last if start.repeat else following}

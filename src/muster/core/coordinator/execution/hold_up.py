@@ -18,6 +18,7 @@ from muster.core.ledger.state import Reservation
 
 BARRED = 'an obstacle or a robot that cannot move bars its way'
 UNCONFIRMED = 'it waits for a confirmation'
+AWAITS_STATION = 'it waits for a station'
 NEEDS_HELP = 'it waits for help'
 OVERRUNS = 'its work takes far longer than estimated'
 LACKS_TOOL = 'it waits for a tool for another task'
@@ -63,6 +64,7 @@ class HoldUp:
         is_unconfirmed: bool,
         is_paused: bool = False,
         needs_help: bool = False,
+        awaits_station: bool = False,
     ) -> None:
         """Update `reason`.
 
@@ -87,6 +89,8 @@ class HoldUp:
             self.reason = NEEDS_HELP if needs_help else ''
         elif is_barred:
             self.reason = BARRED
+        elif awaits_station:
+            self.reason = AWAITS_STATION
         elif is_unconfirmed:
             self.reason = UNCONFIRMED
         elif running.is_charging and not estimate_s():

@@ -394,8 +394,8 @@ class Performer:
             lambda: state.outlook().free_in_s,
             now,
             is_barred=state.is_barred,
-            is_unconfirmed=self._stations.is_overdue
-            or (self._mission is not None and self._mission.is_unconfirmed(now)),
+            is_unconfirmed=self._mission is not None and self._mission.is_unconfirmed(now),
+            awaits_station=self._stations.is_overdue,
             is_paused=state.is_paused(),
             needs_help=state.help.request is not None,
         )

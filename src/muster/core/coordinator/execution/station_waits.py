@@ -48,7 +48,7 @@ class StationWaits:
         self.is_overdue = now - self._since > self._config.recovery.station.give_back_s
         current = steps_of(running.spec)[hold.step]
         must_finish = current.once and current.is_skill and current.status
-        may_leave = (hold.has_alternative or not is_loaded) and not must_finish
+        may_leave = (hold.frees_robot or not is_loaded) and not must_finish
         self.reason_to_stop = f'it waits for {hold.wait.words}' * (self.is_overdue and may_leave)
 
     def found_empty(self, running: Running, end: SkillEnded, step: int) -> str:

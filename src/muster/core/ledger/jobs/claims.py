@@ -112,7 +112,13 @@ class ClaimTable:
         if visit.action == 'put':
             free = min(free, station.config.capacity - sum(map(_deposited, others)))
         if needs and needs > free - sum(_peak(one, visit.action) for one in others):
-            return IN_USE if rivals else 'empty' if visit.action == 'take' else 'full'
+            moves = {x.action for one in rivals for x in one if not x.is_over} - {
+                'use',
+                visit.action,
+            }
+            return (
+                IN_USE if needs <= free or moves else 'empty' if visit.action == 'take' else 'full'
+            )
         knows_names = visit.action == 'take' and needs and len(station.loads) == station.count
         return NOT_THERE if knows_names and not {*visit.loads} <= {*station.loads} else ''
 

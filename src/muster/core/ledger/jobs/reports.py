@@ -150,7 +150,7 @@ def confirm(state: LedgerState, command: ConfirmTask) -> Applied:
             task, task.state, progress=task.progress and replace(task.progress, action=None)
         )
     else:
-        detail = 'an operator says that it has failed'
+        detail = f'an operator reports it as {outcome}'
         changes += end_step(state, task, index, outcome, command.at, command.values, detail)
     for name, station in state.stations.items():
         if station.command and station.command.is_open and station.command.task_id == task.id:

@@ -133,7 +133,9 @@ class _Review:
             return self._watch(task, progress.step)
         wait = self._decide(task, progress.step, is_begun=progress.action is not None)
         if wait is not None:
-            self._holds[task.id] = TaskHold(progress.step, wait)
+            self._holds[task.id] = TaskHold(
+                progress.step, wait, frees_robot=self._is_robot_needed()
+            )
         return wait
 
     def _decide(self, task: Task, index: int, is_begun: bool) -> Wait | None:
@@ -184,9 +186,21 @@ class _Review:
             if is_down or (visit.action == 'put' and not station.room):
                 wait = Wait(WaitKind.STATION, visit.station, station.state if is_down else 'full')
                 has_other = not isinstance(self._table.bind(task, visits, index), Wait)
-                self._holds[task.id] = TaskHold(index, wait, not is_down, has_other)
+                self._holds[task.id] = TaskHold(
+                    index,
+                    wait,
+                    only_if_loaded=not is_down,
+                    frees_robot=has_other or self._is_robot_needed(),
+                )
                 return wait
         return None
+
+    def _is_robot_needed(self) -> bool:
+        """Whether a half-done task lacks a robot. Its load may be what fills the station."""
+        tasks = (
+            self._state.tasks[k] for k, job in self._state.job_records.items() if not job.wait
+        )
+        return any(x.state is not TaskState.EXECUTING and (x.cargo or x.progress) for x in tasks)
 
     def _claim(self, task: Task, visits: tuple[Visit, ...]) -> None:
         """Record a task's claims, and send its stops to the stations that were chosen."""
