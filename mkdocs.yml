@@ -74,6 +74,7 @@ nav:
       - Daily work: operations.md
       - Dashboard and recordings: dashboard.md
       - Missions, schedules and order lists: missions.md
+      - Stations and standing orders: stations.md
       - Loads: loads.md
       - Troubleshooting: troubleshooting.md
       - Maintenance: maintenance.md

@@ -43,6 +43,11 @@ class Nemesis:
         steps = [work('first'), *(self.draw_step() for _ in range(4))]
         self.missions[self.plant.client.submit_mission(steps).id] = steps
 
+    def kill(self, robot):
+        self.plant.switch_off(robot)
+        self.plant.run(self.rng.uniform(0.5, 5))
+        self.plant.switch_on(robot)
+
     def meddle(self):
         plant, client, rng = self.plant, self.plant.client, self.rng
         robot, task = (
@@ -55,7 +60,7 @@ class Nemesis:
         ]
         rng.choice(
             [
-                lambda: plant.inject('process_kill', robot, duration_s=rng.uniform(1, 6)),
+                lambda: self.kill(robot),
                 lambda: plant.inject('partition', robot, duration_s=rng.uniform(1, 8)),
                 lambda: client.take_back(task),
                 lambda: client.amend(task, steps=steps) and self.missions.update({task: steps}),
@@ -89,7 +94,7 @@ def check_seed(folder, seed):
         nemesis = Nemesis(plant, rng)
         for _ in range(5):
             nemesis.submit()
-        plant.inject('process_kill', duration_s=2)
+        nemesis.kill(plant.leader)
         for turn in range(200):
             with contextlib.suppress(RefusedError, NoTeamError, OutcomeUnknownError):
                 if turn < 20:

@@ -199,14 +199,10 @@ class RoleModel(Model):
     quantities: dict[Name, Amount] = {}
 
 
-def _checked_follow_up(value: dict[str, Any]) -> dict[str, Any]:
-    try:
-        work = parse_work(value)
-    except InvalidRequestError as error:
-        raise ValueError(str(error)) from None
+def _checked_follow_up(work: WorkOptions) -> WorkOptions:
     if work.deadline or work.earliest_start:
         raise ValueError('the times of a follow-up count from its creation: give durations')
-    return value
+    return work
 
 
 class StepModel(StepRules, Model):
@@ -222,7 +218,7 @@ class StepModel(StepRules, Model):
     """The step, counted from 1, at which a takeover during this step begins; 0: the default."""
     timeout_s: Duration = 0.0
     """The step fails if it takes longer; 0: never."""
-    task: Annotated[Parameters, AfterValidator(_checked_follow_up)] | None = None
+    task: Annotated[WorkModel, AfterValidator(_checked_follow_up)] | None = None
     """For the kind `follow_up`: the task or mission to create."""
     status: Text = ''
     """The team sets it, and ignores it in requests."""
@@ -230,7 +226,7 @@ class StepModel(StepRules, Model):
     def to_step(self) -> Step:
         """The step as the ledger holds it."""
         converted = {'stops': _stops(self.stops), 'parameters': _parameters(self.parameters)}
-        task = None if self.task is None else parse_work(self.task).to_spec(0.0)
+        task = None if self.task is None else self.task.to_spec(0.0)
         return Step(**{**dict(self), **self.rules(), **converted, 'task': task, 'status': ''})
 
 

@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import contextlib
+from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -48,6 +50,21 @@ def with_options(spec: TaskSpec, fields: dict[str, Any], requester: str) -> Task
     labels = spec.labels | fields.get('labels', {})
     own = {'labels': labels, 'requester': spec.requester or requester}
     return msgspec.structs.replace(spec, **fields | own)
+
+
+@contextlib.contextmanager
+def refusals_located(file: Path | None) -> Iterator[None]:
+    """Add the file and the line to a refusal that is about one of a mission file's steps."""
+    from muster.client.errors import RefusedError
+    from muster.runtime.files.yaml_file import with_lines
+
+    try:
+        yield
+    except RefusedError as error:
+        reason = str(error).removeprefix('refused: ')
+        if file is None or not reason.startswith(('steps[', 'on_cancel[', 'on_failure[')):
+            raise
+        raise RefusedError(f'refused: {with_lines(file, [reason])[0]}') from None
 
 
 def submit_task(

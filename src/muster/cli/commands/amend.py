@@ -24,6 +24,7 @@ from muster.cli.arguments.task_options import (
 )
 from muster.cli.client.connection import connect, url_option
 from muster.cli.client.order import ask
+from muster.cli.client.submission import refusals_located
 from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
@@ -109,7 +110,7 @@ def amend(
             'nothing to change: give STOPs, options, or --without what is asked for no more'
         )
     request_id = request_id or new_request_id()
-    with connect() as team:
+    with connect() as team, refusals_located(steps):
         fields = {field: value for name in dropped for field, value in _PLAIN[name].items()}
         fields |= (
             given_fields(options, team.now()) | ({'stops': stops} if stops else {}) | new_steps

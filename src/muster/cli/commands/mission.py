@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from muster.cli.arguments.task_options import given_fields, task_options
-from muster.cli.client.submission import submission_options, submit_task
+from muster.cli.client.submission import refusals_located, submission_options, submit_task
 
 if TYPE_CHECKING:
     from muster.core.types import TaskSpec
@@ -41,4 +41,5 @@ def mission(file: Path, **options: Any) -> None:
     def spec(now: float) -> TaskSpec:
         return with_options(model.to_spec(now), given_fields(options, now), 'muster mission')
 
-    submit_task(spec, options, model.times)
+    with refusals_located(file):
+        submit_task(spec, options, model.times)

@@ -21,6 +21,7 @@ from muster.cli.arguments.task_options import (
 )
 from muster.cli.client.connection import connect, url_option
 from muster.cli.client.order import order, order_options
+from muster.cli.client.submission import refusals_located
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 if TYPE_CHECKING:
@@ -119,7 +120,8 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
         whenever=options['whenever'],
     )
     how = {one: options[one] for one in ('request_id', 'timeout', 'as_json')}
-    order(lambda request_id: SetSchedule(request_id, recurring), 'the schedule is set', **how)
+    with refusals_located(options['mission']):
+        order(lambda request_id: SetSchedule(request_id, recurring), 'the schedule is set', **how)
 
 
 @schedule.command('list')

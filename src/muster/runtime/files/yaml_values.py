@@ -98,7 +98,7 @@ def _converter(annotation: Any, unit: str) -> Converter:
     if annotation in (int, float):
         return _for_number(unit, is_whole=annotation is int)
     if isinstance(annotation, type) and issubclass(annotation, BaseModel):
-        return _for_model(annotation)
+        return lambda *given: _for_model(annotation)(*given)  # Models may contain themselves.
     return _anything if annotation is Any else _text
 
 

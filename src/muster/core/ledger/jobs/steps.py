@@ -53,10 +53,10 @@ def apply_conditions(state: LedgerState, task: Task, index: int, at: float) -> l
     held = open_picks(steps, index)
     lacks_load = not held and any(one.kind == PICK and one.status for one in steps[:index])
     try:
-        if all(holds(one, steps, task.result) for one in step.when):
+        is_needless = step.kind == DROP and lacks_load
+        if not is_needless and all(holds(one, steps, task.result) for one in step.when):
             _inputs(task, step)
-            if not (step.kind == DROP and lacks_load):
-                return []
+            return []
     except MissingValueError as error:
         return end_step(state, task, index, StepStatus.FAILED, at, detail=str(error))
     if step.kind == DROP and held and not any(one.kind == DROP for one in steps[index + 1 :]):
