@@ -7,6 +7,7 @@ import re
 
 import pytest
 
+from muster.core.coordinator.execution.energy.battery_alert import BatteryAlert
 from muster.core.types import ConfigurationError
 from muster.runtime.files.team_file import read_team
 from muster.sites.team_checks import check_team
@@ -81,6 +82,15 @@ def test_a_robot_that_cannot_walk_to_a_working_dock_warns(tmp_path):
         team.swap_battery('r1', 0.12)
         until(team, lambda: alerts(team, 'battery_low'), 100)
         assert team.battery('r1') > 0.09
+
+
+def test_the_referee_finds_a_robot_that_runs_flat_in_silence(tmp_path, monkeypatch):
+    monkeypatch.setattr(BatteryAlert, 'update', lambda *_: None)
+    with (
+        pytest.raises(Exception, match='warned nobody'),
+        plant(tmp_path, without=DOCKS, charges=[0.03]) as team,
+    ):
+        team.run(20)
 
 
 def test_robots_below_their_reserve_share_a_slow_dock(tmp_path):

@@ -493,6 +493,8 @@ class SimulatedRobot:
                 case Allocate():
                     self.shared.agenda.after(0.0, partial(self._allocate, self._lives, effect))
                 case Warn():
+                    if effect.is_active and effect.code == 'battery_low':
+                        self.body.warned_of_battery()
                     if effect.is_active and effect.code in ('files_differ', 'unknown_work'):
                         self.shared.bites[f'alerts: {effect.code}'] += 1
                     self._publish(effect)

@@ -169,16 +169,22 @@ class Roadmap:
         """Whether there are routes from one pose to another, and each passes a blocker."""
         return BLOCKED_M <= self._best(start, goal)[0] < math.inf
 
-    def matrix(self, poses: Sequence[Pose2D]) -> Floats:
-        """(n, n) [m] from each pose (row) to each pose (column), as `distance` has them."""
-        found = np.full((len(poses), len(poses)), math.inf)
-        rows, firsts, places, costs = self._links_of(poses, is_start=True)
-        columns, first_ends, ends, end_costs = self._links_of(poses, is_start=False)
+    def via_places(self, starts: Sequence[Pose2D], goals: Sequence[Pose2D]) -> Floats:
+        """[m] by start and goal, without the short cuts that make `matrix` slow for poses that are
+        close together. A route past a blocker costs at least `BLOCKED_M`."""
+        found = np.full((len(starts), len(goals)), math.inf)
+        rows, firsts, places, costs = self._links_of(starts, is_start=True)
+        columns, first_ends, ends, end_costs = self._links_of(goals, is_start=False)
         if rows and columns:
             at_ends = np.array(ends, dtype=np.intp)
             table = np.array([self._row(place)[at_ends] for place in places])
             table = np.minimum.reduceat(np.array(costs)[:, None] + table, firsts) + end_costs
             found[np.array(rows)[:, None], columns] = np.minimum.reduceat(table, first_ends, 1)
+        return found
+
+    def matrix(self, poses: Sequence[Pose2D]) -> Floats:
+        """(n, n) [m] from each pose (row) to each pose (column), as `distance` has them."""
+        found = self.via_places(poses, poses)
         for a, b in self._neighbouring(poses):
             if self._graph.gap(poses[a], poses[b]) < SAME_M:
                 found[a, b] = 0.0

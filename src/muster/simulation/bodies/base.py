@@ -139,6 +139,10 @@ class SimulatedBody(abc.ABC):
         """Commands come again, perhaps before the body has noticed that there were none."""
         self._silent_since = None
 
+    def warned_of_battery(self) -> None:
+        """Its process has raised `battery_low`."""
+        self._energy.warned(self.robot)
+
     def fall(self) -> None:
         self.has_fallen = True
         self._report()

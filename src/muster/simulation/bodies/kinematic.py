@@ -280,7 +280,12 @@ class KinematicBody(ExecutorBody):
         self._hands.command(grip, step.grip_target, self._physique.lowering_s)
         if step.sit is not None or command != STANDING:
             self._is_sitting = bool(step.sit) and self._is_at(SEAT, AT_SEAT_M)
-        self.battery.draw(self._power_w(step))
+        self.battery.draw(watts := self._power_w(step))
+        self._energy.drains(
+            self.robot,
+            self.battery.level,
+            watts > 0 and self._silent_since is None and self.executor is not None,
+        )
         is_at_work = self._occupying is not None and step.outcome is None
         self._traffic.strives(
             self.robot,

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Watches docks and batteries: a dock has one robot at a time, and no robot begins work that would
-leave it without the way to a dock and its reserve.
+leave it without the way to a dock and its reserve. No robot runs flat without having warned.
 
 The estimates are made anew here, from the roadmap with all lanes open: robots may be more careful
 than that, but not less.
@@ -20,6 +20,8 @@ from muster.core.types import Pose2D, RobotId, TaskSpec
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.referee import InvariantViolationError
 
+NEARLY_FLAT, WARNS_S = 0.03, 10.0
+"""[0..1] below which a real body walks no more, and [s] within which a sudden loss is told."""
 TOLERANCE = 0.05
 """[0..1] by which a battery may have sunk between the look at it and the beginning of the work:
 reports take time, processes stall, and robots stand and wait for those whom they set out with."""
@@ -39,6 +41,8 @@ class EnergyReferee:
         self.charges = 0
         self.own: dict[RobotId, MotionProfile] = {}
         """Of robots that are unlike the others."""
+        self._warned: set[RobotId] = set()
+        self._low_since: dict[RobotId, float] = {}
         self._motion = motion
         self._agenda = agenda
         self._roadmap = roadmap.copy()
@@ -86,6 +90,19 @@ class EnergyReferee:
                 f'{robot} begins {start.task_id} with a charge of {level:.1%}, which would leave '
                 f'{left:.1%} at a dock, though {motion.battery_reserve:.0%} are to be kept'
             )
+
+    def warned(self, robot: RobotId) -> None:
+        """A robot has raised `battery_low`."""
+        self._warned.add(robot)
+
+    def drains(self, robot: RobotId, level: float, must_know: bool) -> None:
+        """Judge a true charge. A robot `must_know` while its process runs and no dock feeds it."""
+        if level > max(0.5, self.motion_of(robot).charge_below):
+            self._warned.discard(robot)
+        if level >= NEARLY_FLAT or not must_know or robot in self._warned:
+            self._low_since.pop(robot, None)
+        elif self._agenda.now - self._low_since.setdefault(robot, self._agenda.now) > WARNS_S:
+            self._fail(f'{robot} has a charge of {level:.1%}, and has warned nobody')
 
     def charge_began(self, robot: RobotId, dock: str) -> None:
         """Nobody else is there."""

@@ -16,10 +16,11 @@ from muster.core.coordinator.planning.idle.workers import Worker
 from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.demand.history import Origin
 from muster.core.demand.posts import Coverage
+from muster.core.site.access import BLOCKED_M
 from muster.core.site.local_rules import RADIO_MARGIN_M
 from muster.core.types import Pose2D, RobotId, Stop, separation
 
-MOST_ORIGINS, MOST_MOVED, MOST_SURVEYED = 16, 8, 2
+MOST_ORIGINS, MOST_MOVED, MOST_SURVEYED = 16, 6, 1
 """These bound one step: origins, robots that may move, and places whose surroundings are new."""
 NEAR_EACH = 3
 """Parking places, and spots beside the lanes, that are tried for an origin or a robot."""
@@ -68,11 +69,12 @@ class WaitingPlaces:
         free = [stop for stop in self._around(anchors) if self._is_usable(stop, taken)]
         own = [self._pose(posts[x.name]) if x.name in posts else x.pose for x in idle]
         places = [*map(self._pose, free), *own]
-        poses = [*places, *(x.pose for x in idle), *map(roadmap.places.__getitem__, names)]
-        if not roadmap.precompute(iter(poses)):
+        starts = [idle[n].pose for n in moved]
+        if not roadmap.precompute(iter([*places, *starts])):
             return posts
-        metres = roadmap.matrix(poses)
-        to_origin = metres[: len(places), -len(names) :]
+        to_origin = self._metres(places, [roadmap.places[name] for name in names])
+        walks = np.full((len(idle), len(free)), np.inf)
+        walks[moved] = self._metres(starts, places[: len(free)])
         is_able = np.array([[one.can_do(kind, config) for kind in kinds] for one in idle])
         remoteness = np.where(is_able, np.minimum(to_origin[len(free) :], 1e6), 1e6) @ shares
         is_seated = np.array(
@@ -83,11 +85,14 @@ class WaitingPlaces:
         coverage = Coverage(
             shares=shares / shares.sum(),
             to_origin=to_origin,
-            walks=metres[len(places) : len(places) + len(idle), : len(free)],
+            walks=walks,
             clashes=self._clashes(places)[:, : len(free)],
             is_able=is_able,
             is_in_the_way=np.array(
-                [x.name not in posts and not self._is_aside(x.pose) for x in idle]
+                [
+                    n in moved and not (x.name in posts or self._is_aside(x.pose))
+                    for n, x in enumerate(idle)
+                ]
             ),
             busy=busy,
         )
@@ -97,6 +102,10 @@ class WaitingPlaces:
             if one.can_do(SIT, config) and (seat := self._seat(one, others)) is not None:
                 posts[one.name] = seat
         return posts
+
+    def _metres(self, starts: Sequence[Pose2D], goals: Sequence[Pose2D]) -> np.ndarray:
+        metres = self._roadmap.via_places(starts, goals)
+        return np.where(metres < BLOCKED_M, metres, np.inf)
 
     def _seat(self, robot: Worker, taken: Sequence[Pose2D]) -> Stop | None:
         seats = (
@@ -143,7 +152,11 @@ class WaitingPlaces:
 
     def _is_usable(self, stop: Stop, taken: Sequence[Pose2D]) -> bool:
         at = self._roadmap.pose_of(stop)
-        return at is not None and all(separation(at, other) >= self._apart_m for other in taken)
+        return (
+            at is not None
+            and not self._roadmap.forbids(at)
+            and all(separation(at, other) >= self._apart_m for other in taken)
+        )
 
     def _clashes(self, poses: Sequence[Pose2D]) -> np.ndarray:
         points = np.array([complex(at.x, at.y) for at in poses])
