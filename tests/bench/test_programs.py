@@ -30,6 +30,7 @@ def short_run(program, arguments, prelude, figures, marks=()):
 
 
 SHORT_RUNS = (
+    short_run('dispatch', '--quick', '', ('order_time_vs_peer', 'saturated_vs_peer')),
     short_run(
         'allocation',
         '--quick --only gap_min_sum ms_repair --folder {folder} --solvers {folder}',

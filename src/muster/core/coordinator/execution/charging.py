@@ -474,7 +474,8 @@ class Charging:
             return None
         enough = min(1.0, self._motion.charge_below + HEAD_START)
         wish = self._look.stopover
-        if wish is not None and not wish.is_next and prospect.has_work and not turns:
+        is_put_off = self._advice.is_on or (prospect.has_work and not turns)
+        if wish is not None and not wish.is_next and is_put_off:
             wish = None
         if prospect.due in self._look.before:
             wish = self._look.before[prospect.due]

@@ -21,6 +21,8 @@ class Advice:
     """One robot's view of its `IdleOrder`."""
 
     def __init__(self, config: CoordinatorConfig, ledger: Ledger, docks: Docks) -> None:
+        self.is_on = config.idle == 'forecast' and config.levels <= 1
+        """The leader decides who charges early."""
         self.charges = False
         self.at_least = 0.0
         self.has_ended = False
@@ -31,7 +33,7 @@ class Advice:
         """Read the ledger."""
         config, order = self._config, self._ledger.duty.idle_orders.get(self._config.me)
         was_advised, self.charges, self.at_least = self.charges or self.has_ended, False, 0.0
-        if order is not None and order.charges and has_lease and config.idle == 'forecast':
+        if order is not None and order.charges and has_lease and self.is_on:
             target = order.at_least or config.own_motion.charge_to
             is_worth_it = report.is_battery_known and report.battery < target - LEAST_GAIN
             self.charges = is_charging or (is_worth_it and self._docks.has_free(report))
@@ -41,7 +43,7 @@ class Advice:
     @property
     def at_most(self) -> float:
         """[0..1] beyond which a robot that charges in turns does not provide for later tasks."""
-        return (self.at_least or FAST_UNTIL) if self._config.idle == 'forecast' else 1.0
+        return (self.at_least or FAST_UNTIL) if self.is_on else 1.0
 
     def holds_back(self, task: Task) -> bool:
         """Whether a task waits for the robot's turn. Urgent, timed and shared ones do not."""

@@ -53,7 +53,7 @@ def charging_orders(
         most = min((SPARE if len(found) < spare else NEEDED)[1], FAST_UNTIL if is_awaited else 1.0)
         if not (order.charges or one.name in at_docks):
             others.append(one)
-        elif is_loaded and one.battery < order.at_least:
+        elif one.battery < order.at_least:
             found[one.name] = order
         elif not one.is_busy and one.battery < min(most, one.motion.charge_to - 0.01):
             found[one.name] = IdleOrder(charges=True)
@@ -62,7 +62,7 @@ def charging_orders(
         least = min(least, one.motion.charge_to - SHORTEST_CHARGE)
         if is_loaded and (until := _turn(others, docks, task_s)):
             found[one.name] = IdleOrder(charges=True, at_least=until)
-        elif not (one.is_busy or one.motion.swap_s) and one.battery < least:
+        elif not (is_loaded or one.is_busy or one.motion.swap_s) and one.battery < least:
             found[one.name] = IdleOrder(charges=True)
         del others[0]
     return found
