@@ -7,6 +7,7 @@ import pytest
 from tests.loads.plant import carried_past, done, ended, move, places, plant, step
 
 from muster.core.types import TaskState
+from muster.execution.safeguards.load_tracker import LoadTracker
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.skills import carry_parcel, pick_drop
 
@@ -27,6 +28,7 @@ def test_an_empty_station_does_not_get_the_load_of_the_next(tmp_path):
 
 
 @pytest.mark.parametrize('parcel', ['', 'named'])
+@pytest.mark.sweep
 def test_clumsy_hands_empty_a_stack_without_a_second_attempt(parcel, tmp_path, sweep):
     for seed in sweep(range(4), soak=range(30)):
         with plant(tmp_path, dict.fromkeys('abcd', 'conveyor'), CLUMSY, seed) as team:
@@ -46,6 +48,25 @@ def test_hands_that_always_catch_the_neighbour_deliver_nothing(tmp_path):
         assert (record.state is TaskState.DONE) == (places(team)['a'] == 'press')
 
 
+def test_hands_that_hold_an_unrecognised_thing_go_back_for_the_load(tmp_path, monkeypatch):
+    with plant(tmp_path, {'a': 'conveyor'}) as team:
+        task = team.client.submit('carry_parcel', ['conveyor', 'rack'])
+        carried_past(team, 'a', 1)
+        parcels, here = team.simulation.terrain.parcels, team.pose('r0')
+        team.move_load('a', (here.x - 0.9, 0))
+        team.add_load('rag', (here.x, here.y))
+        parcels.take('r0', here)
+        sees = parcels.seen_from
+        monkeypatch.setattr(
+            parcels, 'seen_from', lambda at: {x: one for x, one in sees(at).items() if x != 'rag'}
+        )
+        assert team.locate_load('rag').carrier
+        team.run_until(lambda: not team.locate_load('rag').carrier)
+        team.remove_load('rag')
+        done(team, task)
+        assert places(team) == {'a': 'rack'}
+
+
 def test_slow_hands_need_one_attempt(tmp_path):
     with plant(tmp_path, {'a': 'conveyor'}, {'grasp_s': 25, 'release_s': 25}) as team:
         began = team.now
@@ -56,6 +77,7 @@ def test_slow_hands_need_one_attempt(tmp_path):
 @pytest.mark.parametrize(
     ('squads', 'failure'), [(1, 'process_kill'), (3, 'process_kill'), (2, 'push')]
 )
+@pytest.mark.sweep
 def test_a_takeover_finds_the_same_load_out_of_sight(squads, failure, tmp_path):
     with plant(tmp_path, {'a': 'conveyor'}, starts=['s0', 'n0', 'n1'], squads=squads) as team:
         task = move(team, 'conveyor', 'rack')
@@ -85,6 +107,7 @@ def test_a_load_is_found_after_a_power_cut(tmp_path):
 
 
 @pytest.mark.parametrize('squads', [1, 2])
+@pytest.mark.sweep
 def test_a_kit_goes_to_the_robot_that_can_hold_it_and_survives_a_hold(squads, tmp_path):
     steps = [step('pick', 'conveyor'), step('pick', 'bin', parcel='b')]
     steps += [step('drop', 'press', parcel='b'), step('drop', 'rack')]
@@ -119,6 +142,7 @@ def test_a_kit_fails_on_a_robot_that_holds_one_load(tmp_path):
 
 
 @pytest.mark.parametrize('squads', [1, 2])
+@pytest.mark.sweep
 def test_a_clean_up_fetches_the_load_that_its_mission_has_set_down(squads, tmp_path):
     steps = [step('pick', 'conveyor'), step('drop', 'press'), {'kind': 'confirm'}]
     back = [step('pick', 'conveyor'), step('drop', 'bin')]
@@ -154,7 +178,7 @@ def test_two_robots_walk_to_a_beam_that_they_cannot_see(tmp_path):
 def _trusts_its_hands(patch):
     patch.setattr(carry_parcel, 'caught_load', lambda *_: '')
     patch.setattr(carry_parcel, 'is_in_hands', lambda *_: True)
-    patch.setattr(pick_drop.Drop, '_lost', lambda *_: '')
+    patch.setattr(LoadTracker, 'owed_by', lambda *_: {})
 
 
 def _moves_nothing(patch):

@@ -4,6 +4,7 @@
 """A user's own pick and drop, which are slow and always report success, get the same checks."""
 
 import json
+from dataclasses import replace
 
 import pytest
 from tests.loads.plant import carried_past, done, ended, move, places, plant, write_team
@@ -12,6 +13,7 @@ from muster.core.types import ConfigurationError, Outcome, TaskSpec, TaskState
 from muster.execution.skills import SkillStep
 from muster.runtime.files.team_file import read_team
 from muster.simulation.bodies.hands import Hands
+from muster.simulation.bodies.kinematic import KinematicBody
 from muster.skills.go_to import GoTo
 from muster.skills.handling.own_hands import with_load_checks
 
@@ -82,6 +84,7 @@ def test_without_managed_loads_a_false_success_only_fails_the_step(caught, arms,
 @pytest.mark.parametrize(
     ('is_mission', 'recognises'), [(True, True), (False, True), (True, False)]
 )
+@pytest.mark.sweep
 def test_an_interrupted_load_is_set_down_and_fetched_again(is_mission, recognises, arms, tmp_path):
     with arms.start(
         tmp_path, {'a': 'conveyor'}, handling={'recognises_loads': recognises}
@@ -97,6 +100,17 @@ def test_an_interrupted_load_is_set_down_and_fetched_again(is_mission, recognise
         assert ('assumed' in done(team, task).detail) != recognises
         assert places(team) == {'a': 'rack', 'next': 'conveyor'}
         assert [kind for kind, _ in arms.calls] == ['pick', 'drop'] * 2
+
+
+def test_without_a_sensor_in_the_hands_a_load_that_stays_behind_is_fetched(
+    arms, tmp_path, monkeypatch
+):
+    view, numb = KinematicBody._view, {'is_holding': False, 'senses_holding': False}
+    monkeypatch.setattr(KinematicBody, '_view', lambda body: replace(view(body), **numb))
+    arms.catches = [None]
+    with arms.start(tmp_path, {'a': 'conveyor'}) as team:
+        done(team, move(team, 'conveyor', 'press'))
+        assert places(team) == {'a': 'press'} and not arms.catches
 
 
 def test_a_load_that_slips_is_not_reported_as_delivered(arms, tmp_path):

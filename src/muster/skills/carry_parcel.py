@@ -243,8 +243,8 @@ class CarryParcel:
         return self._open_hands(body, 'putting down something else')
 
     def _bring(self, body: BodyView) -> SkillStep:
-        if not is_in_hands(body, self._parcel):
-            return self._fetch_again(body, body.objects.get(self._parcel))
+        if (lost_at := body.loads.get(self._parcel)) or not is_in_hands(body, self._parcel):
+            return self._fetch_again(body, body.objects.get(self._parcel, lost_at))
         if self._navigator is None:
             self._navigator = Navigator(self._router, self._place, must_arrive=True)
             self._way.set_out(LIFTED, BROUGHT, carries=True)

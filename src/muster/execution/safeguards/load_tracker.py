@@ -40,6 +40,9 @@ class _Tracked:
     """Where it has left the hands; None while it is in them."""
     is_released: bool = False
     """A skill has opened the hands on purpose."""
+    stayed_at: Pose2D | None = None
+    """Where it was last seen, if that was out of reach. Some perception does not follow a held
+    load, so this counts only once the load is out of sight."""
 
 
 class LoadTracker:
@@ -79,7 +82,13 @@ class LoadTracker:
             if load.lies_at is not None:
                 continue
             at = self._position(name, view)
-            if not (view.is_holding if is_shared else is_in_hands(view, name)):
+            if name in view.objects and not is_shared:
+                is_far = 2 * LIES_AT_M < separation(view.pose, view.objects[name]) < math.inf
+                load.stayed_at = at if is_far and name not in view.held else None
+            if load.stayed_at is not None and name not in view.objects:
+                load.lies_at, load.stayed_at = load.stayed_at, None
+                self._report(load, LoadEvent.LOST, load.lies_at)
+            elif not (view.is_holding if is_shared else is_in_hands(view, name)):
                 load.lies_at = at
                 self._note_gone(load, view, execution)
             elif separation(at, load.cargo.at or at) > TRAIL_M:
@@ -202,7 +211,8 @@ def is_in_hands(view: BodyView, name: str) -> bool:
         return False
     if not LIES_AT_M < separation(view.pose, view.objects.get(name, view.pose)) < math.inf:
         return True
-    return all(separation(view.pose, at) > 2 * HANDS_M for at in loads_in_sight(view).values())
+    others = loads_in_sight(view).values()
+    return view.senses_holding and all(separation(view.pose, at) > 2 * HANDS_M for at in others)
 
 
 def _belongs(load: _Tracked, execution: Execution | None) -> bool:
