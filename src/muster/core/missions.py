@@ -48,6 +48,8 @@ def with_deliveries_done(steps: Sequence[Step], index: int) -> tuple[Step, ...]:
     moves = [n for n in again if steps[n].kind in (PICK, DROP, CARRY) and n not in held]
     made = (n for n in moves if steps[n].status in ('', StepStatus.DONE))
     last = max((n for n in made if not open_picks(steps, n + 1)), default=-1)
+    if (steps[index].command or steps[index].task) and not held:
+        last = index  # The ledger performs it, so nobody need stand where the last robot waited.
     done = {*moves, *range(again.start, last)}
     return tuple(
         replace(one, status=one.status or StepStatus.DONE) if n in done else one
