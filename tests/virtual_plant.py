@@ -7,6 +7,7 @@ import dataclasses
 import json
 import math
 
+import pytest
 from msgspec.structs import replace
 
 from muster.core.types import Outcome, TaskState
@@ -26,7 +27,8 @@ SPURS = {
 RACK = {'slot_1': {'group': 'rack'}, 'slot_2': {'group': 'rack'}}
 SKILLS = {'go_to': {'stops': [1, 8]}, 'pick': {}, 'drop': {'stops': [0, 1]}}
 SKILLS |= {'carry_parcel': {'stops': [2, 2]}, 'work': {'stops': [0, 1]}}
-SQUADS = ('aaa', 'aaab')
+ROTATES = (pytest.mark.slow, pytest.mark.sweep)
+SQUADS = (pytest.param('aaa', marks=ROTATES), pytest.param('aaab', marks=pytest.mark.slow))
 
 
 def step(kind, *stops, **rules):

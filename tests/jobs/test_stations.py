@@ -4,7 +4,7 @@
 """Stations, groups, standing orders and commands, judged by where the loads truly are."""
 
 import pytest
-from tests.virtual_plant import RACK, SQUADS, Plant, step, work
+from tests.virtual_plant import RACK, ROTATES, SQUADS, Plant, step, work
 
 from muster.client import RefusedError
 from muster.core.types import TaskState
@@ -14,7 +14,14 @@ teams = pytest.mark.parametrize('squads', SQUADS)
 CARRY = {'kind': 'carry_parcel', 'stops': ['conveyor', 'rack'], 'retries': 0}
 MISSION = {'steps': [step('pick', 'conveyor'), step('drop', 'rack')], 'retries': 0}
 forms = pytest.mark.parametrize(
-    ('squads', 'task'), [('a', CARRY), ('ab', CARRY), ('a', MISSION), ('ab', MISSION)]
+    ('squads', 'task'),
+    [
+        ('a', CARRY),
+        *(
+            pytest.param(*one, marks=ROTATES)
+            for one in [('ab', CARRY), ('a', MISSION), ('ab', MISSION)]
+        ),
+    ],
 )
 CYCLE = step('command', station='press', command='cycle', name='cycle')
 
@@ -154,6 +161,18 @@ def test_a_move_that_a_sensor_reports_first_is_counted_once(tmp_path):
         assert plant.station('bin').count == 1
 
 
+def test_a_sensor_may_see_the_load_in_the_hands(tmp_path):
+    with Plant(
+        tmp_path, 'a', {'part': 'conveyor'}, stations={'press': {'reported': True}}
+    ) as plant:
+        plant.client.report_station('press', 'empty')
+        order = plant.client.submit_mission([step('pick', 'conveyor'), step('drop', 'press')])
+        plant.run_until(lambda: plant.pose('r1').y < -1.2 and plant.pose('r1').x > 3.5)
+        plant.client.report_station('press', 'full')
+        assert plant.locate_load('part').carrier
+        assert (plant.finish(order).attempt, plant.place_of('part')) == (1, 'press')
+
+
 def test_urgent_tasks_go_first_and_none_starves(tmp_path):
     with Plant(tmp_path, stations={'press': {'reported': True}}) as plant:
         plant.client.submit_mission([work('later', station='press')], earliest_start_in_s=60)
@@ -170,6 +189,10 @@ def test_impossible_uses_of_stations_are_refused(tmp_path):
         for field, ask in [
             ('pres', lambda: client.submit_mission([CYCLE | {'station': 'pres'}])),
             ('capacity', lambda: client.submit_mission(MISSION['steps'] * 2)),
+            (
+                'restart_from',
+                lambda: client.submit_mission([*MISSION['steps'], work('a', restart_from=1)]),
+            ),
             ('exclusive', lambda: client.submit(**CARRY, exclusive=False)),
             ('whenever', lambda: client.set_schedule('x', CARRY, whenever='slot_1')),
             ('conveyor', lambda: client.report_station('conveyer', 'ready')),

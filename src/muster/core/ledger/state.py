@@ -212,6 +212,8 @@ class JobRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     wait: Wait | None = None
     """While this is set, the task is not auctioned."""
     overtaken: int = 0
+    is_queued: bool = False
+    """It waits for its first claim, so only a change of a station or of a claim concerns it."""
 
 
 class LedgerContents(msgspec.Struct, frozen=True):
@@ -710,7 +712,10 @@ class LedgerState:
 
     def set_job_wait(self, task_id: TaskId, wait: Wait | None) -> None:
         """Withhold a task from auctions, or offer it again."""
-        self.job_records[task_id] = msgspec.structs.replace(self.job_records[task_id], wait=wait)
+        job = self.job_records[task_id]
+        is_queued = wait is not None and self.tasks[task_id].state is TaskState.PENDING
+        is_queued = is_queued and not any(one.station for one in job.visits)
+        self.job_records[task_id] = msgspec.structs.replace(job, wait=wait, is_queued=is_queued)
         self._waiting.pop(task_id, None)
         self._index(self.tasks[task_id])
 

@@ -325,7 +325,7 @@ class Performer:
         self._note_hold_up(work_now)
         self._unloading.tick(self.state.report.is_fit, work_now)
         step = self._mission.step if self._mission is not None else 0
-        self._stations.tick(self.state.running, step, self.waiting.body.is_holding, work_now)
+        self._stations.tick(self.state.running, step, self.waiting.body, work_now)
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
             self._see_to_help(self.state.running, work_now)

@@ -8,12 +8,13 @@ from __future__ import annotations
 import math
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.events import SkillEnded
+from muster.core.coordinator.base.events import BodySensed, SkillEnded
 from muster.core.coordinator.base.running import Running
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
-from muster.core.loads import CARRY, PICK, named_load
+from muster.core.loads import CARRY, LIES_AT_M, PICK, named_load
 from muster.core.stations import steps_of
+from muster.core.types import TaskHold, separation
 from muster.core.waits import Wait
 
 
@@ -28,28 +29,28 @@ class StationWaits:
         self._config, self._ledger = config, ledger
         self._since = math.inf
 
-    def tick(self, running: Running | None, step: int, is_loaded: bool, now: float) -> None:
+    def tick(self, running: Running | None, step: int, body: BodySensed, now: float) -> None:
         """Update the fields at a work time. A robot keeps a load that has nowhere else to go."""
         hold = self._ledger.duty.holds.get(running.task_id) if running is not None else None
-        if (
-            hold is None
-            or hold.step != max(step - 1, 0)
-            or (hold.only_if_loaded and not is_loaded)
-        ):
-            self.wait, self.is_overdue, self.reason_to_stop, self._since = (
-                None,
-                False,
-                '',
-                math.inf,
-            )
+        if hold is None or hold.step != max(step - 1, 0) or self._is_own_load(hold, body):
+            self.wait, self.is_overdue, self.reason_to_stop = None, False, ''
+            self._since = math.inf
             return
         assert running is not None
         self.wait, self._since = hold.wait, min(self._since, now)
         self.is_overdue = now - self._since > self._config.recovery.station.give_back_s
         current = steps_of(running.spec)[hold.step]
         must_finish = current.once and current.is_skill and current.status
-        may_leave = (hold.frees_robot or not is_loaded) and not must_finish
+        may_leave = (hold.frees_robot or not body.is_holding) and not must_finish
         self.reason_to_stop = f'it waits for {hold.wait.words}' * (self.is_overdue and may_leave)
+
+    def _is_own_load(self, hold: TaskHold, body: BodySensed) -> bool:
+        """Whether a station is full of this robot's load. A sensor may see it in the hands."""
+        roadmap = self._config.roadmap
+        if not hold.only_if_loaded or (place := roadmap.places.get(hold.wait.blocked_by)) is None:
+            return False
+        is_near = separation(place, roadmap.on_level(body.report.pose)) < LIES_AT_M
+        return not body.is_holding or (is_near and self.wait is None)
 
     def found_empty(self, running: Running, end: SkillEnded, step: int) -> str:
         """Return the station at which a pick of any load has found none, if that is this end."""

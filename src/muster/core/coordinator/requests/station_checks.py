@@ -22,7 +22,10 @@ def station_flaws(spec: TaskSpec, stations: Mapping[str, StationConfig]) -> Iter
     for visit in visits_of(spec, stations):
         if not spec.exclusive or spec.starts_with:
             yield f'stops: a task at the station {visit.wanted} must be exclusive and start alone'
-        step = steps[visit.step]
+        step, later = steps[visit.step], list(enumerate(steps))[visit.step + 1 :]
+        for index, one in later if visit.action == 'put' else ():
+            if 0 < one.restart_from <= visit.step + 1:
+                yield f'steps[{index}].restart_from: it would fill {visit.wanted} twice; remove it'
         is_produced = visit.action == 'take' and any(one.command for one in steps[: visit.step])
         change = {'put': visit.amount, 'take': -1, 'use': 0}[visit.action] * (not step.optional)
         level = levels[visit.wanted] = levels.get(visit.wanted, 0) + change

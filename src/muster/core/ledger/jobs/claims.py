@@ -34,7 +34,8 @@ class ClaimTable:
         self._configs = state.station_configs()
         self._visits: dict[str, dict[TaskId, list[Visit]]] = defaultdict(dict)
         for task_id, job in state.job_records.items():
-            self._add(task_id, job.visits)
+            if not job.is_queued:
+                self._add(task_id, job.visits)
 
     def claimants(self, station: str) -> tuple[TaskId, ...]:
         """Return the tasks that have a claim on a station."""

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 
 from msgspec.structs import replace
 
@@ -31,15 +31,17 @@ def with_jobs(state: LedgerState, result: Applied) -> Applied:
         changed, state.changed_jobs = state.changed_jobs, {}
         for task_id in changed:
             changes += _follow_task(state, state.tasks[task_id])
-        state.needs_job_review = False
+        is_whole, state.needs_job_review = state.needs_job_review, False
         if state.job_records or state.duty.holds:
-            changes += _Review(state).run()
+            changes += _Review(state, is_whole).run(changed)
     return replace(result, changes=(*result.changes, *changes)) if changes else result
 
 
 def _follow_task(state: LedgerState, task: Task) -> list[Change]:
     job = state.job_records.get(task.id)
     visits = follow_visits(state, task, job.visits if job else ())
+    has_moved = job is not None and (visits != job.visits or bool(task.found_empty))
+    state.needs_job_review |= has_moved or task.state.is_final
     if not task.state.is_final:
         if job or visits or has_rules(task.spec):
             state.job_records[task.id] = replace(job or JobRecord(), visits=visits)
@@ -53,9 +55,13 @@ def _follow_task(state: LedgerState, task: Task) -> list[Change]:
 
 
 class _Review:
-    """One pass over the tasks that use stations or have rules, in the order of service."""
+    """One pass over the tasks that use stations or have rules, in the order of service.
 
-    def __init__(self, state: LedgerState) -> None:
+    The queue may be long, so it is included only if `is_whole`, when something may be free.
+    """
+
+    def __init__(self, state: LedgerState, is_whole: bool) -> None:
+        self._is_whole = is_whole
         self._state, self._at = state, state.last_stamp
         self._table = ClaimTable(state)
         self._changes: list[Change] = []
@@ -64,9 +70,11 @@ class _Review:
         self._refused: dict[object, Wait] = {}
         """Most tasks of a long backlog ask for the same, so each refusal is worked out once."""
 
-    def run(self) -> list[Change]:
+    def run(self, changed: Container[TaskId]) -> list[Change]:
         state = self._state
-        for task in sorted(map(state.tasks.__getitem__, state.job_records), key=self._rank):
+        jobs = state.job_records.items()
+        due = [k for k, job in jobs if not job.is_queued or self._is_whole or k in changed]
+        for task in sorted(map(state.tasks.__getitem__, due), key=self._rank):
             if task.state is TaskState.PENDING:
                 self._set_wait(task, self._admit(task))
             else:
@@ -101,6 +109,9 @@ class _Review:
         wait = self._other_wait(task) or self._refused.get(key)
         bound = wait or self._table.bind(task, job.visits, reserved=self._reserved)
         if not isinstance(bound, Wait):
+            if is_new and bound != job.visits and not self._is_whole:
+                self._state.needs_job_review = True  # The queue may have a better right.
+                return job.wait
             self._claim(task, bound)
             if is_new:
                 self._count_overtakes(task, (one.wanted for one in bound if one.station))
@@ -109,7 +120,6 @@ class _Review:
             self._refused[key] = bound
         if not (has_begun or is_new):
             self._claim(task, tuple(replace(x, station='', is_begun=False) for x in job.visits))
-            self._state.needs_job_review = True
         if bound.detail == IN_USE and job.overtaken >= MOST_OVERTAKEN:
             configs = self._state.station_configs()
             self._reserved.update(x for one in job.visits for x in members_of(one.wanted, configs))
@@ -205,7 +215,10 @@ class _Review:
     def _claim(self, task: Task, visits: tuple[Visit, ...]) -> None:
         """Record a task's claims, and send its stops to the stations that were chosen."""
         state = self._state
-        if visits != state.job_records[task.id].visits:
+        if visits != (before := state.job_records[task.id].visits):
+            state.needs_job_review |= bool(
+                {x.station for x in before} - {'', *(x.station for x in visits)}
+            )
             state.job_records[task.id] = replace(state.job_records[task.id], visits=visits)
             self._table.record(task.id, visits)
         steps = list(steps_of(task.spec))

@@ -38,7 +38,9 @@ def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> t
         elif not visit.is_over:
             visit = _with_load(replace(visit, amount=planned.amount), task)
             has_lifted = task.cargo is not None and task.cargo.step == visit.step
-            if visit.step < reached or (visit.action == 'take' and has_lifted):
+            places = (one.place for one in newest_of(task).values() if one.name in visit.loads)
+            was_left = task.state.is_final and visit.is_begun and visit.station in places
+            if visit.step < reached or (has_lifted if visit.action == 'take' else was_left):
                 visit = _finish(state, visit)
         visits.append(visit)
     if task.found_empty:
