@@ -92,7 +92,7 @@ def cli(
         )
     os.environ.update(simulation_environment(os.environ, allows_network=allow_network))
     # Imported here, so that --help and mistakes in the options need no ROS.
-    from muster.runtime.faults.handling import handling_of
+    from muster.runtime.files.robots.handling import handling_of
     from muster_sim.ros.simulation import Simulation
     from muster_sim.setup_file import read_setup
 

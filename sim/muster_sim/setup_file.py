@@ -12,9 +12,9 @@ from pathlib import Path
 from muster.core.loads import capacity_of
 from muster.core.types import ConfigurationError, separation
 from muster.models.serving.ladder_file import LadderFile
-from muster.runtime.faults.handling import Handling
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.gait_file import GaitFile, read_gait
+from muster.runtime.files.robots.handling import Handling
 from muster.runtime.files.robots.model_file import read_model
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team, read_team

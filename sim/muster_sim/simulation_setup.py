@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from muster.core.types import ConfigurationError
-from muster.runtime.faults.handling import Handling
 from muster.runtime.files.gait_file import GaitFile
+from muster.runtime.files.robots.handling import Handling
 from muster.runtime.files.world_file import World
 from muster.simulation.vehicles.vehicle import VehicleTraits
 from muster.simulation.vehicles.wire import Identity

@@ -30,8 +30,8 @@ from muster.core.types import Pose2D
 from muster.invariants.deliveries import LoadState
 from muster.models.selection.governor import Change
 from muster.runtime.faults.failures import Failure
-from muster.runtime.faults.handling import Mishaps
 from muster.runtime.files.gait_file import MAX_COMMAND
+from muster.runtime.files.robots.handling import Mishaps
 from muster.runtime.files.world_file import end_of
 from muster.simulation.bodies.lifts import Lifts, Transfer
 from muster_sim import checkpoint, rotations

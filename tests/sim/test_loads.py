@@ -6,7 +6,8 @@
 import pytest
 
 from muster.core.types import Pose2D
-from muster.runtime.faults.handling import Handling
+from muster.runtime.files.robots.handling import Handling
+from muster.runtime.files.world_file import Parcel
 from muster.runtime.files.world_file import World as Site
 from muster_sim.requests import Grip, PutLoad
 from muster_sim.ros.conversions import objects
@@ -58,6 +59,16 @@ def test_a_grasp_takes_time_and_may_go_wrong(flaw, caught):
     world = world_with({'a': (0.5, 0), 'b': (0.5, 0)}, grasp_s=1, **flaw)
     assert not held_after(world, 0.8, Grip(0, True, 'b'))
     assert held_after(world, 0.4) == caught
+
+
+@pytest.mark.parametrize(('taken', 'other'), ['ab', 'ba'])
+def test_the_rest_of_a_stack_stays_behind(taken, other):
+    site = SITE.model_copy(update={'parcels': [Parcel(name=x, place='middle') for x in 'ab']})
+    world = World(Setup(site, (RobotStart('r', (-0.5, 0, 0)),)))
+    held_after(world, 1)
+    held_after(world, 1.2, Grip(0, True, taken))
+    assert held_after(world, 4, speed=0.5) == {taken}
+    assert world.loads()[other].pose.x < 0.4 < 1 < world.loads()[taken].pose.x
 
 
 def test_a_load_slips_on_the_way():

@@ -21,7 +21,7 @@ import pybullet
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D, separation
-from muster.runtime.faults.handling import Handling, Mishaps
+from muster.runtime.files.robots.handling import Handling, Mishaps
 from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.bodies.humanoids import Humanoids
@@ -190,7 +190,7 @@ class Hands:
         poses = {name: self.stock.pose(parcel) for name, parcel in near.items()}
         if name := self.mishaps.caught(self._stance(robot), poses, target):
             self._vehicles.unload(self.stock.bodies[near[name]])
-            if self._held(robot):
+            if self._held(robot) or len(near) > 1:  # Otherwise one on top of it would ride along.
                 self.stock.let_overlap(near[name])
             self._grips[near[name]] = self._attach(robot, near[name])
         return name

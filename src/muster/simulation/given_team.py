@@ -21,7 +21,7 @@ from muster.core.loads import capacity_of
 from muster.core.raft.timing import Timing
 from muster.core.types import WITNESS_REPORT, GroupId, Pose2D, RobotId, RobotProfile
 from muster.execution.skills import SkillFactory, SkillStep
-from muster.runtime.faults.handling import Handling, Mishaps
+from muster.runtime.files.robots.handling import Handling, Mishaps
 from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.base import SimulatedBody

@@ -23,7 +23,7 @@ from muster.core.types import ConfigurationError, Pose2D, RobotId, separation
 from muster.dashboard.fallbacks import Fallback
 from muster.execution.skills import SkillFactory
 from muster.runtime.faults.failures import Failure
-from muster.runtime.faults.handling import (
+from muster.runtime.files.robots.handling import (
     FAILED_GRASPS,
     SLIPS,
     WRONG_GRASPS,

@@ -43,8 +43,8 @@ from muster.core.types import (
     TaskSpec,
 )
 from muster.runtime.faults.failures import Failure, offences
-from muster.runtime.faults.handling import Handling
 from muster.runtime.files.moments import UNIX_TIMES
+from muster.runtime.files.robots.handling import Handling
 from muster.runtime.files.share import find_config
 from muster.runtime.files.site_entries import seconds_since_1970
 from muster.runtime.files.step_rules import StepRules

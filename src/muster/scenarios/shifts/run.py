@@ -22,7 +22,7 @@ import msgspec
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import RemoveSchedule, RobotId, Submit, TaskSpec
 from muster.runtime.faults.failures import Failure
-from muster.runtime.faults.handling import handling_of
+from muster.runtime.files.robots.handling import handling_of
 from muster.runtime.files.scenario_file import Scenario, Sensors, Stage
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World

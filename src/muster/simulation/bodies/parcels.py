@@ -17,7 +17,7 @@ from muster.core.coordinator.execution.unloading import LET_GO
 from muster.core.ledger.hand_over.parts import MOST_REACH_M
 from muster.core.missions import DROP, PICK
 from muster.core.types import Pose2D, RobotId, TaskId, TaskSpec, separation
-from muster.runtime.faults.handling import Handling, Mishaps
+from muster.runtime.files.robots.handling import Handling, Mishaps
 from muster.runtime.files.world_file import World, end_of
 
 REACH_M = 0.8
