@@ -75,6 +75,8 @@ nav:
       - Dashboard and recordings: dashboard.md
       - Missions, schedules and order lists: missions.md
       - Stations and standing orders: stations.md
+      - Machines and other equipment: equipment.md
+      - Totes, machines and rounds: jobs.md
       - Loads: loads.md
       - Troubleshooting: troubleshooting.md
       - Maintenance: maintenance.md

@@ -66,6 +66,7 @@ from muster.open_rmf.requests import Fleet, request_of
 from muster.ros.base.diagnostics import closed_lanes_in, keys_in, resources_in, squad_view_of
 from muster.runtime.access.key_file import read_keys
 from muster.runtime.access.operators import Operator, OperatorsFile
+from muster.runtime.equipment_file import read_equipment
 from muster.runtime.faults.failures import Failure, offences
 from muster.runtime.files.health_file import read_health
 from muster.runtime.files.scenario_file import read_scenario
@@ -394,6 +395,13 @@ TARGETS = (
         lambda: [(SITES / 'rooms.pgm').read_bytes()],
     ),
     Target('check', file(check_file, 'one.yaml'), (), shipped('worlds'), YAML),
+    Target(
+        'equipment_file',
+        file(read_equipment, 'equipment.yaml'),
+        (MusterError,),
+        lambda: [(share_folder() / 'config/jobs/machine/equipment.yaml.in').read_bytes()],
+        YAML,
+    ),
     Target('team_file', file(read_team, 'team.yaml'), (MusterError,), shipped('teams'), YAML),
     Target(
         'scenario', file(read_scenario, 'one.yaml'), (MusterError,), shipped('scenarios'), YAML
