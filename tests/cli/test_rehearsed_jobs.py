@@ -41,7 +41,7 @@ def test_each_tote_gets_a_slot(tmp_path):
 def test_each_part_is_pressed(tmp_path):
     _, values, places = rehearse(tmp_path, 'machine', 2)
     assert [one['cycle'] for one in values] == [{'force_kn': 41.5}] * 2
-    assert places == ['finished'] * 2
+    assert places == ['tray_1', 'tray_2']
 
 
 def test_a_finding_of_the_round_creates_a_task(tmp_path):

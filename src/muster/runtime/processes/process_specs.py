@@ -182,7 +182,8 @@ def process_specs(
     if team.equipment:
         read_equipment(equipment_path(team, team_file), team)
         is_local = is_simulated and not allows_network
-        specs += [_equipment_spec(team_file, one, variables, is_local) for one in robots or names]
+        for name in robots or names:
+            specs.append(_equipment_spec(team_file, name, variables, is_local, restart))
     if dashboard_port is not None:
         specs.append(dashboard_spec(team_file, dashboard_port, variables, dashboard_options))
     return tuple(specs)
@@ -307,7 +308,11 @@ def dashboard_spec(
 
 
 def _equipment_spec(
-    team_file: Path, member: str, environment: Mapping[str, str], is_local: bool
+    team_file: Path,
+    member: str,
+    environment: Mapping[str, str],
+    is_local: bool,
+    restart: RestartPolicy,
 ) -> ProcessSpec:
     options = ('--local-only',) if is_local else ()
     return ProcessSpec(
@@ -316,6 +321,7 @@ def _equipment_spec(
         executable='muster',
         arguments=('equipment', 'serve', str(team_file), '--name', member, *options),
         environment=environment,
+        restart=restart,
         is_node=False,
     )
 
