@@ -79,7 +79,8 @@ def _averages(counts: Floats, observed: Floats) -> Iterator[tuple[Floats, float]
 
     def average(by_lag: Floats, prior: Floats | float) -> Floats:
         weights = np.where(lags > 0, by_lag, 0.0)[lag_of]
-        return (weights @ counts + PRIOR_MINUTES * prior) / (weights @ observed + PRIOR_MINUTES)
+        orders = weights @ counts + PRIOR_MINUTES * prior
+        return np.asarray(orders / (weights @ observed + PRIOR_MINUTES))
 
     long = average(0.5 ** (lags / LONG_HALF_LIFE), 0.0)
     yield long, 0.0
