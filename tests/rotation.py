@@ -32,6 +32,7 @@ ONE_IN = {
     'simulation/test_queue_order.py': 3,
     'simulation/test_rules.py': 3,
     'simulation/test_site_changes.py': 3,
+    'simulation/test_sizes.py': 4,
     'simulation/test_slow_simulator.py': 3,
     'simulation/test_squads.py': 3,
     'simulation/test_traffic.py': 3,

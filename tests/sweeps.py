@@ -41,12 +41,12 @@ def mark_rotation(items):
     slow = [
         item
         for item in items
-        if item.get_closest_marker('slow') and not item.get_closest_marker('sweep')
+        if item.get_closest_marker('slow') and not any(x.args for x in item.iter_markers('sweep'))
     ]
     groups = groups_of(item.nodeid for item in slow)
     for item, group in zip(slow, groups, strict=True):
         if group:
-            item.add_marker(pytest.mark.sweep(group))
+            item.add_marker(pytest.mark.sweep(group), append=False)
 
 
 @pytest.hookimpl(trylast=True)  # among the tests that are selected
@@ -54,8 +54,13 @@ def pytest_collection_modifyitems(config, items):
     """Keep one case of each test that is marked `sweep`, or of each group `sweep(name)`."""
     if config.getoption('soak'):
         return
+    keep_one_of_each(config, items)
     if config.getoption('part') and not (config.option.keyword or config.option.file_or_dir):
         mark_rotation(items)
+        keep_one_of_each(config, items)
+
+
+def keep_one_of_each(config, items):
     sweeps = defaultdict(list)
     for item in items:
         if (mark := item.get_closest_marker('sweep')) and not item.get_closest_marker('soak'):
