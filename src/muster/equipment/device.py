@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, Protocol
 
 from muster.core.stations import StationCommand
-from muster.core.types import MusterError
+from muster.core.types import MusterError, StationState
 
 
 class UnreachableError(MusterError):
@@ -26,7 +26,7 @@ class CommandError(MusterError):
 class Reading:
     """The present state of a station, as its equipment tells it."""
 
-    state: str
+    state: StationState
     reason: str = ''
     count: int | None = None
     loads: tuple[str, ...] | None = None

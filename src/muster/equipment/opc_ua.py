@@ -17,6 +17,7 @@ from asyncua import ua
 from asyncua.common.ua_utils import data_type_to_variant_type
 
 from muster.core.stations import StationCommand
+from muster.core.types import StationState
 from muster.equipment.device import (
     CommandError,
     Reading,
@@ -62,7 +63,8 @@ class OpcUaDevice:
         if entry.count and not (isinstance(count, int | float) and 0 <= count == int(count)):
             flaw = self._locate(f'count: is {count!r:.40}; name a node that counts the loads')
             return Reading('unknown', flaw, values=values)
-        state, reason = 'ready', ''
+        state: StationState = 'ready'
+        reason = ''
         if entry.state is not None:
             state = entry.state.state_of(value := _good(data[entry.state.node]))
             if state in ('unknown', 'faulty'):

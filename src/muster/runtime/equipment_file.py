@@ -18,20 +18,23 @@ from urllib.parse import urlsplit
 
 from pydantic import AfterValidator, ConfigDict, Field, field_validator, model_validator
 
+from muster.core.types import StationState
 from muster.runtime.files.call_entry import PARAMETER, references
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 
 REFERENCES = ('$number', '$task', '$step')
-STATES = ('ready', 'empty', 'full', 'faulty')
+STATES: tuple[StationState, ...] = ('ready', 'empty', 'full', 'faulty')
 CERTIFICATE_FILES = ('certificate_file', 'key_file', 'server_certificate_file')
+_GUID = r'[\da-fA-F]{8}(-[\da-fA-F]{4}){3}-[\da-fA-F]{12}'
 _NODE = re.compile(
-    r'(ns=\d{1,4};|nsu=[^;]+;)?(i=\d{1,10}|s=.+|g=[\da-fA-F-]{36}|b=[\w+/]+=*)', re.ASCII
+    rf'(ns=\d{{1,4}};|nsu=[^;]+;)?(i=(?P<number>\d{{1,10}})|s=.+|g={_GUID}|b=[\w+/]+=*)', re.ASCII
 )
 
 
 def _node_id(text: str) -> str:
-    if not _NODE.fullmatch(text):
+    found = _NODE.fullmatch(text)
+    if found is None or int(found['number'] or 0) >= 2**32:
         raise ValueError(
             f'{text!r} is no OPC UA node id; write it like ns=2;s=Press.State, ns=2;i=1001 or '
             'nsu=urn:plant;s=Press.State'
@@ -119,7 +122,7 @@ class StateEntry(Strict):
     full: tuple[Value, ...] = ()
     faulty: tuple[Value, ...] = ()
 
-    def state_of(self, value: object) -> str:
+    def state_of(self, value: object) -> StationState:
         return next((state for state in STATES if value in getattr(self, state)), 'unknown')
 
     @model_validator(mode='after')
