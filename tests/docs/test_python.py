@@ -31,6 +31,7 @@ SAMPLES = {
     'docs/api.md': 1,  # tests/api/test_real_team.py
     'docs/architecture.md': 1,
     'docs/deploying.md': 1,  # test_own_robot.py
+    'docs/allocators.md': 1,  # dispatch/test_allocators.py
     'docs/extending.md': 6,  # the last two: test_own_cost.py
     'docs/inference.md': 2,
     'docs/policies.md': 1,

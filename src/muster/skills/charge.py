@@ -48,10 +48,7 @@ WALK_SHARE = 0.1
 
 
 class Charge:
-    """One attempt. Parameters: `until`, the charge [0..1] at which to leave; 1.0 unless given.
-
-    Where batteries are swapped, the coordinator adds `swap`: a station's seconds, or `by_hand`.
-    """
+    """One attempt. Parameters: `until`, the charge [0..1] at which to leave; 1.0 unless given."""
 
     PARAMETERS = (Parameter('until', 'Charge to leave at', 'number', default=1.0, limits=(0, 1)),)
 
@@ -65,6 +62,7 @@ class Charge:
             docks = ', '.join(world.docks()) or 'none'
             raise ConfigurationError(f'{self._name} is no dock; there are {docks}')
         self._until = _until(spec)
+        # Where batteries are swapped, the coordinator adds a station's seconds, or 'by_hand'.
         swap = parameter_of(spec, 'swap', 0.0, 'until')
         self._swap_s = swap if isinstance(swap, (int, float)) else math.inf
         self._swapped_s = math.inf
