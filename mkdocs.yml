@@ -74,10 +74,10 @@ nav:
       - Daily work: operations.md
       - Dashboard and recordings: dashboard.md
       - Missions, schedules and order lists: missions.md
+      - Loads: loads.md
       - Stations and standing orders: stations.md
       - Machines and other equipment: equipment.md
       - Totes, machines and rounds: jobs.md
-      - Loads: loads.md
       - Troubleshooting: troubleshooting.md
       - Maintenance: maintenance.md
       - Backup and restore: backup.md

@@ -34,6 +34,7 @@ SAMPLES = {
     'docs/allocators.md': 1,  # dispatch/test_allocators.py
     'docs/extending.md': 6,  # the last two: test_own_cost.py
     'docs/inference.md': 2,
+    'docs/loads.md': 1,
     'docs/policies.md': 1,
     'docs/rollouts.md': 1,
     'docs/simulation.md': 2,
@@ -62,6 +63,11 @@ def test_each_sample_is_run_by_a_test() -> None:
 
 def test_a_program_is_tested_against_a_virtual_team(virtual_team: Any) -> None:
     run(DOCS / 'testing.md', 0)['test_an_order_outlives_its_robot'](virtual_team)
+
+
+@pytest.mark.slow
+def test_a_load_is_added_and_delivered() -> None:
+    assert run(DOCS / 'loads.md', 0)['team'].locate_load('parcel_1').place == 'pick_north'
 
 
 def test_a_coordinator_takes_events_and_time() -> None:

@@ -14,7 +14,7 @@ from muster.core.loads import in_words
 from muster.core.remedies import Remedy
 from muster.core.types import Cargo
 
-CODE, OVER = 'stray_load', 'no load is astray, or another robot leads'
+OVER = 'no load is astray, or another robot leads'
 ENDED_S = 15.0
 """[s] for a robot to set the load of an ended task down, and for a clean-up to fetch it."""
 WAITING_S = 90.0
@@ -25,7 +25,7 @@ class StrayAlert:
     """Raises the alert while its robot leads the team."""
 
     def __init__(self) -> None:
-        self.state = Warn(CODE, False, OVER)
+        self.state = Warn('stray_load', False, OVER)
         self._since: dict[Cargo, float] = {}
 
     def look(self, ledger: LedgerState | None, now: float) -> tuple[Warn, ...]:
@@ -38,7 +38,10 @@ class StrayAlert:
             if now - self._since[report] >= (ENDED_S if task.state.is_final else WAITING_S)
         )
         undecided = (Subject('load', report.name) for _, report in found)
-        before, self.state = self.state, Warn.about(CODE, causes, OVER, undecided=undecided)
+        before, self.state = (
+            self.state,
+            Warn.about('stray_load', causes, OVER, undecided=undecided),
+        )
         return (self.state,) if self.state.text != before.text else ()
 
 
