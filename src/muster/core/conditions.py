@@ -13,7 +13,7 @@ import operator
 from collections.abc import Sequence
 from typing import Any
 
-from muster.core.types import Condition, MusterError, Step, StepStatus, TaskResult
+from muster.core.types import MusterError, Step, StepCondition, StepStatus, TaskResult
 
 ORDERINGS = {
     'above': operator.gt,
@@ -41,13 +41,13 @@ def find_step(steps: Sequence[Step], reference: int | str) -> int | None:
     return None
 
 
-def comparisons_of(condition: Condition) -> dict[str, Any]:
+def comparisons_of(condition: StepCondition) -> dict[str, Any]:
     """Return the operand of each comparison that a condition states."""
     operands = {name: getattr(condition, name) for name in COMPARISONS}
     return {name: operand for name, operand in operands.items() if operand is not None}
 
 
-def holds(condition: Condition, steps: Sequence[Step], result: TaskResult | None) -> bool:
+def holds(condition: StepCondition, steps: Sequence[Step], result: TaskResult | None) -> bool:
     """Evaluate a condition. A step that was skipped or has failed has no values to compare.
 
     Raises MissingValueError, because a misspelt name must not pass for a harmless reading.

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 
 from muster.core.conditions import COMPARISONS, comparisons_of, find_step
 from muster.core.loads import CARRY, DROP, PICK
-from muster.core.types import COMMAND, FOLLOW_UP, WAITS, Condition, Step, StepStatus
+from muster.core.types import COMMAND, FOLLOW_UP, WAITS, Step, StepCondition, StepStatus
 
 _NAME = re.compile(r'(?!step_\d+$)[A-Za-z_][A-Za-z0-9_-]{0,31}')
 
@@ -46,7 +46,7 @@ def _no_such_step(name: str, earlier: Sequence[Step]) -> str:
     return f'no earlier step is called {name[:64]!r}; {remedy}'
 
 
-def _condition_flaws(condition: Condition) -> Iterator[str]:
+def _condition_flaws(condition: StepCondition) -> Iterator[str]:
     comparisons = comparisons_of(condition)
     if condition.status:
         if condition.status not in StepStatus.FINAL:

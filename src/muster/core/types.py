@@ -237,7 +237,7 @@ class StepStatus:
 Operand: TypeAlias = bool | int | float | str
 
 
-class Condition(_Sparse, frozen=True, kw_only=True, forbid_unknown_fields=True):
+class StepCondition(_Sparse, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """A test of an earlier step's status, or of one of its values."""
 
     step: str
@@ -273,7 +273,7 @@ class Step(_Sparse, frozen=True, kw_only=True):
     once: bool = False
     optional: bool = False
     retries: int = 0
-    when: tuple[Condition, ...] = ()
+    when: tuple[StepCondition, ...] = ()
     inputs: dict[str, str] = {}
     """Parameters that are taken from earlier steps, each as `STEP.VALUE`."""
     station: str = ''

@@ -9,7 +9,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, Field
 
-from muster.core.types import Condition
+from muster.core.types import StepCondition
 from muster.runtime.files.yaml_values import ONE_OR_MORE
 
 
@@ -54,10 +54,10 @@ class ConditionModel(BaseModel):
     one_of: list[Operand] | None = None
     exists: bool | None = None
 
-    def to_condition(self) -> Condition:
+    def to_condition(self) -> StepCondition:
         """Return the condition as the ledger holds it."""
         choices = None if self.one_of is None else tuple(self.one_of)
-        return Condition(**{**dict(self), 'status': self.status or '', 'one_of': choices})
+        return StepCondition(**{**dict(self), 'status': self.status or '', 'one_of': choices})
 
 
 class StepRules(BaseModel):
