@@ -133,9 +133,10 @@ class Plant:
                 self._made, self._feed_at[name] = self._made + 1, now + FEED_S
                 team.add_load(f'load_{self._made}', name)
 
-    def start_cycle(self, press: str, number: int, now: float) -> None:
-        self.cycle_ends[number] = now + CYCLE_S
-        self.pressed.update(self.contents[press])
+    def start_cycle(self, press: str, number: int, team: VirtualTeam) -> None:
+        self.cycle_ends[number] = team.now + CYCLE_S
+        loads = team.true_loads().items()  # `contents` is a sensor's reading, and lags.
+        self.pressed.update(name for name, one in loads if one.place == press and not one.carrier)
 
 
 class HandWork:

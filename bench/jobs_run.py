@@ -193,7 +193,7 @@ class Shift:
             name, number, key = self._claim
             with contextlib.suppress(RefusedError):
                 self._team.client.report_command(name, number, 'sent', request_id=key)
-                self._plant.start_cycle(name, number, self._team.now)
+                self._plant.start_cycle(name, number, self._team)
             self._claim = None
 
     def _operate(self, alerts: tuple[Alert, ...]) -> None:
