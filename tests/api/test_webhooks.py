@@ -307,6 +307,7 @@ def test_every_change_of_the_teams_ledger_is_a_known_kind():
     source = ''.join(path.read_text() for path in Path(ledger.__file__).parent.rglob('*.py'))
     of_squads = (
         'task_ordered task_returned homes_followed robot_let_go lanes_followed duty_followed'
+        ' steps_followed'
     )
     assert {*re.findall(r"Change\(\s*'(\w+)'", source)} - LEDGER_KINDS <= {*of_squads.split()}
     assert {kind for kind in LEDGER_KINDS if f"'{kind}'" not in source} == {'team_restored'}

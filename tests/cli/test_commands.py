@@ -65,9 +65,9 @@ def test_programs_can_read_what_any_command_tells():
         for name, command in leaves(cli).items()
         if not any('--json' in option.opts for option in command.params)
     }
-    # One prints a shell's own words, one speaks to Open-RMF, the rest write files.
+    # One prints a shell's own words, two speak to other systems, the rest write files.
     writers = {name for name in mute if name.startswith('sim ')}
-    assert mute - writers == {'completion', 'open-rmf'}
+    assert mute - writers == {'completion', 'open-rmf', 'equipment serve'}
 
 
 def test_help_gives_each_command_its_own_first_sentence():

@@ -70,6 +70,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'requests': scenario_file.RequestEntry,
     'handling': scenario_file.Handling,
     'loads': scenario_file.LoadMove,
+    'machines': scenario_file.MachineEntry,
     'moves': scenario_file.Move,
     'sensors': scenario_file.Sensors,
     'bodies': scenario_file.BodyEntry,

@@ -43,7 +43,7 @@ def test_every_topic_of_the_nodes_is_described_and_no_other() -> None:
     in_code = {
         name if name.startswith('/') else f'/<robot>/{name}'
         for name in set(constants(names, str).values()) - SERVICES - NODES - STATUSES
-    }
+    } - {names.SIM_SET_LOADS}
     in_code |= {names.squad_topic('<squad>'), *names.board_topics('<squad>')}
     in_code.add(names.probe_topic('<squad>'))
     in_code |= {f'/<robot>/{name}' for name in TOPICS}
@@ -94,6 +94,7 @@ def test_every_service_is_described() -> None:
     assert described == {f'/<robot>/{name}' for name in SERVICES} | {
         '/sim/inject_failure',
         '/sim/pause',
+        names.SIM_SET_LOADS,
         '/sim/step',
         '/sim/reset',
         '/sim/save',

@@ -112,3 +112,11 @@ def test_a_revision_is_that_of_release_0_4():
     assert (
         revision_of(TaskSpec(kind='mission', steps=(Step(kind='confirm'),))) == 'ba14a99ccc5fdd8f'
     )
+
+
+def test_deeply_nested_follow_ups_are_refused(tmp_path):
+    spec = TaskSpec(kind='a')
+    for _ in range(300):
+        spec = TaskSpec(kind='mission', steps=(Step(kind='follow_up', task=spec),))
+    with Plant(tmp_path) as plant:
+        assert not plant.client.request_all([Submit('deep', spec)])[0].accepted

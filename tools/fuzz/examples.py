@@ -34,7 +34,8 @@ def _example(info: types.Type, depth: int) -> Any:
             return {one.encode_name: _example(one.type, depth - 1) for one in fields}
         case types.UnionType(types=alternatives):
             filled = [one for one in alternatives if not isinstance(one, types.NoneType)]
-            return _example(filled[0], depth)
+            is_cut = depth < -DEPTH and len(filled) < len(alternatives)
+            return None if is_cut else _example(filled[0], depth)
         case types.DictType(key_type=key, value_type=value):
             return {_example(key, depth - 1): _example(value, depth - 1)} if depth > 0 else {}
         case types.TupleType(item_types=items):

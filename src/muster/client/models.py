@@ -24,7 +24,7 @@ from muster.core.patches import patch_of
 from muster.core.step_checks import rule_flaws
 from muster.core.types import MISSION, Patch, Pose2D, Role, Schedule, Step, Stop, Submit, TaskSpec
 from muster.runtime.files import moments
-from muster.runtime.files.step_rules import StepRules
+from muster.runtime.files.jobs.step_rules import StepRules
 from muster.runtime.files.stops import stop_of
 from muster.runtime.files.units import parse_duration
 

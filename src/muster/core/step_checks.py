@@ -11,8 +11,9 @@ from collections.abc import Iterator, Sequence
 
 from muster.core.conditions import COMPARISONS, comparisons_of, find_step
 from muster.core.loads import CARRY, DROP, PICK
-from muster.core.types import COMMAND, FOLLOW_UP, WAITS, Step, StepCondition, StepStatus
+from muster.core.types import COMMAND, FOLLOW_UP, WAITS, Step, StepCondition, StepStatus, TaskSpec
 
+NESTED_FOLLOW_UPS = 'task: a follow-up cannot have follow-ups; move them into this mission'
 _NAME = re.compile(r'(?!step_\d+$)[A-Za-z_][A-Za-z0-9_-]{0,31}')
 
 
@@ -81,5 +82,10 @@ def _combination_flaws(step: Step) -> Iterator[str]:
     if task := step.task:
         if task.predecessors or task.starts_with:
             yield 'task: a follow-up cannot depend on other tasks; make a mission of them'
-        if any(one.task for one in (*task.steps, *task.on_cancel, *task.on_failure)):
-            yield 'task: a follow-up cannot have follow-ups; move them into this mission'
+        if has_follow_ups(task):
+            yield NESTED_FOLLOW_UPS
+
+
+def has_follow_ups(spec: TaskSpec) -> bool:
+    """Whether a step of a mission or of its clean-up creates a task."""
+    return any(one.task for one in (*spec.steps, *spec.on_cancel, *spec.on_failure))

@@ -12,6 +12,7 @@ from __future__ import annotations
 import enum
 import functools
 import math
+import zlib
 from typing import Annotated, Any, Final, Literal, TypeAlias
 
 import msgspec
@@ -283,7 +284,7 @@ class Step(_Sparse, frozen=True, kw_only=True):
 
     def __hash__(self) -> int:
         """Steps are keys of caches, although `inputs` and `task` cannot be hashed."""
-        return hash((self.kind, self.stops, self.parameters))
+        return zlib.crc32(ascii((self.kind, self.parameters)).encode())
 
     @property
     def is_skill(self) -> bool:

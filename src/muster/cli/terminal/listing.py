@@ -15,7 +15,7 @@ from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.task import Task
 from muster.core.rollout.status import RolloutSummary
-from muster.core.types import RobotId
+from muster.core.types import RobotId, Stop
 from muster.core.vehicles.messages import VehicleView
 
 UNTOLD = ('rank', 'group', 'ready', 'ended', 'failed_by', 'avoid', 'failed_on', 'account')
@@ -69,6 +69,8 @@ def _robot_fields(view: RobotView) -> dict[str, Any]:
 def all_fields(value: Any) -> Any:
     """As JSON has it, with all fields: programs need not know the defaults that are not sent."""
     match value:
+        case Stop(group=''):
+            return {'place': value.place, 'pose': all_fields(value.pose)}
         case msgspec.Struct():
             fields = msgspec.structs.asdict(value).items()
             return {name: all_fields(one) for name, one in fields if one is not msgspec.UNSET}

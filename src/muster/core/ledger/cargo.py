@@ -16,8 +16,8 @@ from typing import Any
 
 import msgspec
 
-from muster.core.ledger import load_history
 from muster.core.ledger.commands import NoteCargo
+from muster.core.ledger.jobs import load_history
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import CARRY, LAST_SEEN, PARCEL, LastSeen, LoadEvent, named_load, open_picks

@@ -21,7 +21,7 @@ from muster.core.ledger.commands import (
     SetAlerts,
     SetEvacuation,
 )
-from muster.core.ledger.load_history import IN_HANDS, last_known, with_report
+from muster.core.ledger.jobs.load_history import IN_HANDS, last_known, with_report
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER

@@ -12,7 +12,7 @@ from __future__ import annotations
 from itertools import islice
 
 from muster.core.ledger.commands import ForgetTasks
-from muster.core.ledger.load_history import unattended
+from muster.core.ledger.jobs.load_history import unattended
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.state import Applied, LedgerState, Outcomes
 from muster.core.ledger.task import Task

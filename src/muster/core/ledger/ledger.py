@@ -149,11 +149,14 @@ class Ledger(LedgerState):
         result = Applied(response=known[0]) if known else _EFFECTS[type(command)](self, command)
         if result.response is not None and len(self.requests) > answers:
             self.work_digests[result.response.request_id] = work_digest(command)
-        result = with_jobs(self, result)
+        if self.changed_jobs or self.needs_job_review:
+            result = with_jobs(self, result)
         if self.vehicles:
             result = with_meetings(self, result, getattr(command, 'at', 0.0))
-        schedules.count_failures(self, result)
-        return with_jobs(self, missions.with_cleanups(self, result))
+        if self.stations:
+            schedules.count_failures(self, result)
+        result = missions.with_cleanups(self, result)
+        return with_jobs(self, result) if self.changed_jobs else result
 
     def encode(self) -> bytes:
         """All that the ledger holds, as a snapshot."""

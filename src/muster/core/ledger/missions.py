@@ -114,9 +114,15 @@ def step_change(task: Task) -> Change:
     """Return the change which says that a mission's current step begins."""
     assert task.progress is not None
     steps, index = task.spec.steps, task.progress.step
-    kind = 'confirmation_needed' if steps[index].kind == CONFIRM else 'step_started'
     data = {'step': index + 1, 'kind': steps[index].kind, 'robot': task.progress.robot}
-    return Change(kind, task.id, task.attempt, task.robot, step_in_words(steps, index), data)
+    return Change(
+        'confirmation_needed' if steps[index].kind == CONFIRM else 'step_started',
+        task.id,
+        task.attempt,
+        task.robot,
+        step_in_words(steps, index),
+        data,
+    )
 
 
 def finish_step(

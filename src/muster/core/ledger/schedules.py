@@ -90,7 +90,7 @@ def fire(state: LedgerState, command: FireSchedule) -> Applied:
 
 def count_failures(state: LedgerState, result: Applied) -> None:
     """Note how the tasks of standing orders end, so that one which keeps failing slows down."""
-    for change in result.changes if state.stations else ():
+    for change in result.changes:
         if change.kind in ('task_done', 'task_failed'):
             name = state.tasks[change.task_id].spec.labels.get(SCHEDULE, '')
             if (entry := state.schedules.get(name)) and entry.schedule.whenever:

@@ -363,6 +363,8 @@ class LedgerState:
         self._waiting: dict[TaskId, Task] = {}
         self._is_waiting_sorted = True
         self._special: dict[TaskId, Task] = {}
+        self.has_successors = False
+        """If not, no task inherits urgency, and hot loops need not ask."""
         self._inherited: dict[TaskId, Urgency] | None = None
         self._held: dict[RobotId, dict[TaskId, None]] = {}
         self._schedules: dict[RobotId, tuple[tuple[TaskId, ...], tuple[Task, ...]]] = {}
@@ -554,11 +556,14 @@ class LedgerState:
         """The urgency of each open task that has a more urgent successor."""
         if self._inherited is None:
             self._inherited = inherited_urgencies(self._special.values(), self._open)
+            self.has_successors = any(one.spec.predecessors for one in self._special.values())
         return self._inherited
 
     def priority_of(self, task: Task) -> int:
         """A task's own priority, or the one that it inherits."""
-        return self.inherited.get(task.id, task.spec).priority
+        return (
+            self.inherited.get(task.id, task.spec) if self.has_successors else task.spec
+        ).priority
 
     def urgency_of(self, task: Task) -> Urgency:
         """What a task claims in queues, for itself or for a successor."""
@@ -566,7 +571,7 @@ class LedgerState:
 
     def promoted(self, task: Task) -> Task:
         """The task with the priority that it inherits."""
-        if (priority := self.priority_of(task)) == task.spec.priority:
+        if not self.has_successors or (priority := self.priority_of(task)) == task.spec.priority:
             return task
         return msgspec.structs.replace(
             task, spec=msgspec.structs.replace(task.spec, priority=priority)
@@ -776,7 +781,7 @@ class LedgerState:
             raise AssertionError(f'{task.id} cannot go from {task.state.name} to {state.name}')
         if 'detail' in fields and state is not TaskState.DONE:
             fields['detail'] = with_cargo(fields['detail'], fields.get('cargo', task.cargo))
-        if state.is_final and task.is_interrupted:
+        if task.is_interrupted and state.is_final:
             fields['is_interrupted'] = False
         moved = msgspec.structs.replace(task, state=state, **fields)
         for robot in task.crew:
@@ -822,9 +827,12 @@ class LedgerState:
         self._open[task.id], spec = task, task.spec
         if spec.deadline_s or spec.predecessors or spec.starts_with or spec.requester == TEAM:
             self._special[task.id] = task
-        if task.state is TaskState.PENDING and not (task.is_interrupted or self.job_wait(task.id)):
+            self.has_successors |= bool(spec.predecessors)
+        if task.state is TaskState.PENDING and not (
+            task.is_interrupted or (self.job_records and self.job_wait(task.id))
+        ):
             newest = next(reversed(self._waiting), '')
-            self._is_waiting_sorted &= _age(newest) <= _age(task.id)
+            self._is_waiting_sorted &= not newest or _age(newest) <= _age(task.id)
             self._waiting[task.id] = task
         for robot in task.crew:
             if task.is_at_work(robot):

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from muster.core.ledger.commands import RecallTask, ReturnTask, SetTime, StepTime
 from muster.core.ledger.features import Feature
-from muster.core.ledger.load_history import follow_clock
+from muster.core.ledger.jobs.load_history import follow_clock
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
 from muster.core.ledger.task import Task

@@ -40,10 +40,10 @@ def award(state: LedgerState, command: AwardTasks) -> Applied:
         if (
             task is not None
             and task.state is TaskState.PENDING
-            and not (task.is_interrupted or state.job_wait(task.id))
+            and not (task.is_interrupted or (state.job_records and state.job_wait(task.id)))
             and one.attempt == task.attempt + 1
-            and all(map(state.is_present, _crew(one)))
-            and not state.busy_with_mates(task).intersection(_crew(one))
+            and all(map(state.is_present, crew := _crew(one)))
+            and not (task.group and state.busy_with_mates(task).intersection(crew))
         ):
             auction = task.newest_auction if command.are_promotions else b''
             changes.append(_give(state, task, one, command.at, auction))

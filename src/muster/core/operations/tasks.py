@@ -17,7 +17,7 @@ from muster.core.operations.stations import VALUES_OPTION, values_flaw
 def _feature_of_spec(request: types.Submit | types.Amend | types.Patch | types.Check) -> int:
     spec = request.spec
     is_new = spec.steps or spec.robot or spec.labels or spec.is_interruptible
-    return Feature.JOBS if has_rules(spec) else Feature.MISSIONS if is_new else 0
+    return Feature.JOBS if spec.steps and has_rules(spec) else Feature.MISSIONS if is_new else 0
 
 
 def _feature_of_schedule(request: types.SetSchedule) -> int:

@@ -63,6 +63,7 @@ from muster.core.types import (
     separation,
 )
 from muster.dashboard.recorder import ledger_entry
+from muster.dashboard.stations import station_rows
 from muster.dashboard.traffic.causes import Queues
 from muster.dashboard.web.event_list import EventList
 from muster.dashboard.web.floor import Floor, Way, stops_ahead
@@ -81,7 +82,6 @@ from muster.dashboard.web.rows import (
     team_row,
     vehicle_row,
 )
-from muster.dashboard.web.stations import station_rows
 from muster.dashboard.web.tail import Tail
 from muster.dashboard.web.traffic import LiveTraffic
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, LedgerTask, Record

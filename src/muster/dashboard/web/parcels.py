@@ -13,7 +13,7 @@ import msgspec
 from muster.core.allocation.mission_profile import kinds_of
 from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.cargo import FETCHERS
-from muster.core.ledger.load_history import UNDER_WAY
+from muster.core.ledger.jobs.load_history import UNDER_WAY
 from muster.core.ledger.task import Task
 from muster.core.types import LEVEL_MARK, Pose2D, separation
 from muster.dashboard.web.merge_patch import Document

@@ -4,7 +4,7 @@
 """Follows each load from the step that takes it up until it is delivered or left.
 
 The tracker outlives the steps of a mission, so it tells later skills what the robot should be
-holding. Its reports become the loads' history in the ledger (`muster.core.ledger.load_history`).
+holding. Its reports become the loads' history in the ledger (`ledger.jobs.load_history`).
 """
 
 from __future__ import annotations

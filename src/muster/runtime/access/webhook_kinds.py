@@ -22,6 +22,8 @@ task_awarded task_cancelled task_confirmed task_done task_failed task_interrupte
 task_resumed task_started task_submitted task_taken_back task_troubled tasks_traded team_paused
 team_recovered team_restored team_resumed time_stepped trade_void vehicle_released vehicle_stopped
 robot_switched_off webhook_skipped crossing_ended crossing_granted task_kept
+command_issued command_reported outcome_unknown station_reported step_ended task_blocked
+task_unblocked
 """
 LEDGER_KINDS = frozenset(_OF_LEDGER.split())
 """The changes of the team's ledger."""

@@ -43,11 +43,11 @@ from muster.core.types import (
     TaskSpec,
 )
 from muster.runtime.faults.failures import Failure, offences
+from muster.runtime.files.jobs.step_rules import StepRules
 from muster.runtime.files.moments import UNIX_TIMES
 from muster.runtime.files.robots.handling import Handling
 from muster.runtime.files.share import find_config
 from muster.runtime.files.site_entries import seconds_since_1970
-from muster.runtime.files.step_rules import StepRules
 from muster.runtime.files.team_file import Amounts, Team, read_team
 from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.files.world_file import World

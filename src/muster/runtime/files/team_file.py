@@ -34,12 +34,12 @@ from muster.core.squads.forming import form_squads
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
 from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.call_entry import CallEntry
+from muster.runtime.files.jobs.station_entry import StationEntry, station_mistakes
 from muster.runtime.files.member_entry import MemberEntry, RobotName, shared_addresses
 from muster.runtime.files.obstructions import blocked_lanes, blocked_places
 from muster.runtime.files.policy_entry import PolicyEntry
 from muster.runtime.files.robots.model_file import read_model
 from muster.runtime.files.share import find_config
-from muster.runtime.files.station_entry import StationEntry, station_mistakes
 from muster.runtime.files.text_file import warn
 from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
 from muster.runtime.files.world_file import World, read_world

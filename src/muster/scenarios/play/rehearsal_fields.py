@@ -74,7 +74,10 @@ HONOURED: Mapping[str, str] = {
     'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
     'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
     'again_after_s steps after robot parameters',
-    'StepEntry': 'kind stops duration_s parameters timeout_s answer_after_s',
+    'StepEntry': 'kind stops duration_s parameters timeout_s answer_after_s name once optional '
+    'retries when inputs station command',
+    'ConditionModel': 'step status value equals not_equals above below at_least at_most one_of '
+    'exists',
     'RoleEntry': 'name capabilities quantities',
     'Fault': 'at target failure severity duration_s companions lane restart_after_s while_working '
     'center period_s',

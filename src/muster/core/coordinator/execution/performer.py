@@ -32,11 +32,11 @@ from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.energy.last_stop import NEARLY_EMPTY
 from muster.core.coordinator.execution.evacuation import EVACUATING
 from muster.core.coordinator.execution.heartbeats import Heartbeats
-from muster.core.coordinator.execution.idling import Idling
 from muster.core.coordinator.execution.make_room import MakeRoom
 from muster.core.coordinator.execution.mission import MissionRun
 from muster.core.coordinator.execution.right_of_way import RightOfWay
-from muster.core.coordinator.execution.station_waits import StationWaits
+from muster.core.coordinator.execution.standing.idling import Idling
+from muster.core.coordinator.execution.standing.station_waits import StationWaits
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.unloading import Unloading
 from muster.core.coordinator.execution.waiting import Waiting
@@ -324,8 +324,9 @@ class Performer:
         work_now = now.work
         self._note_hold_up(work_now)
         self._unloading.tick(self.state.report.is_fit, work_now)
-        step = self._mission.step if self._mission is not None else 0
-        self._stations.tick(self.state.running, step, self.waiting.body, work_now)
+        if self._replica.ledger.duty.holds or self._stations.wait is not None:
+            step = self._mission.step if self._mission is not None else 0
+            self._stations.tick(self.state.running, step, self.waiting.body, work_now)
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
             self._see_to_help(self.state.running, work_now)

@@ -20,8 +20,8 @@ from muster.core.coordinator.base.running import Errand, Running, walk
 from muster.core.ledger.cargo import without_event
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.load_history import IN_HANDS
 from muster.core.ledger.ledger import Ledger
-from muster.core.ledger.load_history import IN_HANDS
 from muster.core.loads import LoadEvent, open_picks
 from muster.core.missions import DROP
 from muster.core.types import LEVEL_MARK, Cargo, Pose2D, TaskId, TaskSpec

@@ -58,6 +58,8 @@ class WorkState:
         self.planner = Planner(config, replica.ledger, OwnCosts(config, outbox))
         self.charging = Charging(config, replica.ledger, self.claims, self.planner, outbox)
         self.last_stop = LastStop(config, replica.ledger, replica.incarnation)
+        self._ample_charge: float | None = None
+        """The newest reading, if nothing can follow from it."""
         self._battery_alert = BatteryAlert(config.own_motion, outbox)
         self.way_home = WayHome(config, replica.ledger, replica.incarnation)
         self.evacuation = Evacuation(config, replica.ledger, outbox, replica.incarnation)
@@ -81,11 +83,17 @@ class WorkState:
         report, alert, docks = self.report, self._battery_alert, self.charging.docks
         if not report.is_battery_known or report.unfit_reason == NOT_SENSED:
             return
+        if report.battery == self._ample_charge:
+            return
+        motion = self.config.own_motion
+        is_low = report.battery < max(motion.charge_below, alert.level)
+        needs_watching = is_low or motion.swap_s or self.last_stop.is_wanted
+        self._ample_charge = None if needs_watching else report.battery
         alert.read(report.battery, now)
         cause, has_dock = '', True
         if place := self.charging.swap_place(report):
             cause, has_dock = f'it waits at {place} for a fresh battery', False
-        elif report.battery < max(self.config.own_motion.charge_below, alert.level):
+        elif is_low:
             cause, has_dock = docks.trouble(report), docks.has_free(report)
             if report.battery < alert.level:
                 cause = cause or self._reason_not_to_walk()

@@ -257,9 +257,10 @@ class Auctioneer:
     def _makes_way(self, model: RobotModel, lots: Sequence[Task]) -> bool:
         """Whether a robot's bids may rest on displacing or interrupting a task."""
         is_full = self._ledger.count_held(model.robot) >= self._config.auction.schedule_capacity
-        return self._planner.would_interrupt(model, max(map(self._ledger.priority_of, lots))) or (
-            is_full and self._yields_to(model.robot, max(lots, key=self._planner.ranks.of))
-        )
+        priorities = map(self._ledger.priority_of, lots)
+        return bool(
+            model.outlook.task_id and self._planner.would_interrupt(model, max(priorities))
+        ) or (is_full and self._yields_to(model.robot, max(lots, key=self._planner.ranks.of)))
 
     def _next_try(self, now: Instant) -> float:
         return now.steady + self._config.auction.retry_s

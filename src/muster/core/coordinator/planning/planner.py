@@ -232,7 +232,7 @@ class Planner:
 
     def priorities(self, stated: Formulation) -> list[int]:
         """The rank of each slot."""
-        return [self.ranks.of(self._ledger.tasks[task_id]) for task_id, _ in stated.slots]
+        return self.ranks.of_all([self._ledger.tasks[task_id] for task_id, _ in stated.slots])
 
     def blocked(self, start: Pose2D, task_id: TaskId, spec: TaskSpec) -> str:
         """The refusal that names a teammate on every route of a task; empty if there is none."""
@@ -323,7 +323,10 @@ class Planner:
     def work_of(self, task: Task) -> Work:
         """`work_of` a task, kept for the next time."""
         known = self._works.get(task.id)
-        age, priority = self.ranks.age(task), self._ledger.priority_of(task)
+        ledger = self._ledger
+        waited_s = abs(ledger.last_stamp - (task.waits_since or task.submitted_at))
+        age = self.ranks.age(task) if waited_s >= self._config.auction.aging_s else 0
+        priority = ledger.priority_of(task) if ledger.has_successors else task.spec.priority
         if (
             not known
             or known[0] is not task

@@ -39,6 +39,7 @@ from muster.core.ledger.hand_over.parts import parts_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
 from muster.core.missions import CHARGE, from_step, step_spec
+from muster.core.step_checks import NESTED_FOLLOW_UPS, has_follow_ups
 from muster.core.time_steps import EARLIEST_DATE, LATEST_DATE
 from muster.core.transfer.messages import file_flaw
 from muster.core.types import (
@@ -91,13 +92,17 @@ def flaw_in_form(request: Request) -> str:
         )
     try:
         size = len(_ENCODER.encode(request))
-    except (UnicodeEncodeError, OverflowError, TypeError, ValueError) as error:
+    except (UnicodeEncodeError, OverflowError, TypeError, ValueError, RecursionError) as error:
         return f'the request cannot be encoded: {error}'
     if size > MAX_REQUEST_BYTES:
         return (
             f'the request is {size} bytes long, but at most {MAX_REQUEST_BYTES} are allowed; '
             'hand large data to the skill by reference'
         )
+    spec = getattr(getattr(request, 'schedule', request), 'spec', None)
+    for step in (*spec.steps, *spec.on_cancel, *spec.on_failure) if spec is not None else ():
+        if step.task is not None and has_follow_ups(step.task):  # Later checks are recursive.
+            return NESTED_FOLLOW_UPS
     if isinstance(request, ApplySite) and (flaw := file_flaw(request.file, MAX_WORLD_BYTES)):
         return f'file: {flaw}'
     if isinstance(request, SetTime) and not EARLIEST_DATE <= request.to < LATEST_DATE:
@@ -136,7 +141,8 @@ def _objections(
     now: float,
 ) -> Iterator[str]:
     yield from label_flaws(spec)
-    yield from station_flaws(spec, config.stations)
+    if config.stations or spec.steps:
+        yield from station_flaws(spec, config.stations)
     if spec.once or spec.keeps_load:
         yield 'once: only a step has such rules; submit a mission with this task as its step'
     if any(step.kind == MEET for steps in step_lists(spec).values() for step in steps):

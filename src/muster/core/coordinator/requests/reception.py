@@ -207,7 +207,11 @@ class Reception:
     def _lacks_stations(self, request: Request) -> bool:
         """Whether a request must wait until the ledger has the stations of the team file."""
         ledger = self._replica.ledger
-        if not (self._site and isinstance(request, (*NAMING_PLACES, types.ReportStation))):
+        if not (
+            self._site
+            and self._site[0].stations
+            and isinstance(request, (*NAMING_PLACES, types.ReportStation))
+        ):
             return False
         return ledger.all_have(Feature.JOBS) and bool(
             self._site[0].stations.keys() - ledger.stations
@@ -309,7 +313,8 @@ class Reception:
         """Why some robots would misread a request; empty if none would."""
         feature = operation_of(request).feature_for(request)
         spec = getattr(getattr(request, 'schedule', request), 'spec', None)
-        if spec is not None and self._site and any(visits_of(spec, self._site[0].stations)):
+        stations = self._site[0].stations if self._site else {}
+        if spec is not None and stations and any(visits_of(spec, stations)):
             feature = Feature.JOBS
         if not feature or self._replica.ledger.all_have(feature):
             return ''

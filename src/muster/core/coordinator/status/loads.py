@@ -9,7 +9,7 @@ from collections.abc import Iterable
 
 import msgspec
 
-from muster.core.ledger.load_history import UNDER_WAY
+from muster.core.ledger.jobs.load_history import UNDER_WAY
 from muster.core.ledger.task import Task
 from muster.core.loads import LoadEvent, in_words
 from muster.core.types import Pose2D, RobotId, TaskId

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from muster.core.alerts import Cause, Subject
 from muster.core.coordinator.base.effects import Warn
-from muster.core.ledger.load_history import IN_HANDS, unattended
+from muster.core.ledger.jobs.load_history import IN_HANDS, unattended
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import in_words

@@ -1,9 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Stations and the rules of steps, as the ledger of the whole team applies them.
+"""Stations, loads and the rules of steps, as the ledger of the whole team applies them.
 
 `review.with_jobs` runs after every command. It counts the loads that tasks have moved, lets tasks
 claim stations, and decides what the robot does at each step. Squads and robots only follow those
 decisions, so claims and `once` marks outlast the loss of a robot or of a whole squad.
+
+May import the other modules of the ledger, except `ledger` itself.
 """

@@ -8,7 +8,7 @@ from __future__ import annotations
 import msgspec
 from msgspec.structs import replace
 
-from muster.core.ledger.load_history import newest_of
+from muster.core.ledger.jobs.load_history import newest_of
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task

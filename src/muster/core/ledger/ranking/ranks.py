@@ -15,7 +15,7 @@ from operator import attrgetter
 
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
-from muster.core.queues import aged
+from muster.core.queues import HIGH_PRIORITY, aged
 
 
 class Ranks:
@@ -26,7 +26,19 @@ class Ranks:
 
     def of(self, task: Task) -> int:
         """The higher, the sooner a task is placed and begun."""
-        return aged(self._ledger.priority_of(task), self.age(task))
+        return self.of_all((task,))[0]
+
+    def of_all(self, tasks: Iterable[Task]) -> list[int]:
+        """Return the rank of each. Most are young and not urgent, so that is their priority."""
+        ledger = self._ledger
+        young_s = 0.0 if ledger.has_successors else self._period_s
+        return [
+            task.spec.priority
+            if abs(ledger.last_stamp - (task.waits_since or task.submitted_at)) < young_s
+            and task.spec.priority < HIGH_PRIORITY
+            else aged(ledger.priority_of(task), self.age(task))
+            for task in tasks
+        ]
 
     def age(self, task: Task) -> int:
         """The whole periods for which a task has been ready to begin."""

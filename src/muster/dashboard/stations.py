@@ -7,19 +7,19 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable
+from typing import Any
 
 from muster.core.stations import LINK, StationStatus
-from muster.dashboard.web.merge_patch import Document
 
 
-def station_rows(stations: Iterable[StationStatus]) -> Document:
+def station_rows(stations: Iterable[StationStatus]) -> dict[str, Any]:
     """Return the rows by `#` and name. A bare name could be a special key in JavaScript."""
     return {f'#{one.name}': _row(one) for one in stations}
 
 
-def _row(station: StationStatus) -> Document:
+def _row(station: StationStatus) -> dict[str, Any]:
     """A merge patch cannot carry a null, so values are text and an unknown count is left out."""
-    row: Document = {
+    row: dict[str, Any] = {
         'name': station.name,
         'group': station.group,
         'capacity': station.capacity,

@@ -19,7 +19,7 @@ class StationEntry(Strict):
 
     capacity: int = Field(default=1, ge=1, le=1_000_000)
     """The number of loads that it can hold."""
-    group: str = Field(default='', pattern=r'^([^\W\d][\w.-]{0,63})?$')
+    group: str = Field(default='', pattern='^([a-z][a-z0-9_]{0,30})?$')
     """A stop that names the group gets any of its stations that is free."""
     reported: bool = False
     """Equipment reports its state, which is unknown until then. Otherwise muster counts."""
