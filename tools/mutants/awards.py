@@ -56,7 +56,7 @@ AWARDS = (
     Mutant(
         'gives a robot two tasks that set out together',
         WORK,
-        '            and not state.busy_with_mates(task).intersection(_crew(one))\n',
+        '            and not (task.group and state.busy_with_mates(task).intersection(crew))\n',
         '',
         LEDGER,
     ),
