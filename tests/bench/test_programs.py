@@ -30,7 +30,6 @@ def short_run(program, arguments, prelude, figures, marks=()):
 
 
 SHORT_RUNS = (
-    short_run('dispatch', '--quick', '', ('order_time_vs_peer', 'saturated_vs_peer')),
     short_run(
         'allocation',
         '--quick --only gap_min_sum ms_repair --folder {folder} --solvers {folder}',
@@ -66,9 +65,10 @@ SHORT_RUNS = (
         ('commit_p50_vs_limit', 'failover_median_s'),
         REAL_TIME,
     ),
+    short_run('dispatch', '--quick', '', ('order_time_vs_peer', 'saturated_vs_peer')),
     short_run('hand_over', '--quick', '', ('vehicle_waits_s', 'unloader_waits_s')),
-    short_run('jobs', '--quick', '', ('throughput_vs_calm', 'wrongly_done', 'once_repeated')),
     short_run('inference', '--quick --only neighbours switching sharing', '', ()),
+    short_run('jobs', '--quick', '', ('throughput_vs_calm', 'wrongly_done', 'once_repeated')),
     short_run(
         'learning', '--quick', '', ('duration_error', 'federated_vs_local'), (pytest.mark.physics,)
     ),

@@ -680,7 +680,7 @@ def test_a_load_shows_its_history_and_its_name_stays_text(page: Any, stage: Page
     show.document.hear_loads((LoadRecord(name, history),))
     show.go_on()
     expect(page.locator('.load li:visible')).to_contain_text(['pick_north', 'station_1'])
-    page.get_by_label('Find a load').fill('another')
+    page.get_by_label('Search the loads').fill('another')
     expect(page.locator('.load')).to_be_hidden()
 
 

@@ -11,6 +11,7 @@ from click.testing import CliRunner
 from tests.api.api_server import Server
 from tests.virtual_plant import RACK, Plant, write_plant
 
+from muster.api.openapi import document
 from muster.cli.main import cli
 from muster.client import Client
 from muster.client.models import MissionModel
@@ -120,3 +121,9 @@ def test_deeply_nested_follow_ups_are_refused(tmp_path):
         spec = TaskSpec(kind='mission', steps=(Step(kind='follow_up', task=spec),))
     with Plant(tmp_path) as plant:
         assert not plant.client.request_all([Submit('deep', spec)])[0].accepted
+
+
+def test_generated_clients_keep_their_names_and_confirm_without_a_body():
+    api = document()
+    assert not [name for name in api['components']['schemas'] if not name.isidentifier()]
+    assert not api['paths']['/tasks/{task_id}/confirm']['post']['requestBody']['required']

@@ -33,6 +33,8 @@ _LEDGER = 'Ledger'
 """Precedes the names of the types in a batch, whose JSON differs from that of answers."""
 _TITLES = {'Response': 'RequestAnswer'}
 """Generators name classes by titles, and openapi-python-client has a `Response` of its own."""
+_SHARED_NAMES = {f'{Role.__module__}.Role': 'Role', 'muster.core.types.Role': 'TaskRole'}
+"""msgspec qualifies types that share a name, which would rename classes of generated clients."""
 _OTHER_FORMS = {
     **dict.fromkeys(('Submit', 'Check', 'Amend', 'Schedule'), ('TaskModel', 'MissionModel')),
     'Patch': ('AmendmentModel',),
@@ -98,7 +100,7 @@ def _operation(route: Route) -> Schema:
         statuses |= {408, 413, 415}
         prefix = _LEDGER if route.body is inputs.Batch else ''
         operation['requestBody'] = {
-            'required': route.body is not inputs.EstopModel,
+            'required': route.body.__name__ not in ('EstopModel', 'ConfirmModel'),
             'content': _content('application/json', prefix + route.body.__name__),
         }
     done: Schema = {
@@ -176,7 +178,10 @@ def _schemas() -> Schema:
     answers = dict.fromkeys(route.result for route in ROUTES if route.result is not bytes)
     results = [*answers, wire.Problem, wire.Health, Event]
     _, given = msgspec.json.schema_components(results, ref_template=_SCHEMAS + '{name}')
-    given = _as_answered(given)
+    text = json.dumps(given)
+    for qualified, name in _SHARED_NAMES.items():
+        text = text.replace(qualified, name)
+    given = _as_answered(json.loads(text))
     for name, schema in given.items():
         if 'properties' in schema and name != wire.Problem.__name__:
             schema['required'] = list(schema['properties'])

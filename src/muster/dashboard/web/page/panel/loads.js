@@ -13,7 +13,7 @@ import { clock } from '../parts/words.js';
  * @param {(choice: import('../types.js').Choice) => void} choose
  */
 export function loadsView(team, choose) {
-  const input = element('input', { type: 'search', placeholder: 'Load or place', 'aria-label': 'Find a load' });
+  const input = element('input', { type: 'search', placeholder: 'Load or place', 'aria-label': 'Search the loads' });
   const nothing = element('p.nothing');
   const list = element('div');
   /** Rows are kept, so that an open history stays open. @type {Map<string, HTMLElement>} */
