@@ -23,6 +23,8 @@ NOT_RUN = {
     r'muster (submit|amend|cancel|tasks|status|explain|squads|estop|inject)\b': 'asks a team',
     r'muster (backup|restore|locate|get-up|evacuate|assist|webhook status)\b': 'asks a team',
     r'muster (mission|confirm|interrupt|schedule|floor|clock|model (?!ladder))\b': 'asks a team',
+    r'muster (station|loads?)\b': 'asks a team',
+    r'openssl req |  -addext ': 'is one command of several lines, and belongs to OpenSSL',
     r'muster learning\b': 'asks a team, or needs what one has trained',
     r'muster doctor --(robot|network|broker)\b': 'asks a team',
     r'muster (replay|report|sim render)\b': 'reads what was recorded of a team',
