@@ -69,5 +69,6 @@ def test_two_robots_with_scanners_and_pose_errors_take_turns_at_a_tight_door(tmp
 def test_check_names_an_opening_and_what_it_needs(tmp_path, width, rule, words):
     Site(tmp_path, rooms(width), [(-3, 0)], body=LAB)
     found = {x.rule: x.message for x in check_team(*read_team(tmp_path / 't.yaml'))}
+    assert found.pop('cannot_charge')  # These rooms have no dock.
     assert ''.join(found) == rule
     assert words in found.get(rule, '')
