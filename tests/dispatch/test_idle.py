@@ -8,7 +8,7 @@ import pytest
 from muster.core.demand.history import view_of
 from muster.core.ledger.ledger import Ledger
 
-from .plant import SKILLS, count, metres, plant, until
+from .plant import G1, SKILLS, count, metres, plant, until
 
 FORECAST = {'coordination': {'idle': 'forecast'}}
 
@@ -95,3 +95,19 @@ def test_busy_robots_that_start_alike_do_not_run_low_together(tmp_path):
             team.run(2)
             assert min(map(team.battery, ('r1', 'r2'))) > 0.08
         assert count(team, 'charging_began') >= 2
+
+
+@pytest.mark.parametrize('squads', ['aa', 'ab'])
+def test_a_robot_on_its_way_to_an_early_charge_takes_the_order_beside_it(tmp_path, squads):
+    with plant(tmp_path, squads, charges=[1, 0.5], without=['dock_2'], **FORECAST) as team:
+        until(team, lambda: metres(team, 'r2', 'bay3') > 0.5, 30)
+        assert count(team, 'charging_began') == 1
+        assert team.client.submit('go_to', ['bay3']).wait(60).robot == 'r2'
+
+
+def test_the_progress_of_a_walk_follows_its_route_and_not_the_straight_line(tmp_path):
+    with plant(tmp_path) as team:
+        team.client.submit('go_to', ['bay3', 'bay2'])  # 10 m each way, and 4 m in a line
+        until(team, lambda: metres(team, 'r1', 'bay3') < 1, 60)
+        seen = team.simulation.robots['r1'].coordinator.watch.sighting('r1')
+        assert seen.outlook.free_in_s == pytest.approx(10 / G1['speed'], abs=4)

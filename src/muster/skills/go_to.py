@@ -72,8 +72,9 @@ class GoTo:
                 return self._take_stand(body, body.now_s)
             self._navigator = Navigator(self._router, self._goals[self._at], self._is_alone)
             return self.step(body)
-        self._follow_progress(body.pose, leg.remaining_m)
-        path = PathWithStops(leg.path + self._later_path(body))
+        later = self._later_path(body)
+        self._follow_progress(body.pose, leg.remaining_m, later)
+        path = PathWithStops(leg.path + later)
         path.stops = tuple(self._goals[self._at :])
         return SkillStep(
             command=leg.command,
@@ -112,8 +113,11 @@ class GoTo:
             path=(goal,),
         )
 
-    def _follow_progress(self, here: Pose2D, remaining_m: float) -> None:
-        later = self._goals[self._at :]
+    def _follow_progress(
+        self, here: Pose2D, remaining_m: float, later: tuple[Pose2D, ...]
+    ) -> None:
+        """Bids take the progress for the share of the walk that is done."""
+        later = (self._goals[self._at], *later)
         left_m = remaining_m + sum(span(a, b) for a, b in itertools.pairwise(later))
         self._total_m = max(self._total_m, left_m, span(here, self._goals[self._at]))
         self._progress = max(self._progress, 1.0 - left_m / max(self._total_m, 1e-6))

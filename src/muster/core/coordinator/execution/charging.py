@@ -187,15 +187,16 @@ class Charging:
 
     def outlook(self, report: RobotReport) -> Outlook:
         """When and how a robot at a dock will be free: as soon as it has enough, for it can be
-        called away from then on."""
+        called away from then on. One that has enough already need not walk on to the dock."""
         stay = self._stay
         assert stay is not None, 'the robot is not charging'
         motion, roadmap = self._motion.at(report.pace), self._team.roadmap
-        pose = stay.pose
+        enough = max(stay.enough, self._advice.at_least)
+        pose = report.pose if report.battery > enough and not motion.swap_s else stay.pose
         metres = roadmap.distance(report.pose, pose)
         way_s = 0.0 if math.isinf(metres) else metres / max(motion.speed, 1e-3)
         level = max(0.0, report.battery - way_s * motion.walking_w / motion.battery_j)
-        missing = max(0.0, max(stay.enough, self._advice.at_least) - level)
+        missing = max(0.0, enough - level)
         charge_s = missing * motion.battery_j / motion.charge_w
         if motion.swap_s:
             charge_s, missing = motion.swap_s, 1.0 - level
