@@ -3,26 +3,32 @@
 
 """The forecast finds the pattern in a history of orders, and invents none."""
 
+from collections import Counter
+
 import msgspec
 import numpy as np
 import pytest
 
 from muster.core.demand.forecast import predict
 from muster.core.demand.history import History, Minute
+from muster.core.demand.layout import Layout
+from muster.core.types import Pose2D
 
 A, B = 'go_to@a', 'go_to@b'
+SHELVES = {f's{n}': Pose2D(3.0 * n, 0.0) for n in range(30)}
+AISLE = Layout(SHELVES, list(SHELVES))
 
 
 def history_of(minutes, rates, seed=0):
     rng, history = np.random.default_rng(seed), History()
     for number in range(minutes):
         orders = {origin: int(rng.poisson(rate)) for origin, rate in rates(number).items()}
-        history = history.after(Minute(number, orders), (), {})
+        history = history.after(Minute(number, +Counter(orders)), (), {})
     return history
 
 
 def forecast(minutes, rates, seed):
-    return predict(history_of(minutes, rates, seed), {}, 60.0 * minutes)
+    return predict(history_of(minutes, rates, seed), {}, 60.0 * minutes, AISLE)
 
 
 @pytest.mark.parametrize('seed', range(5))
@@ -41,6 +47,33 @@ def test_demand_that_has_moved_is_followed_within_minutes(seed):
 def test_a_wave_is_expected_before_it_comes(seed):
     found = forecast(4 * 17 - 5, lambda minute: {A: 4 * (minute % 17 < 4)}, seed)
     assert found[A][:3].max() < 0.5 and found[A][6:8].min() > 2
+
+
+@pytest.mark.parametrize('seed', range(5))
+@pytest.mark.parametrize('step', [1, -1])
+def test_demand_that_drifts_is_expected_ahead_rather_than_behind(seed, step):
+    found = forecast(14, lambda minute: {f'go_to@s{15 + step * minute}': 2}, seed)
+    ahead, behind = (found[f'go_to@s{15 + step * n}'][0] for n in (14, 10))
+    assert ahead > 2 * behind
+
+
+@pytest.mark.parametrize('seed', range(5))
+def test_a_station_that_is_never_used_gets_no_share_of_its_neighbours_orders(seed):
+    found = forecast(30, lambda minute: {'go_to@s5': 2}, seed)
+    assert found['go_to@s5'].sum() > 0.95 * sum(found.values()).sum()
+
+
+@pytest.mark.parametrize('seed', range(5))
+def test_a_change_of_side_is_expected_although_the_volume_is_steady(seed):
+    found = forecast(58, lambda minute: {(A, B)[minute // 6 % 2]: 1.5}, seed)
+    assert found[B][0] > 2 * found[A][0] and found[A][4] > 2 * found[B][4]
+
+
+def test_the_volume_counts_more_origins_than_are_forecast():
+    found = forecast(
+        120, lambda minute: {f'go_to@p{(5 * minute + n) % 200}': 1 for n in range(5)}, 0
+    )
+    assert sum(found.values()) == pytest.approx(5, rel=0.25)
 
 
 def test_the_morning_rush_is_expected_after_a_quiet_night():

@@ -36,7 +36,7 @@ from muster.runtime.files.team_file import (
     SkillEntry,
     Team,
 )
-from muster.runtime.files.world_file import EVACUATION, PARKING, SEAT, World
+from muster.runtime.files.world_file import DOCK, EVACUATION, PARKING, SEAT, WAYPOINT, World
 from muster.runtime.site_traffic import floor_graph_of, spots_of, walking_only_of
 
 
@@ -84,6 +84,11 @@ def coordinator_config(
         idle=times.idle,
         seats=tuple(name for name, one in world.places.items() if one.kind == SEAT),
         parking=tuple(name for name, one in world.places.items() if one.kind == PARKING),
+        work_places=tuple(
+            name
+            for name, one in world.places.items()
+            if one.kind not in (WAYPOINT, DOCK, SEAT, PARKING, EVACUATION)
+        ),
         evacuation_places=tuple(
             tuple(world.pose_of(name) for name, one in world.places.items() if one.kind == kind)
             for kind in (EVACUATION, PARKING)

@@ -1,94 +1,74 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Predicts the orders of the next minutes at each origin.
+"""Predicts the orders of the next minutes at each origin, as a volume times a share.
 
-Several predictors compete: averages with a short, a medium and a long memory, averages over the
-same phase of a period, and the time of day. Each is weighted by the Poisson likelihood that it
-gave the past minutes before it saw them. Demand without a pattern thus gets the long average.
+For each of the two, several predictors compete: averages with a short, a medium and a long memory,
+averages over the same phase of a period, and the time of day. Each is weighted by the likelihood
+that it gave the past minutes before it saw them. Demand without a pattern gets the long average.
 """
 
 from __future__ import annotations
 
+import itertools
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 import numpy as np
-from numpy.typing import NDArray
 
+from muster.core.demand.ensemble import AHEAD, Floats
 from muster.core.demand.history import KEPT_MINUTES, MINUTE_S, History, Origin, quarter_of
+from muster.core.demand.layout import Layout
+from muster.core.demand.shares import predict_shares
+from muster.core.demand.volume import predict_volume
 
-Floats = NDArray[np.float64]
-AHEAD = 10
-"""Minutes that are forecast, the present one included."""
-MOST_ORIGINS = 32
-HALF_LIVES, LONG_HALF_LIFE = (1.5, 5.0), 60.0
-"""[min] of the averages."""
-SHORTEST_PERIOD, PERIODS = 4, 3
-"""[min] and how many periods are tried."""
-PERIOD_PENALTY = 2.0
-"""[log-likelihood] for a period, which was itself picked from the data."""
-DAILY_BONUS = 3.0
-"""[log-likelihood] for the time of day, which alone can know what follows a quiet night."""
-PRIOR_MINUTES = 0.2
-"""Of the long average in every other, so that none rules an origin out."""
-LEAST_RATE = 0.003
+BUSIEST, LATEST, WITH_NEIGHBOURS = 24, 12, 3
+"""Origins that are forecast: the busiest, the latest, and the neighbours of the very latest."""
+_Rows = Sequence[Mapping[Origin, float]]
 
 
-def predict(history: History, present: Mapping[Origin, int], now: float) -> dict[Origin, Floats]:
+def predict(
+    history: History, present: Mapping[Origin, int], now: float, layout: Layout
+) -> dict[Origin, Floats]:
     """The expected orders in each of `AHEAD` minutes, given those of the present one so far."""
-    number, share = int(now // MINUTE_S), now % MINUTE_S / MINUTE_S
+    number = int(now // MINUTE_S)
     past = {x.number: x.orders for x in history.minutes if 0 < number - x.number <= KEPT_MINUTES}
     seen = {**past, number: present}
     minutes = range(min(seen), number + AHEAD)
     daily = [history.daily.get(quarter_of(minute)) for minute in minutes]
     usual = [one.rates if one else {} for one in daily]
     orders = [seen.get(minute, {}) for minute in minutes]
-    totals = Counter[Origin]()
-    for some in (*orders, *usual[-AHEAD:]):
-        totals.update(some)
-    if not (origins := [origin for origin, _ in totals.most_common(MOST_ORIGINS)]):
+    if not (origins := _origins(orders, usual[-AHEAD:], layout)):
         return {}
-    counts = _table(orders, origins)
-    observed = np.array([[float(minute in past)] for minute in minutes])
-    observed[-AHEAD] = share
-    guesses, penalties = zip(*_averages(counts, observed), strict=True)
-    if any(daily):
-        is_known = np.array([[one is not None] for one in daily])
-        by_day = (_table(usual, origins) + PRIOR_MINUTES * guesses[0]) / (1 + PRIOR_MINUTES)
-        guesses, penalties = (
-            (*guesses, np.where(is_known, by_day, guesses[0])),
-            (*penalties, -DAILY_BONUS),
-        )
-    rates = np.array(guesses)
-    fits = (counts * np.log(rates + LEAST_RATE) - rates * observed).sum(axis=2)
-    scores = fits @ 0.5 ** (np.arange(len(minutes))[::-1] / LONG_HALF_LIFE) - penalties
-    weights = np.exp(scores - scores.max())
-    ahead = np.tensordot(weights / weights.sum(), rates[:, -AHEAD:], 1)
-    return dict(zip(origins, ahead.T, strict=True))
+    observed = np.array([float(minute in past) for minute in minutes])
+    observed[-AHEAD] = now % MINUTE_S / MINUTE_S
+    volume = predict_volume(
+        np.array([sum(one.values()) for one in orders], dtype=float),
+        observed,
+        np.array([sum(one.rates.values()) if one else np.nan for one in daily]),
+    )
+    shares = predict_shares(
+        _table(orders, origins), _table(usual, origins), layout.metres(origins)
+    )
+    if present:  # Only the later rows take these orders into account.
+        shares[0] = shares[1]
+    return dict(zip(origins, shares.T * volume, strict=True))
 
 
-def _table(rows: Sequence[Mapping[Origin, float]], origins: Sequence[Origin]) -> Floats:
-    return np.array([[row.get(origin, 0.0) for origin in origins] for row in rows], dtype=float)
+def _origins(orders: _Rows, usual: _Rows, layout: Layout) -> list[Origin]:
+    totals = Counter[Origin]()
+    for some in filter(None, (*orders, *usual)):
+        totals.update(some)
+    busiest = (origin for origin, _ in totals.most_common(BUSIEST))
+    latest = list(dict.fromkeys(itertools.chain(*reversed(orders))))[:LATEST]
+    around = map(layout.neighbours, latest[:WITH_NEIGHBOURS])
+    return list(dict.fromkeys(itertools.chain(busiest, latest, *around)))
 
 
-def _averages(counts: Floats, observed: Floats) -> Iterator[tuple[Floats, float]]:
-    """Each predictor's rate for every minute, from earlier minutes alone, and its penalty."""
-    lags = np.arange(len(counts))
-    lag_of = np.maximum(lags[:, None] - lags, 0)
-
-    def average(by_lag: Floats, prior: Floats | float) -> Floats:
-        weights = np.where(lags > 0, by_lag, 0.0)[lag_of]
-        orders = weights @ counts + PRIOR_MINUTES * prior
-        return np.asarray(orders / (weights @ observed + PRIOR_MINUTES))
-
-    long = average(0.5 ** (lags / LONG_HALF_LIFE), 0.0)
-    yield long, 0.0
-    for half_life in HALF_LIVES:
-        yield average(0.5 ** (lags / half_life), long), 0.0
-    surprise = counts - observed * counts.sum(axis=0) / max(observed.sum(), 1.0)
-    echo = np.bincount(lag_of.ravel(), (surprise @ surprise.T).ravel())
-    for period in SHORTEST_PERIOD + np.argsort(-echo[SHORTEST_PERIOD:], kind='stable')[:PERIODS]:
-        cycles = np.maximum(np.round(lags / period), 1)
-        off_phase = (lags - cycles * period) / max(0.6, period / 30)
-        yield average(0.8**cycles * np.exp(-(off_phase**2) / 2), long), PERIOD_PENALTY
+def _table(rows: _Rows, origins: Sequence[Origin]) -> Floats:
+    columns = {origin: column for column, origin in enumerate(origins)}
+    table = np.zeros((len(rows), len(origins)))
+    for number, row in enumerate(rows):
+        for origin in row.keys() & columns.keys():
+            table[number, columns[origin]] = row[origin]
+    return table

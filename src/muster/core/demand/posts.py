@@ -15,11 +15,11 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.core.demand.forecast import Floats
+from muster.core.demand.ensemble import Floats
 
 RANKS = 4
 """Nearest robots that count for an origin."""
-LEAST_GAIN_M, WALK_COST = 0.5, 0.06
+LEAST_GAIN_M, WALK_COST = 0.3, 0.03
 """[m] of expected walk that a move must save: at least, and for each metre of the move."""
 IN_THE_WAY_M = 1e4
 """[m] that a robot is charged for staying on a lane."""
@@ -34,6 +34,8 @@ class Coverage:
     """(K,) of the expected orders."""
     to_origin: Floats
     """(P + R, K) [m]"""
+    from_others: Floats
+    """(N, K) [m] for N more robots that cannot be moved, with their delays counted as a walk."""
     walks: Floats
     """(R, P) [m]"""
     clashes: NDArray[np.bool_]
@@ -61,7 +63,8 @@ class Coverage:
         """(P,) [m] that each place would save."""
         far = 2 * self.to_origin.max(initial=1.0, where=np.isfinite(self.to_origin))
         metres, others = np.minimum(self.to_origin, far), np.arange(len(at)) != robot
-        theirs = np.sort(np.where(self.is_able, metres[at], far)[others], axis=0)[:RANKS]
+        waiting = np.where(self.is_able, metres[at], far)[others]
+        theirs = np.sort(np.vstack((waiting, np.minimum(self.from_others, far))), axis=0)[:RANKS]
         own = np.where(self.is_able[robot], metres, far)[:, None]
         both = np.concatenate((own, np.broadcast_to(theirs, (len(own), *theirs.shape))), axis=1)
         chances = self.busy ** np.arange(both.shape[1])

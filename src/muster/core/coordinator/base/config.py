@@ -49,7 +49,7 @@ SIT = 'sit_down'
 ROOM_M = 1.0
 """[m] that whoever waits leaves around a dock."""
 SITE_FIELDS = (
-    *('roadmap', 'docks', 'zones', 'home', 'obstacle_at', 'seats', 'parking'),
+    *('roadmap', 'docks', 'zones', 'home', 'obstacle_at', 'seats', 'parking', 'work_places'),
     *('spots', 'floor', 'evacuation_places', 'walking_only', 'bends'),
 )
 """The fields of a configuration that follow from the world file."""
@@ -177,6 +177,8 @@ class CoordinatorConfig:
     """Where a robot without work waits."""
     stations: Mapping[str, StationConfig] = field(default_factory=dict)
     """By the names of their places."""
+    work_places: tuple[str, ...] = ()
+    """The places of any kind that is not meant for passing, charging or waiting."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
 
 import numpy as np
 
@@ -21,8 +22,9 @@ from muster.core.coordinator.planning.idle.turns import charging_orders
 from muster.core.coordinator.planning.idle.waiting_places import WaitingPlaces
 from muster.core.coordinator.planning.idle.workers import Worker
 from muster.core.coordinator.status.occurrences import next_occurrence
-from muster.core.demand.forecast import AHEAD, Floats
+from muster.core.demand.ensemble import AHEAD, Floats
 from muster.core.demand.history import MINUTE_S, Origin
+from muster.core.demand.layout import Layout
 from muster.core.ledger.commands import SetIdleOrders
 from muster.core.missions import CHARGE
 from muster.core.types import IdleOrder, Instant, Pose2D, RobotId, TaskState
@@ -31,11 +33,11 @@ LOOK_S, PLAN_S = 0.5, 5.0
 """[s] between looks at who is idle, and between plans while that stays the same."""
 SOON = 3
 """Minutes whose work decides how many robots can be spared."""
-NEARNESS = np.array([0.5, *0.4 ** np.arange(AHEAD - 1)])
-"""How much the orders of each minute count for where robots wait."""
+HORIZON = 0.9
+"""[min] in which the weight of an expected order falls to 1/e, for where robots wait."""
 FULL_LOAD, BACKLOG = 0.9, 3
 """No lull is in sight from this share of the robots' time, or so many waiting tasks for each."""
-BUSY = (0.15, 0.6)
+BUSY = (0.3, 0.6)
 """Limits of the chance that a waiting robot has been taken."""
 _KEY = 'idle orders'
 
@@ -57,8 +59,9 @@ class Readiness:
         self.site_changed()
 
     def site_changed(self) -> None:
-        """Look for waiting places on the site that the configuration has now."""
+        """Use the site that the configuration has now."""
         self._places = WaitingPlaces(self._config)
+        self._layout = Layout(self._config.roadmap.places, self._config.work_places)
 
     def tick(self, now: Instant) -> None:
         """Propose what has changed."""
@@ -69,8 +72,8 @@ class Readiness:
         if not workers or (before == self._states and now.steady < self._plans_at):
             return
         self._plans_at, duty = now.steady + PLAN_S, self._ledger.duty
-        expected = self._arrivals.expected(now.node)
-        if (note := self._arrivals.note(now.node)) is not None:
+        expected = self._arrivals.expected(now.node, self._layout)
+        if (note := self._arrivals.note(now.node, expected)) is not None:
             self._replica.propose('demand', note)
         if not (duty.team_pause or duty.shutdown):
             orders = self._plan(workers, expected, now.node)
@@ -87,13 +90,16 @@ class Readiness:
         at_docks = {robot for queue in ledger.queues().values() for robot in queue}
         at_work = sum(one.is_busy for one in workers)
         backlog = sum(task.state is TaskState.AWARDED for task in ledger.held_tasks())
+        weights = _minute_weights(now)
+        coming = {origin: float(rates @ weights) for origin, rates in expected.items()}
         orders = charging_orders(
             [one for one in workers if one.motion.charge_w and one.can_do(CHARGE, config)],
             ledger.duty.idle_orders,
             at_docks,
             docks=len(config.docks),
             task_s=task_s,
-            spare=count - max(at_work, round(soon + math.sqrt(soon))),
+            detour_s=lambda robot: self._places.dock_detour_s(robot, coming),
+            spare=count - max(at_work + 1, round(soon + math.sqrt(soon))),
             is_loaded=bool(load.mean() >= FULL_LOAD * count) or backlog >= BACKLOG * count,
         )
         idle = [
@@ -102,12 +108,28 @@ class Readiness:
         posts = self._places.assign(
             idle,
             {name: x.post for name, x in ledger.duty.idle_orders.items() if x.post is not None},
-            {origin: float(rates @ NEARNESS) for origin, rates in expected.items()},
+            coming,
             self._taken(workers),
+            others=self._elsewhere(workers, orders),
             wanted=max(1, math.ceil(most + 3 * math.sqrt(most))),
             busy=float(np.clip(soon / count, *BUSY)),
         )
         return orders | {name: IdleOrder(post=stop) for name, stop in posts.items()}
+
+    def _elsewhere(
+        self, workers: Sequence[Worker], charging: Mapping[RobotId, IdleOrder]
+    ) -> list[Worker]:
+        """The robots that could come from a task or a dock, each at the pose it will have."""
+        docks = {robot: dock for dock, queue in self._ledger.queues().items() for robot in queue}
+        places = self._config.roadmap.places
+        return [
+            one
+            if one.is_busy
+            else replace(one, pose=places.get(docks.get(one.name, ''), one.pose))
+            for one in workers
+            if (one.is_busy or one.name in charging)
+            and not charging.get(one.name, IdleOrder()).at_least
+        ]
 
     def _taken(self, workers: Sequence[Worker]) -> list[Pose2D]:
         """Where the bodies stand that take no orders, and the homes that some are sent to."""
@@ -123,3 +145,9 @@ class Readiness:
             *(Pose2D(x.line[-1].real, x.line[-1].imag, 0.0, x.level) for x in strips),
             *filter(None, homes),
         ]
+
+
+def _minute_weights(now: float) -> Floats:
+    """How much the orders of each minute, from the present one on, count for where robots wait."""
+    starts = np.arange(AHEAD + 1) - now % MINUTE_S / MINUTE_S
+    return np.asarray(-np.diff(np.exp(-np.maximum(starts, 0.0) / HORIZON)))

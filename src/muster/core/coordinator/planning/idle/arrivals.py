@@ -7,14 +7,16 @@ from __future__ import annotations
 
 import itertools
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 
 import numpy as np
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.demand.forecast import AHEAD, Floats, predict
+from muster.core.demand.ensemble import AHEAD, Floats
+from muster.core.demand.forecast import predict
 from muster.core.demand.history import MINUTE_S, MOST_ORIGINS, Minute, Origin
+from muster.core.demand.layout import Layout
 from muster.core.ledger.commands import NoteDemand
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_name
@@ -50,7 +52,7 @@ class Arrivals:
         self._basis: object = None
         self._expected: dict[Origin, Floats] = {}
 
-    def expected(self, now: float) -> dict[Origin, Floats]:
+    def expected(self, now: float, layout: Layout) -> dict[Origin, Floats]:
         """The orders at each origin in each of the next minutes, the present one first."""
         self._read(now)
         ledger, minute = self._ledger, int(now // MINUTE_S)
@@ -60,13 +62,13 @@ class Arrivals:
             history = ledger.demand
             if not history.minutes or history.minutes[-1].number < minute - 1:  # not recorded yet
                 history = history.after(Minute(minute - 1, self._orders[minute - 1]), (), {})
-            self._expected = predict(history, self._orders[minute], now)
+            self._expected = predict(history, self._orders[minute], now, layout)
             for origin, at in self._known(now):
                 if origin and 0 <= (ahead := int(at // MINUTE_S) - minute) < AHEAD:
                     self._expected.setdefault(origin, np.zeros(AHEAD))[ahead] += 1
         return self._expected
 
-    def note(self, now: float) -> NoteDemand | None:
+    def note(self, now: float, expected: Mapping[Origin, Floats]) -> NoteDemand | None:
         """The record of the next minute that is over, with the forecast of those after it."""
         history, newest = self._ledger.demand, int((now - COMMIT_S) // MINUTE_S) - 1
         last = history.minutes[-1].number if history.minutes else newest - CATCHES_UP - 1
@@ -82,10 +84,9 @@ class Arrivals:
         for old in [one for one in {*self._orders, *self._came} if one < number]:
             self._orders.pop(old, None)
             del self._came[old]
-        expected = self.expected(now)
         ahead = tuple(np.round(sum(expected.values(), np.zeros(AHEAD)), 2).tolist())
         origins = Counter({key: round(float(one.sum()), 2) for key, one in expected.items()})
-        return NoteDemand(minute, ahead, dict(origins.most_common(MOST_ORIGINS)))
+        return NoteDemand(minute, ahead, dict((+origins).most_common(MOST_ORIGINS)))
 
     def task_s(self) -> float:
         """[s] for which a recent task has kept a robot busy."""

@@ -8,7 +8,7 @@ Robots that start a shift together otherwise run low together, and then queue fo
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 
 from muster.core.coordinator.planning.idle.workers import Worker
 from muster.core.types import IdleOrder, RobotId
@@ -19,6 +19,9 @@ SPARE, NEEDED = (0.7, 0.95), (0.45, 0.65)
 """[0..1] between which an idle robot charges if the team can spare it, and if it cannot."""
 SHORTEST_CHARGE, SHORTEST_TURN = 0.2, 0.4
 """[0..1] that is worth a walk to a dock: to an idle robot, and to a busy one."""
+FAR_FROM_DOCK, DETOUR_SHARE = 0.55, 0.25
+"""[0..1] above which a robot charges only if its detour is at most this share of the charging
+time. A later task may well take it past a dock."""
 LEAD_TASKS = 2.5
 """Tasks' durations before its reserve at which a robot is due. It ends a task first, and begins
 none that would not leave it the walk to a dock."""
@@ -33,6 +36,7 @@ def charging_orders(
     spare: int,
     is_loaded: bool,
     task_s: float,
+    detour_s: Callable[[Worker], float],
 ) -> dict[RobotId, IdleOrder]:
     """The robots that are to charge, or to go on charging.
 
@@ -43,6 +47,7 @@ def charging_orders(
     spare : robots that the expected work does not need.
     is_loaded : no lull is in sight.
     task_s : [s] that a task takes, and so for which a dock is empty between two busy robots.
+    detour_s : [s] by which a robot's walk to the expected orders is longer by way of a dock.
     """
     found: dict[RobotId, IdleOrder] = {}
     others: list[Worker] = []
@@ -55,6 +60,10 @@ def charging_orders(
             others.append(one)
         elif one.battery < order.at_least:
             found[one.name] = order
+        elif is_loaded and one.battery < one.motion.charge_below and len(at_docks) <= docks:
+            # It came by itself, and would leave with just enough for its next task.
+            later = (x for x in ranked if x is not one and x.name not in at_docks)
+            found[one.name] = IdleOrder(charges=True, at_least=_turn([one, *later], docks, task_s))
         elif not one.is_busy and one.battery < min(most, one.motion.charge_to - 0.01):
             found[one.name] = IdleOrder(charges=True)
     while others and len({*at_docks, *found}) < docks:
@@ -63,7 +72,9 @@ def charging_orders(
         if is_loaded and (until := _turn(others, docks, task_s)):
             found[one.name] = IdleOrder(charges=True, at_least=until)
         elif not (is_loaded or one.is_busy or one.motion.swap_s) and one.battery < least:
-            found[one.name] = IdleOrder(charges=True)
+            charge_s = (SPARE[1] - one.battery) * one.motion.fill_s
+            if one.battery < FAR_FROM_DOCK or detour_s(one) <= DETOUR_SHARE * charge_s:
+                found[one.name] = IdleOrder(charges=True)
         del others[0]
     return found
 

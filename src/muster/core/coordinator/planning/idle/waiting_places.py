@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import itertools
 import math
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
 import numpy as np
@@ -22,8 +23,10 @@ from muster.core.types import Pose2D, RobotId, Stop, separation
 
 MOST_ORIGINS, MOST_MOVED, MOST_SURVEYED = 16, 6, 1
 """These bound one step: origins, robots that may move, and places whose surroundings are new."""
-NEAR_EACH = 3
+NEAR_EACH = 4
 """Parking places, and spots beside the lanes, that are tried for an origin or a robot."""
+MOST_OTHERS, MOST_JUNCTIONS = 16, 8
+"""Busy robots that are counted, and junctions that are tried around the origins or the robots."""
 AT_PLACE_M = 0.5
 
 
@@ -35,6 +38,10 @@ class WaitingPlaces:
         self._apart_m = body_of(config).spacing_m
         self._near: dict[str, list[Stop]] = {}
         self._turn = 0
+        self._adjacent: defaultdict[str, list[str]] = defaultdict(list)
+        for a, b in sorted(self._roadmap.lanes):
+            self._adjacent[a].append(b)
+            self._adjacent[b].append(a)
 
     def assign(
         self,
@@ -43,6 +50,7 @@ class WaitingPlaces:
         orders: Mapping[Origin, float],
         taken: Sequence[Pose2D],
         *,
+        others: Sequence[Worker],
         wanted: int,
         busy: float,
     ) -> dict[RobotId, Stop]:
@@ -52,11 +60,11 @@ class WaitingPlaces:
         ----------
         posts : where they have been sent before.
         taken : where robots stand or go that cannot be moved.
+        others : robots that will be free elsewhere, so that fewer are needed there.
         wanted : how many wait for work. The rest only keep off the lanes, or sit down.
         """
         roadmap, config = self._roadmap, self._config
-        known = (one for one in orders if one.partition('@')[2] in roadmap.places)
-        origins = sorted(known, key=orders.__getitem__, reverse=True)[:MOST_ORIGINS]
+        origins = self._busiest(orders)
         posts = {x.name: posts[x.name] for x in idle if x.name in posts}
         posts = {name: stop for name, stop in posts.items() if self._is_usable(stop, taken)}
         shares = np.array([orders[one] for one in origins])
@@ -65,14 +73,21 @@ class WaitingPlaces:
         kinds, _, names = zip(*(one.partition('@') for one in origins), strict=True)
         self._turn += MOST_MOVED
         moved = sorted({(self._turn + n) % len(idle) for n in range(MOST_MOVED)})
-        anchors = (*names, *(roadmap.name_near(idle[n].pose) for n in moved))
+        nearby = [roadmap.name_near(idle[n].pose) for n in moved]
+        anchors = (*self._with_junctions(names), *self._with_junctions(nearby))
         free = [stop for stop in self._around(anchors) if self._is_usable(stop, taken)]
         own = [self._pose(posts[x.name]) if x.name in posts else x.pose for x in idle]
         places = [*map(self._pose, free), *own]
+        others = sorted(others, key=lambda one: one.free_in_s)[:MOST_OTHERS]
         starts = [idle[n].pose for n in moved]
-        if not roadmap.precompute(iter([*places, *starts])):
+        if not roadmap.precompute(iter([*places, *starts, *(x.pose for x in others)])):
             return posts
-        to_origin = self._metres(places, [roadmap.places[name] for name in names])
+        goals = [roadmap.places[name] for name in names]
+        to_origin = self._metres(places, goals)
+        from_others = self._metres([one.pose for one in others], goals)
+        for row, one in zip(from_others, others, strict=True):
+            delay_m = one.free_in_s * one.motion.speed
+            row += [delay_m if one.can_do(kind, config) else np.inf for kind in kinds]
         walks = np.full((len(idle), len(free)), np.inf)
         walks[moved] = self._metres(starts, places[: len(free)])
         is_able = np.array([[one.can_do(kind, config) for kind in kinds] for one in idle])
@@ -85,6 +100,7 @@ class WaitingPlaces:
         coverage = Coverage(
             shares=shares / shares.sum(),
             to_origin=to_origin,
+            from_others=from_others,
             walks=walks,
             clashes=self._clashes(places)[:, : len(free)],
             is_able=is_able,
@@ -98,11 +114,34 @@ class WaitingPlaces:
         )
         posts |= {idle[n].name: free[place] for n, place in coverage.moves(moved).items()}
         for one in (idle[n] for n in resting if n in moved and not is_seated[n]):
-            others = [*taken, *map(self._pose, posts.values())]
+            occupied = [*taken, *map(self._pose, posts.values())]
             can_rest = one.can_do(SIT, config) and not one.motion.sits_on_floor
-            if can_rest and (seat := self._seat(one, others)) is not None:
+            if can_rest and (seat := self._seat(one, occupied)) is not None:
                 posts[one.name] = seat
         return posts
+
+    def dock_detour_s(self, robot: Worker, orders: Mapping[Origin, float]) -> float:
+        """[s] by which the walk to the next order is expected to be longer by way of a dock."""
+        places, origins = self._roadmap.places, self._busiest(orders)
+        docks = [places[name] for name in self._config.docks]
+        to_docks = self._metres([robot.pose], docks)[0]
+        goals = [places[one.partition('@')[2]] for one in origins]
+        metres = self._metres([robot.pose, docks[to_docks.argmin()]], goals)
+        has_route = np.isfinite(metres).all(axis=0)
+        weights = np.array([orders[one] for one in origins])[has_route]
+        if not weights.sum() > 0:
+            return 0.0
+        direct, onward = metres[:, has_route] @ weights / weights.sum()
+        return float(to_docks.min() + onward - direct) / robot.motion.speed
+
+    def _busiest(self, orders: Mapping[Origin, float]) -> list[Origin]:
+        known = (one for one in orders if one.partition('@')[2] in self._roadmap.places)
+        return sorted(known, key=orders.__getitem__, reverse=True)[:MOST_ORIGINS]
+
+    def _with_junctions(self, names: Sequence[str]) -> list[str]:
+        """The junction before a station is nearly as close to it, and closer to all others."""
+        adjacent = (other for name in names for other in self._adjacent.get(name, ()))
+        return [*names, *itertools.islice(dict.fromkeys(adjacent), MOST_JUNCTIONS)]
 
     def _metres(self, starts: Sequence[Pose2D], goals: Sequence[Pose2D]) -> np.ndarray:
         metres = self._roadmap.via_places(starts, goals)

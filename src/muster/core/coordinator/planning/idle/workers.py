@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
@@ -22,6 +23,8 @@ class Worker:
 
     name: RobotId
     pose: Pose2D
+    free_in_s: float
+    """Where and when it ends its present task; never, if it has more."""
     battery: float
     is_busy: bool
     capabilities: tuple[str, ...]
@@ -41,6 +44,7 @@ def workers_in_summary(
             yield Worker(
                 name=one.robot,
                 pose=one.free_at,
+                free_in_s=math.inf if one.tasks else one.free_in_s,
                 battery=one.percent / 100,
                 is_busy=one.is_busy,
                 capabilities=has.capabilities,
@@ -56,15 +60,17 @@ def workers_of_squad(
         seen = watch.sighting(name)
         if seen is None or not (watch.is_alive(name, now) and seen.report.is_fit):
             continue
-        report = seen.report
+        report, held = seen.report, ledger.held_by(name)
+        has_queue = any(task.id != seen.outlook.task_id for task in held)
         if not (
             report.is_limping or name in ledger.leaving or ledger.duty.reason_to_pass_over(name)
         ):
             yield Worker(
                 name=name,
-                pose=report.pose,
+                pose=seen.outlook.pose if held else report.pose,
+                free_in_s=math.inf if has_queue else seen.outlook.free_in_s,
                 battery=report.battery,
-                is_busy=bool(ledger.count_held(name)),
+                is_busy=bool(held),
                 capabilities=tuple(
                     x for x in has.capabilities if x not in report.lost_capabilities
                 ),
