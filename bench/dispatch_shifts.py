@@ -20,6 +20,8 @@ from muster.scenarios.campaigns.staging import scratch_folder, stage_run
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.sites.writing import world_text
 
+Result = dict[str, Any]
+SATURATED = 'saturated'
 SITES = {'hall': (8, 1, 4.0), 'warehouse': (5, 3, 4.5), 'ring': (6, 3, 4.5)}
 """Columns and rows of a grid of lanes, and its pitch [m]."""
 LOAD, OVERLOAD = 0.35, 1.6
@@ -47,6 +49,11 @@ class Shift:
     robots: int
     charge_below: float = 0.3
     charge_at_least: float = 0.0
+
+    @property
+    def figure(self) -> str:
+        """The entry of its result by which it is judged."""
+        return 'per_hour' if self.demand == SATURATED else 'order_s'
 
 
 def site_of(name: str, robots: int) -> World:
@@ -92,7 +99,7 @@ def orders_of(shift: Shift, world: World) -> Iterator[dict[str, Any]]:
     stations = sorted(name for name, one in world.places.items() if one.kind == 'station')
     count, at, first = len(stations), 0.0, rng.randrange(len(stations))
     order_s = 2 * world.roadmap().matrix([world.pose_of(x) for x in stations]).mean() / 0.5
-    rate = (OVERLOAD if shift.demand == 'saturated' else LOAD) * shift.robots / float(order_s)
+    rate = (OVERLOAD if shift.demand == SATURATED else LOAD) * shift.robots / float(order_s)
     while (at := at + rng.expovariate(2 * rate)) < shift.seconds:
         level = math.sin(math.pi * at / WAVE_S) ** 2 if shift.demand == 'waves' else 0.5
         if rng.random() >= level:
@@ -129,13 +136,13 @@ def _plan_of(shift: Shift) -> Plan:
     team['motion'] = team['motion'] | MOTION | charging
     team['allocation'] = {'allocator': shift.method}
     team['coordination'] = {'idle': 'forecast' if shift.method == 'auction' else 'home'}
-    drain_s = CUT_OFF_S if shift.demand == 'saturated' else DRAIN_S
+    drain_s = CUT_OFF_S if shift.demand == SATURATED else DRAIN_S
     fields = {'site': shift.site, 'workload': {'orders': 'orders'}, 'duration_s': shift.seconds}
     campaign = Campaign.model_validate(fields | {'drain_s': drain_s})
     return Plan(campaign, world_text(world), team, '', tuple(orders_of(shift, world)))
 
 
-def play(shift: Shift) -> dict[str, Any]:
+def play(shift: Shift) -> Result:
     """An order that is not done counts until the end of the run."""
     with scratch_folder() as folder:
         stage = stage_run(_plan_of(shift), {}, shift.seed, folder)
