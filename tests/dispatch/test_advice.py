@@ -11,6 +11,7 @@ from tests.dispatch.plant import plant
 from muster.core.coordinator.planning.idle.turns import charging_orders
 from muster.core.coordinator.planning.idle.waiting_places import WaitingPlaces
 from muster.core.coordinator.planning.idle.workers import Worker
+from muster.core.types import IdleOrder
 
 
 @pytest.fixture(scope='module')
@@ -24,11 +25,11 @@ def worker(config, place, battery=1.0, free_in_s=0.0):
     return Worker(place, at, free_in_s, battery, free_in_s > 0, (), config.motion)
 
 
-def advice(config, workers, at_docks=(), is_loaded=False):
+def advice(config, workers, at_docks=(), is_loaded=False, before=()):
     places = WaitingPlaces(config)
     return charging_orders(
         workers,
-        {},
+        dict(before),
         at_docks,
         docks=1,
         spare=1,
@@ -67,3 +68,12 @@ def test_a_robot_waits_beside_the_junction_of_several_stations(config):
     at = post(config, {'go_to@west': 1, 'go_to@bay1': 1, 'go_to@seat_1': 1})
     assert math.dist((at.x, at.y), (4, 0)) < 2
     assert not config.roadmap.lanes_near(at, 0.7)
+
+
+@pytest.mark.parametrize(
+    ('charge', 'at_docks', 'chosen'), [(0.57, [], 'east'), (0.57, ['w2'], 'w2'), (0.3, [], 'w2')]
+)
+def test_a_turn_is_over_although_the_leader_never_saw_its_peak(config, charge, at_docks, chosen):
+    workers = [worker(config, 'w2', charge, 30), worker(config, 'east', 0.11, 30)]
+    before = {'w2': IdleOrder(charges=True, at_least=0.58)}
+    assert list(advice(config, workers, at_docks, is_loaded=True, before=before)) == [chosen]

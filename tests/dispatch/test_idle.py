@@ -111,3 +111,12 @@ def test_the_progress_of_a_walk_follows_its_route_and_not_the_straight_line(tmp_
         until(team, lambda: metres(team, 'r1', 'bay3') < 1, 60)
         seen = team.simulation.robots['r1'].coordinator.watch.sighting('r1')
         assert seen.outlook.free_in_s == pytest.approx(10 / G1['speed'], abs=4)
+
+
+@pytest.mark.parametrize(('charge_w', 'is_a_turn'), [(265, True), (5000, False)])
+def test_the_time_for_charging_counts_against_the_lulls(tmp_path, charge_w, is_a_turn):
+    with plant(tmp_path, charges=[0.11], motion={'charge_w': charge_w}, **FORECAST) as team:
+        for minute in range(2, 8):  # Work for 60 % of the next ten minutes.
+            team.client.submit('hold', ['east'], earliest_start_in_s=60 * minute)
+        team.run(15)
+        assert bool(team.simulation.ledger.duty.idle_orders['r1'].at_least) == is_a_turn

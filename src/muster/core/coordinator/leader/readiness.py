@@ -18,7 +18,7 @@ import numpy as np
 from muster.core.coordinator.base.config import WALK, CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.planning.idle.arrivals import Arrivals
-from muster.core.coordinator.planning.idle.turns import charging_orders
+from muster.core.coordinator.planning.idle.turns import charging_orders, working_share
 from muster.core.coordinator.planning.idle.waiting_places import WaitingPlaces
 from muster.core.coordinator.planning.idle.workers import Worker
 from muster.core.coordinator.status.occurrences import next_occurrence
@@ -36,7 +36,7 @@ SOON = 3
 HORIZON = 0.9
 """[min] in which the weight of an expected order falls to 1/e, for where robots wait."""
 FULL_LOAD, BACKLOG = 0.9, 3
-"""No lull is in sight from this share of the robots' time, or so many waiting tasks for each."""
+"""No lull is in sight from this share of the working time, or so many waiting tasks for each."""
 BUSY = (0.3, 0.6)
 """Limits of the chance that a waiting robot has been taken."""
 _KEY = 'idle orders'
@@ -90,6 +90,7 @@ class Readiness:
         at_docks = {robot for queue in ledger.queues().values() for robot in queue}
         at_work = sum(one.is_busy for one in workers)
         backlog = sum(task.state is TaskState.AWARDED for task in ledger.held_tasks())
+        capacity = sum(working_share(one.motion) for one in workers)
         weights = _minute_weights(now)
         coming = {origin: float(rates @ weights) for origin, rates in expected.items()}
         orders = charging_orders(
@@ -100,7 +101,7 @@ class Readiness:
             task_s=task_s,
             detour_s=lambda robot: self._places.dock_detour_s(robot, coming),
             spare=count - max(at_work + 1, round(soon + math.sqrt(soon))),
-            is_loaded=bool(load.mean() >= FULL_LOAD * count) or backlog >= BACKLOG * count,
+            is_loaded=bool(load.mean() >= FULL_LOAD * capacity) or backlog >= BACKLOG * count,
         )
         idle = [
             x for x in workers if x.can_do(WALK, config) and not (x.is_busy or x.name in orders)

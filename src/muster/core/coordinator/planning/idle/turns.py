@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 
+from muster.core.allocation.config import MotionProfile
 from muster.core.coordinator.planning.idle.workers import Worker
 from muster.core.types import IdleOrder, RobotId
 
@@ -22,6 +23,8 @@ SHORTEST_CHARGE, SHORTEST_TURN = 0.2, 0.4
 FAR_FROM_DOCK, DETOUR_SHARE = 0.55, 0.25
 """[0..1] above which a robot charges only if its detour is at most this share of the charging
 time. A later task may well take it past a dock."""
+LEAST_GAIN = 0.05
+"""[0..1] below its target from which a robot sets out, so that late advice starts nothing."""
 LEAD_TASKS = 2.5
 """Tasks' durations before its reserve at which a robot is due. It ends a task first, and begins
 none that would not leave it the walk to a dock."""
@@ -58,7 +61,8 @@ def charging_orders(
         most = min((SPARE if len(found) < spare else NEEDED)[1], FAST_UNTIL if is_awaited else 1.0)
         if not (order.charges or one.name in at_docks):
             others.append(one)
-        elif one.battery < order.at_least:
+        elif one.battery < order.at_least - (0 if one.name in at_docks else LEAST_GAIN):
+            # A robot that has left its dock may have peaked between two plans.
             found[one.name] = order
         elif is_loaded and one.battery < one.motion.charge_below and len(at_docks) <= docks:
             # It came by itself, and would leave with just enough for its next task.
@@ -71,12 +75,17 @@ def charging_orders(
         least = min(least, one.motion.charge_to - SHORTEST_CHARGE)
         if is_loaded and (until := _turn(others, docks, task_s)):
             found[one.name] = IdleOrder(charges=True, at_least=until)
-        elif not (is_loaded or one.is_busy or one.motion.swap_s) and one.battery < least:
+        elif not (one.is_busy or one.motion.swap_s) and one.battery < least:
             charge_s = (SPARE[1] - one.battery) * one.motion.fill_s
             if one.battery < FAR_FROM_DOCK or detour_s(one) <= DETOUR_SHARE * charge_s:
                 found[one.name] = IdleOrder(charges=True)
         del others[0]
     return found
+
+
+def working_share(motion: MotionProfile) -> float:
+    """[0..1] of its time for which a robot can walk, if it charges for the rest."""
+    return motion.charge_w / (motion.charge_w + motion.walking_w) if motion.charge_w else 1.0
 
 
 def _turn(ranked: Sequence[Worker], docks: int, task_s: float) -> float:
