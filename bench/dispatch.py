@@ -14,7 +14,7 @@ import statistics
 import sys
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 from aims import Aim, Bound
@@ -104,6 +104,7 @@ def report_of(results: Mapping[Shift, Result]) -> Report:
 def main() -> int:
     options = parser(__doc__)
     options.add_argument('--size', choices=SIZES, default='standard')
+    options.add_argument('--seeds', type=int, choices=range(1, 21), help="in place of the size's")
     options.add_argument('--robots', type=int, choices=range(2, 10), default=ROBOTS)
     options.add_argument('--tune', action='store_true', help="tune the peers' thresholds first")
     options.add_argument(
@@ -116,6 +117,7 @@ def main() -> int:
     if chosen.tune:
         tune(chosen.robots, chosen.jobs, chosen.resume)
     size = SIZES['quick' if chosen.quick else chosen.size]
+    size = replace(size, seeds=chosen.seeds or size.seeds)
     results = play_all(list(size.shifts(chosen.robots)), chosen.jobs, chosen.resume)
     publish(report_of(results), chosen.json)
     return exit_status([f'{key}: {x["broken"]}' for key, x in results.items() if x['broken']])
