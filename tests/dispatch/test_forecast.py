@@ -85,3 +85,32 @@ def test_the_history_stays_small_and_drops_minutes_that_a_clock_took_back():
     history = history_of(3000, lambda minute: {f'go_to@place_{minute}': 1})
     assert len(msgspec.msgpack.encode(history)) < 60_000
     assert history.after(Minute(2990, {}), (), {}).minutes[-2].number == 2989
+
+
+@pytest.mark.parametrize('seed', range(5))
+@pytest.mark.parametrize('dwell', [1, 2, 3])
+def test_a_drift_is_carried_on_at_its_speed(seed, dwell):
+    found = forecast(10 * dwell, lambda minute: {f'go_to@s{minute // dwell}': 3}, seed)
+    then = {int(origin.removeprefix('go_to@s')): rates[3] for origin, rates in found.items()}
+    assert max(then, key=then.get) == pytest.approx(10 + 3 // dwell, abs=1)
+
+
+@pytest.mark.parametrize('seed', range(5))
+def test_demand_that_is_no_hot_spot_keeps_its_shares(seed):
+    rates = {'go_to@s2': 4, 'go_to@s3': 2, 'go_to@s20': 2, 'hold@s3': 2}
+    found = forecast(120, lambda minute: rates, seed)
+    assert {origin: found[origin][0] for origin in rates} == pytest.approx(rates, rel=0.3)
+
+
+def test_rare_origins_do_not_inflate_a_busy_one():
+    found = forecast(
+        120, lambda minute: {A: 2} | {f'go_to@p{4 * minute + n}': 1 for n in range(4)}, 0
+    )
+    assert found[A] == pytest.approx(2, rel=0.25)
+
+
+def test_stations_at_one_point_or_on_other_levels_get_a_forecast():
+    places = {f's{n}': Pose2D(n % 2, 0.0, 0.0, 'upper' if n == 7 else '') for n in range(40)}
+    history = history_of(60, lambda minute: {f'go_to@s{minute % 40}': 500})
+    found = predict(history, {}, 3600.0, Layout(places, list(places)))
+    assert sum(found.values()) == pytest.approx(500, rel=0.1)

@@ -21,6 +21,8 @@ HALF_LIVES, LONG_HALF_LIFE = (1.5, 5.0), 60.0
 """[min] of the averages."""
 SHORTEST_PERIOD = 4
 """[min]"""
+CHANGE_PENALTY = 2.0
+"""[log-likelihood] by which a predictor that follows changes must beat the long average."""
 DAILY_BONUS = 3.0
 """[log-likelihood] for the time of day, which alone can know what follows a quiet night."""
 
@@ -37,8 +39,18 @@ def autocovariance(residuals: Floats) -> Floats:
     return np.asarray(np.fft.irfft(power.sum(axis=1))[: len(residuals)].round(9))
 
 
+def period_penalty(minutes: int, tried: int) -> float:
+    """[log-likelihood] The more periods there are, the better the best ones fit by chance."""
+    return CHANGE_PENALTY + float(np.log((minutes - SHORTEST_PERIOD) / tried))
+
+
 def mix(guesses: Floats, fits: Floats, penalties: Sequence[float]) -> Floats:
     """Weight the predictors' last `AHEAD` rows by their log-likelihoods of the past minutes."""
     scores = fits @ 0.5 ** (np.arange(fits.shape[1])[::-1] / LONG_HALF_LIFE) - penalties
     weights = np.exp(scores - scores.max())
     return np.tensordot(weights / weights.sum(), guesses[:, -AHEAD:], 1)
+
+
+def normalised(rows: Floats) -> Floats:
+    """Scale each row to add up to one."""
+    return np.asarray(rows / rows.sum(axis=-1, keepdims=True))

@@ -4,8 +4,9 @@
 """Predicts the orders of the next minutes at each origin, as a volume times a share.
 
 For each of the two, several predictors compete: averages with a short, a medium and a long memory,
-averages over the same phase of a period, and the time of day. Each is weighted by the likelihood
-that it gave the past minutes before it saw them. Demand without a pattern gets the long average.
+averages over the same phase of a period, and the time of day. For the shares there are also hot
+spots that stay, recur or drift. Each predictor is weighted by the likelihood that it gave the past
+minutes before it saw them. Demand without a pattern gets the long average.
 """
 
 from __future__ import annotations
@@ -24,6 +25,8 @@ from muster.core.demand.volume import predict_volume
 
 BUSIEST, LATEST, WITH_NEIGHBOURS = 24, 12, 3
 """Origins that are forecast: the busiest, the latest, and the neighbours of the very latest."""
+ELSEWHERE: Origin = ''
+"""Stands for all other origins together."""
 _Rows = Sequence[Mapping[Origin, float]]
 
 
@@ -62,13 +65,15 @@ def _origins(orders: _Rows, usual: _Rows, layout: Layout) -> list[Origin]:
     busiest = (origin for origin, _ in totals.most_common(BUSIEST))
     latest = list(dict.fromkeys(itertools.chain(*reversed(orders))))[:LATEST]
     around = map(layout.neighbours, latest[:WITH_NEIGHBOURS])
-    return list(dict.fromkeys(itertools.chain(busiest, latest, *around)))
+    chosen = dict.fromkeys(itertools.chain(busiest, latest, *around))
+    return [*chosen, ELSEWHERE] if totals.keys() - chosen else [*chosen]
 
 
 def _table(rows: _Rows, origins: Sequence[Origin]) -> Floats:
     columns = {origin: column for column, origin in enumerate(origins)}
     table = np.zeros((len(rows), len(origins)))
     for number, row in enumerate(rows):
-        for origin in row.keys() & columns.keys():
-            table[number, columns[origin]] = row[origin]
+        for origin, orders in row.items():
+            if (column := columns.get(origin, columns.get(ELSEWHERE))) is not None:
+                table[number, column] += orders
     return table

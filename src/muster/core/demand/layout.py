@@ -14,7 +14,7 @@ from muster.core.demand.ensemble import Floats
 from muster.core.demand.history import Origin
 from muster.core.types import Pose2D, separation
 
-NEIGHBOURS, REACH_M = 4, 15.0
+NEIGHBOURS, REACH_M = 12, 30.0
 """Stations to which demand may move next from an origin, and how far away they are at most."""
 
 

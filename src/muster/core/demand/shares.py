@@ -1,11 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Predicts which share of a minute's orders begins at each origin.
-
-A small team sees an order a minute, which is too few to learn each station alone. Some predictors
-therefore take an order as evidence for the stations around it too.
-"""
+"""Predicts which share of a minute's orders begins at each origin."""
 
 from __future__ import annotations
 
@@ -14,8 +10,10 @@ from functools import lru_cache
 
 import numpy as np
 
+from muster.core.demand.drift import track
 from muster.core.demand.ensemble import (
     AHEAD,
+    CHANGE_PENALTY,
     DAILY_BONUS,
     HALF_LIVES,
     LONG_HALF_LIFE,
@@ -23,21 +21,24 @@ from muster.core.demand.ensemble import (
     Floats,
     autocovariance,
     mix,
+    normalised,
     past_sums,
+    period_penalty,
 )
+from muster.core.demand.hot_spots import STRAY, HotSpots
 
 PRIOR_ORDERS = 0.1
 """Of the long average in every other, which takes over when a short memory is empty."""
-STRAY = 0.15
-"""Share of the orders that are taken to follow no pattern, so that one refutes no predictor."""
-NEAR, WIDE = 0.9, 3.0
-"""Radii over which an order is spread, in distances between neighbouring origins."""
-PERIODS, PERIOD_PENALTY = 2, 1.0
-"""How many periods are tried, and [log-likelihood] for having been picked from the data."""
-CONCENTRATION = 3.0
+EVEN_ORDERS = 10
+"""Added at every origin for the predictor that expects about the same everywhere."""
+PERIODS = 2
+"""How many periods are tried."""
+RECURRENCE_PENALTY = 1.0
+"""[log-likelihood] for a hot spot that recurs. Noise rarely looks like one, so this is small."""
+CONCENTRATION = 2.0
 """Of the von Mises window over the phase of a period."""
-DRIFT_LAG = 8.0
-"""[min] before which the orders show where drifting demand has come from."""
+TRACKED = 40 + AHEAD
+"""Minutes over which a drift is tracked. This bounds the time of a forecast."""
 
 
 def predict_shares(counts: Floats, usual: Floats, metres: Floats) -> Floats:
@@ -57,30 +58,29 @@ def predict_shares(counts: Floats, usual: Floats, metres: Floats) -> Floats:
 def _predictors(counts: Floats, usual: Floats, metres: Floats) -> Iterator[tuple[Floats, float]]:
     """Each predictor's shares for every minute, from earlier minutes alone, and its penalty."""
     lags, even = np.arange(len(counts), dtype=np.float64), 1 / len(metres)
-    near, wide = _spreading(metres, NEAR), _spreading(metres, WIDE)
+    spots = HotSpots(metres)
     long = past_sums(counts, 0.5 ** (lags / LONG_HALF_LIFE))
-    steady, scattered = _normalised(long + even), _normalised(long + 1)
+    steady, scattered = normalised(long + even), normalised(long + 1)
 
     def robust(orders: Floats) -> Floats:
-        return (1 - STRAY) * _normalised(orders + PRIOR_ORDERS * steady) + STRAY * scattered
+        return (1 - STRAY) * normalised(orders + PRIOR_ORDERS * steady) + STRAY * scattered
 
     yield steady, 0.0
     yield scattered, 0.0
+    yield normalised(long + EVEN_ORDERS), 0.0
     latest, recent = (past_sums(counts, 0.5 ** (lags / one)) for one in HALF_LIVES)
-    for orders in (latest, recent):
-        yield robust(orders), 0.0
-        yield robust(orders @ near), 0.0
-    for window in _likely_periods(counts @ near):
-        orders = past_sums(counts, window)
-        yield robust(orders), PERIOD_PENALTY
-        yield robust(orders @ near), PERIOD_PENALTY
-    # Drifting demand goes on where it is now and has not been before.
-    earlier = past_sums(counts, lags**2 * np.exp(-2 * lags / DRIFT_LAG))
-    before = _normalised(earlier @ near + even) + 0.3 * even
-    ahead = _normalised((latest @ near) * (recent @ wide) / before + 1e-9 * steady)
-    yield robust(ahead * recent.sum(axis=1, keepdims=True)), 0.0
+    yield robust(latest), CHANGE_PENALTY
+    yield robust(recent), CHANGE_PENALTY
+    yield spots.shares_given(long), 0.0
+    yield (following := spots.shares_given(latest)), 0.0
+    if len(spots.ends):
+        yield np.vstack((following[:-TRACKED], track(counts[-TRACKED:], spots))), 0.0
+    for window in _likely_periods(counts @ spots.areas):
+        yield spots.shares_given(past_sums(counts, window)), RECURRENCE_PENALTY
+        # With enough orders to learn each origin alone, a narrower window shows sharp changes.
+        yield robust(past_sums(counts, window**2)), period_penalty(len(counts), PERIODS)
     if usual.any():
-        yield _normalised(usual + PRIOR_ORDERS * steady), -DAILY_BONUS
+        yield normalised(usual + PRIOR_ORDERS * steady), -DAILY_BONUS
 
 
 def _likely_periods(counts: Floats) -> Floats:
@@ -97,14 +97,3 @@ def _period_windows(minutes: int) -> tuple[Floats, Floats]:
     cycles = np.arange(minutes) / np.arange(SHORTEST_PERIOD, minutes - AHEAD)[:, None]
     in_phase = np.exp(CONCENTRATION * (np.cos(2 * np.pi * cycles) - 1))
     return in_phase - in_phase.mean(axis=1, keepdims=True), in_phase * 0.9**cycles
-
-
-def _spreading(metres: Floats, radius: float) -> Floats:
-    """(K, K) the part of an order at one origin that counts for another."""
-    nearest = metres.min(axis=1, where=metres > 0, initial=np.inf)
-    spacing = np.median(nearest[nearest < np.inf]) if nearest.min() < np.inf else 1.0
-    return _normalised(np.exp(-((metres / (radius * spacing)) ** 2) / 2))
-
-
-def _normalised(rows: Floats) -> Floats:
-    return np.asarray(rows / rows.sum(axis=1, keepdims=True))

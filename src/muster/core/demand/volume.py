@@ -10,6 +10,7 @@ from collections.abc import Iterator
 import numpy as np
 
 from muster.core.demand.ensemble import (
+    CHANGE_PENALTY,
     DAILY_BONUS,
     HALF_LIVES,
     LONG_HALF_LIFE,
@@ -18,12 +19,11 @@ from muster.core.demand.ensemble import (
     autocovariance,
     mix,
     past_sums,
+    period_penalty,
 )
 
 PERIODS = 3
 """How many periods are tried."""
-PERIOD_PENALTY = 2.0
-"""[log-likelihood] for a period, which was itself picked from the data."""
 PRIOR_MINUTES = 0.2
 """Of the long average in every other, so that none rules an order out."""
 LEAST_RATE = 0.003
@@ -53,13 +53,14 @@ def _predictors(counts: Floats, observed: Floats, usual: Floats) -> Iterator[tup
     long = average(0.5 ** (lags / LONG_HALF_LIFE), 0.0)
     yield long, 0.0
     for half_life in HALF_LIVES:
-        yield average(0.5 ** (lags / half_life), long), 0.0
+        yield average(0.5 ** (lags / half_life), long), CHANGE_PENALTY
     residuals = counts - observed * counts.sum() / max(observed.sum(), 1.0)
     by_period = autocovariance(residuals[:, None])[SHORTEST_PERIOD:]
+    penalty = period_penalty(len(counts), PERIODS)
     for period in SHORTEST_PERIOD + np.argsort(-by_period, kind='stable')[:PERIODS]:
         cycles = np.maximum(np.round(lags / period), 1)
         off_phase = (lags - cycles * period) / max(0.6, period / 30)
-        yield average(0.8**cycles * np.exp(-(off_phase**2) / 2), long), PERIOD_PENALTY
+        yield average(0.8**cycles * np.exp(-(off_phase**2) / 2), long), penalty
     if not np.isnan(usual).all():
         by_day = (usual + PRIOR_MINUTES * long) / (1 + PRIOR_MINUTES)
         yield np.where(np.isnan(usual), long, by_day), -DAILY_BONUS

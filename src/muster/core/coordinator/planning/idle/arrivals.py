@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.demand.ensemble import AHEAD, Floats
-from muster.core.demand.forecast import predict
+from muster.core.demand.forecast import ELSEWHERE, predict
 from muster.core.demand.history import MINUTE_S, MOST_ORIGINS, Minute, Origin
 from muster.core.demand.layout import Layout
 from muster.core.ledger.commands import NoteDemand
@@ -86,6 +86,7 @@ class Arrivals:
             del self._came[old]
         ahead = tuple(np.round(sum(expected.values(), np.zeros(AHEAD)), 2).tolist())
         origins = Counter({key: round(float(one.sum()), 2) for key, one in expected.items()})
+        del origins[ELSEWHERE]
         return NoteDemand(minute, ahead, dict((+origins).most_common(MOST_ORIGINS)))
 
     def task_s(self) -> float:
