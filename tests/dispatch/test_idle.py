@@ -105,12 +105,13 @@ def test_a_robot_on_its_way_to_an_early_charge_takes_the_order_beside_it(tmp_pat
         assert team.client.submit('go_to', ['bay3']).wait(60).robot == 'r2'
 
 
-def test_the_progress_of_a_walk_follows_its_route_and_not_the_straight_line(tmp_path):
+@pytest.mark.parametrize('rounds', [1, 3])
+def test_the_progress_of_a_walk_follows_its_route_and_not_the_straight_line(tmp_path, rounds):
     with plant(tmp_path) as team:
-        team.client.submit('go_to', ['bay3', 'bay2'])  # 10 m each way, and 4 m in a line
+        team.client.submit('go_to', ['bay3', 'bay2'] * rounds)  # 10 m each way, and 4 m in a line
         until(team, lambda: metres(team, 'r1', 'bay3') < 1, 60)
         seen = team.simulation.robots['r1'].coordinator.watch.sighting('r1')
-        assert seen.outlook.free_in_s == pytest.approx(10 / G1['speed'], abs=4)
+        assert seen.outlook.free_in_s == pytest.approx((20 * rounds - 10) / G1['speed'], abs=4)
 
 
 @pytest.mark.parametrize(('charge_w', 'is_a_turn'), [(265, True), (5000, False)])
@@ -120,3 +121,8 @@ def test_the_time_for_charging_counts_against_the_lulls(tmp_path, charge_w, is_a
             team.client.submit('hold', ['east'], earliest_start_in_s=60 * minute)
         team.run(15)
         assert bool(team.simulation.ledger.duty.idle_orders['r1'].at_least) == is_a_turn
+
+
+def test_a_lone_robot_charges_fully_while_no_work_is_expected(tmp_path):
+    with plant(tmp_path, charges=[0.6], motion={'charge_w': 3e4}, **FORECAST) as team:
+        until(team, lambda: team.battery('r1') > 0.9, 80)

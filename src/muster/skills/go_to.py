@@ -20,6 +20,8 @@ from muster.skills.routing import Router, gap, span
 
 TAKES_STAND_S = 12.0
 """[s] on the last steps, after which a robot that is as good as there makes do."""
+ROUTED_LEGS = 8
+"""Legs ahead whose routes are measured. This bounds the time of one step."""
 
 
 class GoTo:
@@ -49,6 +51,7 @@ class GoTo:
         self._arrival = Arrival(self._goals[-1], faces=yaw is not None or not is_passed)
         self._there_s: float | None = None
         self._tolerance_m = 0.0
+        self._later_m = 0.0
         self._later: tuple[object, tuple[Pose2D, ...]] = (None, ())
 
     def step(self, body: BodyView) -> SkillStep:
@@ -73,7 +76,7 @@ class GoTo:
             self._navigator = Navigator(self._router, self._goals[self._at], self._is_alone)
             return self.step(body)
         later = self._later_path(body)
-        self._follow_progress(body.pose, leg.remaining_m, later)
+        self._follow_progress(body.pose, leg.remaining_m + self._later_m)
         path = PathWithStops(leg.path + later)
         path.stops = tuple(self._goals[self._at :])
         return SkillStep(
@@ -93,8 +96,15 @@ class GoTo:
             route = self._router.route(later[0], later[1]) if len(later) > 1 else ()
             path = (*(route or later[1:]), *self._goals[self._at + 2 :])
             self._later = ((self._at, body.conditions), path)
+            self._later_m = sum(map(self._leg_m, range(self._at + 1, len(self._goals))))
             self._navigator.onward = next(iter(path), None)
         return self._later[1]
+
+    def _leg_m(self, stop: int) -> float:
+        """[m] of the route to a stop from the one before, or in a line if it is far ahead."""
+        start, goal = self._goals[stop - 1 : stop + 1]
+        route = self._router.route(start, goal) if stop <= self._at + ROUTED_LEGS else ()
+        return sum(span(a, b) for a, b in itertools.pairwise((start, *(route or (goal,)))))
 
     def _take_stand(self, body: BodyView, since_s: float) -> SkillStep:
         """Onto the spot itself, facing the right way, unless somebody else is there."""
@@ -113,12 +123,8 @@ class GoTo:
             path=(goal,),
         )
 
-    def _follow_progress(
-        self, here: Pose2D, remaining_m: float, later: tuple[Pose2D, ...]
-    ) -> None:
+    def _follow_progress(self, here: Pose2D, left_m: float) -> None:
         """Bids take the progress for the share of the walk that is done."""
-        later = (self._goals[self._at], *later)
-        left_m = remaining_m + sum(span(a, b) for a, b in itertools.pairwise(later))
         self._total_m = max(self._total_m, left_m, span(here, self._goals[self._at]))
         self._progress = max(self._progress, 1.0 - left_m / max(self._total_m, 1e-6))
 

@@ -89,6 +89,7 @@ class Readiness:
         soon, most = float(load[:SOON].max()), float(load.max())
         at_docks = {robot for queue in ledger.queues().values() for robot in queue}
         at_work = sum(one.is_busy for one in workers)
+        needed = round(soon + math.sqrt(soon))
         backlog = sum(task.state is TaskState.AWARDED for task in ledger.held_tasks())
         capacity = sum(working_share(one.motion) for one in workers)
         weights = _minute_weights(now)
@@ -100,7 +101,7 @@ class Readiness:
             docks=len(config.docks),
             task_s=task_s,
             detour_s=lambda robot: self._places.dock_detour_s(robot, coming),
-            spare=count - max(at_work + 1, round(soon + math.sqrt(soon))),
+            spare=count - (max(at_work + 1, needed) if needed else at_work),
             is_loaded=bool(load.mean() >= FULL_LOAD * capacity) or backlog >= BACKLOG * count,
         )
         idle = [

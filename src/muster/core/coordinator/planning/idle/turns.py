@@ -20,7 +20,7 @@ SPARE, NEEDED = (0.7, 0.95), (0.45, 0.65)
 """[0..1] between which an idle robot charges if the team can spare it, and if it cannot."""
 SHORTEST_CHARGE, SHORTEST_TURN = 0.2, 0.4
 """[0..1] that is worth a walk to a dock: to an idle robot, and to a busy one."""
-FAR_FROM_DOCK, DETOUR_SHARE = 0.55, 0.25
+OPTIONAL_ABOVE, DETOUR_SHARE = 0.55, 0.25
 """[0..1] above which a robot charges only if its detour is at most this share of the charging
 time. A later task may well take it past a dock."""
 LEAST_GAIN = 0.05
@@ -77,7 +77,7 @@ def charging_orders(
             found[one.name] = IdleOrder(charges=True, at_least=until)
         elif not (one.is_busy or one.motion.swap_s) and one.battery < least:
             charge_s = (SPARE[1] - one.battery) * one.motion.fill_s
-            if one.battery < FAR_FROM_DOCK or detour_s(one) <= DETOUR_SHARE * charge_s:
+            if one.battery < OPTIONAL_ABOVE or detour_s(one) <= DETOUR_SHARE * charge_s:
                 found[one.name] = IdleOrder(charges=True)
         del others[0]
     return found

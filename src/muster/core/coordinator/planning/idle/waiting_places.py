@@ -124,6 +124,8 @@ class WaitingPlaces:
         """[s] by which the walk to the next order is expected to be longer by way of a dock."""
         places, origins = self._roadmap.places, self._busiest(orders)
         docks = [places[name] for name in self._config.docks]
+        if not self._roadmap.precompute(iter([robot.pose, *docks])):
+            return math.inf  # A later plan will know it.
         to_docks = self._metres([robot.pose], docks)[0]
         goals = [places[one.partition('@')[2]] for one in origins]
         metres = self._metres([robot.pose, docks[to_docks.argmin()]], goals)
