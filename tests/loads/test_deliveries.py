@@ -195,3 +195,16 @@ def test_the_referee_catches_a_task_that_is_wrongly_done(bug, parcel, tmp_path, 
         plant(tmp_path, loads, {'wrong_grasps': 1}) as team,
     ):
         done(team, move(team, 'conveyor', 'press', parcel))
+
+
+@pytest.mark.parametrize('is_mission', [False, True])
+def test_a_load_that_is_lost_in_the_last_turn_is_fetched_again(tmp_path, is_mission):
+    with plant(tmp_path, {'a': 'press'}, starts=['s1']) as team:
+        stops = ['press', 's0']  # The robot arrives there facing the other way.
+        task = move(team, *stops) if is_mission else team.client.submit('carry_parcel', stops)
+        body = team.simulation.robots['r0'].body
+        team.run_until(lambda: body.pose.x < 0.5 and abs(body.pose.yaw) < 2)
+        assert team.locate_load('a').carrier
+        team.move_load('a', (1.5, 0))
+        assert done(team, task).attempt == 1
+        assert abs(team.locate_load('a').pose.x) < 1

@@ -242,8 +242,13 @@ class CarryParcel:
                 return self._doing(f'turning to put {self._wrong} back', turn)
         return self._open_hands(body, 'putting down something else')
 
+    def _must_fetch(self, body: BodyView) -> bool:
+        """Return whether the robot has lost what it was bringing, and is to go back for it."""
+        return body.loads.get(self._parcel) is not None or not is_in_hands(body, self._parcel)
+
     def _bring(self, body: BodyView) -> SkillStep:
-        if (lost_at := body.loads.get(self._parcel)) or not is_in_hands(body, self._parcel):
+        if self._must_fetch(body):
+            lost_at = body.loads.get(self._parcel)
             return self._fetch_again(body, body.objects.get(self._parcel, lost_at))
         if self._navigator is None:
             self._navigator = Navigator(self._router, self._place, must_arrive=True)
@@ -256,6 +261,8 @@ class CarryParcel:
         return self._walk(leg, body, f'bringing {self._parcel} to {self._place_name}')
 
     def _turn(self, body: BodyView) -> SkillStep:
+        if self._must_fetch(body):
+            return self._enter(self._bring, body)
         turn = facing(body.pose.yaw, self._place.yaw)
         if turn is None or self._elapsed(body) > AIM_S:
             return self._enter(self._set_down, body)

@@ -166,6 +166,9 @@ class Drop(CarryParcel):
     def _is_delivered(self, at: Pose2D) -> bool:
         return False
 
+    def _must_fetch(self, body: BodyView) -> bool:
+        return not self._reach_m and (bool(self._lost(body)) or super()._must_fetch(body))
+
     def _bring(self, body: BodyView) -> SkillStep:
         if lost := self._lost(body):
             self._parcel, self._kept = lost, tuple(name for name in body.loads if name != lost)
