@@ -126,3 +126,33 @@ def test_the_time_for_charging_counts_against_the_lulls(tmp_path, charge_w, is_a
 def test_a_lone_robot_charges_fully_while_no_work_is_expected(tmp_path):
     with plant(tmp_path, charges=[0.6], motion={'charge_w': 3e4}, **FORECAST) as team:
         until(team, lambda: team.battery('r1') > 0.9, 80)
+
+
+def test_a_teammate_takes_the_place_of_a_waiting_robot_that_stays_down(tmp_path):
+    with plant(tmp_path, 'aaa', **FORECAST) as team:
+        team.client.submit('hold', ['west'], earliest_start_in_s=400, duration_s=1)
+        until(team, lambda: metres(team, 'r1', 'west') < 2.5, 60)
+        team.inject('torque_loss', 'r1')
+        until(team, lambda: 'r1' not in team.simulation.ledger.duty.idle_orders, 20)
+        until(team, lambda: min(metres(team, x, 'west') for x in ('r2', 'r3')) < 5, 60)
+
+
+@pytest.mark.parametrize('gap_s', [10, 60])
+def test_the_walk_to_a_waiting_place_goes_on_after_a_gap_in_the_radio(tmp_path, gap_s):
+    with plant(tmp_path, 'aaa', coordination={'idle': 'home'}) as team:
+        team.client.submit('go_to', ['west'], robot='r1').wait(60)
+        until(team, lambda: metres(team, 'r1', 'west') > 1, 30)
+        team.inject('partition', 'r1', duration_s=gap_s)
+        team.run(gap_s)
+        assert metres(team, 'r1', 'bay2') > 2 and count(team, 'lease_lapsed')
+        until(team, lambda: metres(team, 'r1', 'bay2') < 0.5, 60)
+
+
+def test_a_robot_that_is_cut_off_on_its_walk_is_relieved_and_ends_off_the_lanes(tmp_path):
+    with plant(tmp_path, 'aaa', **FORECAST) as team:
+        team.client.submit('hold', ['west'], earliest_start_in_s=400)
+        until(team, lambda: metres(team, 'r1', 'bay2') > 1, 30)
+        team.inject('partition', 'r1', duration_s=25)
+        team.run(60)
+        assert count(team, 'robot_lost') and nearest(team, 'west') < 2.5
+        assert not team.simulation.robots['r1'].config.roadmap.lanes_near(team.pose('r1'), 0.7)

@@ -18,7 +18,7 @@ from muster.core.types import CONFIRM, MISSION, Pose2D, Step, Stop, TaskSpec, se
 from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.world_file import DOCK, EVACUATION
 from muster.scenarios.play.rehearsal_faults import middle
-from muster.scenarios.shifts import load_generator, radio_generator
+from muster.scenarios.shifts import dispatch_generator, load_generator, radio_generator
 from muster.scenarios.shifts.measuring import MEASURE
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
@@ -37,11 +37,13 @@ FEATURES = (
     *('crates', 'door', 'building faults', 'slow lift', 'measuring', 'dismissal', 'wifi', 'fast'),
     *radio_generator.SHARES,
     *load_generator.FEATURES,
+    *dispatch_generator.SHARES,
 )
 SHARE = 0.3
 """Of the runs that have each feature."""
 SHARES = {
     **radio_generator.SHARES,
+    **dispatch_generator.SHARES,
     'parcels': 0.5,
     'missions': 0.5,
     'falls': 0.5,
@@ -115,6 +117,7 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
         radio_generator.mark(stream('marked'), world, site, _long_lanes(site))
     has_squads = count >= LEAST_FOR_SQUADS and stream('squads').random() < SHARE
     team = _team(stream('team'), seed, site, count, features, 1 + has_squads)
+    dispatch_generator.configure(stream('dispatch'), features, team)
     work = _Work(stream('work'), site, team, features)
     events = [*work.first_orders(), *_troubles(stream('trouble'), work, seconds)]
     events += radio_generator.radio_troubles(
@@ -146,6 +149,7 @@ def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
         vehicles=vehicles,
         operator_s=stream('operator').choice(OPERATOR_S),
         backlog=tuple(msgspec.to_builtins(work.task()) for _ in range(BACKLOG)),
+        open_tasks=count // 2 if 'light load' in features else 0,
     )
 
 

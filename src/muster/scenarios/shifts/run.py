@@ -187,7 +187,7 @@ class ShiftRun:
         is_any_idle = any(not (x.work or truth.is_immobile(k)) for k, x in truth.bodies.items())
         wanted = len(truth.tracks) + SPARE_TASKS + is_any_idle * math.ceil(len(truth.bodies) / 2)
         is_answered = not self.orders or f'order_{self.orders}' in self.team.operators.answers
-        if is_answered and len(truth.tasks) < wanted:
+        if is_answered and len(truth.tasks) < (self._shift.open_tasks or wanted):
             self._fed.append(Event(self.elapsed_s, Happening.ORDER, {'spec': self._backlog.pop()}))
             self._happen(self._fed[-1])
 

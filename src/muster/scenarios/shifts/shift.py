@@ -147,6 +147,8 @@ class Shift(
     backlog: tuple[dict[str, Any], ...] = ()
     """Tasks that are ordered in turn whenever the team is short of work, until a while after the
     last event."""
+    open_tasks: Annotated[int, msgspec.Meta(ge=0)] = 0
+    """How many the backlog keeps open; 0 for enough to keep every robot busy."""
     situations: tuple[Situation, ...] = ()
     """The run fails unless it reaches all of these."""
     violation: str = ''
