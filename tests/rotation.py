@@ -20,6 +20,7 @@ ONE_IN = {
     'campaigns/test_bottlenecks.py': 3,
     'campaigns/test_search.py': 3,
     'cli/test_building_faults.py': 3,
+    'cli/test_rehearsed_jobs.py::test_each': 2,
     'cli/test_rehearsed_lifts.py': 3,
     'runtime/test_action_chunks.py': 3,
     'simulation/test_adoption.py': 3,

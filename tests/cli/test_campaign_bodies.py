@@ -178,6 +178,7 @@ def test_bad_files_are_refused(tmp_path, content, fields, words):
 
 
 @pytest.mark.slow
+@pytest.mark.sweep('long runs')
 def test_a_campaign_predicts_a_slow_team_from_what_that_has_learned(tmp_path, watch, monkeypatch):
     rng = random.Random(0)
     orders = [f'inspect,{rng.choice(SHELVES + STATIONS)},' for _ in range(14)]
