@@ -79,7 +79,7 @@ def read_setup(
         raise ConfigurationError('\n'.join(stuck))
     for name in {one.model for one in described.robots} - set(SHIPPED_MODELS):
         model, path = read_model(name)
-        if mistakes := list(model_mistakes(model, path.parent)):
+        if mistakes := list(model_mistakes(model, path.parent, is_strict=False)):
             raise file_error(path, mistakes)
     return Setup(
         world=place,

@@ -14,6 +14,10 @@ from muster.core.types import ConfigurationError
 from muster.runtime.files.text_file import InputWarning
 from muster.sites.checking import check_file
 from muster_sim.fitting.draft import draft_model
+from muster_sim.setup_file import read_setup
+from muster_sim.world import World
+
+from .test_robot_models import write_team
 
 pytestmark = pytest.mark.physics
 
@@ -86,3 +90,14 @@ def test_a_chain_beyond_the_limit_is_refused(tmp_path):
     chain = (part(f'n{n}', f'n{n - 1}' if n else 'trunk', kind='fixed') for n in range(300))
     with pytest.raises(ConfigurationError, match='200'):
         drafted(tmp_path, biped() + ''.join(chain))
+
+
+def test_a_simulation_warns_of_a_wrong_number_and_runs(tmp_path):
+    drafted(tmp_path, biped())
+    describe(tmp_path, biped().replace('velocity="9"', 'velocity="9,5"'))
+    team = write_team(tmp_path, {'model': str(tmp_path / 'model.yaml'), 'tier': 'kinematic'})
+    with pytest.warns(InputWarning, match='9,5'):
+        setup = read_setup(str(team), None, 0, 8.0)
+    with contextlib.closing(World(setup)) as world:
+        world.step()
+        assert world.robots.position[0, 2] > 0.5

@@ -128,7 +128,7 @@ def measure(model: str, speed: float) -> None:
     from muster_sim.fitting.measure import measure_walk
 
     file, path = read_model(model)
-    if mistakes := list(model_mistakes(file, path.parent)):
+    if mistakes := list(model_mistakes(file, path.parent, is_strict=False)):
         raise file_error(path, mistakes)
     echo(measure_walk(str(path), speed).text(), nl=False)
 

@@ -36,12 +36,13 @@ NUMBERS: dict[str, dict[str, tuple[int, ...]]] = {
 NOT_NEGATIVE = ('value', 'ixx', 'iyy', 'izz', 'size', 'radius', 'length')
 
 
-def model_mistakes(model: ModelFile, folder: Path) -> Iterator[str]:
+def model_mistakes(model: ModelFile, folder: Path, *, is_strict: bool = True) -> Iterator[str]:
     """Each begins with the field that it is about.
 
     Parameters
     ----------
     folder : of the model file.
+    is_strict : if false, wrong numbers only get a warning, since PyBullet runs with many of them.
     """
     gait = None
     try:
@@ -57,7 +58,7 @@ def model_mistakes(model: ModelFile, folder: Path) -> Iterator[str]:
     except ConfigurationError as error:
         yield f'urdf: {error}'
         return
-    problems = [f'urdf: {problem}' for problem in description_problems(robot)]
+    problems = [f'urdf: {problem}' for problem in description_problems(robot, is_strict)]
     yield from problems
     if not problems and (doubt := facing_doubt(robot, (model.feet.left, model.feet.right))):
         warn(f'{model.urdf}: {doubt}')
@@ -68,7 +69,7 @@ def model_mistakes(model: ModelFile, folder: Path) -> Iterator[str]:
             yield f'urdf: the joint {name} of the gait has no torque; give it `<limit effort=...>`'
 
 
-def description_problems(robot: Xml.Element) -> Iterator[str]:
+def description_problems(robot: Xml.Element, is_strict: bool = True) -> Iterator[str]:
     """What keeps a description from being simulated."""
     meshes = (one.get('filename', '') for one in robot.findall('link/collision/geometry/mesh'))
     if missing := sorted({one for one in meshes if not os.path.isfile(one)}):  # noqa: PTH113
@@ -91,7 +92,12 @@ def description_problems(robot: Xml.Element) -> Iterator[str]:
             'of them fixed, such as those of the fingers'
         )
     for part in (*robot.findall('link'), *robot.findall('joint')):
-        yield from (f'the {part.tag} {part.get("name")} has {x}' for x in _wrong_numbers(part))
+        for wrong in _wrong_numbers(part):
+            problem = f'the {part.tag} {part.get("name")} has {wrong}'
+            if is_strict:
+                yield problem
+            else:
+                warn(f'{robot.get("name")}: {problem}')
 
 
 def _wrong_numbers(part: Xml.Element) -> Iterator[str]:
