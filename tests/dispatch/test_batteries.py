@@ -3,14 +3,17 @@
 
 """No robot runs flat unannounced, with real gauges, dead docks and swapped batteries."""
 
+import math
 import re
 
 import pytest
 
 from muster.core.coordinator.execution.energy.battery_alert import BatteryAlert
-from muster.core.types import ConfigurationError
+from muster.core.types import ConfigurationError, Outcome
+from muster.execution.skills import SkillStep
 from muster.runtime.files.team_file import read_team
 from muster.sites.team_checks import check_team
+from muster.testing import VirtualTeam
 
 from .plant import SKILLS, alerts, count, metres, plant, until, write_plant
 
@@ -157,3 +160,21 @@ def test_work_that_needs_a_charge_waits_for_the_dock_while_shorter_work_goes_on(
         team.swap_battery('r1')
         until(team, lambda: metres(team, 'r2', 'dock_1') < 0.5, 60)
         assert team.client.task(long.id).robot == 'r2'
+
+
+def test_a_route_that_was_not_walked_is_not_learned_as_speed(tmp_path):
+    class LookFromAfar:
+        def __init__(self, spec, world):
+            self.began = math.inf
+
+        def step(self, body):
+            self.began = min(self.began, body.now_s)
+            return SkillStep(outcome=Outcome.SUCCEEDED if body.now_s > self.began + 4 else None)
+
+    file = write_plant(tmp_path, skills=SKILLS | {'look': {}})
+    with VirtualTeam(file, skills={'look': LookFromAfar}) as team:
+        team.run(3)
+        team.client.submit('look', ['east']).wait(30)
+        learning = team.simulation.robots['r1'].coordinator.learning_status()
+        (speed,) = (one for one in learning.values if one.quantity == 'speed')
+        assert metres(team, 'r1', 'bay2') < 0.1 and speed.learned == pytest.approx(speed.stated)

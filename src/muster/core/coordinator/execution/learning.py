@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import math
 from dataclasses import dataclass
 
@@ -28,7 +29,7 @@ from muster.core.learning.rounds import ROUND_S
 from muster.core.learning.status import Comparison, Learning
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import TEAM, Instant, Outcome, Pace, RobotId, RobotReport
+from muster.core.types import TEAM, Instant, Outcome, Pace, Pose2D, RobotId, RobotReport
 
 REPEATS = 3
 """Rounds in which the same update is sent, in case it is lost."""
@@ -36,6 +37,9 @@ HALF_LIFE_S = 600.0
 """[s] without work after which a robot's update counts half."""
 GAUGE_STEPS = 4
 """Times that the battery's reading must change during a task for its energy to count."""
+SHORT_CUT = 0.5
+"""Share of the planned route below which only the walked part counts. Otherwise one short cut
+would pass for a high speed, and the robot would begin tasks that its battery cannot last for."""
 
 
 @dataclass
@@ -46,7 +50,9 @@ class _Measurement:
     began_at: float
     first: RobotReport
     battery: float
+    pose: Pose2D
     gauge_steps: int = 0
+    walked_m: float = 0.0
 
 
 class OwnLearning:
@@ -97,6 +103,8 @@ class OwnLearning:
                 now.job = None
             now.gauge_steps += report.is_battery_known and report.battery != now.battery
             now.battery = report.battery
+            now.walked_m += _floor_m(now.pose, report.pose)
+            now.pose = report.pose
 
     def ended(self, event: SkillEnded, now: Instant) -> None:
         """Learn from an attempt that succeeded and that nobody tried to stop."""
@@ -112,6 +120,7 @@ class OwnLearning:
         joules = (done.first.battery - done.battery) * self._config.own_motion.battery_j
         is_read = done.first.is_battery_known and done.gauge_steps >= GAUGE_STEPS
         joules = joules - running.spec.energy_j if is_read else 0.0
+        job = self._as_walked(job, done.walked_m)
         self._learner.add(Record(job, now.node - done.began_at, joules))
         self._learned_at = now.work
         self._refresh()
@@ -125,7 +134,9 @@ class OwnLearning:
             self._measurement = None
         elif self._measurement is None or self._measurement.running is not running:
             job = self._job(running, report)
-            self._measurement = _Measurement(running, job, now.node, report, report.battery)
+            self._measurement = _Measurement(
+                running, job, now.node, report, report.battery, report.pose
+            )
         if self._measurement is not None and self._is_held(self._measurement):
             self._measurement.job = None
         self._is_enabled = self._is_enabled or self._ledger.all_have(Feature.LEARNING)
@@ -138,6 +149,17 @@ class OwnLearning:
         if leader and (number := round(now.node / ROUND_S)) != self._round:
             self._round = number
             self._take_part(leader, now)
+
+    def _as_walked(self, job: Job, walked_m: float) -> Job:
+        """The job with shorter legs, if the body has left out most of its route."""
+        if walked_m >= SHORT_CUT * sum(job.legs_s) * job.speed:
+            return job
+        # The stated times also include lifts and slow areas, so the route itself is measured.
+        legs = map(self._config.roadmap.route, job.poses, job.poses[1:])
+        route = [job.poses[0], *(pose for leg in legs for pose in leg)]
+        route_m = sum(map(_floor_m, route, route[1:]))
+        share = walked_m / route_m if walked_m < SHORT_CUT * route_m else 1.0
+        return dataclasses.replace(job, legs_s=tuple(share * one for one in job.legs_s))
 
     def _is_held(self, measurement: _Measurement) -> bool:
         """Whether the attempt waits for people, or for a change of the site."""
@@ -238,3 +260,8 @@ class OwnLearning:
             motion.idle_w + skill.power_w,
             speed,
         )
+
+
+def _floor_m(start: Pose2D, end: Pose2D) -> float:
+    """[m] between two poses, without a change of level."""
+    return math.hypot(end.x - start.x, end.y - start.y)
