@@ -204,3 +204,17 @@ def test_picking_up_the_same_load_is_progress_only_once():
         track.note('task', track.pose, now, 1.0)
         track.hold(load, now)
     assert (track.advanced_at, track.stalled_s) == (1, 2)
+
+
+def test_a_skill_that_fails_again_and_again_on_one_spot_is_named_as_the_cause(monkeypatch):
+    began, walk = {}, GoTo.step
+
+    def step(self, body):
+        if body.now_s > began.setdefault(self, body.now_s) + 25 and len(began) < 3:
+            return SkillStep(outcome=Outcome.TASK_FAILED, detail='the hands slip')
+        return SkillStep() if len(began) < 3 else walk(self, body)
+
+    monkeypatch.setattr(GoTo, 'step', step)
+    result = run_shift(in_the_rooms(order(1.0, 'west', 'r1')))
+    assert not result.violation
+    assert (len(began), result.tasks['DONE']) == (3, 1)

@@ -56,6 +56,8 @@ class Waiting:
         self._failed: dict[Errand | None, Wait] = {}
         """Why the last attempt at each open errand has failed."""
         self._headway = Headway()
+        self._across_retries = Headway()
+        """For this one, the next attempt after a failure is no progress."""
         self._goals: Strip | None = None
         self._goal: object = None
         self._immobile_since = math.inf
@@ -80,6 +82,8 @@ class Waiting:
     def ended(self, running: Running, outcome: Outcome, detail: str) -> None:
         """Keep the cause of a failed errand, because no task will show it."""
         self._failed.pop(running.errand, None)
+        if running.errand is not None or outcome is not Outcome.TASK_FAILED:
+            self._across_retries.since = math.inf
         if running.errand is not None and outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED):
             wait = self.wait
             if wait is None or wait.kind not in (WaitKind.OBSTACLE, WaitKind.DOOR, WaitKind.LIFT):
@@ -172,7 +176,9 @@ class Waiting:
         share = running.progress + (report.battery if running.is_charging else 0.0)
         if running.is_charging and not goals and self._state.charging.is_docked(report):
             share = now  # A gauge stands still for minutes. A dead dock raises `battery_low`.
-        self._headway.note(aim, report.pose, share, now, bool(goals and self.body.wait))
+        waits = bool(goals and self.body.wait)
+        self._headway.note(aim, report.pose, share, now, waits)
+        self._across_retries.note((running.task_id, goal), report.pose, share, now, waits)
         running.worked_s = 0.0 if goals else now - self._headway.aimed_at
         stalled_s = now - self._headway.since
         if running.is_charging:
@@ -200,7 +206,7 @@ class Waiting:
             self._obstructed_at = now
         elif stalled_s > STALL_S and (wait is None or now - self._obstructed_at < REPLAN_S):
             wait = next((x for x in (last, cause) if x and x.kind is not WaitKind.SKILL), None)
-        if wait is not None or stalled_s < QUIET_S:
+        if wait is not None or max(stalled_s, self._across_retries.seconds(now)) < QUIET_S:
             return wait
         return Wait(WaitKind.SKILL, running.spec.kind)
 
