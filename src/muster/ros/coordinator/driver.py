@@ -35,6 +35,7 @@ from muster.core.coordinator.floor_service import OF_THE_FLOOR
 from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.hierarchy.base.plan import UpperGroup, logs_of
 from muster.core.hierarchy.host import Host
+from muster.core.ledger.features import Feature
 from muster.core.ledger.history import Archive
 from muster.core.remedies import Remedy
 from muster.core.types import GroupId, Instant, RobotId, Severity
@@ -369,8 +370,10 @@ class Driver:
                 self._mail.serve(self._peers)
         if machine.is_about_to_plan:
             self._searcher.prepare()
-        for ended in self._mail.ended_processes(now.steady):
-            self._perform(machine.step(ended, now))
+        # A member of a release without this feature would warn of the watch's invitations.
+        if machine.coordinator.ledger.all_have(Feature.KEPT_WAITS):
+            for ended in self._mail.ended_processes(now.steady):
+                self._perform(machine.step(ended, now))
         self._skills.tick()
         self._computer.tick()
         self._surveyor.tick(machine.coordinator, now.steady)
