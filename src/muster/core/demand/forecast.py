@@ -23,8 +23,10 @@ from muster.core.demand.layout import Layout
 from muster.core.demand.shares import predict_shares
 from muster.core.demand.volume import predict_volume
 
-BUSIEST, LATEST, WITH_NEIGHBOURS = 24, 12, 3
+BUSIEST, LATEST, WITH_NEIGHBOURS = 20, 8, 3
 """Origins that are forecast: the busiest, the latest, and the neighbours of the very latest."""
+MOST = 40
+"""Of all those, which bounds the time of a forecast."""
 ELSEWHERE: Origin = ''
 """Stands for all other origins together."""
 _Rows = Sequence[Mapping[Origin, float]]
@@ -65,8 +67,8 @@ def _origins(orders: _Rows, usual: _Rows, layout: Layout) -> list[Origin]:
     busiest = (origin for origin, _ in totals.most_common(BUSIEST))
     latest = list(dict.fromkeys(itertools.chain(*reversed(orders))))[:LATEST]
     around = map(layout.neighbours, latest[:WITH_NEIGHBOURS])
-    chosen = dict.fromkeys(itertools.chain(busiest, latest, *around))
-    return [*chosen, ELSEWHERE] if totals.keys() - chosen else [*chosen]
+    chosen = list(dict.fromkeys(itertools.chain(busiest, latest, *around)))[:MOST]
+    return [*chosen, ELSEWHERE] if totals.keys() - chosen else chosen
 
 
 def _table(rows: _Rows, origins: Sequence[Origin]) -> Floats:

@@ -51,7 +51,8 @@ class HotSpots:
 def likelihoods(orders: Floats, shares: Floats) -> Floats:
     """(N, H) of N rows of orders under H rows of shares, scaled to add up to one."""
     logs = orders @ np.log(shares).T
-    return normalised(np.exp(logs - logs.max(axis=1, keepdims=True)))
+    # The floor avoids subnormal numbers, with which processors are slow.
+    return normalised(np.exp(np.maximum(logs - logs.max(axis=1, keepdims=True), -100.0)))
 
 
 def _with_strays(shares: Floats) -> Floats:

@@ -69,8 +69,9 @@ def _predictors(counts: Floats, usual: Floats, metres: Floats) -> Iterator[tuple
     yield scattered, 0.0
     yield normalised(long + EVEN_ORDERS), 0.0
     latest, recent = (past_sums(counts, 0.5 ** (lags / one)) for one in HALF_LIVES)
-    yield robust(latest), CHANGE_PENALTY
-    yield robust(recent), CHANGE_PENALTY
+    for orders in (latest, recent):
+        yield robust(orders), CHANGE_PENALTY
+        yield robust(orders @ spots.areas), CHANGE_PENALTY
     yield spots.shares_given(long), 0.0
     yield (following := spots.shares_given(latest)), 0.0
     if len(spots.ends):
