@@ -101,8 +101,13 @@ class Coverage:
         if walker.name in self._wanted:
             return self._wanted[walker.name][0]
         for strip in walker.strips:
-            if entry := self._first_entry(walker, self._graph.line(strip)):
+            line = self._graph.line(strip)
+            if entry := self._first_entry(walker, line):
                 return entry[1]
+            # A walk along the edge gets no nearer, but may be without radio all the same.
+            is_crossing = walker.name in self.crossings and strip.length_m >= TRACK_M
+            if is_crossing and (area := self.area_at(strip.level, line[0])):
+                return area
         level = walker.request.held.level
         return None if walker.can_make_room else self.area_at(level, walker.line[0], 0.0)
 
