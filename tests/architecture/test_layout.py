@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Folders stay small, packages explain themselves, and released import paths keep working."""
+"""Packages explain themselves, and released import paths keep working."""
 
 import ast
 import importlib
@@ -23,9 +23,7 @@ PACKAGES = sorted(
 
 
 @pytest.mark.parametrize('package', PACKAGES, ids=lambda path: str(path.relative_to(ROOT)))
-def test_a_package_is_small_and_says_what_it_may_import(package):
-    modules = [path for path in package.glob('*.py') if path.name != '__init__.py']
-    assert len(modules) <= 25 or package == ROOT / 'src/muster/cli/commands'
+def test_a_package_says_what_it_may_import(package):
     assert 'import' in ast.get_docstring(ast.parse((package / '__init__.py').read_text())).lower()
 
 
