@@ -68,6 +68,10 @@ class Feature(enum.IntFlag):
     """`Task.waits_since`, and the commands `NoteDemand` and `SetIdleOrders`."""
     JOBS = enum.auto()
     """Stations, standing orders, the rules of steps, and amendments that stop no mission."""
+    STOPS = enum.auto()
+    """The ledger stores emergency stops and their releases."""
+    KEPT_CLAIMS = enum.auto()
+    """Interrupted work keeps its claims until its body has certainly stopped."""
 
 
 _ALL = sum(Feature)
