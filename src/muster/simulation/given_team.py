@@ -36,6 +36,8 @@ from muster.simulation.clock import NODE_TIME_S, draw_clock
 from muster.simulation.faults import BuildingFault, Fault
 from muster.simulation.no_body import NoBody
 from muster.simulation.radios import Radios
+from muster.simulation.referees.checker import bodies_of
+from muster.simulation.referees.checks import Checks
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.deliveries import DeliveryReferee
 from muster.simulation.referees.energy import EnergyReferee
@@ -123,12 +125,22 @@ class GivenTeamRun(TeamRun):
         self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)
         self._mission_referee.vehicles = first.vehicles
         self.fairness = FairnessReferee(self.agenda, self.robots, self._newest)
+        self.pose_error_m = team.pose_error_m
+        self.checks = Checks(self)
+        self._deliveries.proper_spot = self._proper_spot
+        self._deliveries.report_drop = partial(self.checks.report, 'I17')
         self.referee.on_began = self._began
         self._check_commit, self.referee.on_committed = self.referee.on_committed, self._committed
 
     def _committed(self, group: GroupId, command: Command | None, ledger: Ledger) -> None:
         self._check_commit(group, command, ledger)
         self._mission_referee.committed(command, ledger)
+        if group == self._top:
+            self.checks.committed(ledger)
+
+    def _proper_spot(self, robot: RobotId, work: StartTask) -> Pose2D:
+        body = bodies_of(self)[robot]
+        return self.checks.places.proper_spot(body, work.task_id, work.spec.first_step)
 
     def _began(self, robot: RobotId, start: StartTask) -> None:
         self._mission_referee.began(robot, start)

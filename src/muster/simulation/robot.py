@@ -106,6 +106,7 @@ class Surroundings:
     """Of a team with vehicles."""
     on_published: Callable[[RobotId, Effect], None] = lambda robot, effect: None
     """Called with the events, alerts and archived records that clients can read."""
+    on_request: Callable[[Request], None] = lambda request: None
     dismissed: set[RobotId] = field(default_factory=set)
     """The robots that an operator has asked to leave the team."""
     note: Callable[[str], None] = lambda text: None
@@ -346,6 +347,7 @@ class SimulatedRobot:
         return False
 
     def request(self, request: Request) -> None:
+        self.shared.on_request(request)
         if isinstance(request, Leave):
             self.shared.dismissed.add(request.robot)
         if self.has_radio:

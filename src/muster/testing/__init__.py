@@ -6,6 +6,6 @@
 May import the scenarios and everything below them. Only `fixtures` imports pytest.
 """
 
-from muster.testing.team import FallbackWarning, TrueLoad, VirtualTeam
+from muster.testing.team import FallbackWarning, InvariantWarning, TrueLoad, VirtualTeam
 
-__all__ = ['FallbackWarning', 'TrueLoad', 'VirtualTeam']
+__all__ = ['FallbackWarning', 'InvariantWarning', 'TrueLoad', 'VirtualTeam']

@@ -54,6 +54,10 @@ class FallbackWarning(UserWarning):
     """A cost or a skill was defective, and the test did not read `fallbacks`."""
 
 
+class InvariantWarning(UserWarning):
+    """An invariant was broken whose checker fails only a strict test."""
+
+
 @dataclass(frozen=True)
 class TrueLoad:
     """Where a load truly is, whatever the robots believe."""
@@ -82,6 +86,8 @@ class VirtualTeam:
     start : the date at which team time begins, or seconds since 1970; by default, now.
     handling : limits of sight and grasps, with the fields of a scenario's `handling`.
     loads : where loads lie at the start, by name, as for `add_load`.
+    strict : raise every broken invariant, also those that otherwise give an `InvariantWarning`.
+        By default, the scenario's `strict` or `MUSTER_STRICT=1` asks for that.
     """
 
     def __init__(
@@ -96,6 +102,7 @@ class VirtualTeam:
         start: datetime | float | None = None,
         handling: Mapping[str, float | bool] | None = None,
         loads: Mapping[str, StopEntry] | None = None,
+        strict: bool | None = None,
     ) -> None:
         stage = _with_handling(_read_stage(team, world, scenario), handling or {})
         if unknown := ', '.join(sorted({*(skills or ())} - stage.team.skills.keys())):
@@ -110,6 +117,8 @@ class VirtualTeam:
         self._stack.callback(self._link.close)
         self.simulation = self._rehearsal.team_run
         """The simulation's internals, which may change in any release."""
+        if strict is not None:
+            self.simulation.checks.is_strict = strict
         self.trace = self.simulation.trace
         """What has happened, a line for each event."""
         for name in [off] if isinstance(off, str) else off:
@@ -132,6 +141,8 @@ class VirtualTeam:
             if kind is None:
                 self.run(0.0)
                 self.simulation.check_ledger()
+                for text in self.simulation.checks.warnings:
+                    warnings.warn(text, InvariantWarning, stacklevel=2)
                 for fallback in self._rehearsal.fallbacks[self._fallbacks_read :]:
                     if fallback.is_defect:
                         warnings.warn(str(fallback), FallbackWarning, stacklevel=2)

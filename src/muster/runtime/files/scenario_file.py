@@ -342,6 +342,8 @@ class Scenario(Strict):
     """Members that are never started. A robot's body stands at its start."""
     date: str = ''
     """At which a rehearsal begins, with its offset from UTC; by default, now."""
+    strict: bool = False
+    """A rehearsal fails for the violations about which it would otherwise only warn."""
 
     @field_validator('date')
     @classmethod

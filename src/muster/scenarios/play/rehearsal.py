@@ -59,6 +59,8 @@ class RehearsalResult(RunResult, frozen=True, kw_only=True):
     missed_deadlines: tuple[str, ...]
     """The tasks that were not done by their hard deadline, by their names."""
     fallbacks: tuple[Fallback, ...] = ()
+    warnings: tuple[str, ...] = ()
+    """The violations that would have failed a strict run."""
 
 
 def rehearse_stage(job: tuple[Stage, int]) -> RehearsalResult:
@@ -147,6 +149,7 @@ class Rehearsal:
             )
         self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s)
         self._run.is_over = self._is_over
+        self._run.checks.is_strict |= scenario.strict
         if scenario.loads:
             self._run.terrain.parcels.end_supply()
         self._fallbacks = watch_fallbacks(self._run, stage.team, team.skills)
@@ -233,6 +236,7 @@ class Rehearsal:
             requests=tuple(self.requests),
             missed_deadlines=tuple(missed.values()),
             fallbacks=self.fallbacks,
+            warnings=run.checks.warnings,
         )
 
     @property

@@ -100,6 +100,8 @@ class VirtualTransport(JobTransport[VirtualLink]):
         return await self.run(lambda link: _explain(link, task_id))
 
     async def estop(self, robots: Sequence[RobotId], is_stopped: bool, by: str) -> StopReport:
+        with self._link.lock:
+            self._link.run.checks.stop_sent(robots, is_stopped)
         return await self.run(lambda link: bodies.estop(link, robots, is_stopped, by))
 
     async def locate(self, robot: RobotId, stop: Stop | None, yaw: float | None, by: str) -> str:

@@ -119,7 +119,7 @@ class ExecutorBody(SimulatedBody):
         self._ending: tuple[Execution, SkillStep] | None = None
         """An attempt that has ended, while its skill still has something running."""
         self._is_keeping_place = False
-        self._watch = SkillWatch()
+        self.watch = SkillWatch()
         self._due = math.inf
         self._zones = config.zones
         """Those of the version of the site that the body works on."""
@@ -214,7 +214,7 @@ class ExecutorBody(SimulatedBody):
         self._authority.asks_for_help = bool(config.help.when)
         self.executor = SkillExecutor(
             self._terrain.world,
-            {kind: partial(self._watch.build, one) for kind, one in self._skills().items()},
+            {kind: partial(self.watch.build, one) for kind, one in self._skills().items()},
             self._authority,
             config.zones,
             spots=config.spots,
@@ -385,7 +385,7 @@ class ExecutorBody(SimulatedBody):
 
     def _is_at_work(self, work: StartTask, step: SkillStep) -> bool:
         """Whether the skill has run, or the body gets a command that no retreat explains."""
-        if self._watch.has_worked() or step.grip or step.joints:
+        if self.watch.has_worked() or step.grip or step.joints:
             return True
         if work.spec.kind == DRIVE:
             return step.outcome is None

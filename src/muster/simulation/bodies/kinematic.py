@@ -209,7 +209,8 @@ class KinematicBody(ExecutorBody):
     def _end(self, last: SkillStep) -> None:
         work, referee = self._work, self._setting.deliveries
         if referee and work and self.executor and self._moves_loads(work.spec):
-            referee.ended(work, last, self.executor.world)
+            referee.ended(work, last, self.executor.world, self.robot)
+        self.watch.on_end(last)
         if last.outcome is Outcome.SUCCEEDED:
             self._terrain.parcels.take_away(self.robot)
         super()._end(last)

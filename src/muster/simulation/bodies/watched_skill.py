@@ -5,8 +5,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from muster.core.types import TaskSpec
-from muster.execution.skills import BackgroundSkill, BodyView, Skill, SkillFactory, SkillStep
+from muster.execution.skills import (
+    BackgroundSkill,
+    BodyView,
+    Skill,
+    SkillFactory,
+    SkillStep,
+    Twist2D,
+)
 from muster.runtime.files.world_file import World
 
 
@@ -14,10 +23,15 @@ class SkillWatch:
     """Wraps the skills of one body."""
 
     def __init__(self) -> None:
+        self.on_step: Callable[[SkillStep], None] = lambda step: None
+        """Called with each step as the skill returned it."""
+        self.on_end: Callable[[SkillStep], None] = lambda last: None
+        self.has_walked = False
+        """The newest skill has commanded a walk."""
         self._newest: _Watched | None = None
 
     def build(self, factory: SkillFactory, spec: TaskSpec, world: World) -> Skill:
-        self._newest = _Watched(factory(spec, world))
+        self._newest, self.has_walked = _Watched(factory(spec, world)), False
         return self._newest
 
     def has_worked(self) -> bool:
@@ -25,18 +39,28 @@ class SkillWatch:
         if (skill := self._newest) is None:
             return False
         was_stepped, skill.was_stepped = skill.was_stepped, False
+        # Checkers run here, because the executor would take their errors for the skill's.
+        if (
+            was_stepped
+            and isinstance(step := skill.last, SkillStep)
+            and isinstance(step.command, Twist2D)
+        ):
+            self.has_walked |= bool(step.command.vx or step.command.vy)
+            self.on_step(step)
         return was_stepped or bool(skill.running)
 
 
 class _Watched(BackgroundSkill):
     def __init__(self, skill: Skill) -> None:
         self.was_stepped = False
+        self.last: SkillStep | None = None
         self._skill = skill
         self._background = skill if isinstance(skill, BackgroundSkill) else None
 
     def step(self, body: BodyView) -> SkillStep:
         self.was_stepped = True
-        return self._skill.step(body)
+        self.last = self._skill.step(body)
+        return self.last
 
     def cancel(self) -> None:
         if self._background is not None:

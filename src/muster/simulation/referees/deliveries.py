@@ -26,7 +26,7 @@ from muster.core.loads import (
     named_load,
 )
 from muster.core.missions import CLEANUP_OF
-from muster.core.types import Outcome, Pose2D, Step, TaskId, TaskState, separation
+from muster.core.types import Outcome, Pose2D, RobotId, Step, TaskId, TaskState, separation
 from muster.execution.skills import SkillStep
 from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
@@ -48,6 +48,8 @@ class _Seen:
     delivered: set[str] = field(default_factory=set)
     faults: dict[int, str] = field(default_factory=dict)
     """By step that has reported a delivery; empty if that was true."""
+    drops: dict[int, str] = field(default_factory=dict)
+    """The same for drops without a stop."""
 
 
 class DeliveryReferee:
@@ -68,6 +70,10 @@ class DeliveryReferee:
         bites: Counter[str],
     ) -> None:
         self._agenda, self._terrain, self._newest = agenda, terrain, newest
+        self.proper_spot: Callable[[RobotId, StartTask], Pose2D | None] = lambda *_: None
+        """Says where a drop without a stop belongs."""
+        self.report_drop: Callable[[TaskId, str], None] = lambda *_: None
+        """Takes a violation by such a drop, which ends only a strict run."""
         self._bites = bites
         self._near_m = LIES_AT_M + pose_error_m
         self._tasks: defaultdict[TaskId, _Seen] = defaultdict(_Seen)
@@ -79,7 +85,7 @@ class DeliveryReferee:
         if work is not None:
             self._tasks[work.task_id].origins.setdefault(name, self._terrain.parcels.poses[name])
 
-    def ended(self, work: StartTask, last: SkillStep, world: World) -> None:
+    def ended(self, work: StartTask, last: SkillStep, world: World, robot: RobotId = '') -> None:
         """A body has ended a task or a step, on a version of the site."""
         spec = work.spec
         if last.outcome is not Outcome.SUCCEEDED or spec.kind not in HANDLING:
@@ -87,10 +93,14 @@ class DeliveryReferee:
         self.check()
         task = self._newest().tasks.get(work.task_id)
         is_renamed = any(stop.place not in ('', *world.places) for stop in spec.stops)
-        if task is None or is_renamed or not spec.stops:
+        if task is None or is_renamed:
             return
         stops = [world.pose_of(stop.place) if stop.place else stop.pose for stop in spec.stops]
         seen = self._tasks[task.id]
+        if not stops:
+            if spec.kind == DROP and (spot := self.proper_spot(robot, work)) is not None:
+                seen.drops[spec.first_step] = '; '.join(self._faults(task, spec.first_step, spot))
+            return
         if spec.kind != DROP:
             seen.sources[spec.first_step] = stops[0]
         if spec.kind != PICK:
@@ -101,9 +111,12 @@ class DeliveryReferee:
         """Judge the tasks that have ended."""
         tasks = self._newest().tasks if self._tasks else {}
         for task in [tasks[x] for x in self._tasks if x in tasks and tasks[x].state.is_final]:
-            faults = self._tasks.pop(task.id).faults
-            if task.state is TaskState.DONE and faults:
-                self._bites['deliveries checked'] += len(faults)
+            seen = self._tasks.pop(task.id)
+            faults, drops = seen.faults, seen.drops
+            if task.state is TaskState.DONE and (faults or drops):
+                self._bites['deliveries checked'] += len(faults) + len(drops)
+                if wrong := '; '.join(filter(None, drops.values())):
+                    self.report_drop(task.id, f'{task.id} is done, but {wrong}')
                 if wrong := '; '.join(filter(None, faults.values())):
                     text = f'{task.id} is done, but {wrong}'
                     raise InvariantViolationError('I17', self._agenda.now, text)

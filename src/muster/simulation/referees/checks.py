@@ -1,0 +1,89 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The table of checkers that every run of a configured team gets.
+
+These checkers are newer than some users' tests and scenarios. A violation therefore ends only a
+strict run. Any other run goes on, and keeps it as a warning.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
+from typing import TYPE_CHECKING
+
+from muster.core.ledger.ledger import Ledger
+from muster.core.types import Request, RobotId
+from muster.execution.skills import SkillStep
+from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.referees.checker import Checker, Report, bodies_of
+from muster.simulation.referees.machines import MachineChecker
+from muster.simulation.referees.places import PlaceChecker
+from muster.simulation.referees.referee import InvariantViolationError
+from muster.simulation.referees.stops import StopChecker
+
+if TYPE_CHECKING:
+    from muster.simulation.given_team import GivenTeamRun
+
+STRICT_VARIABLE = 'MUSTER_STRICT'
+"""With the value 1, this environment variable makes runs strict."""
+CHECKERS: Mapping[str, Callable[[GivenTeamRun, Report], Checker]] = {
+    'I19': StopChecker,
+    'I20': PlaceChecker,
+    'I21': MachineChecker,
+}
+
+
+class Checks:
+    """Passes the facts of one run to its checkers, and collects what they find."""
+
+    def __init__(self, run: GivenTeamRun) -> None:
+        self.is_strict = os.environ.get(STRICT_VARIABLE) == '1'
+        self._run = run
+        self._found: dict[tuple[str, str], str] = {}
+        self._checkers = [
+            build(run, partial(self.report, name)) for name, build in CHECKERS.items()
+        ]
+        self.places = next(one for one in self._checkers if isinstance(one, PlaceChecker))
+        run.shared.on_request = self._requested
+        for body in bodies_of(run).values():
+            body.watch.on_step = partial(self._skill_stepped, body)
+            body.watch.on_end = partial(self._work_ended, body)
+
+    @property
+    def warnings(self) -> tuple[str, ...]:
+        """The violations so far: the first of each invariant for each subject."""
+        return tuple(self._found.values())
+
+    def report(self, invariant: str, subject: str, text: str) -> None:
+        """Raise a violation if the run is strict, or else keep it."""
+        error = InvariantViolationError(invariant, self._run.agenda.now, text)
+        if self.is_strict:
+            raise error
+        if (invariant, subject) not in self._found:
+            self._found[invariant, subject] = str(error)
+            self._run.note(f'warning: {error}')
+
+    def committed(self, ledger: Ledger) -> None:
+        for checker in self._checkers:
+            checker.committed(ledger)
+
+    def stop_sent(self, robots: Sequence[RobotId], is_stopped: bool) -> None:
+        for checker in self._checkers:
+            checker.stop_sent(robots, is_stopped)
+
+    def _requested(self, request: Request) -> None:
+        for checker in self._checkers:
+            checker.requested(request)
+
+    def _skill_stepped(self, body: KinematicBody, step: SkillStep) -> None:
+        if (work := body.work) is not None:
+            for checker in self._checkers:
+                checker.skill_stepped(body, work, step)
+
+    def _work_ended(self, body: KinematicBody, last: SkillStep) -> None:
+        if (work := body.work) is not None:
+            for checker in self._checkers:
+                checker.work_ended(body, work, last)
