@@ -1,0 +1,362 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The rows of `interruptions.py`: how each activity is brought about, and how it is recognised."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+from importlib.metadata import entry_points
+from typing import Any
+
+from interruptions_plant import PLACES, ROBOT, Plant, Setup
+
+from muster.core.coordinator.base.running import Errand
+from muster.core.missions import RULES
+from muster.core.types import CONFIRM, MEET, WAITS, Stop, Submit, TaskSpec
+
+Test = Callable[[Plant], object]
+
+
+@dataclass(frozen=True)
+class Activity:
+    """Something that a robot can be at."""
+
+    name: str
+    covers: tuple[Errand | str, ...]
+    """The errands, skills, waiting steps and step rules of muster that it stands for."""
+    begin: Test
+    is_on: Test
+    setup: Setup = field(default_factory=Setup)
+    is_done: Test = lambda plant: True
+    """What must hold in the end, besides that all tasks are done."""
+    has_task: bool = True
+
+
+def step(kind: str, *stops: str, **rules: Any) -> dict[str, Any]:
+    return {'kind': kind, 'stops': list(stops), **rules}
+
+
+def task(kind: str, *stops: str, **options: Any) -> Test:
+    return lambda plant: plant.client.submit(kind, stops, **options)
+
+
+def mission(*steps: dict[str, Any], **options: Any) -> Test:
+    return lambda plant: plant.client.submit_mission(list(steps), **options)
+
+
+def then(begin: Test, condition: Test, act: Test) -> Test:
+    """Begin something, and act once a condition holds."""
+    return lambda plant: (begin(plant), plant.run_until(lambda: condition(plant)), act(plant))
+
+
+def errand(name: str, which: Errand, begin: Test, setup: Setup = Setup(), **more: Any) -> Activity:
+    more.setdefault('has_task', False)
+    return Activity(name, (which,), begin, lambda plant: plant.errand is which, setup, **more)
+
+
+def cancel(plant: Plant) -> None:
+    plant.cancelled.add(task_id := plant.open_tasks[0].id)
+    plant.client.cancel(task_id)
+
+
+def drain(plant: Plant) -> None:
+    plant.swap_battery(ROBOT, 0.2)
+
+
+def order_for_later(plant: Plant) -> None:
+    spec = TaskSpec(kind='go_to', stops=(Stop(place='source'),), earliest_start_s=plant.now + 10)
+    plant.client.request(Submit('later', spec))
+
+
+def run_low_without_dock(plant: Plant) -> None:
+    plant.swap_battery(ROBOT, 0.08)
+
+
+def is_working(plant: Plant) -> bool:
+    return plant.body.last.activity == 'working'
+
+
+def holds_load(plant: Plant) -> bool:
+    return bool(plant.simulation.terrain.parcels.held_by(ROBOT))
+
+
+def is_cycling(plant: Plant) -> bool:
+    station = plant.simulation.ledger.stations.get('slot')
+    return bool(station and station.command and station.command.is_open)
+
+
+def is_docked(plant: Plant) -> bool:
+    is_there = plant.errand is Errand.CHARGE and plant.metres_to('dock') < 0.3
+    return is_there and not plant.is_walking and plant.battery(ROBOT) < 0.8
+
+
+def is_charged(plant: Plant) -> bool:
+    return plant.battery(ROBOT) > 0.3
+
+
+def is_out(plant: Plant, robot: str = ROBOT) -> bool:
+    """Return whether a robot stands on an evacuation place."""
+    return any(plant.metres_to(name, robot) < 1.0 for name in PLACES if name.startswith('out_'))
+
+
+def is_home(plant: Plant) -> bool:
+    return plant.metres_to('slot') < 1.0
+
+
+RETREATS = {'retreat_m': 3}
+TOTE = Setup(loads={'tote': 'source'})
+MACHINE = replace(TOTE, team={'stations': {'slot': {}}}, coordination=RETREATS)
+EAST = Setup(starts=('east', 'out_2', 'out_1'))
+ZONE = {'zones': {'aisle': {'lanes': [['east', 'far']]}}}
+COLD = {'kind': 'no_radio', 'polygon': [[8, -3], [12, -3], [12, 3], [8, 3]], 'max_silence_s': 60}
+LIFT = replace(
+    EAST,
+    places={'cabin': (9.5, 0, '', {'level': 'top'}), 'lobby': (6, 0, 'cabin', {'level': 'top'})},
+    world={
+        'levels': {'ground': {'elevation': 0}, 'top': {'elevation': 4}},
+        'lifts': {'lift': {'places': ['far', 'cabin'], 'wait_s': 2, 'travel_s': 5}},
+    },
+)
+MARKED_LIFT = {'lifts': {'lift': {**LIFT.world['lifts']['lift'], 'no_radio': True}}}
+BEAM = {'name': 'beam', 'place': 'west', 'size': [2.2, 0.12, 0.12], 'carriers': 2}
+VEHICLE = {'name': 'agv', 'manufacturer': 'muster', 'serial_number': 'agv', 'home': 'unload'}
+ROAD = {'load': (9.5, 2, 'far', {}), 'unload': (9.5, 5, 'load', {})}
+FLEET = {'broker': {'host': '127.0.0.1', 'tls': False}, 'vehicles': [VEHICLE | {'radius_m': 0.35}]}
+PICK = step('pick', 'source')
+TEND = (
+    PICK,
+    step('drop', 'slot'),
+    step('go_to', 'middle'),
+    step('command', station='slot', command='cycle'),
+)
+UNLOAD = step('pick', 'slot'), step('drop', 'middle')
+
+ACTIVITIES = (
+    Activity('walking', ('go_to',), task('go_to', 'source'), lambda plant: plant.is_walking),
+    Activity(
+        'queueing',
+        (),
+        then(
+            task('work', 'far', robot='r2'),
+            lambda plant: plant.pose('r2').x > 7.5,
+            task('go_to', 'far', robot=ROBOT),
+        ),
+        lambda plant: (
+            plant.kind
+            and not plant.is_walking
+            and plant.body.executor.whereabouts.zone
+            and plant.metres_to('far', 'r2') < 1
+        ),
+        Setup(starts=('middle', 'east', 'out_1'), world=ZONE),
+    ),
+    Activity(
+        'grasping',
+        ('pick',),
+        mission(PICK, step('drop', 'west')),
+        lambda plant: plant.body.last.grip and not holds_load(plant),
+        TOTE,
+    ),
+    Activity(
+        'carrying',
+        ('carry_parcel',),
+        task('carry_parcel', 'source', 'middle'),
+        lambda plant: holds_load(plant) and plant.body.path,
+        TOTE,
+    ),
+    Activity(
+        'dropping',
+        ('drop',),
+        mission(PICK, step('go_to', 'middle'), step('drop')),
+        lambda plant: plant.kind == 'drop' and holds_load(plant),
+        replace(TOTE, coordination=RETREATS),
+    ),
+    Activity(
+        'carrying_as_pair',
+        ('carry_together',),
+        task('carry_together', 'west', 'middle', robots_needed=2, parameters={'parcel': 'beam'}),
+        lambda plant: holds_load(plant) and plant.locate_load('beam').pose.x > 0.3,
+        Setup(starts=('source', 'out_1', 'out_3'), world={'parcels': [BEAM]}),
+    ),
+    Activity(
+        'hand_over',
+        (MEET,),
+        task('hand_over', 'press', 'load', 'unload', 'press'),
+        lambda plant: plant.kind == 'drop' and holds_load(plant),
+        Setup(
+            starts=('east', 'middle', 'out_1'),
+            places=ROAD,
+            team={'vda5050': FLEET},
+            loads={'tote': 'press'},
+        ),
+    ),
+    Activity('working', (), task('work', 'source'), is_working, Setup(coordination=RETREATS)),
+    Activity(
+        'once_step',
+        ('once',),
+        mission(step('go_to', 'source'), step('work', once=True)),
+        is_working,
+        Setup(coordination=RETREATS),
+    ),
+    Activity(
+        'ros_action',
+        ('optional', 'retries'),
+        mission(step('action', 'source', optional=True, retries=1)),
+        is_working,
+    ),
+    Activity(
+        'using_a_machine',
+        ('station',),
+        then(
+            mission(step('work', 'source', station='source')),
+            lambda plant: plant.kind,
+            mission(step('go_to', 'out_3'), step('command', station='source', command='cycle')),
+        ),
+        is_working,
+        Setup(team={'stations': {'source': {}}}),
+    ),
+    Activity(
+        'machine_cycle',
+        ('command',),
+        mission(*TEND, *UNLOAD, on_cancel=UNLOAD),
+        is_cycling,
+        MACHINE,
+    ),
+    Activity(
+        'confirmation',
+        (CONFIRM,),
+        mission(PICK, step('go_to', 'west'), step(CONFIRM), step('drop')),
+        lambda plant: plant.at_step(CONFIRM),
+        TOTE,
+    ),
+    Activity(
+        'clean_up',
+        (),
+        then(
+            mission(*TEND, *UNLOAD, on_cancel=UNLOAD), lambda plant: plant.kind == 'go_to', cancel
+        ),
+        lambda plant: plant.kind in ('pick', 'drop'),
+        MACHINE,
+    ),
+    Activity(
+        'lift_ride', (), task('go_to', 'lobby'), lambda plant: plant.pose(ROBOT).x > 9.2, LIFT
+    ),
+    Activity(
+        'lift_without_radio',
+        (),
+        task('go_to', 'lobby'),
+        lambda plant: plant.pose(ROBOT).x > 9.2 and not plant.robot.has_radio,
+        replace(LIFT, world={**LIFT.world, **MARKED_LIFT}),
+    ),
+    Activity(
+        'crossing',
+        (),
+        task('work', 'far'),
+        lambda plant: not plant.robot.has_radio,
+        replace(EAST, world={'areas': {'cold': COLD}}),
+    ),
+    Activity(
+        'steps_without_radio',
+        (),
+        mission(step('go_to', 'far'), step('work', once=True)),
+        is_working,
+        replace(EAST, world={'areas': {'cold': COLD}}),
+    ),
+    Activity(
+        'retreat',
+        (),
+        then(
+            task('go_to', 'press'),
+            lambda plant: plant.pose(ROBOT).x > 3.5,
+            lambda plant: plant.gap(9),
+        ),
+        lambda plant: plant.is_walking and plant.body.executor.guard.retreat.is_on,
+        Setup(starts=('west', 'out_1', 'dock'), coordination=RETREATS),
+    ),
+    errand(
+        'making_way',
+        Errand.MAKE_ROOM,
+        task('go_to', 'west', robot='r2'),
+        Setup(starts=('west', 'out_1', 'out_3')),
+    ),
+    errand(
+        'leaving_a_zone',
+        Errand.WAY_OUT,
+        task('go_to', 'far'),
+        replace(EAST, world=ZONE),
+        is_done=lambda plant: plant.metres_to('far') > 0.7,
+    ),
+    errand(
+        'going_home',
+        Errand.WAY_HOME,
+        lambda plant: plant.client.send_home(ROBOT),
+        Setup(robot={'home': 'slot'}),
+        is_done=is_home,
+    ),
+    errand('going_ahead', Errand.WAY_AHEAD, order_for_later, has_task=True),
+    errand(
+        'going_idle', Errand.IDLE, task('go_to', 'source'), Setup(coordination={'idle': 'home'})
+    ),
+    errand(
+        'setting_down',
+        Errand.SET_DOWN,
+        then(
+            task('carry_parcel', 'source', 'middle'),
+            lambda plant: plant.pose(ROBOT).x > 1.2,
+            cancel,
+        ),
+        replace(
+            TOTE, world={'doors': [{'name': 'door', 'lane': ['west', 'middle'], 'is_open': True}]}
+        ),
+    ),
+    errand(
+        'letting_go',
+        Errand.LET_GO,
+        then(
+            mission(PICK, step('go_to', 'west'), step(CONFIRM), step('drop')),
+            lambda plant: plant.at_step(CONFIRM),
+            cancel,
+        ),
+        TOTE,
+    ),
+    Activity(
+        'charging', (Errand.CHARGE, 'charge'), drain, is_docked, is_done=is_charged, has_task=False
+    ),
+    Activity(
+        'swap',
+        (),
+        then(drain, lambda plant: plant.is_walking, lambda plant: plant.swap_battery('r2', 0.25)),
+        is_docked,
+        Setup(motion={'charge_w': 0, 'swap_s': 10, 'swap_by_hand': True}),
+        is_charged,
+        has_task=False,
+    ),
+    Activity(
+        'sitting_down',
+        (Errand.LAST_STOP, 'sit_down'),
+        run_low_without_dock,
+        lambda plant: plant.errand is Errand.LAST_STOP,
+        Setup(places={'dock': (-2.5, 0, 'west', {'kind': 'seat'})}, motion={'sit_below': 0.08}),
+        lambda plant: plant.metres_to('dock') < 0.5,
+        has_task=False,
+    ),
+    errand('evacuating', Errand.EVACUATE, lambda plant: plant.client.evacuate(), is_done=is_out),
+)
+
+NO_ACTIVITY = {
+    **dict.fromkeys(('name', 'when', 'inputs', 'task'), 'the ledger applies it between two steps'),
+    **dict.fromkeys(
+        ('inspect', 'hold', 'stand_by', 'open_door'), 'it is a walk, and work on the spot'
+    ),
+}
+"""The step rules and skills that have no row of their own, with the reason."""
+
+
+def uncovered() -> list[str]:
+    """Return the rows of muster's own tables for which no activity stands."""
+    skills = (
+        x.name for x in entry_points(group='muster.skills') if x.module.startswith('muster.')
+    )
+    covered = {one for activity in ACTIVITIES for one in activity.covers} | NO_ACTIVITY.keys()
+    return [str(one) for one in (*Errand, *skills, *WAITS, *RULES) if one not in covered]
