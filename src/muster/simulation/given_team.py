@@ -19,7 +19,7 @@ from muster.core.ledger.commands import Command
 from muster.core.ledger.ledger import Ledger
 from muster.core.loads import capacity_of
 from muster.core.raft.timing import Timing
-from muster.core.types import WITNESS_REPORT, GroupId, Pose2D, RobotId, RobotProfile
+from muster.core.types import WITNESS_REPORT, GroupId, Pose2D, RobotId, RobotProfile, TaskId
 from muster.execution.skills import SkillFactory, SkillStep
 from muster.runtime.files.robots.handling import Handling, Mishaps
 from muster.runtime.files.vehicles.section import Vda5050Entry
@@ -127,7 +127,7 @@ class GivenTeamRun(TeamRun):
         self.fairness = FairnessReferee(self.agenda, self.robots, self._newest)
         self.pose_error_m = team.pose_error_m
         self.checks = Checks(self)
-        self._deliveries.proper_spot = self._proper_spot
+        self._deliveries.proper_spot = self.proper_spot
         self._deliveries.report_drop = partial(self.checks.report, 'I17')
         self.referee.on_began = self._began
         self._check_commit, self.referee.on_committed = self.referee.on_committed, self._committed
@@ -138,9 +138,9 @@ class GivenTeamRun(TeamRun):
         if group == self._top:
             self.checks.committed(ledger)
 
-    def _proper_spot(self, robot: RobotId, work: StartTask) -> Pose2D:
-        body = bodies_of(self)[robot]
-        return self.checks.places.proper_spot(body, work.task_id, work.spec.first_step)
+    def proper_spot(self, robot: RobotId, task_id: TaskId, index: int) -> Pose2D:
+        """Return where a robot's step without a stop belongs."""
+        return self.checks.places.proper_spot(bodies_of(self)[robot], task_id, index)
 
     def _began(self, robot: RobotId, start: StartTask) -> None:
         self._mission_referee.began(robot, start)

@@ -6,25 +6,44 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Pose2D, Request, RobotId, Stop
+from muster.core.types import Pose2D, Request, RobotId, Stop, TaskId
 from muster.execution.skills import SkillStep
+from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.kinematic import KinematicBody
-
-if TYPE_CHECKING:
-    from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.referees.links import TrueLinks
+from muster.simulation.robot import SimulatedRobot, Surroundings
 
 Report = Callable[[str, str], None]
 """Takes the robot, task or station that a violation concerns, and its description."""
 
 
+class Run(Protocol):
+    """What a checker may look at."""
+
+    agenda: Agenda
+    robots: dict[RobotId, SimulatedRobot]
+    shared: Surroundings
+    terrain: Terrain
+    links: TrueLinks
+    pose_error_m: float
+
+    @property
+    def ledger(self) -> Ledger:
+        """The newest of the whole team, for what was ordered and decided."""
+
+    def proper_spot(self, robot: RobotId, task_id: TaskId, index: int) -> Pose2D:
+        """Return where a robot's step without a stop belongs."""
+
+
 class Checker:
     """Checks one invariant. A subclass overrides the methods for the facts that it needs."""
 
-    def __init__(self, run: GivenTeamRun, report: Report) -> None:
+    def __init__(self, run: Run, report: Report) -> None:
         self._run, self._report = run, report
         self._bodies = bodies_of(run)
 
@@ -44,7 +63,7 @@ class Checker:
         """An operator has sent an emergency stop or its release. Naming no robot means all."""
 
 
-def bodies_of(run: GivenTeamRun) -> dict[RobotId, KinematicBody]:
+def bodies_of(run: Run) -> dict[RobotId, KinematicBody]:
     """Return the bodies that run real skills."""
     return {k: x.body for k, x in run.robots.items() if isinstance(x.body, KinematicBody)}
 

@@ -12,24 +12,20 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import Request, RobotId
 from muster.execution.skills import SkillStep
 from muster.simulation.bodies.kinematic import KinematicBody
-from muster.simulation.referees.checker import Checker, Report, bodies_of
+from muster.simulation.referees.checker import Checker, Report, Run, bodies_of
 from muster.simulation.referees.machines import MachineChecker
 from muster.simulation.referees.places import PlaceChecker
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.referees.stops import StopChecker
 
-if TYPE_CHECKING:
-    from muster.simulation.given_team import GivenTeamRun
-
 STRICT_VARIABLE = 'MUSTER_STRICT'
 """With the value 1, this environment variable makes runs strict."""
-CHECKERS: Mapping[str, Callable[[GivenTeamRun, Report], Checker]] = {
+CHECKERS: Mapping[str, Callable[[Run, Report], Checker]] = {
     'I19': StopChecker,
     'I20': PlaceChecker,
     'I21': MachineChecker,
@@ -39,7 +35,7 @@ CHECKERS: Mapping[str, Callable[[GivenTeamRun, Report], Checker]] = {
 class Checks:
     """Passes the facts of one run to its checkers, and collects what they find."""
 
-    def __init__(self, run: GivenTeamRun) -> None:
+    def __init__(self, run: Run) -> None:
         self.is_strict = os.environ.get(STRICT_VARIABLE) == '1'
         self._run = run
         self._found: dict[tuple[str, str], str] = {}
@@ -64,7 +60,7 @@ class Checks:
             raise error
         if (invariant, subject) not in self._found:
             self._found[invariant, subject] = str(error)
-            self._run.note(f'warning: {error}')
+            self._run.shared.note(f'warning: {error}')
 
     def committed(self, ledger: Ledger) -> None:
         for checker in self._checkers:

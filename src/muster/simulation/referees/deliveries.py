@@ -70,7 +70,7 @@ class DeliveryReferee:
         bites: Counter[str],
     ) -> None:
         self._agenda, self._terrain, self._newest = agenda, terrain, newest
-        self.proper_spot: Callable[[RobotId, StartTask], Pose2D | None] = lambda *_: None
+        self.proper_spot: Callable[[RobotId, TaskId, int], Pose2D | None] = lambda *_: None
         """Says where a drop without a stop belongs."""
         self.report_drop: Callable[[TaskId, str], None] = lambda *_: None
         """Takes a violation by such a drop, which ends only a strict run."""
@@ -98,7 +98,8 @@ class DeliveryReferee:
         stops = [world.pose_of(stop.place) if stop.place else stop.pose for stop in spec.stops]
         seen = self._tasks[task.id]
         if not stops:
-            if spec.kind == DROP and (spot := self.proper_spot(robot, work)) is not None:
+            spot = self.proper_spot(robot, task.id, spec.first_step)
+            if spec.kind == DROP and spot is not None:
                 seen.drops[spec.first_step] = '; '.join(self._faults(task, spec.first_step, spot))
             return
         if spec.kind != DROP:

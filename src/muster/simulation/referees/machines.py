@@ -10,7 +10,6 @@ machine may act until the link or a person reports otherwise, whatever the ledge
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.ledger import Ledger
@@ -19,17 +18,14 @@ from muster.core.stations import StationCommand
 from muster.core.types import Confirm, Outcome, ReportCommand, Request, Stop, separation
 from muster.execution.skills import SkillStep
 from muster.simulation.bodies.kinematic import KinematicBody
-from muster.simulation.referees.checker import Checker, Report, is_on_the_spot, poses_of
+from muster.simulation.referees.checker import Checker, Report, Run, is_on_the_spot, poses_of
 from muster.simulation.referees.places import NEAR_M
-
-if TYPE_CHECKING:
-    from muster.simulation.given_team import GivenTeamRun
 
 
 class MachineChecker(Checker):
     """Compares the open commands with what skills truly do."""
 
-    def __init__(self, run: GivenTeamRun, report: Report) -> None:
+    def __init__(self, run: Run, report: Report) -> None:
         super().__init__(run, report)
         self._open: dict[str, StationCommand] = {}
         self._newest: dict[str, int] = {}
@@ -79,7 +75,7 @@ class MachineChecker(Checker):
         body = self._bodies.get(task.progress.robot) if task and task.progress else None
         if body is None:
             return
-        spot = self._run.checks.places.proper_spot(body, command.task_id, command.step - 1)
+        spot = self._run.proper_spot(body.robot, command.task_id, command.step - 1)
         for machine in poses_of([Stop(place=name)], body):
             metres, asked = separation(body.pose, machine), separation(spot, machine)
             if metres < min(asked - NEAR_M, 2 * NEAR_M):

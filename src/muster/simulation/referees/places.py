@@ -9,17 +9,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from muster.core.coordinator.base.config import DRIVE
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.types import Outcome, Pose2D, RobotId, TaskId, separation
 from muster.execution.skills import SkillStep
 from muster.simulation.bodies.kinematic import KinematicBody
-from muster.simulation.referees.checker import Checker, Report, is_on_the_spot, poses_of
-
-if TYPE_CHECKING:
-    from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.referees.checker import Checker, Report, Run, is_on_the_spot, poses_of
 
 NEAR_M = 1.0
 """[m] within which a body is at a spot, apart from the error of its pose."""
@@ -28,7 +23,7 @@ NEAR_M = 1.0
 class PlaceChecker(Checker):
     """Compares the true poses at which skills run."""
 
-    def __init__(self, run: GivenTeamRun, report: Report) -> None:
+    def __init__(self, run: Run, report: Report) -> None:
         super().__init__(run, report)
         self._near_m = NEAR_M + 2 * run.pose_error_m
         self._ends: dict[TaskId, tuple[int, list[Pose2D]]] = {}

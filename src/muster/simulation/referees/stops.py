@@ -17,16 +17,12 @@ import math
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING
 
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.types import RobotId
 from muster.execution.skills import SkillStep
 from muster.simulation.bodies.kinematic import KinematicBody
-from muster.simulation.referees.checker import Checker, Report
-
-if TYPE_CHECKING:
-    from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.referees.checker import Checker, Report, Run
 
 LOOK_S = 0.25
 BRAKE_S, PASS_ON_S, COMMIT_S = 1.5, 3.0, 6.0
@@ -50,7 +46,7 @@ class _Stop:
 class StopChecker(Checker):
     """Finds bodies that walk or work while a stop binds them."""
 
-    def __init__(self, run: GivenTeamRun, report: Report) -> None:
+    def __init__(self, run: Run, report: Report) -> None:
         super().__init__(run, report)
         self._stops: dict[RobotId, _Stop] = {}
 
