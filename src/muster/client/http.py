@@ -304,7 +304,7 @@ class HttpTransport:
                 if await attempt(url):
                     break
         if reports := [one for one in results if isinstance(one, StopReport)]:
-            return min(reports, key=lambda report: len(report.silent))
+            return min(reports, key=lambda report: (len(report.silent), not report.is_committed))
         if any(getattr(one, 'may_have_acted', False) for one in results):
             raise errors.OutcomeUnknownError(f'{results[-1]}; robots may move')
         refusals = (one for one in results if isinstance(one, MusterError))

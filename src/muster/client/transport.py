@@ -158,6 +158,9 @@ class StopReport(msgspec.Struct, frozen=True, kw_only=True):
     """Everything that is not as requested, in words."""
     without_radio: dict[RobotId, MotionBound] = {}
     """The silent robots that may move without radio, with their bounds."""
+    is_committed: bool | None = None
+    """The team's ledger has the stop, so an absent robot learns of it before it may work again.
+    None for a release, and from a server of release 0.5 or older."""
 
 
 class EventPage(msgspec.Struct, frozen=True):

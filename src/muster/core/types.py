@@ -20,6 +20,7 @@ from msgspec.structs import force_setattr
 
 from muster.core.model_versions import ModelFile, ModelReport, RolloutAction, RolloutPlan
 from muster.core.site_versions import SiteHistory
+from muster.core.stops.table import Stops
 from muster.core.waits import Wait
 
 RobotId: TypeAlias = str
@@ -1006,6 +1007,8 @@ class Duty(_Sparse, frozen=True):
     shutdown: PlannedAbsence | None = None
     idle_orders: dict[RobotId, IdleOrder] = {}
     holds: dict[TaskId, TaskHold] = {}
+    stops: Stops | None = None
+    """The committed emergency stops."""
 
     @property
     def is_shut_down(self) -> bool:

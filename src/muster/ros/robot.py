@@ -21,6 +21,7 @@ from rclpy.signals import SignalHandlerOptions
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.events import BodySensed
+from muster.core.coordinator.stop_relay import stoppable
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import WITNESS, WITNESS_REPORT, ConfigurationError, StorageError
 from muster.execution.authority import Authority
@@ -58,6 +59,7 @@ from muster.runtime.processes.dds_profile import (
 )
 from muster.runtime.processes.dds_reach import hiding_profile
 from muster.runtime.processes.dds_sockets import SocketRenewal
+from muster.runtime.stop_file import StopFile
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""
@@ -135,6 +137,9 @@ class Robot:
             raise StorageError(
                 f'{folder} cannot be made ({error.strerror}): choose another data folder'
             ) from error
+        brake = Brake(folder / 'stopped')
+        self._stops = StopFile(folder, robot, stoppable(config), brake.is_pulled)
+        config = dataclasses.replace(config, stops=self._stops.keeper)
         groups = upper_groups(team_model, robot if contacts else '')
         unreachable = _reach_warning(team_model, team_file, robot)
         squads = {*(one.squad for one in team_model.robots), *(one.name for one in groups)}
@@ -158,6 +163,8 @@ class Robot:
             log.warning(f'{team_file.name}: {unheard_of}')
         if unreachable and 'use_sim_time:=true' not in command_line:
             log.warning(unreachable)
+        if self._stops.warning:
+            log.warning(self._stops.warning)
         require_installed(config.trains)
         self._stopping = threading.Event()
         authority = Authority()
@@ -190,7 +197,9 @@ class Robot:
         )
         self._threads = {'models': self._run_models}
         if is_witness:
-            answer_estops(self._coordinator, robot, lambda: self._coordinator.roster)
+            answer_estops(
+                self._coordinator, self._stops.keeper, lambda: self._coordinator.roster, verifier
+            )
             return
         self._threads = {'skills': self._run_body, **self._threads}
         self._skills: SkillsNode = SkillsNode(
@@ -202,7 +211,7 @@ class Robot:
             self._fuse,
             faults,
             config.zones,
-            Brake(folder / 'stopped'),
+            brake,
             team_model.robot(robot).level,
             lambda: self._coordinator.roster,
             verifier,
@@ -210,6 +219,7 @@ class Robot:
             config.body,
             config.max_speed,
             folder / 'located.json',
+            self._stops,
         )
         self._skills.expect_inputs(team_model, team_file, robot, self._coordinator)
         if interfaces is not None:
@@ -261,6 +271,7 @@ class Robot:
 
     def _between_callbacks(self) -> None:
         self._coordinator.keep_time()
+        self._stops.write_soon()
         change = self._address.change()
         if change and (self._address.is_named or not self._coordinator.has_lease):
             self._address_change = change

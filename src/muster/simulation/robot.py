@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import random
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
 from functools import partial
 
@@ -54,10 +54,13 @@ from muster.core.coordinator.base.wire import envelope_bytes, version_to_send
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.coordinator.peers.doorkeeper import Doorkeeper
+from muster.core.coordinator.stop_relay import stoppable
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.history import Archive
 from muster.core.rollout.agent import LadderStatus
+from muster.core.stops.keeper import StopKeeper
+from muster.core.stops.table import NO_STOPS, Stops
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.types import (
     GroupId,
@@ -69,10 +72,12 @@ from muster.core.types import (
     StrangerError,
     TaskId,
 )
+from muster.runtime.brake import stop_records
 from muster.runtime.files.world_file import World
 from muster.runtime.processes.allocator_process import AllocatorProcess
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import ProcessLink, SimulatedBody
+from muster.simulation.bodies.executor_body import ExecutorBody
 from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
@@ -157,6 +162,9 @@ class SimulatedRobot:
     sent: int = 0
     """Envelopes since the process started."""
     sent_bytes: int = 0
+    stored_stops: Stops = NO_STOPS
+    """The table of stops on its disk. It is lost with the log."""
+    _is_braked: bool = False
     _alarm: float = 0.0
     _due: float = 0.0
     """Steady time for which the machine last asked for a tick."""
@@ -243,13 +251,17 @@ class SimulatedRobot:
             self._doorkeeper = Doorkeeper(self._keyring)
         rng = random.Random(f'{self.seed}/{self.name}/{self._lives}')
         own = self.disks['']
+        if not own.records:
+            self.stored_stops = NO_STOPS
         if self.contacts and not belongs(own.records):
             own.records.clear()
             self.applicant = Applicant(self.config, self.contacts, rng, self.now())
             self._tick(self._lives)
             return
         records = {group: tuple(disk.records) for group, disk in self.disks.items()}
-        self.host = Host(self.config, self.groups, records, rng, self.now())
+        secret = f'{self.name}/{self._lives}'
+        stops = StopKeeper(self.name, stoppable(self.config), secret, self.stored_stops)
+        self.host = Host(replace(self.config, stops=stops), self.groups, records, rng, self.now())
         self.shared.referee.booted(self.name, self.host)
         self._perform(self.host.start())
         life = self._lives
@@ -352,6 +364,40 @@ class SimulatedRobot:
             self.shared.dismissed.add(request.robot)
         if self.has_radio:
             self._step(RequestReceived(request))
+
+    def hear_estop(
+        self, request_id: str, robots: Collection[RobotId], is_stopped: bool, age_s: float = 0.0
+    ) -> str | None:
+        """An operator's stop or release of these robots, or else of all, is on the air.
+
+        Returns None if it is not heard, and otherwise why this robot refuses it, or nothing.
+        """
+        if self.host is None or self.is_stalled or not self.has_radio:
+            return None
+        refusal, now = '', self.now().steady
+        if is_stopped:
+            self.host.stops.stop(request_id, robots, now)
+        else:
+            refusal = self.host.stops.release(request_id, robots, now, age_s)
+        self._follow_stops(self.host)
+        self._set_alarm()
+        return refusal
+
+    def _follow_stops(self, host: Host) -> None:
+        stops = host.stops
+        if stops.known is NO_STOPS and not self._is_braked:
+            return
+        if not self.disks[''].is_broken:
+            self.stored_stops = stops.known
+        for request_id, is_release in stops.take_notes():
+            at = host.time.of(self.now()).node
+            records, report = stop_records(self.name, request_id, at, is_release, False)
+            self.shared.on_published(self.name, records)
+            self.shared.on_report(self.name, report)
+            self._publish(report)
+        if stops.is_stopped != self._is_braked and isinstance(self.body, ExecutorBody):
+            self._is_braked = stops.is_stopped
+            self.body.set_stopped(stops.is_stopped)
 
     def stop_vehicle(self, vehicle: RobotId, is_stopped: bool) -> None:
         """An operator's emergency stop of a vehicle arrives, or its release."""
@@ -503,6 +549,8 @@ class SimulatedRobot:
                 case Archive():
                     self.shared.on_published(self.name, effect)
         self.shared.referee.observe(self.name)
+        if self.host is not None:
+            self._follow_stops(self.host)  # The body acts on the effects only after this.
 
     def _publish(self, effect: Reply | Report | Warn) -> None:
         if not self.has_radio:

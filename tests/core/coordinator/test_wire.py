@@ -53,6 +53,7 @@ def test_all_that_a_team_at_work_says_survives_the_way() -> None:
     rare |= {'raft.read', 'raft.read_reply', 'raft.take_over', 'trade.ask', 'trade.reply'}
     rare |= {'alone.standings', 'team.join', 'team.joined', 'team.roll_call', 'team.farewell'}
     rare |= {'team.namesake'}  # of two processes with one name
+    rare |= {'team.stops'}  # during an emergency stop
     rare |= {'learning.update'}  # of teams that learn
     rare |= {'swim.ask', 'swim.nack'}  # about robots that do not answer
     rare |= {kind for kind in KINDS if kind.startswith('unit.')}  # of teams of several squads

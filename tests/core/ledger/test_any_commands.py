@@ -93,6 +93,7 @@ from muster.core.ledger.commands import (
     SetRadio,
     SetSchedule,
     SetSite,
+    SetStops,
     SetTime,
     SetVehicle,
     SplitUnit,
@@ -110,6 +111,7 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import LIFE, Task
 from muster.core.model_versions import ModelFile, RolloutPlan, Rollouts, Stage, Version
+from muster.core.stops.table import OpenStop, Stops
 from muster.core.time_steps import Cause, TimeStep
 from muster.core.types import (
     Blocker,
@@ -246,6 +248,7 @@ class Dice:
             ),
             NoteDemand: lambda: NoteDemand(Minute(number(0, 500), {'go_to@a': 1}), (1.0,), {}),
             SetIdleOrders: lambda: SetIdleOrders({robot: IdleOrder(charges=True)}),
+            SetStops: lambda: SetStops(Stops({request: OpenStop(request, (robot,))})),
             NoteStartUp: lambda: NoteStartUp(at, (robot,), one((True, False)), at),
             RefuseRequest: lambda: RefuseRequest(request, why, at),
             TakeOrders: lambda: TakeOrders(self.orders(one(TASKS), number(1, 3)), at),

@@ -15,6 +15,7 @@ from muster.cli.arguments.options import account, timeout_option
 from muster.cli.client.connection import given_transport, url_option, uses_ros
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.client.exits import NoTeamError, OutcomeUnknownError, RefusedError
+from muster.client.unconfirmed import commit_text
 
 if TYPE_CHECKING:
     from muster.client.ros.brakes import Brakes, Pull
@@ -54,8 +55,9 @@ def estop(
     Stopping never needs a key, but releasing does in a team with `operators`. This is a network
     message, and does not replace the robot's wired emergency stop.
 
-    The exit status is 4 if a robot did not answer. That robot may still be moving, and is not
-    stopped when it returns. A longer --timeout keeps asking it.
+    The exit status is 4 if a robot did not answer. That robot may still be moving. Its teammates
+    pass the stop on to it. If the command says that the stop is committed, the robot learns of it
+    before it may work again. A longer --timeout keeps asking it.
 
     \b
     Examples:
@@ -86,7 +88,7 @@ def estop(
             if brakes.robots != known:
                 found_at = time.monotonic()
             pull.ask(robots or brakes.robots)
-            if pull.silent or not pull.is_begun:
+            if pull.silent or not pull.is_begun or pull.awaits_commit:
                 return False
             return bool(robots) or pull.knows_roster or time.monotonic() - found_at > QUIET_S
 
@@ -163,8 +165,11 @@ def _tell_outcome(pull: Pull | StopReport, release: bool, as_json: bool) -> None
                 'done': sorted(pull.done),
                 'refused': pull.refused,
                 'silent': sorted(pull.silent),
+                **({} if pull.is_committed is None else {'is_committed': pull.is_committed}),
                 **({'without_radio': pull.without_radio} if pull.without_radio else {}),
             }
         )
     elif pull.done:
         echo(f'{", ".join(sorted(pull.done))}: {"released" if release else "stopped"}')
+        if pull.is_committed is not None and not pull.silent:
+            echo(commit_text(pull.is_committed), err=True)

@@ -29,6 +29,7 @@ from std_srvs.srv import SetBool
 from muster.client.identity import account
 from muster.client.unconfirmed import unconfirmed_text
 from muster.core.radio import MotionBound
+from muster.core.stops.requests import COMMIT_S, COMMITTED, FOR_ALL, QUERY, age_text
 from muster.core.types import ConfigurationError, RequestId, RobotId, Severity
 from muster.ros.base import qos
 from muster.ros.base.names import (
@@ -139,6 +140,8 @@ class Brakes:
     def _hear(self, response: EstopResponse) -> None:
         if (pull := self.pulls.get(response.request_id)) is not None:
             pull.hear(response)
+        elif (pull := self.pulls.get(response.request_id.removesuffix(COMMITTED))) is not None:
+            pull.is_committed = True
 
 
 class Pull:
@@ -161,12 +164,15 @@ class Pull:
         """Those that have not, and why."""
         self.unrecorded: set[RobotId] = set()
         """Those that have done it through their service, which does not tell them who asked."""
+        self.is_committed: bool | None = False if is_pulled else None
+        """A member has said that the team's ledger has the stop. None for a release."""
+        self._answered_at = math.inf
         self._has_roster: dict[RobotId, bool] = {}
         self._brakes = brakes
         self._is_pulled = is_pulled
         self._by = by
         self._is_for_all = is_for_all
-        self._request_id = f'{by}/{uuid.uuid4().hex}'
+        self._request_id = f'{by}/{uuid.uuid4().hex}{FOR_ALL if is_for_all else ""}'
         self._signed: dict[RobotId, EstopRequest] = {}
         self._bounds: dict[RobotId, MotionBound] = {}
         self._began_at = time.monotonic()
@@ -209,8 +215,15 @@ class Pull:
                     request_id=self._request_id,
                     release=not self._is_pulled,
                     robots=[] if is_broadcast else unsigned,
+                    challenge=''
+                    if self._is_pulled
+                    else age_text(time.monotonic() - self._began_at),
                 )
             )
+        if self.is_committed is False and self.is_begun:
+            whom = [''] if self._is_for_all else sorted({*self.silent, *self.done, *self.refused})
+            query = [QUERY + robot for robot in whom]
+            requests.append(EstopRequest(request_id=self._request_id, robots=query))
         for request in requests:
             qos.try_publish(self._brakes.publisher, request)
 
@@ -263,6 +276,7 @@ class Pull:
 
     def _settle(self, robot: RobotId, is_done: bool, message: str) -> None:
         self.silent.discard(robot)
+        self._answered_at = time.monotonic()
         (self.done if is_done else self.refused)[robot] = message
 
     def tell(self, now: float | None) -> None:
@@ -291,6 +305,11 @@ class Pull:
         return bool(answered) and all(self._has_roster.get(robot) for robot in answered)
 
     @property
+    def awaits_commit(self) -> bool:
+        """The stop is not known to be committed, but may be in a moment."""
+        return self.is_committed is False and time.monotonic() < self._answered_at + COMMIT_S
+
+    @property
     def is_begun(self) -> bool:
         """There is a robot that was, or is to be, asked."""
         return bool(self.silent or self.done or self.refused)
@@ -304,7 +323,10 @@ class Pull:
     def troubles(self) -> tuple[str, ...]:
         """What is not as was asked for, in words."""
         return (
-            *(unconfirmed_text(robot, self._bounds.get(robot)) for robot in sorted(self.silent)),
+            *(
+                unconfirmed_text(robot, self._bounds.get(robot), self.is_committed)
+                for robot in sorted(self.silent)
+            ),
             *(f'{robot}: {reason}' for robot, reason in sorted(self.refused.items())),
             *(f'{robot}: {remark}' for robot, remark in sorted(self.done.items()) if remark),
         )

@@ -96,7 +96,7 @@ def estop(link: TeamLink, robots: Sequence[RobotId], is_stopped: bool, by: str) 
     def is_over() -> bool:
         brakes.look()
         pull.ask(named or bodies(brakes.robots | heard.keys()))
-        return pull.is_begun and not pull.silent
+        return pull.is_begun and not pull.silent and not pull.awaits_commit
 
     link.stops_under_way += 1
     try:
@@ -113,4 +113,5 @@ def estop(link: TeamLink, robots: Sequence[RobotId], is_stopped: bool, by: str) 
         silent=tuple(sorted(pull.silent)),
         troubles=pull.troubles,
         without_radio=pull.without_radio,
+        is_committed=pull.is_committed,
     )

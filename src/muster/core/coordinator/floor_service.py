@@ -233,6 +233,8 @@ class FloorService:
         now: float,
     ) -> None:
         at = Instant(now, coordinator.time.now.node, self._lag_s)
+        if config.stops is not None:
+            vehicles.link.follow(config.stops.known)
         due = vehicles.tick(config, self._top(), self.controller, coordinator.watch, at)
         for alert in vehicles.alerts(at):
             self._warn(alert)
@@ -361,6 +363,7 @@ class FloorService:
     def _granted(
         self, sender: RobotId, grant: FloorGrant, coordinator: Coordinator, now: float
     ) -> None:
+        coordinator.learn_stops(grant.stops, now)
         newest = self._grant
         if grant.life != self._life or not grant.heard_at <= now:
             return
@@ -538,6 +541,8 @@ class FloorService:
             if is_same and not client.needs_answer(walker):
                 continue
             client.answer = grant
+            if (stops := top.ledger.duty.stops) is not None and stops.holds(robot):
+                grant = replace(grant, stops=stops)
             self.outbox.send(robot, replace(grant, queues=client.queues))
             client.queues = None
 

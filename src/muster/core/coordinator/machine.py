@@ -117,6 +117,7 @@ from muster.core.queues import KnownQueues, Urgency
 from muster.core.raft.messages import Append, AppendReply
 from muster.core.rollout.agent import ModelOrder, RolloutAgent
 from muster.core.site.roadmap import Roadmap
+from muster.core.stops.table import Stops
 from muster.core.types import (
     ApplySite,
     Blocker,
@@ -246,6 +247,7 @@ class Coordinator:
         """Where the newest leader stood by its last grant, if that blocks a lane."""
         self._lives: dict[RobotId, int] = {}
         self._leader: RobotId = ''
+        self._stops: Stops | None = None
         self._known: tuple[object, ...] = ()
         """Of ledger and leader, when the robot's work was last looked through."""
         self._worked_at = -math.inf
@@ -338,6 +340,13 @@ class Coordinator:
         if isinstance(request, SetEvacuation) and request.is_evacuating:
             self._performer.state.evacuation.hear_alarm(now.steady)
             self._work_due = -math.inf
+
+    def learn_stops(self, stops: Stops | None, now: float) -> None:
+        """Take committed stops, before the lease or the floor that comes with them."""
+        keeper = self.config.stops
+        if keeper is not None and stops is not None and stops != self._stops:
+            self._stops = stops
+            keeper.learn(stops, now)
 
     def heed_traffic(self, grant: FloorGrant) -> None:
         """Take note of where an idle body is to go, when it may begin its next task, and whether a
@@ -770,7 +779,14 @@ class Coordinator:
                 | Prices()
             ):
                 raise ProtocolError(f'{type(message).__name__} is not for a squad')
-            case FloorReport() | FloorGrant() | FloorRedirect() | LinkReport() | SpeakFor():
+            case (
+                FloorReport()
+                | FloorGrant()
+                | FloorRedirect()
+                | LinkReport()
+                | SpeakFor()
+                | Stops()
+            ):
                 raise ProtocolError(f'{type(message).__name__} is not for a coordinator')
             case Farewell():
                 # A member with a wiped or restored log goes on: see `Replica.accepts`.
@@ -849,6 +865,7 @@ class Coordinator:
             known = (replica.applied_index, state.term, state.leader, replica.is_awake)
             if known != self._known:
                 self._known = known
+                self.learn_stops(self.ledger.duty.stops, now.steady)
                 self._follow_site()
                 self._rerouting.follow(self.ledger)
                 self._accord.look()

@@ -15,6 +15,7 @@ import msgspec
 from muster.core.floor.geometry import length
 from muster.core.queues import TeamQueues, Urgency
 from muster.core.radio import RadioReport
+from muster.core.stops.table import Stops
 from muster.core.types import Blocker, Pose2D, RobotId, TaskId
 from muster.core.waits import Wait, WaitKind
 
@@ -374,6 +375,8 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     """Why it may not enter an area without radio."""
     is_new_leader: bool = False
     """The leader has only just been elected, which would explain a robot's lack of answers."""
+    stops: Stops | None = None
+    """The committed stops, if one of them holds this robot (invariant I19)."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

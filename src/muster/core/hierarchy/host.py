@@ -55,7 +55,13 @@ from muster.core.coordinator.base.views import (
     TalkView,
     TeamView,
 )
-from muster.core.coordinator.base.wire import HelpReport, PeerMessage, decode_message, unpack
+from muster.core.coordinator.base.wire import (
+    STOPS,
+    HelpReport,
+    PeerMessage,
+    decode_message,
+    unpack,
+)
 from muster.core.coordinator.floor_service import KINDS, FloorService
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, describe_loss
@@ -70,6 +76,7 @@ from muster.core.coordinator.status.stations import station_statuses
 from muster.core.coordinator.status.stray_alert import StrayAlert
 from muster.core.coordinator.status.team_alerts import TeamAlerts
 from muster.core.coordinator.status.webhook_alert import WebhookAlert
+from muster.core.coordinator.stop_relay import StopRelay, stoppable
 from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.demand.history import view_of
 from muster.core.floor.graph import FloorGraph
@@ -94,6 +101,7 @@ from muster.core.membership.watch import Watch
 from muster.core.model_versions import ModelFile
 from muster.core.raft.membership import Membership
 from muster.core.raft.messages import Append, AppendReply
+from muster.core.stops.keeper import StopKeeper
 from muster.core.types import (
     GroupId,
     Instant,
@@ -150,7 +158,10 @@ class Host:
         rng: random.Random,
         now: Instant,
     ) -> None:
-        self.config = config = replace(config, ended_processes={})
+        self.stops = config.stops or StopKeeper(config.me, stoppable(config), repr(now))
+        """The emergency stops that the robot knows. Its module lists a driver's duties."""
+        self._stop_relay = StopRelay(self.stops, lambda: self.peers)
+        self.config = config = replace(config, ended_processes={}, stops=self.stops)
         self.time = TeamTime()
         """By which all machines here go. Drivers give moments on the robot's own clocks."""
         self.time.read(now)
@@ -238,6 +249,22 @@ class Host:
 
     def step(self, event: Event, now: Instant) -> tuple[Effect, ...]:
         """Take one event; ProtocolError when it is an envelope that no correct peer sends."""
+        if isinstance(event, EnvelopeReceived) and event.kind == STOPS:
+            self._stop_relay.heard(event, now.steady)
+            return self._relay_stops(now)
+        effects = self._route(event, now)
+        return effects if isinstance(event, ProcessEnded) else effects + self._relay_stops(now)
+
+    def _relay_stops(self, now: Instant) -> tuple[Effect, ...]:
+        top, own = self.top_replica(), self.coordinator
+        had_proposals = top is None or top.has_proposals
+        effects = self._stop_relay.tick(self.config, own.replica, top, now.steady)
+        if top is not None and not had_proposals and top.has_proposals:
+            self._floors_due = -math.inf
+            effects += self._tick(now)
+        return effects
+
+    def _route(self, event: Event, now: Instant) -> tuple[Effect, ...]:
         traffic, ended = self.traffic, self.config.ended_processes
         if isinstance(event, ProcessEnded):
             ended[event.robot] = event.incarnation
@@ -280,7 +307,7 @@ class Host:
             effects += self._webhook_alert.look(top.ledger.deliveries if top else (), now.steady)
             effects += self._stray_alert.look(top.ledger if top else None, now.work)
             effects += self._record_alerts(now)
-        return effects
+        return effects + self._relay_stops(now)
 
     def _record_alerts(self, now: Instant) -> tuple[Effect, ...]:
         top = self.top_replica()
@@ -300,6 +327,7 @@ class Host:
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
         due = self._next_tick() if self._floors else self.coordinator.next_tick()
+        due = min(due, self._stop_relay.due)
         return due if self.traffic is None or due < self.traffic.due else self.traffic.due
 
     def _with_traffic(self, effects: tuple[Effect, ...], now: Instant) -> tuple[Effect, ...]:
@@ -482,7 +510,8 @@ class Host:
             for view in floor.outbox.talk.views()
         )
         traffic = self.traffic.outbox.talk.views() if self.traffic is not None else ()
-        return (*self.coordinator.talk_views(), *traffic, *above)
+        stops = self._stop_relay.outbox.talk.views()
+        return (*self.coordinator.talk_views(), *traffic, *stops, *above)
 
     def robot_view(self, now: Instant) -> RobotView:
         """This robot's state."""

@@ -16,6 +16,7 @@ from muster.core.floor.messages import Hold
 from muster.core.learning.model import TeamModel
 from muster.core.model_versions import ModelFile, RolloutAction, RolloutPlan, Rollouts, Stage
 from muster.core.stations import StationConfig
+from muster.core.stops.table import Stops
 from muster.core.time_steps import TimeStep
 from muster.core.types import (
     UNREADABLE,
@@ -776,6 +777,12 @@ class SetIdleOrders(msgspec.Struct, frozen=True, tag='idle_orders'):
     orders: dict[RobotId, IdleOrder]
 
 
+class SetStops(msgspec.Struct, frozen=True, tag='stops'):
+    """Record the emergency stops that the team's leader knows."""
+
+    stops: Stops
+
+
 class NoteStartUp(msgspec.Struct, frozen=True, tag='start_up'):
     """These members are back after a shutdown."""
 
@@ -911,6 +918,7 @@ Command: TypeAlias = (
     | NoteDemand
     | SetIdleOrders
     | NoteStartUp
+    | SetStops
     | DissolveUnit
     | MergeUnit
     | SplitUnit

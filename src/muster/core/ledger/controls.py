@@ -20,12 +20,14 @@ from muster.core.ledger.commands import (
     PauseRobot,
     SetAlerts,
     SetEvacuation,
+    SetStops,
 )
 from muster.core.ledger.jobs.load_history import IN_HANDS, last_known, with_report
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER
 from muster.core.loads import LoadEvent
+from muster.core.stops.table import NO_STOPS
 from muster.core.text import no_such_robot
 from muster.core.types import (
     NOTICES,
@@ -182,6 +184,15 @@ def skip_delivery(request: SkipDelivery, state: LedgerState, at: float) -> Appli
 
 
 # A shutdown is a pause that ends when the robots have been switched on again.
+
+
+def set_stops(state: LedgerState, command: SetStops) -> Applied:
+    """Merge the leader's table into the ledger's, so that only a release can end a stop."""
+    before = state.duty.stops or NO_STOPS
+    after = before.merge(command.stops)
+    if after.open != before.open:
+        state.change_duty(stops=after.summary(before.open))
+    return Applied()
 
 
 @rule.register(ShutDown)

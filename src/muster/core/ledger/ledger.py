@@ -122,6 +122,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.RecordLog: robots.record_log,
     commands.LoseRobot: robots.lose,
     commands.NoteStartUp: controls.note_start_up,
+    commands.SetStops: controls.set_stops,
     commands.KeepWork: robots.keep_work,
     commands.SetRadio: floor.set_radio,
     commands.DissolveUnit: robots.dissolve,

@@ -69,9 +69,10 @@ def follow_duty(state: LedgerState, command: FollowDuty) -> Applied:
         state.restarted = {}
     before, state.duty = state.duty, command.duty
     same = msgspec.structs.replace(
-        state.duty, number=before.number, idle_orders=before.idle_orders
+        state.duty, number=before.number, idle_orders=before.idle_orders, stops=before.stops
     )
-    if same == before and before.idle_orders != state.duty.idle_orders:
+    is_routine = (before.idle_orders, before.stops) != (state.duty.idle_orders, state.duty.stops)
+    if same == before and is_routine:
         return Applied()  # This happens with most tasks, and is no news for operators.
     carry_renames_over(state)
     return Applied((Change('duty_followed', detail=in_words(command.duty)),))

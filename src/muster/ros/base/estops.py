@@ -10,6 +10,7 @@ from collections.abc import Callable
 from muster_msgs.msg import EstopRequest
 
 from muster.core.ledger.history import Archive
+from muster.core.stops.keeper import STALE_SIGNATURE
 from muster.core.types import RequestId, RobotId
 from muster.ros.base.event_log import EventLog
 from muster.runtime.access.signers import Role, Verifier
@@ -31,7 +32,7 @@ def release_refusal(
     if verifier is None:
         return ''
     if request.challenge != challenge:
-        return 'it was stopped or restarted after this release was signed: release it again'
+        return STALE_SIGNATURE
     content = release_content(robot, challenge, request.request_id)
     return verifier.refusal(request.request_id, Role.OPERATOR, content, bytes(request.signature))
 

@@ -233,6 +233,7 @@ class Driver:
                 roster,
                 verifier,
                 partial(record_estop, event_log, self.archive),
+                config.stops,
             )
 
     def destroy(self) -> None:

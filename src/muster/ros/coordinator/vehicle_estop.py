@@ -21,6 +21,8 @@ from rclpy.serialization import deserialize_message
 
 from muster.core.coordinator.base.events import Event, VehicleStopAsked
 from muster.core.coordinator.vehicles.link import REPORT_S
+from muster.core.stops.keeper import StopKeeper
+from muster.core.stops.requests import age_in
 from muster.core.types import RequestId, RobotId
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import VehicleState
@@ -65,7 +67,9 @@ class VehicleEstop:
         roster: Callable[[], Collection[RobotId]],
         verifier: Verifier | None,
         record: Callable[[RobotId, RequestId, bool, bool], None],
+        keeper: StopKeeper | None = None,
     ) -> None:
+        self._keeper = keeper
         self._node, self._vehicles, self._states = node, vehicles, states
         self._step, self._roster = step, roster
         self._is_leader, self._is_recorded = is_leader, is_recorded
@@ -120,6 +124,7 @@ class VehicleEstop:
             self._done.discard(oldest)
         if not request.release:
             if key not in self._done or name not in self._stopped:
+                self._tell_keeper(name, request)
                 self._pass_on(*key)
             state = self._states.get(name)
             is_still = state and (state.is_paused or state.is_estopped) and not state.is_driving
@@ -137,11 +142,24 @@ class VehicleEstop:
                 return UNSIGNED if is_first else None
             if refusal := release_refusal(self._verifier, name, challenge, request):
                 return refusal
+            self._tell_keeper(name, request)
             self._pass_on(*key)
         if name in self._stopped:
             return 'it was stopped again since'
         may_answer = self._verifier is not None or self._is_leader()
         return '' if may_answer and not self._is_recorded(name) else None
+
+    def _tell_keeper(self, name: RobotId, request: EstopRequest) -> None:
+        """The thread that serves the robot's own stop may hear the request only later."""
+        if self._keeper is None:
+            return
+        request_id, now = request.request_id[:ID_LENGTH], steady_now()
+        if not request.release:
+            self._keeper.stop(request_id, (name,), now)
+        elif self._verifier is None:
+            self._keeper.release(request_id, (name,), now, age_in(request.challenge))
+        else:
+            self._keeper.release_vehicle(name, now)
 
     def _pass_on(self, name: RobotId, request_id: RequestId, is_release: bool) -> None:
         self._done.add((name, request_id, is_release))

@@ -11,23 +11,22 @@ The robot records each stop and release as an event and in its archive.
 
 from __future__ import annotations
 
-import math
-import secrets
 from collections.abc import Callable, Collection
 
 from muster_msgs.msg import EstopRequest, EstopResponse
 from rclpy.node import Node
-from rclpy.serialization import deserialize_message
 from std_srvs.srv import SetBool
 
 from muster.core.ledger.history import Archive
 from muster.core.types import RequestId, RobotId
-from muster.ros.base import names, qos
-from muster.ros.base.estops import BRAKING_S, ID_LENGTH, REMEMBERED, record_estop, release_refusal
+from muster.ros.base import names
+from muster.ros.base.estop_topic import EstopTopic
+from muster.ros.base.estops import BRAKING_S, ID_LENGTH, REMEMBERED, record_estop
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.steady import steady_now
 from muster.runtime.access.signers import UNSIGNED, Verifier
 from muster.runtime.brake import Brake
+from muster.runtime.stop_file import StopFile
 
 
 class EstopServer:
@@ -41,6 +40,7 @@ class EstopServer:
     archive : queues records for the robot's archive.
     motion : says how the body moves; nothing if it stands.
     rival : says why the body may move all the same, such as who else commands it; or nothing.
+    stops : those that the process knows. The brake follows them.
     """
 
     def __init__(
@@ -55,6 +55,7 @@ class EstopServer:
         archive: Callable[[Archive], None],
         motion: Callable[[], str] = str,
         rival: Callable[[], str] = str,
+        stops: StopFile | None = None,
     ) -> None:
         self._motion = motion
         self._rival = rival
@@ -62,87 +63,78 @@ class EstopServer:
         self._brake = brake
         self._event_log = event_log
         self._on_change = on_change
-        self._roster = roster
         self._verifier = verifier
         self._archive = archive
-        self._challenge = secrets.token_hex(16)
-        self._done: dict[tuple[RequestId, bool], float] = {}
-        self._responses = node.create_publisher(
-            EstopResponse, names.of_team(node, names.TEAM_ESTOP_RESPONSES), qos.INBOX
-        )
-        node.create_subscription(
-            EstopRequest,
-            names.of_team(node, names.TEAM_ESTOP),
-            self._on_request,  # type: ignore[arg-type]
-            qos.INBOX,
-            raw=True,
-        )
+        self._stops = stops or StopFile(None, robot, (robot,), brake.is_pulled)
+        self._keeper = self._stops.keeper
+        if self._keeper.is_stopped:
+            brake.pull()
+        self._asked_at: dict[RequestId, float] = {}
+        EstopTopic(node, self._keeper, roster, verifier, self._complete)
         node.create_service(SetBool, names.ESTOP, self._on_call)
+
+    def follow(self) -> None:
+        """Obey the stops that teammates pass on. Call it before each command to the body."""
+        was_pulled = self._brake.is_pulled
+        self._set_brake()
+        if self._brake.is_pulled and not was_pulled:
+            self._store()
+
+    def _set_brake(self) -> str:
+        """Returns why a released robot stays stopped, or nothing."""
+        if self._keeper.is_stopped and not self._brake.is_pulled:
+            self._brake.pull()
+            self._on_change()
+        elif self._brake.is_pulled and not self._keeper.is_stopped:
+            if flaw := self._brake.release():
+                return flaw
+            self._stops.write()
+            self._asked_at.clear()
+            self._on_change()
+        for request_id, is_release in self._keeper.take_notes():
+            is_verified = is_release and self._verifier is not None
+            record_estop(
+                self._event_log, self._archive, self._robot, request_id, is_release, is_verified
+            )
+        return ''
 
     def _on_call(self, request: SetBool.Request, response: SetBool.Response) -> SetBool.Response:
         if request.data:
-            response.success, response.message = True, self._stop('')
+            self._keeper.stop('', (self._robot,), steady_now())
+            self._set_brake()
+            response.success, response.message = True, self._warning()
+        elif self._verifier is not None:
+            response.success, response.message = False, UNSIGNED
         else:
-            response.message = UNSIGNED if self._verifier is not None else self._release('')
+            refusal = self._keeper.release('', (self._robot,), steady_now())
+            response.message = refusal or self._set_brake()
             response.success = not response.message
         return response
 
-    def _on_request(self, serialized: bytes) -> None:
-        try:
-            request: EstopRequest = deserialize_message(serialized, EstopRequest)
-        except (RuntimeError, UnicodeDecodeError):
-            return
-        if request.robots and self._robot not in request.robots:
-            return
-        request_id = request.request_id[:ID_LENGTH]
-        response = EstopResponse(request_id=request.request_id, robot=self._robot)
-        if not request.release:
-            response.success, response.message = True, self._stop(request_id)
-            if motion := self._motion():
-                if steady_now() - self._done.get((request_id, False), -math.inf) < BRAKING_S:
-                    return  # The request is repeated until it is answered.
-                moves = f'muster has stopped, but the body still moves at {motion}'
-                parts = (f'{moves}: use its own emergency stop', response.message)
-                response.success, response.message = False, '; '.join(filter(None, parts))
-        elif (request_id, True) in self._done:
-            # A late copy must not undo a newer stop.
-            response.success = not self._brake.is_pulled
-            response.message = '' if response.success else 'it was stopped again since'
-        elif self._verifier is not None and not request.signature:
-            response.message, response.challenge = UNSIGNED, self._challenge
-        else:
-            refusal = release_refusal(self._verifier, self._robot, self._challenge, request)
-            response.message = refusal or self._release(request_id)
+    def _complete(self, request: EstopRequest, response: EstopResponse) -> EstopResponse | None:
+        flaw = self._set_brake()
+        if request.release:
+            response.message = response.message or flaw
             response.success = not response.message
-        response.roster = sorted(self._roster())
-        qos.try_publish(self._responses, response)
+            return response
+        asked_at = self._asked_at.setdefault(request.request_id[:ID_LENGTH], steady_now())
+        if len(self._asked_at) > REMEMBERED:
+            del self._asked_at[next(iter(self._asked_at))]
+        response.message = self._warning()
+        if motion := self._motion():
+            if request.request_id and steady_now() - asked_at < BRAKING_S:
+                return None  # The request is repeated until it is answered.
+            moves = f'muster has stopped, but the body still moves at {motion}'
+            parts = (f'{moves}: use its own emergency stop', response.message)
+            response.success, response.message = False, '; '.join(filter(None, parts))
+        return response
 
-    def _stop(self, request_id: RequestId) -> str:
-        """Stop, even for a known id. Returns a warning, or nothing."""
-        if not (self._brake.is_pulled and (request_id, False) in self._done):
-            self._brake.pull()
-            self._on_change()
-            self._challenge = secrets.token_hex(16)
-            self._note(request_id, is_release=False)
-        flaw = self._brake.write_down()
+    def _store(self) -> str:
+        """The brake's own file suffices for this robot, and a release before 0.6 reads it too."""
+        self._stops.write()
+        return self._brake.write_down() if self._brake.is_pulled else ''
+
+    def _warning(self) -> str:
+        flaw = self._store()
         forgets = f'it would forget that if it were restarted: {flaw}' if flaw else ''
         return '; '.join(filter(None, (self._rival(), forgets)))
-
-    def _release(self, request_id: RequestId) -> str:
-        """Returns why the robot stays stopped, or nothing."""
-        flaw = self._brake.release()
-        if not flaw:
-            self._on_change()
-            self._note(request_id, is_release=True)
-        return flaw
-
-    def _note(self, request_id: RequestId, *, is_release: bool) -> None:
-        """Remember and record a request."""
-        if request_id:
-            self._done[request_id, is_release] = steady_now()
-            if len(self._done) > REMEMBERED:
-                del self._done[next(iter(self._done))]
-        is_verified = is_release and self._verifier is not None
-        record_estop(
-            self._event_log, self._archive, self._robot, request_id, is_release, is_verified
-        )

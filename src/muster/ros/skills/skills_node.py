@@ -62,6 +62,7 @@ from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
+from muster.runtime.stop_file import StopFile
 
 RATE = Number('rate_hz', 20.0, 5.0, 200.0, '[Hz] how often skills are stepped.')
 SENSING_TIMEOUT = Number(
@@ -109,6 +110,7 @@ class SkillsNode(PollingNode):
     floor : the bounds on the body, for the floor that it holds.
     max_speed : [m/s] that no command exceeds.
     fix_file : keeps where an operator has located the robot, for its next process.
+    stops : the emergency stops that the process knows.
     """
 
     def __init__(
@@ -129,6 +131,7 @@ class SkillsNode(PollingNode):
         floor: FloorConfig | None = None,
         max_speed: float | None = None,
         fix_file: Path | None = None,
+        stops: StopFile | None = None,
     ) -> None:
         self.fuse = fuse
         super().__init__(names.SKILLS_NODE, namespace=f'/{robot}')
@@ -152,6 +155,7 @@ class SkillsNode(PollingNode):
             archive,
             lambda: self._body.motion(),
             self._why_stop_is_unsure,
+            stops,
         )
         self._body = Body(
             self,
@@ -278,6 +282,7 @@ class SkillsNode(PollingNode):
 
     def _step(self) -> None:
         assert self._host is not None
+        self._estop.follow()
         if (switch := self._authority.site) is not None and switch.site.world is not self._world:
             assert isinstance(switch.site.world, World)
             self._world = self._operations.world = switch.site.world

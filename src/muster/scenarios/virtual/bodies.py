@@ -18,6 +18,7 @@ from muster.client.transport import CameraPicture, DriveCommand, DriveState, Sto
 from muster.client.unconfirmed import unconfirmed_text
 from muster.core.coordinator.radio.own_crossing import motion_bounds
 from muster.core.ledger.controls import no_request_for_help
+from muster.core.stops.requests import COMMIT_S, FOR_ALL
 from muster.core.types import RobotId, Stop, person_of
 from muster.execution.executor import SkillExecutor
 from muster.execution.pilot import STANDING
@@ -44,15 +45,22 @@ def estop(
     bodies = {k: x.body for k, x in run.robots.items() if isinstance(x.body, KinematicBody)}
     members = {one.robot for one in link.observer.team.robots} if link.observer.team else bodies
     asked = sorted({*robots} or {*hosts, *vehicles, *(bodies.keys() & members)})
-    request_id = f'{by}/{secrets.token_hex(16)}'
-    for name in asked:
-        if name in vehicles:
-            run.stop_vehicle(name, is_stopped)
-        elif name in hosts and name in bodies:
-            bodies[name].set_stopped(is_stopped)
-        else:
-            continue
-        if recorder := run.leader if name in vehicles else name:
+    link.estops += 1
+    request_id = f'{by}/{link.estops:032x}{"" if robots else FOR_ALL}'
+    began = link.monotonic()
+    answers: dict[RobotId, str] = {}
+
+    def repeat() -> None:
+        for name in sorted(link.observer.hosts.keys() - answers.keys()):
+            age_s = link.monotonic() - began
+            answer = run.robots[name].hear_estop(request_id, robots, is_stopped, age_s)
+            if answer is not None:
+                answers[name] = answer
+
+    repeat()
+    for name in filter(vehicles.__contains__, asked):
+        run.stop_vehicle(name, is_stopped)
+        if recorder := run.leader:
             at = link.observer.time_of(recorder)
             for effect in stop_records(name, request_id, at, not is_stopped, False):
                 link.publish(recorder, effect)
@@ -62,18 +70,32 @@ def estop(
             record = run.ledger.vehicles.get(name)
             return vehicles[name].is_paused if is_stopped else not (record and record.is_stopped)
         is_braking = is_stopped and name in bodies and bodies[name].legs.velocity != STANDING
-        return name in hosts and not is_braking
+        return name in answers and not is_braking
 
-    yield from link.until(lambda: all(map(is_done, asked)), BRAKE_S)
+    def is_answered() -> bool:
+        repeat()
+        return all(map(is_done, asked))
+
+    def is_committed() -> bool:
+        return any(x.stops.is_committed(request_id, robots) for x in link.observer.hosts.values())
+
+    if (yield from link.until(is_answered, BRAKE_S)) and is_stopped and not is_committed():
+        yield from link.until(is_committed, COMMIT_S)
     silent = tuple(name for name in asked if not is_done(name))
+    refused = {name: answers[name] for name in asked if answers.get(name)}
+    committed = is_committed() if is_stopped else None
     keepers = filter(None, (host.top_replica() for host in link.observer.hosts.values()))
     newest = max(keepers, key=lambda one: one.applied_index, default=None)
     bounds = motion_bounds(newest.ledger) if newest is not None and is_stopped else {}
     return StopReport(
-        done=tuple(filter(is_done, asked)),
-        refused={},
+        done=tuple(name for name in asked if name not in (*silent, *refused)),
+        refused=refused,
         silent=silent,
-        troubles=tuple(unconfirmed_text(name, bounds.get(name)) for name in silent),
+        troubles=(
+            *(unconfirmed_text(name, bounds.get(name), committed) for name in silent),
+            *(f'{name}: {reason}' for name, reason in refused.items()),
+        ),
+        is_committed=committed,
         without_radio={name: bounds[name] for name in silent if name in bounds},
     )
 

@@ -50,6 +50,8 @@ class VirtualLink(Link):
         """Held by the thread that runs or changes the simulation."""
         self.failure: Exception | None = None
         """What has ended the simulation, such as a broken invariant."""
+        self.estops = 0
+        """Numbers the emergency stops and releases, so that a run repeats exactly."""
         self._files = VirtualFiles(run, stage)
         self._archives = {
             name: ArchiveFile(IN_MEMORY, one.config.archive_s)

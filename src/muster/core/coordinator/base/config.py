@@ -32,6 +32,7 @@ from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
 from muster.core.site_versions import SiteHistory
 from muster.core.stations import StationConfig
+from muster.core.stops.keeper import StopKeeper
 from muster.core.traffic.spots import Spots
 from muster.core.types import (
     ConfigurationError,
@@ -168,6 +169,8 @@ class CoordinatorConfig:
     """The queues of all squads. Each coordinator has its own."""
     recovery: RecoveryTable = DEFAULT_TABLE
     radio: RadioConfig = field(default_factory=RadioConfig)
+    stops: StopKeeper | None = field(default=None, compare=False)
+    """The emergency stops that the process knows; set by its driver."""
     ended_processes: dict[RobotId, int] = field(default_factory=dict, compare=False)
     """The incarnations of teammates that are known to have ended. Each host has its own."""
     seats: tuple[str, ...] = ()

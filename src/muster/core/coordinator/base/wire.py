@@ -52,6 +52,7 @@ from muster.core.raft.messages import (
     Vote,
     VoteReply,
 )
+from muster.core.stops.table import Stops
 from muster.core.types import UNREADABLE, ProtocolError, Request
 from muster.core.vehicles.relay import LinkReport, SpeakFor
 
@@ -111,6 +112,7 @@ PeerMessage: TypeAlias = (
     | SpeakFor
     | ClockReport
     | TimeTold
+    | Stops
 )
 
 Letter: TypeAlias = tuple[str, bytes]
@@ -120,6 +122,8 @@ OLDEST_VERSION, VERSION = 1, 2
 """The protocol versions that this release accepts: that of the release before it, and its own."""
 NAMESAKE = 'team.namesake'
 """All that a robot hears of its own name."""
+STOPS = 'team.stops'
+"""Always travels in an envelope of its own."""
 KINDS: dict[str, type[PeerMessage]] = {
     'raft.vote': Vote,
     'raft.vote_reply': VoteReply,
@@ -161,6 +165,7 @@ KINDS: dict[str, type[PeerMessage]] = {
     'team.roll_call': RollCall,
     'team.farewell': Farewell,
     NAMESAKE: Namesake,
+    STOPS: Stops,
     'time.report': ClockReport,
     'time.told': TimeTold,
     'floor.report': FloorReport,

@@ -31,7 +31,7 @@ from muster.core.coordinator.planning.own_costs import OwnCosts
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.ledger.task import Task
 from muster.core.progress.obstructions import refusal_for
-from muster.core.types import Instant, Outlook, Pause, RobotReport, TaskId
+from muster.core.types import STOPPED, Instant, Outlook, Pause, RobotReport, TaskId
 from muster.core.waits import WaitKind
 
 LEAVES = 'it is about to leave'
@@ -108,6 +108,12 @@ class WorkState:
         if self.is_holding() or self.is_paused() or self.evacuation.is_on:
             return 'it may not walk to a dock now'
         return '' if self.has_lease else 'it has no leader to give it a dock'
+
+    @property
+    def is_stopped(self) -> bool:
+        """An emergency stop of this robot is known, or its body has not been released yet."""
+        keeper = self.config.stops
+        return (keeper is not None and keeper.is_stopped) or self.report.unfit_reason == STOPPED
 
     def is_holding(self) -> bool:
         """The body must not move, but to come to a stop."""

@@ -284,6 +284,7 @@ class Guest:
     def _halt(self, record: VehicleRecord, state: VehicleState | None) -> dict[str, Any]:
         """Map pauses and emergency stops to the vehicle's pause."""
         duty, asked = self._ledger.duty, self._link.stops.pop(self._name, None)
+        asked = Estop.STOP if self._name in self._link.held else asked
         is_stopped = asked is Estop.STOP or (record.is_stopped and asked is not Estop.RELEASE)
         is_holding = duty.pause is Pause.HOLDING and not duty.is_evacuating
         halt = record.halt

@@ -15,6 +15,8 @@ from msgspec.structs import replace
 from muster.core.coordinator.base.effects import TellVehicle
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.ledger.features import Feature
+from muster.core.stops.table import Stops
 from muster.core.types import RobotId
 from muster.core.vehicles import orders
 from muster.core.vehicles.config import VehicleConfig
@@ -83,6 +85,8 @@ class Link:
         """On the leader: the member whose connection it uses."""
         self.stops: dict[RobotId, Estop] = {}
         """On the leader: emergency stops and releases that are to be recorded."""
+        self.held: frozenset[RobotId] = frozenset()
+        """The vehicles that this member's table of stops holds."""
         self._me, self._vehicles, self._outbox = me, vehicles, outbox
         self._ids = (f'{life:x}-{number}' for number in itertools.count(1))
         self._is_up = False
@@ -129,6 +133,15 @@ class Link:
                 self._pauses.setdefault(vehicle, (now + self._turn_s, False))
             else:
                 self._pauses.pop(vehicle, None)
+
+    def follow(self, table: Stops) -> None:
+        """Take this member's table of stops, and stop repeating those that were released."""
+        commanded = (name for name, one in self._vehicles.items() if one.is_commanded)
+        before, self.held = self.held, frozenset(filter(table.holds, commanded))
+        for name in (before - self.held) & self._own_stops.keys():
+            if self._own_stops[name][0] is Estop.STOP:
+                del self._own_stops[name]
+                self._pauses.pop(name, None)
 
     # What peers tell
 
@@ -208,6 +221,9 @@ class Link:
         for name in list(self._own_stops):
             self._follow_stop(name, top, now)
         stops = {name: wish for name, (wish, _) in self._own_stops.items()}
+        if self.held and top is not None and top.ledger.all_have(Feature.STOPS):
+            # The table carries these, and can tell a late stop from a new one.
+            stops = {name: wish for name, wish in stops.items() if name not in self.held}
         if leader == self._me:
             self._note_stops(stops)
         elif leader and (self._is_up or stops):

@@ -162,7 +162,7 @@ class Agent:
         self._is_whole = self._is_whole or self._seen >= grant.orders_total
         self._wishes.granted(grant)
         self._crews_known = grant.crews
-        if grant.lease_s:
+        if grant.lease_s and not self._lacks_stop(grant):
             self._grants.append((grant.orders_total, grant.heard_at + grant.lease_s))
         if grant.lanes is not None:
             lanes = FollowLanes(grant.lanes, now.node)
@@ -204,6 +204,13 @@ class Agent:
                 self._follow_steps(task)
                 self.unit.replica.propose(key, ClearStep(task_id, progress))
         self._looked_at = -math.inf
+
+    def _lacks_stop(self, grant: UnitGrant) -> bool:
+        """A lease counts only if the group's ledger has every stop of the ledger above (I19)."""
+        own, above = self.unit.replica.ledger.duty, grant.duty
+        if above is None or above.stops is None or above.number <= own.number:
+            return False
+        return own.stops is None or not all(map(own.stops.knows, above.stops.open))
 
     def record_steps(self, steps: tuple[TimeStep, ...]) -> None:
         """Write corrections of team time into the group's ledger."""

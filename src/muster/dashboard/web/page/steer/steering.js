@@ -61,9 +61,12 @@ export class Steering {
    */
   async stop(isStopped, robots = []) {
     const route = isStopped ? 'api/v1/estop' : 'api/v1/estop/release';
-    const { error, troubles = ['No answer: the robots may still move.'] } = await post(route, { robots });
+    const report = await post(route, { robots });
+    const { error, troubles = ['No answer: the robots may still move.'] } = report;
     const whom = robots.length ? robots.join(', ') : 'All robots';
     if (error || troubles.length) tell(error ?? `${troubles.join('. ')}.`, { isRefusal: true });
+    else if (report.is_committed) tell(`${whom}: stopped. The stop is committed.`);
+    else if (report.is_committed === false) tell(`${whom}: stopped. The stop is not committed yet.`);
     else tell(`${whom}: ${isStopped ? 'stopped' : 'going on'}.`);
   }
 

@@ -1,0 +1,117 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Passes emergency stops on between members, and has the team's leader commit them.
+
+A member tells all its peers when its open stops change, and one peer after the other for as long
+as any is open. A peer that knows of a release answers with it. Without a stop, nothing is sent.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Effect
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.wire import decode_message
+from muster.core.ledger.commands import SetStops
+from muster.core.ledger.features import Feature
+from muster.core.ledger.ledger import Ledger
+from muster.core.stops.keeper import StopKeeper
+from muster.core.stops.table import NO_STOPS, Stops
+from muster.core.types import RobotId
+
+URGENT_S, ROUTINE_S = 0.2, 1.0
+"""[s] between a member's repetitions before the ledger has its stops, and afterwards."""
+
+
+def stoppable(config: CoordinatorConfig, *ledgers: Ledger) -> frozenset[RobotId]:
+    """Return the robots and commanded vehicles that the team file and these ledgers name."""
+    profiles = {**config.founders, config.me: config.profile}
+    others: set[RobotId] = set()
+    gone: set[RobotId] = set()
+    for ledger in ledgers:
+        others |= ledger.floor.keys() - ledger.vehicles.keys() - config.vehicles.keys()
+        gone |= ledger.duty.left.keys()
+        if not ledger.is_of_units:
+            is_whole_team = ledger.members and not config.levels
+            profiles = {**({} if is_whole_team else profiles), **ledger.members}
+    others |= {name for name, one in config.vehicles.items() if one.is_commanded}
+    return frozenset({*others, *(k for k, one in profiles.items() if not one.is_witness)} - gone)
+
+
+class StopRelay:
+    """Connects one member's keeper to its peers and its ledgers."""
+
+    def __init__(self, keeper: StopKeeper, peers: Callable[[], Collection[RobotId]]) -> None:
+        self.outbox = Outbox(keeper.me)
+        self._keeper, self._peers = keeper, peers
+        self._told = NO_STOPS
+        self._due = math.inf
+        self._last_peer = keeper.me
+        self._members_due = -math.inf
+        self._answers: dict[RobotId, Stops] = {}
+
+    @property
+    def due(self) -> float:
+        """Steady time at which `tick` is next needed."""
+        return self._due if self._keeper.known is self._told else -math.inf
+
+    def heard(self, event: EnvelopeReceived, now: float) -> None:
+        """Take a peer's table; ProtocolError if the envelope holds none."""
+        table = decode_message(event.kind, event.payload)
+        assert isinstance(table, Stops)
+        self.outbox.talk.heard(((event.kind, event.payload),))
+        self._keeper.learn(table, now)
+        known = self._keeper.known
+        if not table.open.keys().isdisjoint(known.ended.keys()):
+            self._answers[event.sender] = table
+
+    def tick(
+        self, config: CoordinatorConfig, squad: Replica, top: Replica | None, now: float
+    ) -> tuple[Effect, ...]:
+        """Call it after every step. `top` may then have a proposal."""
+        keeper, ledger = self._keeper, squad.ledger
+        if top is not None and top.ledger.duty.number >= ledger.duty.number:
+            ledger = top.ledger
+        if now >= self._members_due:
+            self._members_due = now + ROUTINE_S
+            keeper.set_members(stoppable(config, squad.ledger, ledger), now)
+        committed = ledger.duty.stops or NO_STOPS
+        if committed is not keeper.committed:
+            keeper.learn(committed, now)
+            keeper.committed, self._due = committed, -math.inf
+        if now < self.due and not self._answers:
+            return ()
+        known = keeper.known
+        is_pending = known.open != committed.open
+        may_commit = is_pending and ledger.all_have(Feature.STOPS)
+        if may_commit and top is not None and top.is_awake and top.is_settled:
+            top.propose('stops', SetStops(known.summary(committed.open)))
+        answers, self._answers = self._answers, {}
+        if squad.is_awake:
+            for peer in sorted({*answers, *self._recipients(known, squad, is_pending)}):
+                asked = (*committed.open, *self._told.open, *answers.get(peer, NO_STOPS).open)
+                self.outbox.send(peer, known.summary(asked))
+        self._told = known
+        self._due = now + (URGENT_S if is_pending else ROUTINE_S if known.open else math.inf)
+        return self.outbox.drain(now)
+
+    def _recipients(self, known: Stops, squad: Replica, is_pending: bool) -> list[RobotId]:
+        peers = sorted(one for one in self._peers() if _may_understand(one, squad.ledger))
+        if known.open != self._told.open:
+            return peers
+        if not (peers and (known.open or is_pending)):
+            return []
+        self._last_peer = next((one for one in peers if one > self._last_peer), peers[0])
+        return [x for x in peers if x == self._last_peer or (is_pending and x == squad.leader)]
+
+
+def _may_understand(peer: RobotId, ledger: Ledger) -> bool:
+    """An older release would warn of the message. Before the first commit nobody can tell."""
+    features = ledger.enabled | ledger.features.get(peer, 0)
+    return not ledger.roster or bool(features & Feature.STOPS)

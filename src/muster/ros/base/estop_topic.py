@@ -1,0 +1,82 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Brings the team's topic of emergency stops to a member's `StopKeeper`, and sends its answers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from functools import partial
+
+from muster_msgs.msg import EstopRequest, EstopResponse
+from rclpy.node import Node
+from rclpy.serialization import deserialize_message
+
+from muster.core.stops.keeper import StopKeeper
+from muster.core.stops.requests import COMMITTED, QUERY, age_in
+from muster.core.types import RobotId
+from muster.ros.base import names, qos
+from muster.ros.base.estops import ID_LENGTH, release_refusal
+from muster.ros.base.steady import steady_now
+from muster.runtime.access.signers import UNSIGNED, Verifier
+
+
+class EstopTopic:
+    """Takes every request, and answers those that are addressed to this member.
+
+    Parameters
+    ----------
+    roster : those that must answer too.
+    verifier : None where releases need no signature.
+    complete : turns the keeper's answer into the member's; None if it is too early to answer.
+    """
+
+    def __init__(
+        self,
+        node: Node,
+        keeper: StopKeeper,
+        roster: Callable[[], Collection[RobotId]],
+        verifier: Verifier | None,
+        complete: Callable[[EstopRequest, EstopResponse], EstopResponse | None],
+    ) -> None:
+        self._keeper, self._roster = keeper, roster
+        self._verifier, self._complete = verifier, complete
+        self._responses = node.create_publisher(
+            EstopResponse, names.of_team(node, names.TEAM_ESTOP_RESPONSES), qos.INBOX
+        )
+        node.create_subscription(
+            EstopRequest,
+            names.of_team(node, names.TEAM_ESTOP),
+            self._on_request,  # type: ignore[arg-type]
+            qos.INBOX,
+            raw=True,
+        )
+
+    def _on_request(self, serialized: bytes) -> None:
+        try:
+            request: EstopRequest = deserialize_message(serialized, EstopRequest)
+        except (RuntimeError, UnicodeDecodeError):
+            return
+        keeper, request_id, robots = self._keeper, request.request_id[:ID_LENGTH], request.robots
+        if robots and all(name.startswith(QUERY) for name in robots):
+            if keeper.is_committed(request_id, [name.removeprefix(QUERY) for name in robots]):
+                notice = EstopResponse(request_id=request.request_id + COMMITTED, success=True)
+                qos.try_publish(self._responses, notice)
+            return
+        is_addressed = not robots or keeper.me in robots
+        response = EstopResponse(request_id=request.request_id, robot=keeper.me)
+        now, challenge = steady_now(), request.challenge
+        if not request.release:
+            keeper.stop(request_id, robots, now)
+        elif self._verifier is None:
+            response.message = keeper.release(request_id, robots, now, age_in(challenge))
+        elif not request.signature:
+            response.message = UNSIGNED
+            response.challenge = keeper.challenge(now, age_in(challenge))
+        elif is_addressed:
+            refusal = partial(release_refusal, self._verifier, keeper.me, challenge, request)
+            response.message = keeper.release_signed(request_id, challenge, refusal, now)
+        response.success = not response.message
+        if is_addressed and (answer := self._complete(request, response)) is not None:
+            answer.roster = sorted(self._roster())
+            qos.try_publish(self._responses, answer)

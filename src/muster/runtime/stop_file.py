@@ -1,0 +1,100 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Keeps a member's table of emergency stops on its disk."""
+
+from __future__ import annotations
+
+import secrets
+import threading
+from collections.abc import Iterable
+from pathlib import Path
+
+import msgspec
+
+from muster.core.formats import STOPS, version_of
+from muster.core.stops.keeper import StopKeeper
+from muster.core.stops.table import NO_STOPS, Stops
+from muster.core.types import UNREADABLE, RobotId, StorageError
+from muster.runtime.backup.whole_file import replacing
+from muster.runtime.size_limit import read_limited
+
+FILE_NAME = 'stops.json'
+
+
+class _Content(msgspec.Struct, frozen=True):
+    format_version: int
+    stops: Stops
+
+
+def read_stops(path: Path) -> Stops:
+    """Return the stored table, or an empty one if there is no file.
+
+    Raises
+    ------
+    StorageError
+        the file is unreadable or damaged.
+    ConfigurationError
+        it is of a newer release.
+    """
+    try:
+        data = read_limited(path)
+    except FileNotFoundError:
+        return NO_STOPS
+    except OSError as error:
+        raise StorageError(f'{path} cannot be read ({error.strerror})') from error
+    STOPS.check(version_of(data), path)
+    try:
+        return msgspec.json.decode(data, type=_Content).stops
+    except UNREADABLE as error:
+        raise StorageError(f'{path} is damaged ({error})') from error
+
+
+class StopFile:
+    """Makes the keeper of a process from its file, and writes the changes. Any thread.
+
+    Parameters
+    ----------
+    folder : the member's data folder; None if nothing is to outlive the process.
+    is_marked : the robot's `Brake` was found pulled. Up to release 0.5, that was all it stored.
+    """
+
+    def __init__(
+        self, folder: Path | None, me: RobotId, members: Iterable[RobotId], is_marked: bool = False
+    ) -> None:
+        self.warning = ''
+        """Says that the file could not be used."""
+        self._path = folder / FILE_NAME if folder is not None else None
+        self._writing = threading.Lock()
+        try:
+            stored = read_stops(self._path) if self._path is not None else NO_STOPS
+        except StorageError as error:
+            stored = NO_STOPS
+            self.warning = (
+                f'{error}. It may have held a stop, so {me} stands until '
+                f'`muster estop {me} --release`'
+            )
+        self._written = self._tried = stored
+        self.keeper = StopKeeper(me, members, secrets.token_hex(16), stored, threading.RLock())
+        if (is_marked or self.warning) and not self.keeper.is_stopped:
+            self.keeper.stop('', (me,), 0.0)
+            self.keeper.take_notes()  # No operator has asked for anything.
+
+    def write(self) -> str:
+        """Store what the keeper knows, and wait for the disk. Returns why that failed, if so."""
+        with self._writing:
+            known = self._tried = self.keeper.known
+            if self._path is not None and known is not self._written:
+                try:
+                    with replacing(self._path, 0o644) as file:
+                        file.write(msgspec.json.encode(_Content(STOPS.version, known)))
+                except StorageError as error:
+                    return str(error)
+                self._written = known
+            return ''
+
+    def write_soon(self) -> None:
+        """Store any news without waiting, so that a slow disk delays no heartbeat."""
+        if self.keeper.known is not self._tried and not self._writing.locked():
+            self._tried = self.keeper.known
+            threading.Thread(target=self.write, name='stops', daemon=True).start()

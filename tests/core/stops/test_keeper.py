@@ -1,0 +1,158 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The rules of stops and releases, between keepers that hear things in any order."""
+
+import itertools
+import random
+
+import msgspec
+import pytest
+
+from muster.core.hierarchy.restored_ledger import restored_ledger
+from muster.core.ledger.commands import SetStops
+from muster.core.ledger.ledger import Ledger
+from muster.core.stops import table
+from muster.core.stops.keeper import SPARE_STOPS, Note, StopKeeper
+from muster.core.stops.requests import FOR_ALL, age_in, age_text
+from muster.core.stops.table import NO_STOPS
+
+
+def team():
+    return [StopKeeper(name, 'abc', name) for name in 'abc']
+
+
+def exchange(keepers, now):
+    """Return who is stopped once all have talked."""
+    for one, other in [*itertools.permutations(keepers, 2)] * 2:
+        one.learn(other.known.summary(one.known.open), now)
+    return ''.join(one.me for one in keepers if one.is_stopped)
+
+
+def restarted(keeper):
+    return StopKeeper(keeper.me, 'abc', 'another process', keeper.known)
+
+
+def test_a_witness_carries_a_stop_through_its_restart():
+    witness, (a, b, c) = StopKeeper('w', 'abc', 'w'), team()
+    witness.stop('eve/1', ['b', 'unknown'], 0)
+    assert exchange([restarted(witness), a, b, c], 1) == 'b'
+    b.stop('eve/1', ['b'], 2)
+    assert (b.take_notes(), a.take_notes()) == ([Note('eve/1', False)], [])
+    a.release('bob/2', ['b'], 3)
+    assert not exchange([a, b, c], 4) and not c.known.open
+    assert b.take_notes() == [Note('bob/2', True)]
+
+
+def test_a_stop_of_all_holds_newcomers_until_every_robot_is_released():
+    a, b, c = team()
+    a.stop('1', [], 0)
+    a.release('2', ['a'], 1)
+    d = StopKeeper('d', 'abcd', 'd')
+    assert exchange([a, b, c, d], 2) == 'bcd'
+    a.release('3', ['b', 'c'], 3)
+    assert exchange([a, b, c, d], 4) == 'd'
+    d.release('4', ['d'], 5)
+    assert not exchange([a, b, c, d, StopKeeper('e', 'abcde', 'e')], 6)
+
+
+def test_a_late_relayed_stop_does_not_undo_its_release():
+    a, b, c = team()
+    for one in (a, b, c):
+        one.stop('1', [], 0)
+    a.release('2', [], 1)
+    for number in range(50):
+        a.stop(f'stop {number}', [], 2)
+        a.release(f'release {number}', [], 2)
+    a = restarted(a)
+    a.learn(c.known, 0)
+    assert not a.is_stopped and not exchange([a, b, c], 3)
+
+
+def test_a_late_release_ends_no_newer_stop():
+    a, b, c = team()
+    a.stop('1', [], 0)
+    a.release('2', [], 1)
+    a.stop('3', [], 2)
+    b.learn(a.known.summary(), 3)
+    c.stop('3', [], 2)
+    assert a.release('2', [], 4) and restarted(a).release('2', [], 0) and b.release('2', [], 4)
+    assert c.release('2', [], 4, age_in(age_text(3.0)))
+    assert exchange([a, b, c], 5) == 'abc'
+
+
+def test_a_release_ends_no_stop_from_the_other_side_of_a_partition():
+    a, b, c = team()
+    a.stop('1', [], 0)
+    c.stop('2', [], 0)
+    a.release('3', [], 1)
+    assert exchange([a, b, c], 2) == 'abc'
+
+
+@pytest.mark.parametrize('request_id', ['', 'button'])
+def test_a_button_that_always_sends_the_same_id_stops_again(request_id):
+    keepers = team()
+    for now in range(3):
+        keepers[0].stop(request_id, [], now)
+        assert exchange(keepers, now) == 'abc'
+        keepers[1].release('', [], now)
+        assert not exchange(keepers, now)
+
+
+@pytest.mark.parametrize(('request_id', 'left'), [('bob/2', 'bc'), (f'bob/2{FOR_ALL}', '')])
+def test_a_signed_release_reaches_as_far_as_was_signed(request_id, left):
+    a, b, c = team()
+    a.stop('1', [], 0)
+    challenge = a.challenge(1, 0)
+    assert a.release_signed(request_id, challenge, lambda: 'wrong key', 2) == 'wrong key'
+    assert a.release_signed(request_id, f'{challenge}x', str, 2)
+    assert restarted(a).release_signed(request_id, challenge, str, 2)
+    assert exchange([a, b, c], 2) == 'abc'
+    assert not a.release_signed(request_id, challenge, str, 3)
+    assert exchange([a, b, c], 4) == left
+    a.stop('3', [], 5)
+    assert a.release_signed(request_id, challenge, str, 6) and a.is_stopped
+
+
+def test_endless_stops_take_bounded_room_and_all_hold(monkeypatch):
+    monkeypatch.setattr(table, 'KEPT_ENDS', 64)
+    a, b, c = team()
+    a.stop('all', [], 0)
+    a.release('single', ['c'], 0)
+    for number in range(300):
+        a.stop(str(number), ['a'], number)
+        assert len(a.known.open) <= SPARE_STOPS + 4 and len(a.known.ended) <= 64
+    assert exchange([a, b, c], 300) == 'ab'
+    b.release('end', [], 301)
+    assert not exchange([a, b, c], 302)
+    assert len(msgspec.msgpack.encode(a.known.summary())) < 400
+
+
+def test_any_order_of_messages_stops_exactly_the_robots_with_an_unreleased_stop():
+    for seed in range(100):
+        rng, keepers, sent, owed = random.Random(seed), team(), [NO_STOPS], set()
+        for now in range(30):
+            one, robots, draw = rng.choice(keepers), rng.sample('abc', now % 3), rng.random()
+            if draw < 0.15:
+                one.stop(str(now), robots, now)
+                owed |= {(str(now), name) for name in robots or 'abc'}
+            elif draw < 0.5:
+                seen = one.known.open.values()
+                owed -= {(x.request_id, k) for x in seen for k in robots or 'abc' if x.holds(k)}
+                one.release(str(now), robots, now)
+            else:
+                one.learn(rng.choice(sent), now)
+            sent.append(one.known.summary())
+        assert set(exchange(keepers, 30)) == {name for _, name in owed}, seed
+
+
+def test_the_ledger_keeps_a_stop_through_a_snapshot_and_a_restore():
+    (a, b, _), ledger, copy = team(), Ledger(), Ledger()
+    a.stop('1', ['a'], 0)
+    b.stop('2', ['b'], 0)
+    for one in (a, b, b):
+        ledger.apply(SetStops(one.known))
+    copy.restore(ledger.encode())
+    a.committed = restored_ledger(copy, 'abc', 0.0).duty.stops
+    assert [a.committed.holds(name) for name in 'abc'] == [True, True, False]
+    assert a.is_committed('1', ['a']) and not a.is_committed('1', ['a', 'c'])
