@@ -46,6 +46,7 @@ from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import Brake
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.cron import Calendar
+from muster.runtime.data_folder import resolve_data
 from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import Team, read_team
@@ -129,6 +130,7 @@ class Robot:
             verifier = Verifier(operators, team_model.team)
         section = team_model.vda5050
         vehicles = VehicleFiles(section, world, team_file.parent) if section else None
+        data = resolve_data(data, team_model.team, robot)
         refuse_newer_data(data, robot)
         folder = data / robot
         try:

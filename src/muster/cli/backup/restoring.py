@@ -27,6 +27,7 @@ from muster.models.rollout.folder import ModelFolder
 from muster.runtime.backup.file import RESULTS, SITES, Backup, named_files
 from muster.runtime.backup.generation import write_generation
 from muster.runtime.configure import coordinator_config, upper_groups
+from muster.runtime.data_folder import resolve_data
 from muster.runtime.files.team_file import read_team
 from muster.runtime.storage.afresh import place_of_log
 from muster.runtime.storage.archive import FILE_NAME, ArchiveFile
@@ -88,7 +89,8 @@ class Restoration:
 
     def require_empty(self, data: Path) -> None:
         """Raise RefusedError if any robot has data there."""
-        for folder in (data / robot for robot in self.members):
+        for robot in self.members:
+            folder = resolve_data(data, self.team.team, robot) / robot
             if folder.exists() and (not folder.is_dir() or any(folder.iterdir())):
                 raise RefusedError(
                     f'{folder} is not empty, and a restore overwrites nothing: move it away, or '

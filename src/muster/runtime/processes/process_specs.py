@@ -19,6 +19,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from muster.core.types import WITNESS, ConfigurationError
+from muster.runtime.data_folder import resolve_data
 from muster.runtime.equipment_file import equipment_path, read_equipment
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team
@@ -154,8 +155,9 @@ def process_specs(
     if simulator is not None:
         specs.append(_simulator_spec(team_file, simulator, environment, allows_network))
     ros_arguments = _ros_arguments(follows_clock, parameter_file)
+    data = {name: resolve_data(data_folder, team.team, name) for name in robots or names}
     for name in robots or names:
-        arguments = ('--team', str(team_file), '--robot', name, '--data', str(data_folder))
+        arguments = ('--team', str(team_file), '--robot', name, '--data', str(data[name]))
         options = [f'--join={contact}' for contact in contacts]
         options += [f'--without-skill={kind}' for kind in without_skills if kind in team.skills]
         has_body = not team.is_witness(name)
@@ -177,7 +179,7 @@ def process_specs(
             specs.append(_policy_spec(name, arguments, environment, restart))
     for name in (robots or names) if runs_models else ():
         if ladders := ladder_files(team, team_file, name):
-            more = ('--data', str(data_folder), *ros_arguments)
+            more = ('--data', str(data[name]), *ros_arguments)
             specs.append(_inference_spec(name, ladders, more, environment, restart))
     # A client looks for teams of this machine unless it is told a domain.
     variables = {'ROS_DOMAIN_ID': (inherited or {}).get('ROS_DOMAIN_ID') or '0', **environment}
@@ -229,6 +231,8 @@ def inference_spec(
     squads = {one.name: one.squad for one in team.robots}
     others = [one for one, squad in squads.items() if squad == squads[robot] and one != robot]
     sharing = (word for one in others if shares for word in ('--share-with', one))
+    if data_folder is not None:
+        data_folder = resolve_data(data_folder, team.team, robot)
     data = ('--data', str(data_folder)) if data_folder is not None else ()
     environment = _environment(team, None, inherited or {}, use_sim_time, allows_network)
     return _inference_spec(robot, (ladder, *more_ladders), (*sharing, *data), environment)

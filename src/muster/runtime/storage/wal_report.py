@@ -105,7 +105,7 @@ def log_folders(place: Path) -> list[Path]:
     ConfigurationError
         there is none.
     """
-    depths = ('*', '*/*', '*/*/*')
+    depths = ('*', '*/*', '*/*/*', '*/*/groups/*')
     inner = [path for depth in depths for path in place.glob(depth) if path.is_dir()]
     found = [
         folder
