@@ -97,6 +97,7 @@ nav:
   - Design:
       - Architecture: architecture.md
       - Leases: leases.md
+      - Emergency stops: stops.md
       - Consensus: consensus.md
       - Allocation: allocation.md
       - Your own allocator: allocators.md

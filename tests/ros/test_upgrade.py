@@ -30,6 +30,7 @@ RELEASES = {
     '0.2.0': ('66696256', 'muster.skills.go_to:GoTo'),
     '0.3.0': ('e9dfdb56', 'muster.skills.go_to:GoTo'),
     '0.4.0': ('6bd86fe2', 'muster.skills.go_to:GoTo'),
+    '0.5.0': ('6677e5e0', 'muster.skills.go_to:GoTo'),
 }
 """The commit of each, and where it has the skill `go_to`."""
 ROOT = Path(__file__).parents[2]
@@ -220,7 +221,11 @@ class Shuttle:
 @pytest.mark.timeout(400)
 @pytest.mark.parametrize(
     ('old', 'lacks'),
-    [pytest.param('0.3.0', 'kept_waits', marks=pytest.mark.soak), ('0.4.0', '')],
+    [
+        pytest.param('0.3.0', 'kept_waits', marks=pytest.mark.soak),
+        pytest.param('0.4.0', '', marks=pytest.mark.soak),
+        ('0.5.0', 'stops'),
+    ],
     indirect=['old'],
 )
 def test_a_team_at_work_keeps_its_bodies_apart_while_it_is_upgraded_robot_by_robot(

@@ -51,6 +51,7 @@ from muster.core.raft.sessions import (
     decode_session_entry,
     encode_session_entry,
 )
+from muster.core.stops.table import Stops
 from muster.core.transfer.messages import Data, Fetch, decode_file_message
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.core.types import MusterError, Request, StorageError
@@ -77,6 +78,7 @@ from muster.runtime.files.vehicles.broker import BrokerEntry
 from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
 from muster.runtime.files.weights_file import read_weights
 from muster.runtime.files.world_file import World, read_world
+from muster.runtime.stop_file import read_stops
 from muster.runtime.storage.wal_format import (
     SegmentHeader,
     encode_frame,
@@ -401,6 +403,12 @@ TARGETS = (
         (MusterError,),
         lambda: [(share_folder() / 'config/jobs/machine/equipment.yaml.in').read_bytes()],
         YAML,
+    ),
+    Target(
+        'stops_file',
+        file(read_stops, 'stops.json'),
+        (MusterError,),
+        lambda: (b'{"format_version":1,"stops":%s}' % one for one in written(Stops)()),
     ),
     Target('team_file', file(read_team, 'team.yaml'), (MusterError,), shipped('teams'), YAML),
     Target(

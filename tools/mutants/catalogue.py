@@ -12,6 +12,7 @@ from .execution import EXECUTION
 from .floor import FLOOR
 from .mutant import RAFT, Mutant
 from .radio import RADIO
+from .stops import STOPS
 from .supervision import SUPERVISION
 
 STORAGE = tuple(
@@ -433,5 +434,6 @@ MUTANTS = (
     *EXECUTION,
     *RADIO,
     *DISKS_AND_NIGHT,
+    *STOPS,
     *SUPERVISION,
 )
