@@ -152,6 +152,19 @@ def test_a_robot_that_restarted_in_the_evening_does_not_begin_the_morning(tmp_pa
         assert team.works()
 
 
+def test_a_crash_of_the_one_robot_left_on_does_not_begin_the_morning(tmp_path):
+    with Night(tmp_path, 'aa', witnesses=1) as team:
+        team.client.shutdown()
+        team.off('r2')
+        joins = team.count('robot_joined')
+        team.inject('process_kill', 'r1')
+        team.on('r1', apart_s=8)
+        assert team.count('robot_joined') > joins and team.client.status().is_shut_down
+        team.off('r1')
+        team.on('r1')
+        assert team.works()
+
+
 @pytest.mark.parametrize('orders', [('hold', 'shutdown'), ('shutdown', 'hold')])
 def test_an_operators_pause_outlasts_the_night(tmp_path, orders):
     with Night(tmp_path) as team:

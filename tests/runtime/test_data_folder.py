@@ -6,6 +6,7 @@
 import pytest
 
 from muster.core.types import ConfigurationError
+from muster.runtime import crash_mark
 from muster.runtime.data_folder import resolve_data
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
@@ -65,6 +66,17 @@ def test_the_mark_of_an_older_release_and_a_damaged_file_both_hold_the_robot(tmp
     assert stops.keeper.is_stopped and 'stops.json' in stops.warning
     assert not stops.keeper.release('eve/1', ['a'], 1) and not stops.write()
     assert not StopFile(tmp_path, 'a', 'ab').keeper.is_stopped
+
+
+def test_neither_a_reboot_nor_an_orderly_end_counts_as_a_crash(tmp_path, monkeypatch):
+    monkeypatch.setattr(crash_mark, 'BOOT_ID', boot := tmp_path / 'boot')
+    boot.write_text('evening')
+    mark = crash_mark.CrashMark(tmp_path)
+    for end in (mark.clear, lambda: boot.write_text('morning')):
+        mark.set()
+        assert crash_mark.CrashMark(tmp_path).follows_crash
+        end()
+        assert not crash_mark.CrashMark(tmp_path).follows_crash
 
 
 def test_the_stops_of_a_newer_release_are_refused(tmp_path):

@@ -45,6 +45,7 @@ from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import Brake
 from muster.runtime.configure import coordinator_config, upper_groups
+from muster.runtime.crash_mark import CrashMark
 from muster.runtime.cron import Calendar
 from muster.runtime.data_folder import resolve_data
 from muster.runtime.files.health_file import misspelt, read_health
@@ -141,7 +142,10 @@ class Robot:
             ) from error
         brake = Brake(folder / 'stopped')
         self._stops = StopFile(folder, robot, stoppable(config), brake.is_pulled)
-        config = dataclasses.replace(config, stops=self._stops.keeper)
+        self._mark = CrashMark(folder)
+        config = dataclasses.replace(
+            config, stops=self._stops.keeper, follows_crash=self._mark.follows_crash
+        )
         groups = upper_groups(team_model, robot if contacts else '')
         unreachable = _reach_warning(team_model, team_file, robot)
         squads = {*(one.squad for one in team_model.robots), *(one.name for one in groups)}
@@ -258,6 +262,7 @@ class Robot:
             thread.start()
         with executor_for(self._coordinator) as executor:
             if autostart(self._coordinator):
+                self._mark.set()
                 self._spin(executor, self._between_callbacks)
             self._stopping.set()
             for thread in threads:
@@ -269,7 +274,10 @@ class Robot:
             self._renewal.stop()
             self._coordinator.trigger_shutdown()
         rclpy.shutdown()
-        return self._exit_status()
+        status = self._exit_status()
+        if status == os.EX_OK:
+            self._mark.clear()
+        return status
 
     def _between_callbacks(self) -> None:
         self._coordinator.keep_time()

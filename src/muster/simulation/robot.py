@@ -162,6 +162,8 @@ class SimulatedRobot:
     sent: int = 0
     """Envelopes since the process started."""
     sent_bytes: int = 0
+    has_crashed: bool = False
+    """Its last process was killed, and its computer stayed on."""
     stored_stops: Stops = NO_STOPS
     """The table of stops on its disk. It is lost with the log."""
     _is_braked: bool = False
@@ -261,7 +263,8 @@ class SimulatedRobot:
         records = {group: tuple(disk.records) for group, disk in self.disks.items()}
         secret = f'{self.name}/{self._lives}'
         stops = StopKeeper(self.name, stoppable(self.config), secret, self.stored_stops)
-        self.host = Host(replace(self.config, stops=stops), self.groups, records, rng, self.now())
+        config = replace(self.config, stops=stops, follows_crash=self.has_crashed)
+        self.host = Host(config, self.groups, records, rng, self.now())
         self.shared.referee.booted(self.name, self.host)
         self._perform(self.host.start())
         life = self._lives
@@ -285,7 +288,7 @@ class SimulatedRobot:
             return
         self.shared.bites['crashes'] += 1
         ended = ProcessEnded(self.name, self.host.coordinator.incarnation)
-        self.is_known_dead = not loses_power
+        self.is_known_dead = self.has_crashed = not loses_power
         for other in () if loses_power else self.shared.robots.values():
             if other.host is not None and self.shared.network.is_cut(self.name, other.name):
                 self.is_known_dead = False

@@ -213,7 +213,8 @@ class VirtualTeam:
 
     def switch_off(self, robot: RobotId) -> None:
         """Cut a member's power. Its body stays where it is."""
-        self._robot(self.inject('process_kill', robot)).is_away = True
+        member = self._robot(self.inject('process_kill', robot))
+        member.is_away, member.has_crashed = True, False
 
     def switch_on(self, robot: RobotId) -> None:
         """Start a member that is switched off, or whose process was killed."""

@@ -31,6 +31,25 @@ def test_a_vehicle_competes_with_squads_and_outlasts_their_leader() -> None:
     assert (yard.bites['crashes'], yard.bites['actions of vehicles: pick']) == (1, 1)
 
 
+def test_a_stop_that_only_a_robot_without_a_seat_hears_holds_a_vehicle() -> None:
+    yard, paused = Yard(robots=2, squads=2), []
+
+    def tell(is_stopped: bool) -> None:
+        paused.append(yard.fleet.vehicles['cart'].is_paused)
+        robot = next(one for one in yard.robots.values() if one.host.top_replica() is None)
+        robot.hear_estop(f'eve/{is_stopped}', ['cart'], is_stopped)
+
+    yard.agenda.at(4.0, lambda: tell(True))
+    yard.agenda.at(6.0, lambda: yard.stop_vehicle('cart', False))  # late, and of no known stop
+    yard.agenda.at(10.0, lambda: tell(False))
+    yard.agenda.at(10.0, lambda: yard.stop_vehicle('cart', False))
+    yard.submit(
+        5.0, 'tour', 'mission', steps=(Step(kind='go_to', stops=(Stop(place='n'),)),), robot='cart'
+    )
+    play(yard)
+    assert paused == [False, True] and not yard.fleet.vehicles['cart'].is_paused
+
+
 def test_a_vehicle_goes_on_with_a_mission_that_a_robot_began() -> None:
     yard = Yard(robots=2, squads=2)
     steps = tuple(Step(kind='go_to', stops=(Stop(place=x),)) for x in ('n', 'ne'))

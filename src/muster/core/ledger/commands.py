@@ -721,6 +721,8 @@ class JoinRobot(msgspec.Struct, frozen=True, tag='join'):
     at: float
     features: int = 0
     """Bits of `Feature` that its release has; of a squad, that all its robots have."""
+    follows_crash: bool | msgspec.UnsetType = msgspec.UNSET
+    """Nobody has switched it on, so this start ends no shutdown."""
 
 
 class EnableFeatures(msgspec.Struct, frozen=True, tag='features'):

@@ -69,7 +69,7 @@ class Feature(enum.IntFlag):
     JOBS = enum.auto()
     """Stations, standing orders, the rules of steps, and amendments that stop no mission."""
     STOPS = enum.auto()
-    """The ledger stores emergency stops and their releases."""
+    """The command `SetStops`, and `JoinRobot.follows_crash`."""
     KEPT_CLAIMS = enum.auto()
     """Interrupted work keeps its claims until its body has certainly stopped."""
 

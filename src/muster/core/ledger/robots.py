@@ -148,7 +148,8 @@ def join(state: LedgerState, command: JoinRobot) -> Applied:
     if known is not None and command.incarnation > known.incarnation:
         changes += release_all(state, robot, f'{robot} has restarted', command.at)
         changes += free_all(state, robot)
-    if state.duty.is_shut_down and (known is None or command.incarnation > known.incarnation):
+    has_started = known is None or command.incarnation > known.incarnation
+    if state.duty.is_shut_down and has_started and not command.follows_crash:
         state.restarted[robot] = command.at
     state.roster[robot] = RosterEntry(command.incarnation, True)
     if robot in state.kept_work:

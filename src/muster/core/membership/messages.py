@@ -29,6 +29,8 @@ class Heartbeat(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """The ledger features that the sender's release has, as bits."""
     waits: dict[TaskId, float] = {}
     """[s] for which the sender is to keep these tasks if it falls silent."""
+    follows_crash: bool = False
+    """The process replaces one that crashed, so its start ends no shutdown."""
 
 
 class Grant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):

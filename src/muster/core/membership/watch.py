@@ -38,6 +38,7 @@ class Sighting(msgspec.Struct, frozen=True):
     began_at: float = 0.0
     features: int = 0
     waits: dict[TaskId, float] = {}
+    follows_crash: bool = False
 
 
 class Watch:
@@ -77,6 +78,7 @@ class Watch:
             beat.began_at,
             beat.features,
             beat.waits,
+            follows_crash=beat.follows_crash,
         )
         return True
 

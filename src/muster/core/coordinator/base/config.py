@@ -169,6 +169,8 @@ class CoordinatorConfig:
     """The queues of all squads. Each coordinator has its own."""
     recovery: RecoveryTable = DEFAULT_TABLE
     radio: RadioConfig = field(default_factory=RadioConfig)
+    follows_crash: bool = False
+    """The process replaces one that crashed, so nobody has switched the robot on."""
     stops: StopKeeper | None = field(default=None, compare=False)
     """The emergency stops that the process knows; set by its driver."""
     ended_processes: dict[RobotId, int] = field(default_factory=dict, compare=False)

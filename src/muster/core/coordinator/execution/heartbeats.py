@@ -84,6 +84,7 @@ class Heartbeats:
             is_predictable=self._is_predictable(now),
             began_at=self._began_at,
             features=self._config.features,
+            follows_crash=self._config.follows_crash,
             waits=self._state.suspension.waits,
         )
         self._beats.append(beat.sent_at)

@@ -11,6 +11,7 @@ remembers nothing that a next leader would need.
 from __future__ import annotations
 
 import msgspec
+from msgspec.structs import replace
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
@@ -27,7 +28,7 @@ from muster.core.ledger.commands import (
     LetGo,
     LoseRobot,
 )
-from muster.core.ledger.features import shortfall
+from muster.core.ledger.features import Feature, shortfall
 from muster.core.ledger.ledger import RosterEntry
 from muster.core.ledger.state import Parting
 from muster.core.membership.admission import Admission, JoinAnswered, JoinAsked
@@ -150,6 +151,8 @@ class Registrar:
             is_unrecorded = self._ledger.features.get(robot, 0) != seen.features
             if is_new or (is_unrecorded and self.is_at_work(robot, seen.incarnation)):
                 join = JoinRobot(robot, seen.incarnation, now.node, seen.features)
+                if seen.follows_crash and self._ledger.all_have(Feature.STOPS):
+                    join = replace(join, follows_crash=True)
                 self._replica.propose(f'join {robot} {seen.incarnation}', join)
             record_waits(self._replica, robot, seen.waits)
         elif (
