@@ -56,7 +56,7 @@ def is_news(state: LedgerState, note: NoteStep) -> bool:
     if not state.holds(note.robot, note.task_id, note.attempt):
         return False
     task, progress = state.tasks[note.task_id], note.progress
-    if task.group or not 0 <= progress.step < len(task.spec.steps):  # A mission starts alone.
+    if not 0 <= progress.step < len(task.spec.steps):
         return False
     if is_later(progress, task.progress):
         return True
