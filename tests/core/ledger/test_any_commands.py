@@ -329,7 +329,11 @@ class Dice:
             lambda: ReadyForTask(task.id, task.attempt, robot, 7.0),
             lambda: BeginTask(task.id, task.attempt, robot, 8.0),
             lambda: EndTask(task.id, task.attempt, robot, self._one(tuple(Outcome)), 'so', 9.0),
-            lambda: NoteStep(task.id, task.attempt, robot, reached, 8.5),
+            lambda: (  # A robot begins no step before its company has set out.
+                ReadyForTask(task.id, task.attempt, robot, 7.0)
+                if task.group and task.state is TaskState.AWARDED
+                else NoteStep(task.id, task.attempt, robot, reached, 8.5)
+            ),
             lambda: TradeTasks(1, 1, (award,), 7.0, {}),
             lambda: ReturnTask(task.id, task.order, 'why', 7.5),
             lambda: TakeOrders(self.orders(task.id, task.order + 1), 7.5),
