@@ -10,7 +10,7 @@ from .mutant import Mutant
 RADIO = (
     Mutant(
         'gives a suspended attempt the next lease unchecked',
-        'core/coordinator/execution/performer.py',
+        'core/coordinator/execution/gate.py',
         'running is not None and running.is_suspended else',
         'False else',
         (
@@ -133,7 +133,7 @@ RADIO = (
     Mutant(
         'grants the zone of a retreating robot',
         'core/floor/conflicts.py',
-        'if zone and one.may_move',
+        'if zone and _may_need_zone(one)',
         'if False',
         ('tests/core/floor/test_radio.py',),
     ),

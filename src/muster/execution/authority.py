@@ -82,7 +82,7 @@ class Authority:
         word = self._cleared
         if now < self._word.exclusive_until:
             return word
-        return ClearZone('', word.order)
+        return ClearZone('', word.order, None, word.may_retreat, word.must_return)
 
     def deadline(self, is_exclusive: bool, patience_s: float) -> float:
         """[s] steady time at which work must stop without a renewal; see `why_not`."""

@@ -16,7 +16,7 @@ import itertools
 import math
 from collections.abc import Sequence
 
-from muster.core.coordinator.base.effects import GrantFloor
+from muster.core.coordinator.base.effects import GrantFloor, OfflinePermit
 from muster.core.floor import geometry
 from muster.core.floor.messages import Strip
 from muster.core.progress.recovery import DEFAULT_TABLE, RecoveryTable, expected_s
@@ -71,6 +71,8 @@ class BuildingAccess:
         """[s] by which earlier lifts were overdue in this attempt, since its last ride."""
         self._exit: Pose2D | None = None
         """Where the body is being led to, out of a lift."""
+        self._aboard_at = math.inf
+        self._may_ride = True
         self._lifts_in_use: tuple[str, ...] = ()
         self._abandoned = AbandonedSessions(self._may_block)
         self._alerted: set[tuple[str, bool]] = set()
@@ -116,6 +118,16 @@ class BuildingAccess:
         }
         self.status.doubts = {key: f'{text}. {REMEDY}' for key, text in doubts.items()}
         self.status.alert = f'{"; ".join(doubts.values())}. {REMEDY}' if doubts else ''
+
+    def check_radio(self, permit: OfflinePermit | None, here: Pose2D, now: float) -> None:
+        """A ride would cut off a body's retreat. So one that may retreat sends an unmarked lift
+        only after a report from within the cabin has been answered. `now` is steady time."""
+        if permit is None or permit.is_crossing:
+            self._may_ride, self._aboard_at = True, math.inf
+            return
+        is_aboard = any(separation(here, one.at) < ABOARD_M for one in self._cabins)
+        self._aboard_at = min(self._aboard_at, now) if is_aboard else math.inf
+        self._may_ride = permit.contact_at >= self._aboard_at
 
     def shut(self, level: str) -> frozenset[str]:
         """The doors and lifts that a body on a level cannot walk into at present."""
@@ -285,6 +297,8 @@ class BuildingAccess:
             is_next = any(separation(at, cabin.at) < 0.1 for at in path[1:])
             before = itertools.takewhile(lambda at: at.level == here.level, path)
             if goal and is_there and all(separation(at, cabin.at) < ABOARD_M for at in before):
+                if not self._may_ride:
+                    return name, here.level, True
                 self._ride = (name, goal.level)
                 return (*self._ride, True)
             if is_next or distance < half_m:

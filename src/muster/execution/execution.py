@@ -65,7 +65,9 @@ class Execution:
         self.interrupted_calls = 0
         """How often a suspension has stopped what its skill had running."""
         self.must_suspend = False
-        """The body is needed for a retreat."""
+        """The body retreats, or has not yet returned from a retreat."""
+        self.path: tuple[Pose2D, ...] | None = None
+        """As its skill last reported; None before the skill's first step."""
         self._suspended_at: float | None = None
         self._suspended_s = 0.0
         self._has_retreated = False
@@ -96,6 +98,10 @@ class Execution:
         """[s] steady time from which no command of this attempt may be sent."""
         needs_lease = self.spec.exclusive and not self.is_suspended
         return self._authority.deadline(needs_lease, self._limits.coordinator_timeout_s)
+
+    def beside(self, spec: TaskSpec, skill: Skill) -> Execution:
+        """Return other work under the same attempt and authority."""
+        return Execution(self.task_id, self.attempt, spec, skill, self._authority, self._limits)
 
     def rename_places(self, names: Mapping[str, str]) -> None:
         """Report the task and its parcel by the new names of places. The skill keeps the old."""
@@ -147,7 +153,7 @@ class Execution:
             self.spec.exclusive, self._limits.coordinator_timeout_s, now
         )
         if lapse or self.must_suspend:
-            self._has_retreated |= self.must_suspend
+            self._has_retreated |= self.must_suspend and self.path is not None
             if not self._suspend(body.now_s, now):
                 return self._end(Outcome.STOPPED, lapse or 'the robot returns into radio coverage')
         elif self._suspended_at is not None:
@@ -189,6 +195,7 @@ class Execution:
         if flaw:
             detail = f'skill {self.spec.kind} {flaw}'
             return self._end(Outcome.TASK_FAILED, detail, Trouble.SKILL_BROKE)
+        self.path = step.path
         if step.outcome in FAILURES and not step.trouble:
             return dataclasses.replace(step, trouble=Trouble.OTHER)
         return step

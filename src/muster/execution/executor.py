@@ -27,6 +27,7 @@ from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
 from muster.core.coordinator.base.effects import ClearZone, SwitchSite
 from muster.core.coordinator.base.events import BodySensed, Whereabouts
 from muster.core.coordinator.base.sites import CHANGED
+from muster.core.coordinator.execution.gate import is_in_place
 from muster.core.floor.config import LAPSE_S, FloorConfig
 from muster.core.floor.messages import FloorRequest
 from muster.core.site.obstacles import ObstacleMemory
@@ -62,6 +63,7 @@ from muster.execution.safeguards.load_keeper import LoadKeeper
 from muster.execution.safeguards.obstacle_stop import OBSTACLE, stop_before_obstacles
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
+from muster.execution.safeguards.return_walk import ReturnWalk
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.safeguards.site_change import OutdatedAttempt
 from muster.execution.safeguards.standstill import Standstill
@@ -169,6 +171,7 @@ class SkillExecutor:
         self._body = floor or FloorConfig()
         self._rules = RuleKeeper(world, self._body)
         self._keeper = PlaceKeeper()
+        self._return = ReturnWalk(self._skill_for)
         self._work_clock = WorkClock()
         self.pose_check = PoseCheck(self._body)
         """While it has a problem, the robot is unfit."""
@@ -240,8 +243,11 @@ class SkillExecutor:
     def whereabouts(self) -> Whereabouts:
         """The zone that the body uses or needs next."""
         seen, is_riding, load = self._gate.whereabouts, self._access.is_riding, self._loads.load
-        if is_riding or load != seen.load:
-            return structs.replace(seen, is_riding=is_riding, load=load)
+        retreats = self.guard is not None and self.guard.retreat.is_on
+        if (away := self._return.displacement) or retreats or is_riding or load != seen.load:
+            return structs.replace(
+                seen, is_riding=is_riding, load=load, is_retreating=retreats, displacement=away
+            )
         return seen
 
     @property
@@ -292,7 +298,15 @@ class SkillExecutor:
         skill = self.dead_man or self._skill_for(spec)
         self.execution = Execution(task_id, attempt, spec, skill, self._authority, limits)
         self._standstill = Standstill(spec.kind)
+        self._return.begin(self.execution, self._first_stop(spec))
         return self.execution
+
+    def _first_stop(self, spec: TaskSpec) -> Pose2D | None:
+        if not spec.stops:
+            return None
+        stop, world = spec.stops[0], self.world
+        at = world.pose_of(stop.place) if stop.place in world.places else stop.pose
+        return structs.replace(at, level=world.level_of(at.level))
 
     def stop(self, reason: str) -> None:
         """End the attempt under way, if there is one, at the next step."""
@@ -343,7 +357,8 @@ class SkillExecutor:
 
     def _stated_wait(self, step: SkillStep, view: BodyView, now: float) -> Wait | None:
         """The cause that the stages have given. A queue for a zone explains a lack of floor."""
-        if self.execution is None or (self._access.is_riding and step.wait is None):
+        is_idle = self.execution is None and self._return.walk is None
+        if is_idle or (self._access.is_riding and step.wait is None):
             self._standstill.cause = None
             return None
         cause = self.guard.cause if self.guard is not None else None
@@ -379,15 +394,21 @@ class SkillExecutor:
             here = Pose2D(here.x, here.y, here.yaw, level)
         if self._access or self._access.status.alert:
             self._access.heed(permit, here, work_now)
+            self._access.check_radio(permit.offline if permit is not None else None, here, now)
         self._rules.heed(self._authority.conditions, here, site_now)
         guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
         if guard is not None:
             view = replace(view, pose=here) if level else view
             guard.begin_step(permit, view, work_now)
-            if self._must_retreat(guard, view, cleared, now):
-                step = self._retreat(guard, view, cleared.order, now, site_now)
-                return self._output(guard.limit_retreat(step, view, work_now), level)
-        if execution is None:
+            self._update_retreat(guard, view, cleared, now)
+        is_retreating = self.guard is not None and self.guard.retreat.is_on
+        if execution is not None:
+            execution.must_suspend = not is_in_place(is_retreating, self._return.displacement)
+        if guard is not None and is_retreating:
+            step = self._retreat(guard, view, cleared, now, site_now)
+            return self._output(guard.limit_retreat(step, view, work_now), level)
+        walk = self._return.prepare(execution is not None or cleared.must_return)
+        if (execution := execution or walk) is None:
             if math.isfinite(view.sensed_age_s):
                 self._gate.stand(here, cleared)
                 self._obstacles.update(here, None, site_now)
@@ -415,8 +436,10 @@ class SkillExecutor:
             patience_s=self._authority.recovery.obstacle.fail_s,
             carrying=guard.load.carrying if guard is not None else Carrying.UNMANAGED,
         )
-        step = self._access.lead_out(self._step_attempt(execution, view, now), view)
-        step = self._rules.judge(step, execution, here)
+        step = IDLE if execution is walk else self._step_attempt(execution, view, now)
+        if walk is not None and step.outcome is None:
+            step = self._return.step(step, view, now, self.pose_check.problem)
+        step = self._rules.judge(self._access.lead_out(step, view), execution, here)
         if standstill is not None and (step.path or step.command != STANDING):
             step = replace(step, command=STANDING, path=(), stops=()).waiting(standstill)
         if standstill is not None and step.load is not None:
@@ -426,7 +449,7 @@ class SkillExecutor:
             step = no_faster_than(step, guard.retreat.speed)
             if self._rules.book.without_radio and not self._access.is_riding:
                 guard.retreat.look_ahead(step, here.level, self._rules.book, bool(cleared.zone))
-        if execution.is_suspended:
+        if (walk or execution).is_suspended:
             step = replace(step, command=STANDING)
         step = self._obey_site(step, view, cleared, site_now)
         if guard is not None:
@@ -439,12 +462,13 @@ class SkillExecutor:
         execution = self.execution
         if step.outcome is not None:
             self.execution = self.dead_man = None
+            self._return.cancel()
             step = replace(step, command=STANDING, joints=None)
         return Output(step, execution, self._access.needs, level)
 
-    def _must_retreat(
+    def _update_retreat(
         self, guard: FloorGuard, view: BodyView, cleared: ClearZone, now: float
-    ) -> bool:
+    ) -> None:
         """Two robots with one load cannot agree on a walk back, so they stay."""
         assert guard.held is not None
         permit, execution = self._authority.floor, self.execution
@@ -454,14 +478,14 @@ class SkillExecutor:
         if offline is not None and now < offline.contact_at + LAPSE_S:
             self._leased_zone = cleared.zone
         is_busy = execution is not None and not guard.is_waiting
-        state = is_busy, self._access.is_riding
+        state, was_on = (is_busy, self._access.is_riding), guard.retreat.is_on
+        guard.retreat.is_outranked = not (cleared.may_retreat or (offline and offline.is_crossing))
         guard.retreat.update(offline, guard.held, view, self._rules.book, *state, now)
-        if execution is not None:
-            execution.must_suspend = guard.retreat.is_on
-        return guard.retreat.is_on
+        if guard.retreat.is_on and not was_on:
+            self._return.leave(view.pose, is_between_steps=execution is None)
 
     def _retreat(
-        self, guard: FloorGuard, view: BodyView, order: int, now: float, site_now: float
+        self, guard: FloorGuard, view: BodyView, cleared: ClearZone, now: float, site_now: float
     ) -> SkillStep:
         """Steer back along the held floor. All that stops a walk for a task stops this one too."""
         assert guard.held is not None
@@ -470,13 +494,14 @@ class SkillExecutor:
         is_blind = view.is_localising or view.silent_input or view.sensed_age_s > FRESH_S
         is_unfit = view.fault or view.is_sitting or self.pose_check.problem or not self.keeps_place
         is_barred = authority.standstill or authority.why_not(False, COORDINATOR_S, now)
+        is_barred = is_barred or guard.retreat.is_outranked
         is_working = execution is not None and execution.running
         path = tuple(Pose2D(at.real, at.imag, 0.0, view.pose.level) for at in line[1:] or line)
         step = replace(step, path=path, activity=RETREATING)
         if not (is_blind or is_unfit or is_barred or is_working or things_ahead(view, line)):
             speed = min(view.top_speed, guard.retreat.speed)
             step = replace(step, command=steer(view.pose, line, speed))
-        return self._obey_site(step, view, ClearZone(self._leased_zone, order), site_now)
+        return self._obey_site(step, view, ClearZone(self._leased_zone, cleared.order), site_now)
 
     def _step_attempt(self, execution: Execution, view: BodyView, now: float) -> SkillStep:
         """An attempt that began on an earlier version of the site stops where that matters, and

@@ -11,6 +11,8 @@ from __future__ import annotations
 
 import math
 
+from muster.core.coordinator.execution.energy.swap import CLEAR_S, NEAR_FULL, is_fresh, patience_s
+from muster.core.coordinator.execution.energy.swap import FRESH as FRESH
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.execution import piloted
 from muster.execution.skill_parameters import Parameter
@@ -23,8 +25,6 @@ from muster.skills.navigation import Getting, Navigator
 from muster.skills.parameters import parameter_of
 from muster.skills.routing import Router, gap
 
-NEAR_FULL = 0.002
-"""[0..1] below the level asked for that counts as reached: a battery is slow to take the last."""
 RISE = 0.001
 """[0..1] that shows that the battery is being charged."""
 NO_CONTACT_S = 30.0
@@ -35,10 +35,6 @@ STEADY_S = 600.0
 """[s] for which a reading may stand still: a whole percent takes minutes near a full charge."""
 NEARLY_FULL = 0.8
 """[0..1] from which a charge that has stopped rising counts as ended by the charger."""
-FRESH = 0.05
-"""[0..1] rise that shows another battery."""
-CLEAR_S = 10.0
-"""[s] for which the robot stands after a swap, so that the hands or the station can withdraw."""
 AT_DOCK_M = 0.4
 """Further from its middle there is no contact."""
 STAGING_M = 1.5
@@ -135,11 +131,11 @@ class Charge:
         self._rose_s = body.now_s
 
     def _swap(self, body: BodyView) -> SkillStep:
-        if body.battery >= min(self._first_level + FRESH, 1.0 - NEAR_FULL):
+        if is_fresh(body.battery, self._first_level):
             self._swapped_s = min(self._swapped_s, body.now_s)
         if body.now_s >= self._swapped_s + CLEAR_S:
             return self._leave(body)
-        is_late = body.now_s - self._rose_s > 2 * self._swap_s + NO_CONTACT_S
+        is_late = body.now_s - self._rose_s > patience_s(self._swap_s)
         if is_late and math.isinf(self._swapped_s):
             return self._fail(f'{self._name}: the battery was not swapped', Trouble.NO_CONTACT)
         return SkillStep(progress=self._progress, activity=f'swapping its battery at {self._name}')

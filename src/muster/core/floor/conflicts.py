@@ -84,13 +84,15 @@ def _left_at_lift(graph: FloorGraph, holder: Holder, way: Shape, others: Iterabl
     """A robot that may stand in the zone of a lift which a strip enters, on any level.
 
     It cannot move without that zone. A robot that rode up to it could neither leave the cabin nor
-    return the zone. The same goes for any zone in which a silent robot may retreat.
+    return the zone. The same goes for any zone in which a silent robot may retreat or resume.
     """
     zone, level = holder.request.zone, holder.request.held.level
     if not graph.is_lift_zone(zone):
-        others = [one for one in others if zone and one.may_move]
+        others = [one for one in others if zone and _may_need_zone(one)]
     for other in others:
-        had_zone = other.may_move and (other.request.zone == zone or other.request.number < 0)
+        had_zone = (other.may_move or other.may_resume) and (
+            other.request.zone == zone or other.request.number < 0
+        )
         strips = other.strips + other.kept if other.is_silent or had_zone else ()
         if other.request.shut_in == zone or any(
             graph.reaches(zone, x.level, graph.line(x), 0.0) for x in strips
@@ -99,6 +101,11 @@ def _left_at_lift(graph: FloorGraph, holder: Holder, way: Shape, others: Iterabl
             enters = not is_inside and graph.reaches(zone, level, *way)
             return other.name if enters else ''
     return ''
+
+
+def _may_need_zone(holder: Holder) -> bool:
+    is_back = bool(holder.request.shut_in) and not holder.is_silent
+    return holder.may_move or holder.may_resume or is_back
 
 
 def is_left_to_senses(holder: Holder, silent: Holder) -> bool:

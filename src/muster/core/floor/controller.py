@@ -195,7 +195,8 @@ class TrafficController:
             for walker in self.walkers.values():
                 self.dispatcher.drop_plan(walker)
             self._table.set_slack(self._slack.metres)
-        self._reservations.begin_round(now, self.coverage.crossings)
+        suspended = self.coverage.suspended(self.walkers.values(), now)
+        self._reservations.begin_round(now, self.coverage.crossings, suspended)
         for walker in sorted(self.walkers.values(), key=lambda one: one.state.checks_at):
             if not walker.is_silent:
                 self._choose_who_steers(walker, now)

@@ -19,7 +19,7 @@ from muster.core.floor.planning.arc_costs import Circles
 from muster.core.floor.reservations import Claim
 from muster.core.floor.walker import Walker
 from muster.core.radio import CROSSING_M
-from muster.core.site.local_rules import RADIO_MARGIN_M, Rule
+from muster.core.site.local_rules import RADIO_MARGIN_M, Rule, Rulebook
 from muster.core.types import Crossing, Pose2D, RobotId
 
 LOST_M = 1.2
@@ -29,10 +29,14 @@ WANTED_S = 2 * LAPSE_S
 
 
 class Coverage:
-    """The leader sets `radius_m`, `ended`, `found` and `ready` before each round."""
+    """The leader sets the fields from `radius_m` to `ready` before each round."""
 
     def __init__(self, graph: FloorGraph) -> None:
         self.radius_m = 0.0
+        self.wait_s = 0.0
+        """For which the team expects a silent robot to resume its work."""
+        self.is_evacuating = False
+        """Dead spots are then avoided, but none is closed."""
         self.ended: Container[RobotId] = ()
         """The robots that are silent because their process has ended."""
         self.found: Mapping[str, tuple[Pose2D, bool]] = {}
@@ -67,8 +71,13 @@ class Coverage:
         self.suspected = {name: at for name, at in lost if at is not None}
         spots = {**self.found, **{name: (at, True) for name, at in self.suspected.items()}}
         circles = {name: (self._graph.point(at), self.radius_m) for name, (at, _) in spots.items()}
-        self.closed = {name: one for name, one in circles.items() if spots[name][1]}
+        self.closed = {k: x for k, x in circles.items() if spots[k][1] and not self.is_evacuating}
         self.avoided = frozenset((one, name in self.closed) for name, one in circles.items())
+
+    def suspended(self, walkers: Collection[Walker], now: float) -> set[RobotId]:
+        """Return the robots that have lost their radio, and are expected back."""
+        unheard = (one for one in walkers if LAPSE_S < now - one.heard_at <= self.wait_s)
+        return {one.name for one in unheard if not (one.is_vehicle or one.name in self.ended)}
 
     def is_on_path(self, walker: Walker) -> bool:
         """Whether a skill's path leads to a marked area or a dead spot."""
@@ -167,3 +176,12 @@ class Coverage:
                 if approaches[0] or not region.distance(ends[0]):
                     return area
         return None
+
+
+def marked_area_of(walker: Walker, book: Rulebook) -> Rule | None:
+    """Return a marked area or lift that a silent robot may be in, by its floor."""
+    for area, strip in itertools.product(book.without_radio, walker.strips):
+        region = area.regions.get(strip.level)
+        if region is not None and region.least_distance(strip.line) <= strip.room_m:
+            return None if walker.is_vehicle else area
+    return None

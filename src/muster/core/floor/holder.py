@@ -54,6 +54,8 @@ class Holder:
     """The ledger gives it the longer lease for an area without radio."""
     may_move: bool = False
     """It may walk on its floor although it is silent."""
+    may_resume: bool = False
+    """It has lost its radio, and the team still expects it to go on where it stands."""
 
     @property
     def kept(self) -> tuple[Strip, ...]:

@@ -169,7 +169,9 @@ class Reservations(Generic[H]):
         if not holder.footprint.mate or request.load is None or request.is_fallen:
             self._note_footprint(holder, Footprint(request.radius_cm, request.is_fallen))
 
-    def begin_round(self, now: float, crossing: Container[RobotId] = ()) -> None:
+    def begin_round(
+        self, now: float, crossing: Container[RobotId] = (), suspended: Container[RobotId] = ()
+    ) -> None:
         """Find the robots that are silent, or that may be anywhere."""
         self.unplaced = next((x.name for x in self.holders.values() if x.may_be_anywhere), '')
         for holder in self.holders.values():
@@ -178,6 +180,7 @@ class Reservations(Generic[H]):
                 (holder.is_silent, holder.may_move),
             )
             holder.is_crossing = holder.name in crossing
+            holder.may_resume = holder.name in suspended
             may_retreat = holder.retreat_m > 0 and silent_s <= retreat_s(holder.retreat_m)
             holder.may_move = holder.is_crossing or may_retreat
             if holder.is_crossing:  # Its plan stays for as long as the walk should take.

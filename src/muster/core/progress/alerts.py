@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from muster.core.alerts import MOST_NAMED, TEAM, Cause, Subject
+from muster.core.floor.coverage import marked_area_of
 from muster.core.floor.messages import FailingTask, Immobility
 from muster.core.floor.walker import Walker
 from muster.core.progress.barriers import Barrier
@@ -139,7 +140,7 @@ class RobotAlerts:
         named = {name for line in lines for name in line.robots}
         for finding in sorted(findings, key=lambda one: one.walker.name):
             if finding.walker.name not in named and (code := _code(finding)):
-                lines.append(_line(code, finding, self._place(finding.walker, roadmap)))
+                lines.append(_line(code, finding, self._place(finding.walker, roadmap), roadmap))
         named = {name for line in lines for name in line.robots}
         self._places = {name: x for name, x in self._places.items() if name in named}
         return lines
@@ -219,7 +220,7 @@ def _code(finding: Finding) -> str:
     return 'robot_stuck' if keeps_work or stall.cause in (None, Immobility.WAITING) else ''
 
 
-def _line(code: str, finding: Finding, place: str) -> Line:
+def _line(code: str, finding: Finding, place: str, roadmap: Roadmap) -> Line:
     robot, stall = finding.walker.name, finding.stall
     if stall.cause is not None and stall.cause is not Immobility.WAITING:
         state, advice, remedies = advice_for(robot, stall.cause, stall.detail)
@@ -227,6 +228,13 @@ def _line(code: str, finding: Finding, place: str) -> Line:
         wait = stall.wait or Wait(WaitKind.OTHER)
         state = f'waits for {wait.words}' if stall.cause else 'gets no further'
         advice, remedies = _AFTER_WAITS.get(wait.kind, _JAMMED), _ends_of(wait, robot, stall.task)
+    is_silent = stall.cause is Immobility.SILENT
+    if is_silent and (area := marked_area_of(finding.walker, roadmap.rules.local)):
+        levels = ', on any level' if len(area.regions) > 1 else ''
+        advice = (
+            f'it may be in {area.words}{levels}, and cannot leave by itself even after a restart: '
+            f'fetch it, and then run `muster locate {robot}`, or {_CLEAR.format(robot=robot)}'
+        )
     blocks = ', and blocks others' if finding.is_blocking else ''
     text = f'{robot}, near {place}, {state}{blocks}; {advice}'
     return Line(code, text, remedies, (robot,), subject_of(finding.walker))

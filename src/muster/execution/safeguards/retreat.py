@@ -40,6 +40,8 @@ class Retreat:
 
     def __init__(self) -> None:
         self.is_on = False
+        self.is_outranked = False
+        """A higher row of the coordinator's table of activities has the body, so it stands."""
         self.speed = math.inf
         """[m/s] that the body may not exceed at present."""
         self.lift_exit: Strip | None = None
@@ -99,6 +101,7 @@ class Retreat:
         if self.is_on:
             self._walked_at = now
             self.is_on = len(held.line) > 1 or abs(held.line[0] - at) > 1.5 * RESTS_M
+            self.is_on &= is_offline or not self.is_outranked
             return
         if self._granted_exit is not None and self._granted_exit.level == here.level:
             self._trail.lay(self._granted_exit, now)
@@ -116,7 +119,7 @@ class Retreat:
             needed_s = SPARE_S + trail.length_m / min(RETREAT_SPEED, permit.speed)
             is_done = now - self._busy_at > (DONE_S if is_inside else RETREAT_AFTER_S)
             is_due = is_done or now + needed_s >= permit.until
-        if is_due:
+        if is_due and not self.is_outranked:
             self.is_on, self._turned_at = True, here
             held.turn_back(trail)
             self._trail.lay(None, now)

@@ -239,12 +239,18 @@ class CoordinatorConfig:
         pose = self.roadmap.places.get(place)
         return None if pose is None or self.zones.at(pose) else pose
 
+    def has_radio_at(self, pose: Pose2D, margin_m: float = 0.0) -> bool:
+        """Return whether a pose lies outside the areas and lifts that are marked `no_radio`."""
+        level, at = self.roadmap.on_level(pose).level, complex(pose.x, pose.y)
+        return self.roadmap.rules.local.without_radio_at(level, at, margin_m) is None
+
     def can_wait_at(self, pose: Pose2D) -> bool:
         """Robots can go there by themselves, and one that stands there is in nobody's way."""
         docks = (self.roadmap.places[dock] for dock in self.docks)
         return (
             WALK in self.skills
             and not self.zones.at(pose)
+            and self.has_radio_at(pose)
             and not (self.spots is not None and self.spots.is_in_aisle(pose))
             and all(separation(dock, pose) > ROOM_M for dock in docks)
         )

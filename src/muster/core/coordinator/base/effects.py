@@ -81,6 +81,10 @@ class ClearZone(msgspec.Struct, frozen=True):
     """Grows with every such word; the body tells the newest that it goes by."""
     standstill: Wait | None = None
     """Why the body may not walk anywhere."""
+    may_retreat: bool = True
+    """No activity that outranks a retreat has the body."""
+    must_return: bool = False
+    """A mission waits between two steps, and the body is to walk back to its place for that."""
 
 
 class OfflinePermit(msgspec.Struct, frozen=True):

@@ -76,6 +76,16 @@ class Load(msgspec.Struct, frozen=True):
     """Only the skill `drop` can set it down, because the user's own actions work the hands."""
 
 
+class Displacement(msgspec.Struct, frozen=True):
+    """A retreat has taken a body away from the place at which an attempt is to go on."""
+
+    task_id: TaskId
+    attempt: int
+    place: Pose2D
+    failure: str = ''
+    """Why the body cannot walk back."""
+
+
 class Whereabouts(msgspec.Struct, frozen=True):
     """Where a body is among the zones that have room for one robot."""
 
@@ -87,6 +97,8 @@ class Whereabouts(msgspec.Struct, frozen=True):
     is_riding: bool = False
     """It is in a lift between two levels, so its pose is about to change."""
     load: Load = Load()
+    is_retreating: bool = False
+    displacement: Displacement | None = None
 
 
 class BodySensed(msgspec.Struct, frozen=True):

@@ -34,6 +34,7 @@ from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.base.sites import CHANGED
 from muster.core.coordinator.execution.energy.advice import Advice
 from muster.core.coordinator.execution.energy.docks import LAST_RESERVE, Docks
+from muster.core.coordinator.execution.energy.swap import Swap
 from muster.core.coordinator.planning.endurance import Endurance, Stopover, endurance
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.ledger.commands import FreeResources, ReserveResources
@@ -102,6 +103,7 @@ class _Stay:
     lowest: float
     """[0..1] reading of the battery since the robot set out."""
     has_risen: bool = False
+    has_docked: bool = False
     is_blocked: bool = False
     yields_at: float = math.inf
     """[0..1] at which it leaves for a robot that is below its reserve."""
@@ -128,6 +130,8 @@ class Charging:
         self._planner = planner
         self._outbox = outbox
         self.docks = Docks(config, ledger, planner)
+        self.swap = Swap(self._motion)
+        self._is_starting = True
         self._is_hungry = False
         self._urgent: list[TaskId] = []
         self._advice = Advice(config, ledger, self.docks)
@@ -158,6 +162,8 @@ class Charging:
         self._over.add(stay.number)
         self._looked_at = None
         rest = self.docks.left(stay.dock)
+        if outcome is Outcome.SUCCEEDED:
+            self.swap.end()
         was_stopped = outcome is Outcome.STOPPED and bool(
             running.stopping_because or detail == CHANGED
         )
@@ -292,17 +298,21 @@ class Charging:
             return 'its battery does not last for it, since no route leads from its end to a dock'
         return 'its battery does not last for it, and charging on the way would not be enough'
 
-    def reason_to_break_off(self, report: RobotReport, running: Running) -> str:
+    def reason_to_break_off(
+        self, report: RobotReport, running: Running, spare: float = 0.0
+    ) -> str:
         """Why the running task must be given back now, so that the robot still reaches a dock.
 
         Plans leave the whole reserve at a dock, so only a task that takes more than was planned,
-        or a battery that holds less, gets down to `LAST_RESERVE` of it.
+        or a battery that holds less, gets down to `LAST_RESERVE` of it. The task may use a further
+        `spare` [0..1] of a full battery, but at most half of that rest.
         """
         seen = (running.task_id, math.floor(report.battery / (STEP / 4)))
         if seen == self._checked or not (self.docks.open and report.is_battery_known):
             return ''
         self._checked = seen
         least = LAST_RESERVE * self._motion.battery_reserve
+        least -= min(spare, least / 2)
         if self._left_at_dock(report, report.pose, report.battery) >= least:
             return ''
         end = self._planner.outlook(report, running)
@@ -330,7 +340,7 @@ class Charging:
         """Take a place in a queue or give it up, as the robot's wish has it."""
         turns = self._turns()
         has_asked = turns or self._queued_at or self._asks_for
-        if not (has_asked or self._over or self.is_wanted or self._looked_at):
+        if not (has_asked or self._over or self.is_wanted or self.swap.dock or self._looked_at):
             return
         self._queued_at = {
             turn.number: self._queued_at.get(turn.number, now.work) for turn in turns.values()
@@ -343,7 +353,7 @@ class Charging:
         if self._stay is not None or (running is not None and report.is_fit):
             return
         wish = self._wish(report, prospect, turns)
-        is_urgent = report.battery < self._motion.battery_reserve
+        is_urgent = report.battery < self._motion.battery_reserve or self.swap.awaits_battery
         urgency = self._urgency(report, prospect)
         for dock, turn in turns.items():
             is_raised = is_urgent or urgency.priority > max(turn.priority, NEEDS)
@@ -414,21 +424,37 @@ class Charging:
         assert stay is not None, 'the robot is not charging'
         return separation(stay.pose, report.pose) <= AT_DOCK_M
 
-    def reason_to_stop(self, report: RobotReport, has_work: bool) -> str:
-        """Why the charge under way has to end; empty when it may go on."""
+    def is_at_dock(self, report: RobotReport) -> bool:
+        """Return whether the robot stands at a dock to charge, or for a swap."""
+        return bool(self.swap.dock) or (self._stay is not None and self.is_docked(report))
+
+    def lost_claim(self) -> str:
+        """Return why the dock of the charge under way is not this robot's, or nothing."""
         stay = self._stay
         assert stay is not None, 'the robot is not charging'
-        if stay.is_blocked:
-            return BLOCKED
-        if stay.dock not in self._team.docks or self._team.roadmap.places[stay.dock] != stay.pose:
+        if not self._is_unchanged(stay.dock, stay.pose):
             return f'{stay.dock} has changed with the site'
         turn = self._turns().get(stay.dock)
         if turn is None or turn.number != stay.number or not turn.is_granted:
             return f'{stay.dock} is not its own any more'
+        return ''
+
+    def _is_unchanged(self, dock: str, pose: Pose2D) -> bool:
+        return dock in self._team.docks and self._team.roadmap.places[dock] == pose
+
+    def reason_to_stop(self, report: RobotReport, has_work: bool) -> str:
+        """Why a charge that still has its dock has to end; empty when it may go on."""
+        stay = self._stay
+        assert stay is not None, 'the robot is not charging'
+        if stay.is_blocked:
+            return BLOCKED
+        turn = self._turns()[stay.dock]
         if self._look.stopover is not None and self._look.stopover.is_next:
             stay.is_for_work = True
             stay.enough = max(stay.enough, self._look.stopover.until)
         if self._motion.swap_s:
+            if turn.standing is Standing.IN_THE_WAY and not (stay.has_docked or turn.is_inside):
+                return 'another robot stands at that dock, or needs it first'
             return ''  # Only the skill knows when the hands of a person or a station are clear.
         if has_work and not self._look.at_once.isdisjoint(self._urgent):
             return 'its charge suffices for an urgent task'
@@ -456,10 +482,26 @@ class Charging:
         gain = QUEUE_RESERVE * motion.battery_reserve * motion.charge_w / max(motion.idle_w, 1.0)
         return max(motion.battery_reserve + HEAD_START, report.battery + gain)
 
-    def swap_place(self, report: RobotReport) -> str:
+    @property
+    def swap_place(self) -> str:
         """The dock at which the robot waits for a person to swap its battery, if any."""
-        stay = self._stay
-        return stay.dock if stay and self._motion.swap_by_hand and self.is_docked(report) else ''
+        return self.swap.dock if self._motion.swap_by_hand else ''
+
+    def follow_swap(self, report: RobotReport, now: float) -> None:
+        """Take a valid reading. A process that starts at a dock with a low battery takes its
+        swap to be under way, because an earlier one may have called somebody."""
+        if not self._motion.swap_s:
+            return
+        stay, places = self._stay, self._team.roadmap.places
+        if stay is not None and not stay.has_docked and self.is_docked(report):
+            stay.has_docked = True
+            self.swap.begin(stay.dock, stay.pose, report.battery, now)
+        if self._is_starting and report.is_fit:
+            self._is_starting = False
+            for dock in self._team.docks if self._is_hungry else ():
+                if separation(places[dock], report.pose) <= AT_DOCK_M:
+                    self.swap.begin(dock, places[dock], report.battery, now)
+        self.swap.follow(report, now)
 
     def next_tick(self) -> float:
         """Work time at which a dock that has failed may be tried again."""
@@ -474,6 +516,9 @@ class Charging:
         if not self.docks.can_charge or not report.is_fit or prospect.is_promised:
             return None
         enough = min(1.0, self._motion.charge_below + HEAD_START)
+        if (swap := self.swap).dock:
+            is_open = swap.dock in self.docks.open and self._is_unchanged(swap.dock, swap.pose)
+            return Stopover(swap.dock, enough) if swap.awaits_battery and is_open else None
         wish = self._look.stopover
         is_put_off = self._advice.is_on or (prospect.has_work and not turns)
         if wish is not None and not wish.is_next and is_put_off:

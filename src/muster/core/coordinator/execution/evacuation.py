@@ -139,6 +139,8 @@ class Evacuation:
 
     def reason_to_stop(self, running: Running) -> str:
         """Why a walk of `set_out` must end; empty when it goes on."""
+        if not self.is_on:
+            return 'the evacuation has ended'
         return '' if running.spec.stops[0].pose == self._goal else 'it takes another place'
 
     def ended(self, running: Running, outcome: Outcome, detail: str, now: float) -> None:
@@ -155,7 +157,8 @@ class Evacuation:
     def _find_places(self, here: Pose2D, now: float) -> None:
         """The places that can be reached without a lift, and else the reason."""
         roadmap, marked = self._config.roadmap, self._config.evacuation_places
-        on_level = [[at for at in group if at.level == here.level] for group in marked]
+        covered = (filter(self._config.has_radio_at, group) for group in marked)
+        on_level = [[at for at in group if at.level == here.level] for group in covered]
         metres = {at: self._metres(here, at) for group in on_level for at in group}
         usable = {at for at in metres if metres[at] < math.inf}
         preferred = {at for at in usable if now >= self._avoided.get(at, now)} or usable
@@ -172,6 +175,8 @@ class Evacuation:
         detail = 'none can be reached without a closed lane or a lift; open a lane, or mark one'
         if not metres:
             detail = 'none is marked on its level; give a place there `kind: evacuation`'
+            if any(at.level == here.level for group in marked for at in group):
+                detail = 'those on its level have no radio; mark one outside the `no_radio` areas'
         self._no_place = Wait(WaitKind.EVACUATION_PLACE, detail=detail)
 
     def _metres(self, here: Pose2D, place: Pose2D) -> float:

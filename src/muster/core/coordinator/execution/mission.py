@@ -132,7 +132,7 @@ class MissionRun:
         """Time does not count while the robot is suspended, paused, held or being helped."""
         running, state = self.running, self._state
         is_held = running.is_suspended or state.is_paused() or state.help.request is not None
-        if not (is_held or running.task_id in self._ledger.duty.holds):
+        if not (is_held or state.displacement or running.task_id in self._ledger.duty.holds):
             self._worked_s += elapsed_s
         if 0 < self._current().timeout_s < self._worked_s and not self._has_timed_out:
             self._has_timed_out = True
@@ -145,6 +145,11 @@ class MissionRun:
     def step(self) -> int:
         """The number of the current step, from 1."""
         return self._index + 1
+
+    @property
+    def is_body_busy(self) -> bool:
+        """The body has been given the current step."""
+        return self._is_body_busy
 
     def start_step(self, repeat: int = 0) -> None:
         """Give the body the current step."""

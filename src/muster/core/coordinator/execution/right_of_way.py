@@ -59,6 +59,7 @@ class RightOfWay:
         self.standstill: Wait | None = None
         self._must_tell = bool(ledger.duty.number)
         """The body may have been told otherwise in another squad."""
+        self._permits = True, False
         self._asked_for = ''
         self._passed: tuple[TaskId, int] | None = None
         """The newest attempt during which the body was in a zone."""
@@ -85,6 +86,18 @@ class RightOfWay:
     def is_stuck(self) -> bool:
         """The body stands in a zone in which it may not walk."""
         return self._seen.is_inside and self._cleared != self._seen.zone
+
+    @property
+    def lacking_zone(self) -> str:
+        """The zone that the body is in, unless the ledger gives it to this robot."""
+        seen, mine = self._seen, self._ledger.reservation_of(self._me, ZONE)
+        is_own = mine is not None and mine.is_granted and mine.names == (seen.zone,)
+        return seen.zone if seen.is_inside and not is_own else ''
+
+    def permit(self, may_retreat: bool, must_return: bool) -> None:
+        """Set the fields of `ClearZone` with these names. The next `tick` tells the body."""
+        self._must_tell |= (may_retreat, must_return) != self._permits
+        self._permits = may_retreat, must_return
 
     def tick(
         self,
@@ -165,7 +178,7 @@ class RightOfWay:
 
     def _tell(self) -> None:
         self._order += 1
-        self._outbox.clear(ClearZone(self._cleared, self._order, self.standstill))
+        self._outbox.clear(ClearZone(self._cleared, self._order, self.standstill, *self._permits))
 
     # Making way
 

@@ -60,7 +60,7 @@ class Tools:
         mine = self._mine()
         if mine is not None and not mine.is_granted and not has_promised:
             able = [task for task in able if not task.awaits_others]
-        equipped = [task for task in able if task.awaits_others or self._suffice(task)]
+        equipped = [task for task in able if task.awaits_others or self.suffice(task)]
         return sorted(equipped, key=lambda task: not self._is_place_for(task))
 
     def has_any_for(self, task: Task) -> bool:
@@ -73,7 +73,7 @@ class Tools:
         is_kept = mine is not None and mine.number not in self._over
         return mine is not None and is_kept and _is_for(mine, task.id, task.attempt)
 
-    def _suffice(self, task: Task) -> bool:
+    def suffice(self, task: Task) -> bool:
         """The robot has what its part in a task takes."""
         mine = self._mine()
         has_some = mine is not None and mine.is_granted

@@ -14,7 +14,7 @@ from muster.core.coordinator.base.config import WALK, CoordinatorConfig
 from muster.core.coordinator.base.running import Errand, Running, walk
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Pose2D, separation
+from muster.core.types import Outcome, Pose2D, separation
 
 WAY_HOME = 'go_home@'
 """Begins the name under which a body walks home."""
@@ -30,6 +30,8 @@ class WayHome:
         self._config = config
         self._name = f'{WAY_HOME}{incarnation}'
         self._ways = 0
+        self._has_visited = False
+        """It has been at a home without radio, which it must leave at once."""
         self.rest = Rest()
         """Every walk counts as a failure until the robot finds itself at home."""
 
@@ -41,7 +43,17 @@ class WayHome:
     def goal(self, here: Pose2D) -> Pose2D | None:
         """Its home, if the robot is to walk there and has not arrived."""
         home = self._config.home if WALK in self._config.skills and self.is_wanted else None
+        self._has_visited &= self.is_wanted
+        if self._has_visited:
+            return None
         return home if home is not None and separation(home, here) > AT_HOME_M else None
+
+    def ended(self, outcome: Outcome, now: float) -> None:
+        """Take the end of a walk."""
+        self.rest.ended(Outcome.ROBOT_FAILED, now)
+        home = self._config.home
+        if outcome is Outcome.SUCCEEDED and home is not None:
+            self._has_visited = not self._config.has_radio_at(home)
 
     def set_out(self, here: Pose2D, now: float) -> Running | None:
         """What the body is to be at in order to come home; None when it need not walk, or should

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from muster.core.allocation.messages import RobotModel
 from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.events import Displacement, Whereabouts
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import CASUAL_ERRANDS, Running
@@ -47,6 +48,7 @@ class WorkState:
         self, config: CoordinatorConfig, replica: Replica, outbox: Outbox, accord: Accord
     ) -> None:
         self.report = RobotReport(is_fit=False, unfit_reason=NOT_SENSED)
+        self.whereabouts = Whereabouts()
         self.is_barred = False
         """Its body waits for floor of a robot that will not move by itself."""
         self.running: Running | None = None
@@ -78,11 +80,18 @@ class WorkState:
             return ()
         return self.claims.not_ended(self.replica.ledger.held_by(self.config.me))
 
+    @property
+    def displacement(self) -> Displacement | None:
+        """The place from which a retreat has taken the body during its present work."""
+        away = self.whereabouts.displacement
+        return away if away is not None and self.matching(away.task_id, away.attempt) else None
+
     def watch_battery(self, now: float) -> None:
         """Warn of a low battery, and decide whether the robot must stop for it."""
         report, alert, docks = self.report, self._battery_alert, self.charging.docks
         if not report.is_battery_known or report.unfit_reason == NOT_SENSED:
             return
+        self.charging.follow_swap(report, now)
         if report.battery == self._ample_charge:
             return
         motion = self.config.own_motion
@@ -91,14 +100,16 @@ class WorkState:
         self._ample_charge = None if needs_watching else report.battery
         alert.read(report.battery, now)
         cause, has_dock = '', True
-        if place := self.charging.swap_place(report):
+        if place := self.charging.swap_place:
             cause, has_dock = f'it waits at {place} for a fresh battery', False
         elif is_low:
             cause, has_dock = docks.trouble(report), docks.has_free(report)
             if report.battery < alert.level:
                 cause = cause or self._reason_not_to_walk()
-        self.last_stop.update(report, will_charge=has_dock or alert.is_rising)
+        may_dock = has_dock and (not self.evacuation.is_on or self.charging.is_at_dock(report))
+        self.last_stop.update(report, will_charge=may_dock or alert.is_rising)
         if self.last_stop.is_wanted:
+            self.charging.swap.end()  # It would fall onto whoever comes with the battery.
             cause = ', so '.join(filter(None, (docks.trouble(report), 'it has stopped working')))
         alert.update(report.battery, cause, has_dock)
 
@@ -181,7 +192,9 @@ class WorkState:
         return running
 
     def reason_to_rest(self) -> str:
-        return '' if self.report.is_fit else f'robot is unfit: {self.report.unfit_reason}'
+        if self.report.is_fit:
+            return f'robot is unfit: {STOPPED}' if self.is_stopped else ''
+        return f'robot is unfit: {self.report.unfit_reason}'
 
     def outlook(self) -> Outlook:
         running = self.running
@@ -204,4 +217,6 @@ class WorkState:
             return 'an operator has paused it' if wait.kind is WaitKind.PAUSE else wait.activity
         if not self.report.is_fit:
             return self.report.unfit_reason
+        if self.charging.swap.dock and self.running is None:
+            return 'its battery is being swapped'
         return self.rest.reason(now.work)

@@ -83,6 +83,8 @@ class LeaderAlert:
             raft = self._replica.raft
             is_slow = raft.state.durability.delay_s(now) > SLOW_S
             text = describe_loss(raft.membership, self._lookout.answers, is_slow)
+        if text and self._replica.ledger.duty.is_evacuating:
+            text = f'the evacuation cannot go on, because there is {text}'
         if not self._replica.is_shut_down:
             self._planned_until = math.inf
         code = NO_LEADER

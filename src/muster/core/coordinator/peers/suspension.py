@@ -54,13 +54,13 @@ class Suspension:
         """Return why a suspended attempt must end, or nothing.
 
         A load must be down by the time that a teammate is sent for it. Work that needs no leader
-        goes before an attempt that nobody keeps for this robot. Otherwise it waits for the longer
-        limit, because the whole team may merely lack a leader.
+        goes before an attempt that nobody keeps for this robot. Otherwise it waits for however
+        long the outage lasts, and the ledger then says whether it is still this robot's.
         """
+        if not (self._is_holding or has_other_work):
+            return ''
         config = self._config
-        limit_s = max(config.radio.load_wait_s, config.radio.work_wait_s)
-        if self._is_holding or has_other_work:
-            limit_s = kept_tasks(self._ledger, config.me).get(running.task_id, 0.0)
+        limit_s = kept_tasks(self._ledger, config.me).get(running.task_id, 0.0)
         return LAPSED if silent_s > max(limit_s, config.membership.release_wait_s) else ''
 
     def count_restart(self, task_id: TaskId) -> None:

@@ -17,6 +17,7 @@ from muster.core.coordinator.radio import dead_spots
 from muster.core.coordinator.radio.crossings import CrossingRecords
 from muster.core.floor.config import LAPSE_S
 from muster.core.floor.controller import TrafficController
+from muster.core.floor.coverage import marked_area_of
 from muster.core.floor.messages import FloorGrant, FloorReport
 from muster.core.ledger.commands import SetRadio
 from muster.core.ledger.features import Feature
@@ -48,6 +49,8 @@ class RadioService:
         """Tell the controller what the ledger records."""
         coverage, duty, self._reports = controller.coverage, ledger.duty, reports
         coverage.radius_m, coverage.ended = config.radio.dead_spot_m, config.ended_processes
+        coverage.wait_s = max(config.radio.work_wait_s, config.radio.load_wait_s)
+        coverage.is_evacuating = duty.is_evacuating
         coverage.take_crossings(duty.crossings, now.work)
         coverage.ready = self.records.ready(duty.crossings, reports)
         coverage.found = {
@@ -94,7 +97,9 @@ class RadioService:
         for spot in ledger.duty.dead_spots:
             yield _about_spot(config, spot.at, f'{spot.robot} has retreated from there', _MEND)
         for robot, at in controller.coverage.suspected.items():
-            if now - controller.walkers[robot].heard_at >= config.recovery.teammate.alert_s:
+            walker = controller.walkers[robot]
+            is_due = now - walker.heard_at >= config.recovery.teammate.alert_s
+            if is_due and not marked_area_of(walker, config.roadmap.rules.local):
                 what = f'{robot} fell silent while it walked there, so nobody is sent after it'
                 yield _about_spot(config, at, what, f'if {robot} still runs, {_MEND}')
         restarts = Counter[TaskId]()

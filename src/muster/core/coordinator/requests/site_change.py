@@ -35,6 +35,7 @@ from muster.core.types import (
     SetSchedule,
     Submit,
     TaskSpec,
+    TaskState,
 )
 
 MOST_CONFLICTS = 20
@@ -107,6 +108,7 @@ def _conflicts(
     for task in ledger.open_tasks():
         if task.spec.requester != TEAM and (found := flaw(task.amended or task.spec)):
             yield f'{task.id}: {found}; wait for its end, amend it or cancel it'
+    yield from _unheard_moves(old, new, renames, ledger)
     for name, entry in ledger.schedules.items():
         if found := flaw(entry.schedule.spec):
             yield f'schedule {name}: {found}; change or remove it first'
@@ -126,6 +128,22 @@ def _conflicts(
         name = former.get(name, name)
         if name in old.roadmap.places and new.home_at(renames.get(name, name)) is None:
             yield f'{name} is the home of {robot}; keep that place, outside all zones'
+
+
+def _unheard_moves(
+    old: CoordinatorConfig, new: CoordinatorConfig, renames: Mapping[str, str], ledger: Ledger
+) -> Iterator[str]:
+    """Find the places that would move while a robot without radio may be working towards them."""
+    before, after = old.roadmap.places, new.roadmap.places
+    for robot, crossing in sorted(ledger.duty.crossings.items()):
+        for task in (x for holder in (robot, *crossing.groups) for x in ledger.held_by(holder)):
+            places = dict.fromkeys(stop.place for stop in task.spec.stops)
+            moved = [x for x in places if before.get(x) != after.get(renames.get(x, x))]
+            if moved and task.state is TaskState.EXECUTING:
+                yield (
+                    f'{task.id}: {", ".join(moved)} would move, and {robot} cannot hear of that '
+                    f'in {crossing.area}; apply the change when it has come out'
+                )
 
 
 def _has_room(config: CoordinatorConfig, pose: Pose2D) -> bool:

@@ -11,6 +11,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from msgspec.structs import replace
+
 from muster.core.coordinator.base.config import SIT, WALK, CoordinatorConfig
 from muster.core.coordinator.base.running import Errand, Running, go_and_wait
 from muster.core.coordinator.execution.way_home import WAY_HOME
@@ -37,12 +39,13 @@ class LastStop:
         self._walks = 0
         self._stopped_at = 0.0
         self._tried: set[Stop] = set()
+        self._here = Pose2D(0.0, 0.0)
         self._anchor = Pose2D(0.0, 0.0)
         """Where the robot decided to stop. The spots beside the lanes are those near there."""
 
     def update(self, report: RobotReport, will_charge: bool) -> None:
         """Decide by the battery, and by whether a dock is about to charge it."""
-        level = self._config.own_motion.sit_below
+        level, self._here = self._config.own_motion.sit_below, report.pose
         if self.is_wanted:
             if report.battery >= max(self._stopped_at, level) + RECOVERY:
                 self.is_wanted = self.has_arrived = False
@@ -52,9 +55,26 @@ class LastStop:
             needed, _ = self._best(report)
             self.is_wanted = report.battery - needed <= level + MARGIN
 
+    def can_wait(self, report: RobotReport) -> bool:
+        """Return whether the margin of the battery lasts for work that should not be cut short."""
+        return not self.is_wanted or report.battery >= self._stopped_at - MARGIN
+
+    def as_unfit(self, report: RobotReport) -> RobotReport:
+        """Return a report that calls the robot unfit if it stops for its battery."""
+        if self.is_wanted and report.is_fit:
+            return replace(report, is_fit=False, unfit_reason=NEARLY_EMPTY)
+        return report
+
+    def reason_to_stop(self, running: Running) -> str:
+        """Return why a walk of `set_out` must end, or nothing."""
+        goal = self._config.roadmap.pose_of(running.spec.stops[0])
+        if running.blocker is None and self.is_wanted and goal and self._is_allowed(goal):
+            return ''
+        return 'that place is blocked, or is no longer needed'
+
     def set_out(self, report: RobotReport) -> Running | None:
         """The walk to the best place that is left. Without one, the robot stays where it is."""
-        _, stop = self._best(report)
+        stop = None if self.has_arrived else self._best(report)[1]
         if stop is None:
             self.has_arrived = True
             return None
@@ -74,7 +94,8 @@ class LastStop:
             found = [
                 (per_m * roadmap.distance(report.pose, at), stop)
                 for stop in stops
-                if stop not in self._tried and (at := roadmap.pose_of(stop)) and self._is_free(at)
+                if stop not in self._tried and (at := roadmap.pose_of(stop))
+                if self._is_allowed(at) and self._is_free(at)
             ]
             needed, stop = min(found, key=lambda one: one[0], default=(1.0, None))
             if needed <= min(LONGEST_WALK, report.battery / 2):
@@ -89,6 +110,13 @@ class LastStop:
             yield [Stop(place=name) for name in config.parking]
             for spot in config.spots.near(self._anchor) if config.spots is not None else ():
                 yield [Stop(pose=spot)]
+
+    def _is_allowed(self, at: Pose2D) -> bool:
+        """A robot stays within radio coverage, and takes no lift during an evacuation."""
+        on_level = self._config.roadmap.on_level
+        if self._ledger.duty.is_evacuating and on_level(at).level != on_level(self._here).level:
+            return False
+        return self._config.has_radio_at(at)
 
     def _is_free(self, at: Pose2D) -> bool:
         """A squad's ledger has no floor, so its robots find a place taken only on arrival."""

@@ -26,7 +26,8 @@ class Idling:
         goal, config = self._goal(), self._config
         if goal is None or goal == self._done or (at := config.roadmap.pose_of(goal)) is None:
             return None
-        if separation(at, here) <= THERE_M and goal.place not in config.seats:
+        is_seat = goal.place in config.seats
+        if not config.has_radio_at(at) if is_seat else separation(at, here) <= THERE_M:
             self._done = goal
             return None
         self._walks += 1
