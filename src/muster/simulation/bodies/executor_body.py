@@ -420,7 +420,8 @@ class ExecutorBody(SimulatedBody):
         guard = self.executor.guard if self.executor is not None else None
         is_towed = guard is not None and guard.load.is_towed  # Its leader has the zone for both.
         if zone and self._is_commanded_to_walk() and not is_towed:
-            self._traffic.walks(self.robot, zone)
+            is_retreating = bool(self._config.radio.retreat_m) and self._occupying is None
+            self._traffic.walks(self.robot, zone, is_retreating)
         self._traffic.comes_to(self.robot, zone)
 
     def _is_commanded_to_walk(self) -> bool:

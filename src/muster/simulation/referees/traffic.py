@@ -55,6 +55,8 @@ class TrafficReferee:
         self._top = top
         self._skills = skills
         self._walking: dict[str, RobotId] = {}
+        self._last_walker: dict[str, RobotId] = {}
+        self._retreating: set[RobotId] = set()
         self._inside: dict[RobotId, str] = {}
         self._recorded: dict[RobotId, int] = {}
         """The highest number of a grant that is committed for each robot."""
@@ -69,8 +71,13 @@ class TrafficReferee:
         """A robot's body is in a zone from now on; empty: in none."""
         self._inside[robot] = zone
 
-    def walks(self, robot: RobotId, zone: str) -> None:
-        """A body is commanded to move in a zone."""
+    def walks(self, robot: RobotId, zone: str, is_retreating: bool = False) -> None:
+        """A body is commanded to move in a zone. One that retreats may have lost the zone in the
+        ledger, provided that no other robot has walked there since it did."""
+        self._retreating.discard(robot)
+        if is_retreating and self._last_walker.get(zone) == robot:
+            self._retreating.add(robot)
+        self._last_walker[zone] = robot
         self.passages += self._inside[robot] != zone
         self._inside[robot] = zone
         other = self._walking.setdefault(zone, robot)
@@ -148,7 +155,8 @@ class TrafficReferee:
             if one.is_granted
             for name in one.names
         }
-        for name, robot in (*self._walking.items(), *self._tools.items()):
+        walking = (one for one in self._walking.items() if one[1] not in self._retreating)
+        for name, robot in (*walking, *self._tools.items()):
             if users.get(name) != robot:
                 self._fail(f'{robot} uses {name}, which {users.get(name, "nobody")} has')
 
