@@ -346,6 +346,7 @@ class ExecutorBody(SimulatedBody):
             self.tell(SkillEnded(*token, Outcome.ROBOT_FAILED, 'refused'))
             return
         self._work, self.last, is_driven = start, IDLE, start.spec.kind == DRIVE
+        self.watch.begin()
         try:
             executor.begin(*token, start.spec if is_driven else self._prepare(start), LIMITS)
         except (ConfigurationError, NotHereError) as error:

@@ -29,8 +29,16 @@ class SkillWatch:
         self.has_walked = False
         """The newest skill has commanded a walk."""
         self._newest: _Watched | None = None
+        self._return_walk: _Watched | None = None
+
+    def begin(self) -> None:
+        """Expect the skill of new work. Any further one walks the body back after a retreat."""
+        self._newest = self._return_walk = None
 
     def build(self, factory: SkillFactory, spec: TaskSpec, world: World) -> Skill:
+        if self._newest is not None:
+            self._return_walk = _Watched(factory(spec, world))
+            return self._return_walk
         self._newest, self.has_walked = _Watched(factory(spec, world)), False
         return self._newest
 
@@ -47,6 +55,8 @@ class SkillWatch:
         ):
             self.has_walked |= bool(step.command.vx or step.command.vy)
             self.on_step(step)
+        if (walk := self._return_walk) is not None and walk.was_stepped:
+            was_stepped, walk.was_stepped = True, False
         return was_stepped or bool(skill.running)
 
 

@@ -123,7 +123,7 @@ ACTIVITIES = (
     Row(Activity.DOCKED, reason_to_end=Errands.reason_to_end_charge),
     Row(
         Errand.CHARGE,
-        Errands.may_charge,
+        lambda x: x.state.replica.ledger.reservations,
         Errands.charge,
         reason_to_end=Errands.reason_to_end_charge,
     ),

@@ -69,12 +69,13 @@ class Errands:
         state.charging.consider(state.report, running, state.schedule, now, state.has_lease)
         state.watch_battery(now.work)
         chosen, prospect = self._choose(running, now)
-        if self.departure.yields(chosen, now.work) or state.evacuation.is_on:
+        is_evacuating = self._ledger.duty.is_evacuating
+        if self.departure.yields(chosen, now.work) or is_evacuating:
             chosen, prospect = None, NO_WORK
         if running and running.errand is Errand.MAKE_ROOM and chosen and chosen.awaits_others:
             prospect = Prospect(is_promised=prospect.is_promised)  # It can wait elsewhere.
         self._chosen, self.prospect = chosen, prospect
-        if not state.evacuation.is_on:
+        if not is_evacuating:
             if state.evacuation.evacuee is not None:
                 state.evacuation.reset()
         elif not is_crossing:
@@ -210,6 +211,8 @@ class Errands:
     def queue_for_dock(self) -> None:
         """Join or leave a dock's queue. A robot that must stay where it is keeps its place."""
         state, me = self.state, self._config.me
+        if not (self._config.docks or self._config.site_version or self._ledger.reservations):
+            return
         is_held = state.is_holding() or state.is_paused() or self.is_alarmed()
         if is_held or self.is_crossing or self.unloading.is_busy or not state.is_present():
             return
@@ -244,7 +247,8 @@ class Errands:
         return state.has_lease and not (is_paused or is_busy)
 
     def must_leave_zone(self) -> bool:
-        return self.way.should_step_out(None if self.unloading.is_busy else self._chosen)
+        next_task = None if self.unloading.is_busy else self._chosen
+        return self.state.whereabouts.is_inside and self.way.should_step_out(next_task)
 
     def leave_zone(self) -> Running | None:
         return self.way.step_out(self.state.report.pose, self.now.work)
@@ -253,7 +257,7 @@ class Errands:
         return self.unloading.reason_to_stop(running)
 
     def is_alarmed(self) -> bool:
-        return self.state.evacuation.is_on or self.state.evacuation.must_stand
+        return self._ledger.duty.is_evacuating or self.state.evacuation.must_stand
 
     def evacuate(self) -> Running | None:
         """Return the walk to a marked place, or the one that makes room there for the next."""

@@ -101,10 +101,6 @@ class Performer:
         self._leader: RobotId = ''
         self._look_due = -math.inf
 
-    @property
-    def _mission(self) -> MissionRun | None:
-        return self._errands.mission
-
     # What comes in
 
     def sensed(self, report: RobotReport, whereabouts: Whereabouts = Whereabouts()) -> bool:
@@ -155,8 +151,8 @@ class Performer:
             running.activity = event.activity
             return False
         running.start = running.start or self.state.report.pose
-        if self._mission is not None:
-            self._mission.progressed(event)
+        if self._errands.mission is not None:
+            self._errands.mission.progressed(event)
             return True
         running.progress = event.progress
         running.activity = event.activity
@@ -173,7 +169,10 @@ class Performer:
             return
         if event.result is not None and not self._replica.ledger.all_have(Feature.CONTROLS):
             event = msgspec.structs.replace(event, result=None)  # some replicas would drop it
-        state, step = self.state, self._mission.step if self._mission is not None else 0
+        state, step = (
+            self.state,
+            self._errands.mission.step if self._errands.mission is not None else 0,
+        )
         if state.help.request is not None:
             state.help.drive_ended(now)
         elif station := self._stations.found_empty(running, event, step):
@@ -181,7 +180,7 @@ class Performer:
             self._end_step(
                 running, SkillEnded(event.task_id, event.attempt, Outcome.STOPPED, detail), now
             )
-        elif self._mission is not None and self._mission.recovers_from(event):
+        elif self._errands.mission is not None and self._errands.mission.recovers_from(event):
             self._end_step(running, event, now)
         elif state.help.ask(running, event, step, state.report, now):
             running.has_begun = True
@@ -193,23 +192,23 @@ class Performer:
         """Wait for a person, and do what they say."""
         state = self.state
         may_move = state.has_lease and not (state.is_holding() or state.is_paused())
-        mission = self._mission
+        mission = self._errands.mission
         has_parcel = mission is not None and bool(self._unloading.kept(running, mission.step))
         result = state.help.tick(running, state.report, may_move, has_parcel, now)
         if isinstance(result, SkillEnded):
             self._end_step(running, result, now)
-        elif result is not None and self._mission is not None:
-            self._mission.start_step(result)
+        elif result is not None and self._errands.mission is not None:
+            self._errands.mission.start_step(result)
         elif result is not None:
             ledger = self._replica.ledger
             spec = spec_for_attempt(ledger, ledger.tasks[running.task_id])
             self._outbox.start(StartTask(running.task_id, running.attempt, spec, result))
 
     def _end_step(self, running: Running, event: SkillEnded, now: float) -> None:
-        if self._mission is None:
+        if self._errands.mission is None:
             self._end(running, event, now)
-        elif (end := self._mission.step_ended(event)) is not None:
-            self._end_mission(self._mission, end, now)
+        elif (end := self._errands.mission.step_ended(event)) is not None:
+            self._end_mission(self._errands.mission, end, now)
 
     def _end_mission(self, mission: MissionRun, end: SkillEnded, now: float) -> None:
         """One that ends early sets its parcel down, so that the next attempt can take it."""
@@ -295,16 +294,17 @@ class Performer:
         self._note_hold_up(work_now)
         self._unloading.tick(self.state.report.is_fit, work_now)
         if self._replica.ledger.duty.holds or self._stations.wait is not None:
-            step = self._mission.step if self._mission is not None else 0
+            step = self._errands.mission.step if self._errands.mission is not None else 0
             self._stations.tick(self.state.running, step, self.waiting.body, work_now)
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
             self._see_to_help(self.state.running, work_now)
-        mission, must_return = self._mission, self._errands.must_return()
+        mission = self._errands.mission
+        must_return = mission is not None and self._errands.must_return()
         if mission is not None and not must_return and (end := mission.tick(work_now)) is not None:
             self._end_mission(mission, end, work_now)
         may_retreat = not self._config.radio.retreat_m or activities.may_retreat(self._errands)
-        self._way.permit(may_retreat, must_return)
+        self._way.permits = may_retreat, must_return
         self._way.tick(
             self.state.running, self.state.is_present(), self.state.has_lease, self._stations.wait
         )
@@ -332,7 +332,7 @@ class Performer:
             and state.has_lease
             and bool(self._leader)
             and now < self._backlog.waits_until
-            and not (self._mission or (state.schedule and state.running is None))
+            and not (self._errands.mission or (state.schedule and state.running is None))
             and not (reserved and any(one.robot == me for one in reserved.values()))
             and state.help.request is None
         )
@@ -368,7 +368,8 @@ class Performer:
             lambda: state.outlook().free_in_s,
             now,
             is_barred=state.is_barred,
-            is_unconfirmed=self._mission is not None and self._mission.is_unconfirmed(now),
+            is_unconfirmed=self._errands.mission is not None
+            and self._errands.mission.is_unconfirmed(now),
             awaits_station=self._stations.is_overdue,
             is_paused=state.is_paused(),
             needs_help=state.help.request is not None,

@@ -91,7 +91,8 @@ class WorkState:
         report, alert, docks = self.report, self._battery_alert, self.charging.docks
         if not report.is_battery_known or report.unfit_reason == NOT_SENSED:
             return
-        self.charging.follow_swap(report, now)
+        if self.config.own_motion.swap_s:
+            self.charging.follow_swap(report, now)
         if report.battery == self._ample_charge:
             return
         motion = self.config.own_motion
