@@ -56,7 +56,7 @@ def test_a_stop_of_all_holds_a_robot_that_was_absent(team: HostedTeam, absence: 
     team.until(lambda: team.heard('robot_joined', since=begun), 'its return to the team')
     team.last(2.0)
     assert not any(team.moved_since(name, returned_at) for name in team.names)
-    assert absence != 'new disk' or team.heard('log_replaced', robot, begun)
+    assert absence != 'new disk' or team.alert(robot, 'log_replaced')
 
     assert estop(team, '--all', '--release', '--timeout', '60')[0] == 0
     team.finish(request)
