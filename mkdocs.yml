@@ -98,6 +98,7 @@ nav:
       - Architecture: architecture.md
       - Leases: leases.md
       - Emergency stops: stops.md
+      - Robots and machines: machine-access.md
       - Consensus: consensus.md
       - Allocation: allocation.md
       - Your own allocator: allocators.md

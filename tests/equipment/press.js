@@ -4,6 +4,7 @@
 // A press behind node-opcua, on loopback: node press.js PORT FOLDER
 //
 // It has no guard against repeats: every write of Request, and every call of Start, is a cycle.
+// Only 0 means no request. While its program is `halted`, a request waits in memory.
 // Each line of input is a JSON order of the test, and is answered with the press's memory.
 // That memory survives a restart, as a controller's retained variables do.
 
@@ -19,7 +20,7 @@ const TYPES = {
 };
 const blank = () => ({
   State: 1, Parts: 0, Part: '', Program: 0, Force: 0, Request: 0, Done: 0, Failed: 0, Cycles: 0,
-  quality: {}, answer: 'Good',
+  quality: {}, answer: 'Good', halted: false,
 });
 const memory = fs.existsSync(file) ? JSON.parse(fs.readFileSync(file)) : blank();
 
@@ -28,6 +29,7 @@ function change(values) {
 }
 
 function start(number) {
+  if (memory.halted || !number) return change({ Request: number }), ua.StatusCodes.Good;
   change({ Request: number, State: 2, Cycles: memory.Cycles + 1 });
   return ua.StatusCodes[memory.answer];
 }
@@ -88,6 +90,7 @@ async function main() {
     if (reset) change(blank());
     if (finish) change({ [finish]: memory.Request, State: 1, Force: 41.5 });
     change(values);
+    if (values.halted === false) start(memory.Request);
     console.log(`memory ${JSON.stringify({ ...memory, sessions: server.currentSessionCount })}`);
   }
   process.exit();

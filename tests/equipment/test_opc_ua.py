@@ -37,6 +37,10 @@ stations:
       stale: {write: {@Request: $number}, done: {@State: 1}}
       forbidden: {write: {@Cycles: 7, @Request: $number}}
       misspelt: {write: {@Request: $number}, done: {@Dome: $number}}
+      guarded:
+        write: {@Request: $number}
+        done: {@Done: $number}
+        withdraw: {write: {@Request: 0}, idle: {@State: 1}}
 """.replace('@', 'nsu=urn:press;s=')
 
 
@@ -106,6 +110,50 @@ def test_a_write_with_a_doubtful_answer_is_not_repeated(cell, press):
     cell.until_command('unknown')
     press.set(finish='Failed')
     assert (cell.end_of(task).state, press['Cycles']) == (TaskState.FAILED, 1)
+
+
+@pytest.mark.parametrize('cancels', [False, True])
+def test_a_request_that_was_given_up_is_withdrawn_and_never_starts(cell, press, cancels):
+    press.set(halted=True)
+    task = cell.order('guarded')
+    cell.until(lambda: press['Request'])
+    if cancels:
+        cell.team.client.cancel(task)
+    else:
+        cell.until_command('unknown')
+        cell.team.client.confirm(task, step=1, outcome='failed')
+    cell.until_command('failed')
+    assert press.set(halted=False)['Cycles'] == 0
+
+
+def test_a_cycle_that_begins_during_its_withdrawal_keeps_the_station_closed(cell, press):
+    press.set(halted=True)
+    task = cell.order('guarded')
+    cell.until(lambda: press['Request'])
+    cell.team.client.cancel(task)
+    cell.until(lambda: not press['Request'])
+    press.set(State=2)
+    cell.run(10)
+    assert cell.station.command.is_open
+    press.set(State=1)
+    cell.until_command('failed')
+
+
+def test_without_a_withdrawal_the_station_waits_for_a_person(cell, press):
+    press.set(halted=True)
+    client, task = cell.team.client, cell.order('cycle')
+    cell.until_command('unknown')
+    client.confirm(task, step=1, outcome='failed')
+    cell.until(lambda: [one.code for one in client.alerts()] == ['station_blocked'])
+    assert cell.station.command.is_open and press['Request']
+    client.apply_remedy(client.alerts()[0].remedies[0])
+    cell.until_command('failed')
+
+
+def test_check_names_the_commands_that_cannot_be_withdrawn(tmp_path):
+    file = write_files(tmp_path, {'url': 'opc.tcp://127.0.0.1:4840', 'security': 'none'})
+    output = CliRunner().invoke(cli, ['check', str(file)]).output
+    assert 'commands.cycle' in output and 'commands.guarded' not in output
 
 
 def test_a_method_returns_its_result(cell, press):

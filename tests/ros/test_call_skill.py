@@ -8,6 +8,7 @@ from types import SimpleNamespace
 import pytest
 from tests.ros.test_call_mapping import ACTION, load
 
+from muster.core.missions import CUT_SHORT
 from muster.core.types import Outcome, Pose2D, TaskSpec
 from muster.execution.authority import Authority
 from muster.execution.execution import Execution, Limits
@@ -44,3 +45,14 @@ def test_an_interrupted_goal_is_sent_again_unless_it_is_marked_once(team_file, o
     assert attempt.step(BODY, 0.2).outcome is Outcome.SUCCEEDED
     assert goals == [('task_0007', 2)] * 2
     assert authority.results.take('task_0007', 1).values['trouble'] == 4711
+
+
+@pytest.mark.parametrize('is_timeout', [False, True])
+def test_a_once_goal_has_failed_only_if_its_server_says_so(team_file, is_timeout):
+    mapping, world = load(team_file, ACTION)
+    call = Call('press', mapping, SimpleNamespace(now=float))
+    binding = Binding(mapping, None, str, lambda *_: call, Twist2D)
+    skill = CallSkill(binding, TaskSpec(kind='own', once=True), world)
+    skill.step(BODY)
+    call.end = End(Outcome.TASK_FAILED, '', is_timeout)
+    assert (CUT_SHORT in skill.step(BODY).detail) == is_timeout

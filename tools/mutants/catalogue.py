@@ -10,6 +10,7 @@ from .awards import AWARDS
 from .disks_and_night import DISKS_AND_NIGHT
 from .execution import EXECUTION
 from .floor import FLOOR
+from .machines import MACHINES
 from .mutant import RAFT, Mutant
 from .radio import RADIO
 from .stops import STOPS
@@ -433,6 +434,7 @@ MUTANTS = (
     *FLOOR,
     *EXECUTION,
     *RADIO,
+    *MACHINES,
     *DISKS_AND_NIGHT,
     *STOPS,
     *SUPERVISION,

@@ -44,15 +44,15 @@ RADIO = (
     Mutant(
         'takes work from a crossing robot',
         'core/ledger/robots.py',
-        ' or is_crossing(state, robot)',
-        '',
+        'if is_crossing(state, robot):',
+        'if False:',
         ('tests/radio/test_long_lease.py',),
     ),
     Mutant(
         'takes work from the squad of a crossing robot',
         'core/ledger/robots.py',
-        'member in one.groups',
-        'False',
+        'x.groups if state.is_of_units',
+        '() if state.is_of_units',
         ('tests/radio/test_long_lease.py',),
     ),
     Mutant(

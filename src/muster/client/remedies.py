@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
 
+import msgspec
+
 from muster.client.errors import FailedError, InvalidRequestError
 from muster.client.transport import Transport
 from muster.core.operations.table import OPERATIONS
@@ -30,8 +32,12 @@ async def apply_remedy(
     if remedy.operation not in OPERATIONS:
         known = ', '.join((*OPERATIONS, *OF_BODY))
         raise InvalidRequestError(f'operation: {remedy.operation[:64]!r} is none of {known}')
+    operation, arguments = OPERATIONS[remedy.operation], dict[str, object](remedy.arguments)
     try:
-        request = OPERATIONS[remedy.operation].build(request_id, **remedy.arguments)
+        for field in msgspec.structs.fields(operation.request):
+            if field.type is int and isinstance(text := arguments.get(field.name), str):
+                arguments[field.name] = int(text)  # A remedy carries numbers as text.
+        request = operation.build(request_id, **arguments)
     except ValueError as error:
         raise InvalidRequestError(str(error)) from None
     return await ask(request)

@@ -20,6 +20,8 @@ GO_TO, CHARGE = 'go_to', 'charge'
 """Kinds of tasks that bodies have to know to walk by themselves, and to use docks."""
 CLEANUP_OF = 'cleanup_of'
 """The label of a clean-up task that names its mission."""
+CUT_SHORT = 'was interrupted, and a step marked once is not repeated'
+"""In the detail of a skill's failure, this says that its outcome is unknown."""
 STEP_ERROR = 'step_error'
 """The value that says why a step has failed."""
 RULES = ('name', 'once', 'optional', 'retries', 'when', 'inputs', 'station', 'command', 'task')

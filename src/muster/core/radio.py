@@ -63,6 +63,9 @@ class Quorum(msgspec.Struct, frozen=True, array_like=True):
     others: tuple[RobotId, ...]
 
 
+NO_ATTEMPT = ('', 0)
+
+
 class RadioReport(msgspec.Struct, frozen=True, array_like=True):
     """A robot's part in crossings, and what gaps have cost it."""
 
@@ -76,3 +79,5 @@ class RadioReport(msgspec.Struct, frozen=True, array_like=True):
     """It will never again rely on a record with this `since`, or an earlier one."""
     restarts: dict[TaskId, int] = {}
     """How often its work on a task had to start over, because its lease had lapsed."""
+    work: tuple[TaskId, int] | None = None
+    """The attempt that its body is at, or `NO_ATTEMPT`. Release 0.5.0 does not say."""

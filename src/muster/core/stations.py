@@ -46,6 +46,16 @@ class StationCommand(msgspec.Struct, frozen=True, kw_only=True):
     issued_at: float = 0.0
     """[s] team time."""
     timeout_s: float = 0.0
+    is_abandoned: bool = False
+    """No step waits for it any more. Its link should withdraw it, unless it is running."""
+    is_repeat: bool = False
+    """It replaces an open command of the same step, which the equipment may still have."""
+    clock_shift_s: float = 0.0
+    """[s] by which team time was corrected after `issued_at`."""
+
+    def age_s(self, at: float) -> float:
+        """Return how long ago it was issued, at a team time."""
+        return at - self.issued_at - self.clock_shift_s
 
     @property
     def is_open(self) -> bool:
@@ -78,6 +88,11 @@ class Station(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     def count(self) -> int | None:
         """The number of its loads, if that is known."""
         return self.available if self.available + self.room == self.config.capacity else None
+
+    @property
+    def open_command(self) -> StationCommand | None:
+        """The command on which its equipment may still act."""
+        return self.command if self.command is not None and self.command.is_open else None
 
     def with_stock(self, available: int, room: int) -> Station:
         """Return the record after loads were moved. A station stays out of service."""
@@ -131,6 +146,11 @@ class Visit(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     is_counted: bool = False
     """The station's stock includes this move."""
     is_over: bool = False
+
+    @property
+    def is_retrieval(self) -> bool:
+        """A clean-up takes its mission's load from where that lies, whichever stop it names."""
+        return self.action == 'take' and self.stop < 0
 
     @property
     def key(self) -> tuple[int, int, str, str]:

@@ -929,6 +929,8 @@ class Crossing(msgspec.Struct, frozen=True):
     """Its squad, and the groups above that."""
     due_at: float = 0.0
     """[s] team time at which the robot should be back. Only alerts go by it."""
+    work: tuple[TaskId, int] | None = None
+    """The only attempt that the lease covers, besides errands. None, as in 0.5.0, covers all."""
 
 
 class DeadSpot(msgspec.Struct, frozen=True):

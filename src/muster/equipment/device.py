@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from collections.abc import Awaitable, Callable, Collection
 from dataclasses import dataclass, field
-from typing import Any, Literal, Protocol
+from typing import Any, Literal, Protocol, runtime_checkable
 
 from muster.core.stations import StationCommand
 from muster.core.types import MusterError, StationState
@@ -57,6 +57,19 @@ class Device(Protocol):
 
     async def verdict(self, command: StationCommand) -> Verdict | None:
         """Ask how a command has ended, whoever sent it. Return None if nothing shows an end."""
+        ...
+
+
+@runtime_checkable
+class Withdrawing(Protocol):
+    """A device that can take requests back. Its methods may also raise `CommandError`."""
+
+    async def can_withdraw(self, command: StationCommand) -> bool:
+        """Return whether the command has a withdrawal, and the machine is certainly idle."""
+        ...
+
+    async def withdraw(self, command: StationCommand) -> None:
+        """Remove the request, so that the machine cannot begin it any more."""
         ...
 
 

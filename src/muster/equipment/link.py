@@ -28,6 +28,7 @@ from muster.equipment.device import (
     Transmission,
     UnreachableError,
     Verdict,
+    Withdrawing,
 )
 
 RENEW, TAKE_OVER, STAGGER = 1 / 3, 1 / 2, 1 / 4
@@ -35,6 +36,10 @@ RENEW, TAKE_OVER, STAGGER = 1 / 3, 1 / 2, 1 / 4
 SEND_S = 10.0
 """[s] from claiming a command until its last message. A link that was frozen for longer must not
 start a machine, because a person may have decided about the step since."""
+ARRIVED_S = SEND_S + 5.0
+"""[s] after a command was claimed from which no link's message can overtake its withdrawal."""
+REACTION_S = 2.0
+"""[s] within which a machine that has read a request must cease to show that it is idle."""
 VALUES_S = 1.0
 """[s] between reports that only bring new values, so that a noisy gauge cannot fill the ledger."""
 _log = logging.getLogger(__name__)
@@ -80,6 +85,7 @@ class StationLink:
         self._claim: _Claim | None = None
         self._handled = self._awaited = self._ended = (0, 0.0)
         self._awaited_since = 0.0
+        self._withdrawn_at: float | None = None
 
     async def step(self, station: StationStatus) -> None:
         """Do what is due. After an error of the client, the next step carries on."""
@@ -94,6 +100,8 @@ class StationLink:
         try:
             # In this order, the step after a command never meets the state from before it.
             verdict = await self._device.verdict(command) if command and is_open else None
+            if command and is_open and verdict is None:
+                verdict = await self._withdraw(command)
             reading = _fit_for_ledger(await self._device.read(), self._name)
             await self._report(station, reading)
             if (
@@ -107,7 +115,7 @@ class StationLink:
         if command and verdict:
             await self._conclude(station.name, command.number, verdict)
             self._ended = _identity(command)
-        elif command and command.state == 'sent' and self._is_overdue(command):
+        elif command and command.state == 'sent' and self._open_s(command) > self._timeout_s:
             detail = f'{station.name} showed no end of {command.name} in {self._timeout_s:g} s'
             await self._conclude(station.name, command.number, Verdict('unknown', detail))
 
@@ -118,10 +126,33 @@ class StationLink:
         share = (TAKE_OVER if holder else 0.0) + STAGGER * self._rank
         return holder == self._name or self._now() - self._renewed_at >= share * self._valid_s
 
-    def _is_overdue(self, command: StationCommand) -> bool:
+    def _open_s(self, command: StationCommand) -> float:
+        """Return for how long this link has known that a command was claimed."""
         if _identity(command) != self._awaited:
             self._awaited, self._awaited_since = _identity(command), self._now()
-        return self._now() - self._awaited_since > self._timeout_s
+            self._withdrawn_at = None
+        return self._now() - self._awaited_since
+
+    async def _withdraw(self, command: StationCommand) -> Verdict | None:
+        """Take an abandoned request back. It has ended if the machine is still idle afterwards."""
+        device, is_due = self._device, self._open_s(command) > ARRIVED_S and command.is_abandoned
+        has_settled = (
+            self._withdrawn_at is not None and self._now() > self._withdrawn_at + REACTION_S
+        )
+        try:
+            if not (
+                is_due and isinstance(device, Withdrawing) and await device.can_withdraw(command)
+            ):
+                return None
+            if self._withdrawn_at is None:
+                await device.withdraw(command)
+                self._withdrawn_at = self._now()
+        except CommandError as error:
+            if self._withdrawn_at is None:
+                _log.warning('command %d cannot be withdrawn: %s', command.number, error)
+            self._withdrawn_at = math.inf  # The station waits for a person.
+            return None
+        return Verdict('failed', 'the link has withdrawn it') if has_settled else None
 
     async def _report(self, station: StationStatus, reading: Reading) -> None:
         last, age_s = self._reported, self._now() - self._reported_at

@@ -42,7 +42,7 @@ REFUSALS = (
 
 
 class OpcUaDevice:
-    """Implements `Device`. `locate` adds file and line to a message that begins with a field."""
+    """Implements `Device` and `Withdrawing`. `locate` adds a field's file and line to a text."""
 
     def __init__(
         self, session: Session, entry: MappingEntry, locate: Callable[[str], str]
@@ -95,13 +95,8 @@ class OpcUaDevice:
         if earlier := await self.verdict(command):
             at = f'commands.{command.name}.{earlier.outcome}'
             raise CommandError(self._locate(f'{at}: holds before the start; reset the equipment'))
-        requests: list[tuple[str, Any]] = []
         async with self._session.connected() as client:
-            for name, value in entry.write.items():
-                node = client.get_node(self._session.node_id(name))
-                typed = variant(resolve(value), await node.read_data_type_as_variant_type(), name)
-                # Many controllers refuse a write that carries a timestamp.
-                requests.append((name, partial(node.write_value, ua.DataValue(typed))))
+            requests = await self._writes(client, entry.write, resolve)
             if entry.call is not None:
                 requests.append((entry.call.method, await self._call(client, entry.call, resolve)))
         *first, last = (partial(self._send, client, *one) for one in requests)
@@ -124,6 +119,32 @@ class OpcUaDevice:
             detail = f'the equipment reports that {command.name} has failed'
             return Verdict('failed', detail, await self._values(entry))
         return Verdict('done', values=await self._values(entry)) if holds(entry.done) else None
+
+    async def can_withdraw(self, command: StationCommand) -> bool:
+        entry, resolve = self._mapped(command)
+        if entry.withdraw is None:
+            return False
+        data = await self._session.read(idle := entry.withdraw.idle)
+        return all(_good(data[node]) == resolve(value) for node, value in idle.items())
+
+    async def withdraw(self, command: StationCommand) -> None:
+        entry, resolve = self._mapped(command)
+        assert entry.withdraw is not None
+        async with self._session.connected() as client:
+            requests = await self._writes(client, entry.withdraw.write, resolve)
+        for one in requests:
+            await self._send(client, *one)
+
+    async def _writes(
+        self, client: Any, values: Mapping[str, Any], resolve: Callable[[Any], Any]
+    ) -> list[tuple[str, Any]]:
+        requests: list[tuple[str, Any]] = []
+        for name, value in values.items():
+            node = client.get_node(self._session.node_id(name))
+            typed = variant(resolve(value), await node.read_data_type_as_variant_type(), name)
+            # Many controllers refuse a write that carries a timestamp.
+            requests.append((name, partial(node.write_value, ua.DataValue(typed))))
+        return requests
 
     def _mapped(self, command: StationCommand) -> tuple[CommandEntry, Callable[[Any], Any]]:
         """Return a command's entry, and a function that replaces the references in it."""
@@ -213,6 +234,9 @@ def _nodes_of(name: str, entry: CommandEntry) -> Iterator[tuple[str, str]]:
     for part in ('write', 'done', 'failed'):
         yield from ((f'commands.{name}.{part}', node) for node in getattr(entry, part))
     yield from ((f'commands.{name}.values.{key}', node) for key, node in entry.values.items())
+    if entry.withdraw is not None:
+        nodes = (*entry.withdraw.write, *entry.withdraw.idle)
+        yield from ((f'commands.{name}.withdraw', node) for node in nodes)
     if entry.call is not None:
         yield f'commands.{name}.call.object', entry.call.object
         yield f'commands.{name}.call.method', entry.call.method

@@ -143,6 +143,19 @@ class MethodEntry(Strict):
     arguments: tuple[Value, ...] = ()
 
 
+class WithdrawalEntry(Strict):
+    """How a request is taken back, and what shows that the machine is not running."""
+
+    write: dict[NodeId, Value] = Field(min_length=1)
+    idle: dict[NodeId, Value] = Field(min_length=1)
+
+    @model_validator(mode='after')
+    def _equipment_confirms(self) -> WithdrawalEntry:
+        if self.idle.keys() & self.write.keys():
+            raise ValueError('idle names a node of write; name only nodes that the equipment sets')
+        return self
+
+
 class CommandEntry(Strict):
     """How a command is given, and how its end is recognised."""
 
@@ -152,11 +165,13 @@ class CommandEntry(Strict):
     failed: dict[NodeId, Value] = Field(default_factory=dict)
     values: dict[str, NodeId] = Field(default_factory=dict)
     defaults: dict[str, Value] = Field(default_factory=dict)
+    withdraw: WithdrawalEntry | None = None
 
     @property
     def parameters(self) -> set[str]:
         """Names of the step's parameters that the command uses."""
         parts = [self.write, self.done, self.failed, [*self.call.arguments] if self.call else []]
+        parts += [self.withdraw.write, self.withdraw.idle] if self.withdraw else []
         used = (one for _, one in references(parts, '') if one.startswith(PARAMETER))
         return {one.removeprefix(PARAMETER) for one in used}
 
@@ -168,6 +183,8 @@ class CommandEntry(Strict):
             raise ValueError('has failed, but no done; say how success is recognised too')
         if self.done and self.done.items() <= self.write.items():
             raise ValueError('done only repeats write; name a node that the equipment sets')
+        if self.withdraw and self.withdraw.write.items() <= self.write.items():
+            raise ValueError('withdraw only repeats write; give the value that means no request')
         if unused := sorted(self.defaults.keys() - self.parameters):
             raise ValueError(
                 f'defaults.{unused[0]} is not used; write {PARAMETER}{unused[0]}, or remove it'
@@ -231,6 +248,26 @@ def read_equipment(path: Path, team: Team | None = None) -> EquipmentFile:
     if mistakes := list(_mistakes(equipment, team)):
         raise file_error(path, mistakes)
     return equipment
+
+
+def unguarded_commands(equipment: EquipmentFile) -> Iterator[str]:
+    """Name the commands that the link cannot withdraw, or whose end it cannot see."""
+    waits = 'so if one is given up, the station waits for a person'
+    for name, entry in equipment.stations.items():
+        if not entry.server:
+            yield (
+                f'stations.{name}: Open-RMF cannot withdraw a request, {waits}; then clear the '
+                'workcell, and run `muster station command`'
+            )
+        for key, command in entry.commands.items():
+            at = f'stations.{name}.commands.{key}'
+            if not command.done:
+                yield (
+                    f'{at}: ends when the server accepts it, and robots are then admitted; add '
+                    'done if the machine works for longer'
+                )
+            if command.withdraw is None:
+                yield f'{at}: cannot withdraw a request, {waits}; add withdraw'
 
 
 def _mistakes(equipment: EquipmentFile, team: Team | None) -> Iterator[str]:

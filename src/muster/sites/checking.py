@@ -18,7 +18,7 @@ from typing import Any
 from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError
 from muster.runtime.configure import coordinator_config
-from muster.runtime.equipment_file import equipment_path, read_equipment
+from muster.runtime.equipment_file import equipment_path, read_equipment, unguarded_commands
 from muster.runtime.files.gait_file import load_gait
 from muster.runtime.files.health_file import read_health
 from muster.runtime.files.robots.model_file import ModelFile
@@ -96,7 +96,7 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
         elif kind == 'gait':
             load_gait(path)
         elif kind == 'equipment':
-            read_equipment(path)
+            findings += _check_equipment(path)
         else:
             site = load_site(path, **options)
             kind = site.format
@@ -181,7 +181,7 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
     if team.equipment:
         equipment_file = equipment_path(team, path)
         try:
-            read_equipment(equipment_file, team)
+            findings += _check_equipment(equipment_file, team)
         except ConfigurationError as error:
             findings += findings_of(equipment_file, error)
     for name in dict.fromkeys(robot.gait for robot in team.robots if robot.gait):
@@ -208,6 +208,11 @@ def _check_model(path: Path) -> list[Finding]:
         return list(findings_of(path, error))
     messages = (one.removeprefix(f'{path.name}: ') for one in mistakes)
     return [Finding(Severity.ERROR, 'robot_model', one, str(path)) for one in messages]
+
+
+def _check_equipment(path: Path, team: Team | None = None) -> list[Finding]:
+    messages = unguarded_commands(read_equipment(path, team))
+    return [Finding(Severity.WARNING, 'unguarded_command', one, str(path)) for one in messages]
 
 
 def _without_policy(team: Team) -> Iterator[Finding]:

@@ -114,6 +114,7 @@ from muster.core.membership.units import (
 from muster.core.membership.watch import Watch
 from muster.core.progress.obstructions import Obstructions
 from muster.core.queues import KnownQueues, Urgency
+from muster.core.radio import NO_ATTEMPT
 from muster.core.raft.messages import Append, AppendReply
 from muster.core.rollout.agent import ModelOrder, RolloutAgent
 from muster.core.site.roadmap import Roadmap
@@ -292,6 +293,14 @@ class Coordinator:
     def is_at_work(self) -> bool:
         """The body is at something."""
         return self._performer.state.running is not None
+
+    @property
+    def attempt(self) -> tuple[str, int]:
+        """The task that the body is at, with its attempt. An errand is none."""
+        running = self._performer.state.running
+        return (
+            NO_ATTEMPT if running is None or running.errand else (running.task_id, running.attempt)
+        )
 
     @property
     def is_held_up(self) -> bool:

@@ -54,6 +54,7 @@ def restored_ledger(saved: Ledger, walkers: Collection[RobotId], now: float) -> 
         else:
             held = ledger.move(task, task.state, is_interrupted=True, backup='')
             release(ledger, held, RESTORED)
+    ledger.changed_jobs.update(dict.fromkeys(saved.stopping))
     with_jobs(ledger, Applied())
     for name, entry in saved.schedules.items():  # occurrences since the backup may have been done
         is_dated = entry.after >= EARLIEST_DATE

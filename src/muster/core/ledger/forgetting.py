@@ -73,6 +73,7 @@ def long_over(state: LedgerState, keep: int, before: float) -> list[Task]:
     needed.update(
         one for task in state.special_tasks() if task.hand_over for one in task.hand_over.parts
     )
+    needed.update(state.stopping)
     if len(state.tasks) > keep:
         needed.update(task.id for task, _ in unattended(state) if not task.order)
     ended = [task for task in state.tasks.values() if task.state.is_final]

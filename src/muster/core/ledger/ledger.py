@@ -20,7 +20,6 @@ import msgspec
 from muster.core.formats import SNAPSHOT, version_of
 from muster.core.ledger import (
     blockers,
-    cargo,
     commands,
     controls,
     floor,
@@ -40,7 +39,7 @@ from muster.core.ledger import (
 )
 from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import with_meetings
-from muster.core.ledger.jobs import reports
+from muster.core.ledger.jobs import reports, stock
 from muster.core.ledger.jobs.review import with_jobs
 from muster.core.ledger.receipts import work_digest
 from muster.core.ledger.state import Applied, Change, LedgerContents, LedgerState, RosterEntry
@@ -108,7 +107,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.BeginTask: work.begin,
     commands.EndTask: work.end,
     commands.CreditTask: work.credit,
-    commands.NoteCargo: cargo.note,
+    commands.NoteCargo: stock.note_cargo,
     commands.FailTask: work.fail,
     commands.RecallTask: work.recall,
     commands.ForgetTasks: forgetting.forget,

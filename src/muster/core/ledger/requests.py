@@ -267,6 +267,12 @@ def set_lane(state: LedgerState, command: SetLane) -> Applied:
 def dismiss(state: LedgerState, command: DismissRobot) -> Applied:
     """Have a robot leave the group when it has no work left."""
     robot = command.robot
+    if robot in state.duty.crossings and state.all_have(Feature.KEPT_CLAIMS):
+        reason = (
+            f'{robot} may be without radio in {state.duty.crossings[robot].area}, and would '
+            'lose its floor; ask again when its crossing has ended and it is out of the way'
+        )
+        return reject(state, command.request_id, reason)
     if state.is_of_units:  # only the leader knows who belongs to the squads, and has checked
         state.change_duty(leaving={robot: state.duty.number + 1, **state.duty.leaving})
         return accept(state, command.request_id, '', Change('robot_leaving', robot=robot))

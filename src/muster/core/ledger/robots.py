@@ -22,7 +22,7 @@ from muster.core.ledger.commands import (
     RecoverTeam,
 )
 from muster.core.ledger.controls import note_loss
-from muster.core.ledger.features import names
+from muster.core.ledger.features import Feature, names
 from muster.core.ledger.homes import forget_squad
 from muster.core.ledger.resources import free_all
 from muster.core.ledger.state import (
@@ -34,7 +34,7 @@ from muster.core.ledger.state import (
     RosterEntry,
 )
 from muster.core.ledger.work import release_all
-from muster.core.types import RobotId, TaskId
+from muster.core.types import Crossing, RobotId, TaskId
 
 
 def found(state: LedgerState, command: FoundGroup) -> Applied:
@@ -79,6 +79,7 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
         or len(state.members) == 1
         or known.incarnation != command.incarnation
         or state.count_held(robot)
+        or may_still_work(state, robot)
         or any(one.robot == robot for one in state.reservations.values())
     ):
         return Applied()
@@ -103,7 +104,11 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
 def note_departures(state: LedgerState, command: NoteDepartures) -> Applied:
     """Free the floor and the names of robots that have left a team of several squads."""
     duty, homes = state.duty, state.homes
-    gone = [robot for robot in command.gone if robot in duty.leaving]
+    gone = [
+        robot
+        for robot in command.gone
+        if robot in duty.leaving and not may_still_work(state, robot)
+    ]
     left = {robot: number for robot, number in duty.left.items() if robot not in command.back}
     leaving, pinned, sent = dict(duty.leaving), dict(homes.pinned), dict(homes.robots)
     for robot in gone:
@@ -195,17 +200,40 @@ def resumable(
 
 def is_crossing(state: LedgerState, member: RobotId) -> bool:
     """Whether a robot, or any robot of a group, may have the longer lease of a crossing."""
-    if state.is_of_units:
-        return any(member in one.groups for one in state.duty.crossings.values())
-    return member in state.duty.crossings
+    return bool(_crossings_of(state, member))
+
+
+def _crossings_of(state: LedgerState, member: RobotId) -> list[Crossing]:
+    records = state.duty.crossings.items()
+    return [x for robot, x in records if member in (x.groups if state.is_of_units else (robot,))]
+
+
+def uncovered_tasks(state: LedgerState, member: RobotId, keeps_work: bool) -> set[TaskId]:
+    """Return the tasks that a silent member loses although it has a crossing (rule 9)."""
+    covered = [one.work for one in _crossings_of(state, member)]
+    if None in covered or not state.all_have(Feature.KEPT_CLAIMS):
+        return set()
+    tasks = {task.id for task in (*state.held_by(member), *state.stopping_for(member))}
+    kept = kept_tasks(state, member) if keeps_work else {}
+    return tasks - {one[0] for one in covered if one} - kept.keys()
+
+
+def may_still_work(state: LedgerState, robot: RobotId) -> bool:
+    """Return whether a robot without tasks may not have heard yet that they have ended."""
+    is_unsure = robot in state.duty.crossings or bool(state.stopping_for(robot))
+    return is_unsure and state.all_have(Feature.KEPT_CLAIMS)
 
 
 def lose(state: LedgerState, command: LoseRobot) -> Applied:
     """A silent member takes part no more, and what it held is free. It may keep some tasks until
-    a second command. Nothing is taken from one whose lease a crossing has extended."""
+    a second command. One with a crossing loses only the tasks that the crossing does not cover."""
     robot, known = command.robot, state.roster.get(command.robot)
-    if known is None or known.incarnation != command.incarnation or is_crossing(state, robot):
+    if known is None or known.incarnation != command.incarnation:
         return Applied()
+    if is_crossing(state, robot):
+        others = state.tasks.keys() - uncovered_tasks(state, robot, command.keeps_work)
+        reason = f'{robot} is in a crossing: {command.reason}'
+        return Applied(tuple(release_all(state, robot, reason, command.at, others)))
     kept = kept_tasks(state, robot) if command.keeps_work else {}
     state.kept_work.pop(robot, None)
     if kept:

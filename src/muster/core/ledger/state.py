@@ -206,7 +206,7 @@ class ScheduleEntry(msgspec.Struct, frozen=True):
 
 
 class JobRecord(msgspec.Struct, frozen=True, omit_defaults=True):
-    """What the team's ledger keeps of an open task that uses stations or has rules."""
+    """What the team's ledger keeps of an open or stopping task with stations or rules."""
 
     visits: tuple[Visit, ...] = ()
     wait: Wait | None = None
@@ -268,6 +268,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     stations: dict[str, Station] | msgspec.UnsetType = msgspec.UNSET
     job_records: dict[TaskId, JobRecord] | msgspec.UnsetType = msgspec.UNSET
     demand: History | msgspec.UnsetType = msgspec.UNSET
+    stopping: dict[TaskId, tuple[RobotId, ...]] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -342,6 +343,8 @@ class LedgerState:
         """By name."""
         self.stations: dict[str, Station] = {}
         self.job_records: dict[TaskId, JobRecord] = {}
+        self.stopping: dict[TaskId, tuple[RobotId, ...]] = {}
+        """Ended tasks that keep their stations, with the members that may still work on them."""
         self.changed_jobs: dict[TaskId, None] = {}
         """With `needs_job_review`, what `jobs.review` has yet to see within one command."""
         self.needs_job_review = False
@@ -420,6 +423,7 @@ class LedgerState:
             demand=self.demand if self.demand.minutes else msgspec.UNSET,
             stations=dict(self.stations) or msgspec.UNSET,
             job_records=dict(self.job_records) or msgspec.UNSET,
+            stopping=dict(self.stopping) or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -450,6 +454,7 @@ class LedgerState:
         self.jobs = contents.jobs or ()
         self.stations = dict(contents.stations or {})
         self.job_records = dict(contents.job_records or {})
+        self.stopping = dict(contents.stopping or {})
         self.rollouts = contents.rollouts or Rollouts()
         self.learned = contents.learned or TeamModel()
         self.demand = contents.demand or History()
@@ -489,10 +494,11 @@ class LedgerState:
         return {name: one.config for name, one in self.stations.items()}
 
     def wanted_stations(self, described: Mapping[str, StationConfig]) -> dict[str, StationConfig]:
-        """Return a team file's stations, and those that open tasks still name."""
+        """Return a team file's stations, and those that tasks or open commands still need."""
         dropped = {k: x.config for k, x in self.stations.items() if k not in described}
         jobs = self.job_records.values() if dropped else ()
         named = {visit.wanted for job in jobs for visit in job.visits}
+        named.update(name for name in dropped if self.stations[name].open_command)
         return {**described, **{k: x for k, x in dropped.items() if named & {k, x.group}}}
 
     def job_wait(self, task_id: TaskId) -> Wait | None:
@@ -615,6 +621,16 @@ class LedgerState:
         """Whether a robot has this attempt, and has not ended it."""
         task = self.tasks.get(task_id)
         return task is not None and task.attempt == attempt and task.is_at_work(robot)
+
+    def stopping_for(self, member: RobotId) -> list[Task]:
+        """Return the ended tasks for which a member has yet to report that it has stopped."""
+        return [self.tasks[one] for one, members in self.stopping.items() if member in members]
+
+    def awaits_end(self, member: RobotId, task_id: TaskId, attempt: int) -> bool:
+        """Return whether a member's body may be at an attempt, even if the task has ended."""
+        if member in self.stopping.get(task_id, ()):
+            return self.tasks[task_id].attempt == attempt
+        return self.holds(member, task_id, attempt)
 
     def is_present(self, robot: RobotId) -> bool:
         entry = self.roster.get(robot)
@@ -793,6 +809,10 @@ class LedgerState:
         if state.is_final:
             self._open.pop(task.id, None)
             self.stated.pop(task.id, None)
+            if task.id in self.job_records and self.all_have(Feature.KEPT_CLAIMS):
+                working = tuple(x for x in task.crew if task.is_at_work(x) and self.is_present(x))
+                if working and self.stations:
+                    self.stopping[task.id] = working
         self._index(moved)
         if moved.group and task.is_held and not moved.is_held:
             self._await_anew(moved)

@@ -59,6 +59,12 @@ def _take(state: LedgerState, step: TimeStep) -> list[Change]:
     wrong_since = guessed_since(state.time_steps) if step.after > step.before else 0.0
     state.time_steps = (*state.time_steps, step)[-KEPT_STEPS:]
     state.last_stamp = step.after
+    for name, station in state.stations.items() if state.all_have(Feature.KEPT_CLAIMS) else ():
+        if command := station.open_command:
+            shift_s = command.clock_shift_s + step.after - step.before
+            state.stations[name] = replace(
+                station, command=replace(command, clock_shift_s=shift_s)
+            )
     if step.cause is Cause.POWER_OFF or step.after == step.before:
         return []
     follow_clock(state, step.before, step.after)

@@ -122,9 +122,11 @@ def begin(state: LedgerState, command: BeginTask) -> Applied:
 
 def end(state: LedgerState, command: EndTask) -> Applied:
     """A robot's body has stopped working on an attempt."""
-    if not state.holds(command.robot, command.task_id, command.attempt):
+    if not state.awaits_end(command.robot, command.task_id, command.attempt):
         return Applied()
     task = state.tasks[command.task_id]
+    if task.state.is_final:
+        return _note_stopped(state, task, command.robot)
     trouble = (
         '' if command.outcome is Outcome.SUCCEEDED else command.detail or 'it did not say why'
     )
@@ -238,6 +240,18 @@ def release_all(
     for task in state.held_by(robot):
         if task.id not in kept:
             yield from _leave(state, task, robot, reason, at).changes
+    for task in state.stopping_for(robot):
+        if task.id not in kept:
+            yield from _note_stopped(state, task, robot).changes
+
+
+def _note_stopped(state: LedgerState, task: Task, member: RobotId) -> Applied:
+    """Free the stations of an ended task once no body can be working on it (invariant I21)."""
+    if others := tuple(one for one in state.stopping.pop(task.id) if one != member):
+        state.stopping[task.id] = others
+        return Applied()
+    state.changed_jobs[task.id] = None
+    return Applied((_of(task, 'claims_freed'),))
 
 
 def _give(state: LedgerState, task: Task, one: Award, at: float, auction: bytes) -> Change:

@@ -10,6 +10,7 @@ steady clock, so it is never longer than the robot thinks, however slow the netw
 from __future__ import annotations
 
 import math
+from collections.abc import Callable
 
 from muster.core.membership.messages import Grant
 
@@ -25,6 +26,8 @@ class AuthorityLease:
         self.granted_until = -math.inf
         """The end of the ordinary lease."""
         self._extended_until = -math.inf
+        self._covers_work: Callable[[], bool] | None = None
+        """Tells whether the extension holds for what the body is doing now."""
         self._waiting: list[Grant] = []
 
     def granted(self, grant: Grant, applied_index: int, now: float) -> None:
@@ -47,17 +50,19 @@ class AuthorityLease:
                 self.granted_until = max(self.granted_until, grant.heard_at + grant.lease_s)
         self._waiting = still_waiting[-MAX_WAITING:]
 
-    def extend(self, until: float, now: float) -> bool:
+    def extend(
+        self, until: float, now: float, covers_work: Callable[[], bool] | None = None
+    ) -> bool:
         """Take a crossing that the robot's ledger records. Returns False if the ordinary lease
         has lapsed, because a group above may then have taken the robot's work already."""
         if now >= self.granted_until:
             return False
-        self._extended_until = until
+        self._extended_until, self._covers_work = until, covers_work
         return True
 
     def end_extension(self) -> None:
         """Go by the ordinary lease again."""
-        self._extended_until = -math.inf
+        self._extended_until, self._covers_work = -math.inf, None
 
     def give_up(self, now: float) -> None:
         """End the lease at once."""
@@ -70,4 +75,6 @@ class AuthorityLease:
         return max(0.0, self.expires_at() - now)
 
     def expires_at(self) -> float:
+        if self._covers_work is not None and not self._covers_work():
+            return self.granted_until
         return max(self.granted_until, self._extended_until)

@@ -78,6 +78,10 @@ class LoadKeeper:
     ) -> SkillStep:
         """What the hands may do of a step; an idle body passes an empty one."""
         self.tracker.follow(step, view, execution)
+        if self.tracker.follow_grasp(step, view, execution) and not (
+            view.is_holding or view.has_own_hands
+        ):
+            step = replace(step, grip=False)  # The hands would otherwise go on closing.
         step = self._allow(step, view, execution, is_in_lift, is_paused)
         if execution is not None and step.outcome is not None:
             self.tracker.finish(step, view, execution)
@@ -96,6 +100,7 @@ class LoadKeeper:
         cargo = execution.cargo if execution is not None else None
         is_owed = self.load.is_owed and not (step.carries or step.grip)
         gives_up = ends_early and (step.grip is False or not view.is_holding)
+        gives_up |= self.tracker.adopt_catch(view)
         if not is_owed and (gives_up or task.startswith(LET_GO)):
             is_owed, self._avoided, self._chosen = True, [], None
             self._is_bare = cargo is None

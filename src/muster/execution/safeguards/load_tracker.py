@@ -18,8 +18,10 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.execution.unloading import LET_GO
 from muster.core.loads import (
+    CARRY,
     DROP,
     LIES_AT_M,
+    PICK,
     TRAIL_M,
     UNNAMED,
     LoadEvent,
@@ -63,6 +65,16 @@ class _Tracked:
     load, so this counts only once the load is out of sight."""
 
 
+@dataclass
+class _Grasp:
+    """A grasp whose skill has not reported a load yet."""
+
+    execution: Execution
+    target: str
+    at: Pose2D
+    is_interrupted: bool = False
+
+
 class LoadTracker:
     """Tracks the loads of one body. Any thread may read `reports`."""
 
@@ -70,6 +82,7 @@ class LoadTracker:
         self.reports: tuple[tuple[TaskId, Cargo], ...] = ()
         self._loads: dict[str, _Tracked] = {}
         self._taken_by: Execution | None = None
+        self._grasp: _Grasp | None = None
         self._counted: tuple[tuple[TaskId, int], int] = ('', 0), 0
         self.take_world(world)
 
@@ -111,6 +124,43 @@ class LoadTracker:
                 self._note_gone(load, view, execution)
             elif separation(at, load.cargo.at or at) > TRAIL_M:
                 self._report(load, LoadEvent.CARRIED, replace(at, yaw=round(view.pose.yaw, 2)))
+
+    def follow_grasp(self, step: SkillStep, view: BodyView, execution: Execution | None) -> bool:
+        """Remember a grasp, which may outlast its step. Return whether it is cut short now."""
+        if execution is not None and execution.spec.kind in (PICK, CARRY) and execution.spec.stops:
+            if execution.cargo is not None or step.outcome is Outcome.SUCCEEDED:
+                self._grasp = None
+            elif step.grip or (view.has_own_hands and not (step.path or view.is_holding)):
+                target = step.grip_target or named_load(execution.spec.parameters)
+                self._grasp = _Grasp(execution, target, view.pose)
+        if (grasp := self._grasp) is None:
+            return False
+        if not view.is_holding and separation(view.pose, grasp.at) > 2 * LIES_AT_M:
+            self._grasp = None
+        elif execution is grasp.execution and step.outcome is not None:
+            grasp.is_interrupted = True
+            return True
+        elif step.grip and execution is not grasp.execution:
+            self._grasp = None
+        return False
+
+    def adopt_catch(self, view: BodyView) -> bool:
+        """Record what an interrupted grasp has caught. Return whether it is the only load."""
+        grasp = self._grasp
+        if grasp is None or not (grasp.is_interrupted and view.is_holding):
+            return False
+        known = {name for name, one in self._loads.items() if one.lies_at is None}
+        name = next((one for one in view.held if one not in known), '')
+        if known and not name:
+            return False
+        task, spec = grasp.execution.task_id, grasp.execution.spec
+        metres, nearest = _nearest(view.pose, loads_in_sight(view))
+        name = name or grasp.target or (nearest if metres < LIES_AT_M else f'{UNNAMED} of {task}')
+        cargo = Cargo(name, '', grasp.execution.attempt, spec.stops[0], step=spec.first_step)
+        load = self._loads[name] = _Tracked(task, replace(cargo, is_assumed=name not in view.held))
+        self._report(load, LoadEvent.PICKED, self._position(name, view))
+        self._grasp = None
+        return not known
 
     def release(self, target: str, view: BodyView, execution: Execution | None) -> None:
         """A skill opens the hands. It leaves behind what another task has picked."""

@@ -23,7 +23,7 @@ task_resumed task_started task_submitted task_taken_back task_troubled tasks_tra
 team_recovered team_restored team_resumed time_stepped trade_void vehicle_released vehicle_stopped
 robot_switched_off webhook_skipped crossing_ended crossing_granted task_kept
 command_issued command_reported outcome_unknown station_reported step_ended task_blocked
-task_unblocked
+task_unblocked claims_freed
 """
 LEDGER_KINDS = frozenset(_OF_LEDGER.split())
 """The changes of the team's ledger."""

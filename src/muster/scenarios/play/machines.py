@@ -53,5 +53,11 @@ class MachinePlayer:
             return
         if command.state == 'pending':
             await self._client.report_command(name, command.number, 'sent')
+        elif (
+            command.is_abandoned
+            and command.state == 'unknown'
+            and command.number not in self._started_at
+        ):
+            await self._client.report_command(name, command.number, 'failed', detail='withdrawn')
         elif now - self._started_at.setdefault(command.number, now) >= machine.cycle_s:
             await self._client.report_command(name, command.number, 'done', values=machine.values)

@@ -123,7 +123,7 @@ class Claims:
             case NoteStep():
                 return missions.is_news(ledger, claim)
             case EndTask():
-                return ledger.holds(self._me, claim.task_id, claim.attempt)
+                return ledger.awaits_end(self._me, claim.task_id, claim.attempt)
             case BeginTask():
                 return self._is_awarded(claim.task_id, claim.attempt)
             case ReadyForTask():

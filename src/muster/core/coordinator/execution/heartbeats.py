@@ -12,10 +12,11 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.planning.zone_queues import has_zone_queue
+from muster.core.ledger.commands import EndTask
 from muster.core.membership.accrual import Link
 from muster.core.membership.congestion import Congestion
 from muster.core.membership.messages import Grant, Heartbeat
-from muster.core.types import Instant, RobotId, TaskId
+from muster.core.types import Instant, Outcome, RobotId, TaskId
 
 MOST_BEATS = 64
 """More than are sent while an answer is on its way."""
@@ -66,11 +67,16 @@ class Heartbeats:
             self._incarnation = self._replica.incarnation
             self._silent_until = now.steady + self._config.membership.release_wait_s
         at = self._state.running.task_id if self._state.running is not None else ''
-        if at != self._told_of:
+        if at != self._told_of or self._state.suspension.is_urgent:
             self._report_due = -math.inf
         if not leader or now.steady < self._report_due or now.steady < self._silent_until:
             return
-        self._told_of = at
+        self._told_of, self._state.suspension.is_urgent = at, False
+        ledger = self._replica.ledger
+        for task in ledger.stopping_for(self._config.me) if ledger.stopping else ():
+            if task.id != at:  # It was only queued here, or its end has crossed the cancellation.
+                end = EndTask(task.id, task.attempt, self._config.me, Outcome.STOPPED)
+                self._state.claims.make(end)
         is_news = math.isinf(self._report_due)
         slowdown = self.congestion.slowdown
         period_s, raft = self._config.membership.report_when(slowdown), self._config.raft

@@ -23,6 +23,7 @@ from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import NoteStep
 from muster.core.missions import (
+    CUT_SHORT,
     STEP_ERROR,
     from_step,
     is_same_step,
@@ -177,7 +178,7 @@ class MissionRun:
 
     def recovers_from(self, event: SkillEnded) -> bool:
         """Whether a step has failed, and its own rules say how the mission goes on."""
-        step, event = self._current(), self._with_timeout(event)
+        step, event = self._current(), self._as_judged(event)
         has_failed = event.outcome is Outcome.TASK_FAILED or event.help_cause == STUCK
         if not has_failed or self.running.stopping_because or event.help_cause == ASKED:
             return False
@@ -188,7 +189,9 @@ class MissionRun:
     def _may_retry(self, event: SkillEnded) -> bool:
         return self._failures < self._current().retries and not event.is_impossible
 
-    def _with_timeout(self, event: SkillEnded) -> SkillEnded:
+    def _as_judged(self, event: SkillEnded) -> SkillEnded:
+        if self._current().once and CUT_SHORT in event.detail:
+            return replace(event, outcome=Outcome.STOPPED)
         is_stopped = event.outcome is Outcome.STOPPED and not self.running.stopping_because
         if not (self._has_timed_out and is_stopped):
             return event
@@ -204,7 +207,7 @@ class MissionRun:
 
     def step_ended(self, event: SkillEnded) -> SkillEnded | None:
         """The body has ended a step."""
-        self._is_body_busy, event = False, self._with_timeout(event)
+        self._is_body_busy, event = False, self._as_judged(event)
         result = event.result and event.result.of_step(self.step, self._current().name)
         if event.outcome is Outcome.SUCCEEDED:
             return self._advance(event.detail, result)
@@ -229,6 +232,8 @@ class MissionRun:
     def _note(self, result: TaskResult | None = None) -> None:
         running, progress = self.running, msgspec.structs.replace(self._progress(), result=result)
         self._claims.make(NoteStep(running.task_id, running.attempt, self._config.me, progress))
+        if (step := self._steps[self._index]).once and step.is_skill and not step.status:
+            self._state.suspension.keep_from_now(running)
         running.wait = _AT_FIRST.get(self._steps[self._index].kind)
         self._show(0.0, running.wait.activity if running.wait else 'starting')
 

@@ -223,7 +223,7 @@ class Leadership(LeaderTerm):
             case DescribeRobot():
                 subject = robot
             case _:
-                if not self._ledger.holds(robot, claim.task_id, claim.attempt):
+                if not self._ledger.awaits_end(robot, claim.task_id, claim.attempt):
                     return
                 subject = f'{claim.task_id} {claim.attempt} {robot}'
         if isinstance(claim, EndTask):

@@ -11,7 +11,7 @@ from __future__ import annotations
 from muster.core.coordinator.base.replica import Replica
 from muster.core.ledger.commands import KeepWork, LoseRobot
 from muster.core.ledger.features import Feature
-from muster.core.ledger.robots import is_crossing, kept_tasks, resumable
+from muster.core.ledger.robots import is_crossing, kept_tasks, resumable, uncovered_tasks
 from muster.core.membership.watch import Watch
 from muster.core.types import Instant, RobotId, TaskId
 
@@ -37,11 +37,13 @@ def release(
     """Propose what is due about a member whose ordinary lease has certainly ended."""
     ledger, silent_s = replica.ledger, watch.silence(member, now.steady)
     entry, record = ledger.roster.get(member), ledger.kept_work.get(member)
-    if entry is None or is_crossing(ledger, member) or not (entry.is_present or record):
+    if entry is None or not (entry.is_present or record):
         return
     if record is not None and record.lost_at is not None:  # An earlier leader may have begun.
         silent_s = max(silent_s, now.node - record.lost_at)
     keeps = may_return and silent_s < max(kept_tasks(ledger, member).values(), default=0.0)
+    if is_crossing(ledger, member) and not uncovered_tasks(ledger, member, keeps):
+        return
     if entry.is_present or not keeps:
         reason = f'not heard for {silent_s:.1f} s'
         lose = LoseRobot(member, entry.incarnation, reason, now.node, keeps)

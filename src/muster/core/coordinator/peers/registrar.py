@@ -30,6 +30,7 @@ from muster.core.ledger.commands import (
 )
 from muster.core.ledger.features import Feature, shortfall
 from muster.core.ledger.ledger import RosterEntry
+from muster.core.ledger.robots import may_still_work
 from muster.core.ledger.state import Parting
 from muster.core.membership.admission import Admission, JoinAnswered, JoinAsked
 from muster.core.membership.watch import Watch
@@ -187,6 +188,7 @@ class Registrar:
             others = [one for one in self._roster if one != robot and ledger.is_present(one)]
             return not (others or ledger.open_tasks() or ledger.reservations)
         has_more = any(one.robot == robot for one in ledger.reservations.values())
+        has_more |= may_still_work(ledger, robot)
         return not (raft.membership.is_voter(robot) or has_more or ledger.count_held(robot))
 
     def _forget(self, robot: RobotId, now: Instant) -> None:

@@ -28,12 +28,15 @@ class Suspension:
         """[s] for which the team is to keep the running task if the robot falls silent."""
         self.restarts: dict[TaskId, int] = {}
         self._config, self._ledger = config, ledger
-        self._is_holding = False
+        self.is_urgent = False
+        """The leader should hear of `waits` at once."""
+        self._is_holding = self._can_wait = False
         self._interrupted_calls = 0
 
     def follow(self, running: Running | None, body: BodySensed) -> None:
         """Take the body's newest report."""
         self._is_holding, self.waits = body.is_holding, {}
+        self._can_wait = body.floor is not None and body.can_suspend
         before, self._interrupted_calls = self._interrupted_calls, body.interrupted_calls
         if running is None or running.errand or running.is_alone:
             return
@@ -49,6 +52,12 @@ class Suspension:
             self.waits = {running.task_id: radio.load_wait_s}
         elif running.has_worked:
             self.waits = {running.task_id: radio.work_wait_s}
+
+    def keep_from_now(self, running: Running) -> None:
+        """Ask for the wait before a `once` step begins, since no other robot could resume it."""
+        running.has_worked = True
+        if self._can_wait and running.task_id not in self.waits:
+            self.waits, self.is_urgent = {running.task_id: self._config.radio.work_wait_s}, True
 
     def reason_to_give_up(self, running: Running, has_other_work: bool, silent_s: float) -> str:
         """Return why a suspended attempt must end, or nothing.

@@ -3,7 +3,7 @@
 
 """The leader's side of crossings: who gets a record in the ledger, and when that is removed.
 
-No group takes work from a robot while it has such a record. A record is removed only when its
+No group takes the task that such a record names from its robot. A record is removed only when its
 robot has given it up or has restarted, or when the lease has certainly ended (docs/leases.md).
 """
 
@@ -15,7 +15,7 @@ from muster.core.floor.coverage import Coverage
 from muster.core.floor.messages import FloorReport
 from muster.core.floor.walker import Walker
 from muster.core.membership.config import MembershipConfig
-from muster.core.radio import RadioReport
+from muster.core.radio import NO_ATTEMPT, RadioReport
 from muster.core.types import Crossing, RobotId
 
 RENEW_S = 5.0
@@ -90,16 +90,27 @@ class CrossingRecords:
                 walker.wait_for(min(records))
             elif old is None or (
                 (old.life, old.groups) == (report.life, report.radio.groups)
-                and report.sent_at - old.since > (RENEW_S if old.area == area.name else 0.0)
+                and report.sent_at - old.since
+                > (RENEW_S if _fits(old, area.name, report.radio) else 0.0)
             ):
                 # The robot may never learn of this record, so it must outlast the old one.
                 left_s = old.since + old.seconds - report.sent_at if old else 0.0
                 process = report.life, report.radio.incarnation, report.radio.groups
                 seconds = max(area.silence_s, left_s)
                 records[name] = Crossing(
-                    area.name, area.speed, report.sent_at, seconds, *process, team_now + seconds
+                    area.name,
+                    area.speed,
+                    report.sent_at,
+                    seconds,
+                    *process,
+                    team_now + seconds,
+                    work=report.radio.work,
                 )
         return records
+
+
+def _fits(record: Crossing, area: str, radio: RadioReport) -> bool:
+    return record.area == area and radio.work in (NO_ATTEMPT, record.work)
 
 
 def _is_given_up(record: Crossing, report: FloorReport) -> bool:

@@ -14,7 +14,7 @@ from muster.core.coordinator.machine import Coordinator
 from muster.core.floor.config import LAPSE_S
 from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.ledger import Ledger
-from muster.core.radio import CROSSING_M, MotionBound, Quorum, RadioReport
+from muster.core.radio import CROSSING_M, NO_ATTEMPT, MotionBound, Quorum, RadioReport
 from muster.core.types import Crossing, GroupId, RobotId
 
 
@@ -38,7 +38,9 @@ class OwnCrossing:
             coordinator.lease.end_extension()
         if record is None or not self._is_own(record):
             return
-        if coordinator.lease.extend(record.since + record.seconds, now):
+        if coordinator.lease.extend(
+            record.since + record.seconds, now, lambda: _covers(record, coordinator)
+        ):
             self._active = record
 
     def report(self, coordinator: Coordinator, now: float) -> RadioReport | None:
@@ -47,6 +49,7 @@ class OwnCrossing:
         if not (config.roadmap.rules.local.without_radio or restarts):
             return None
         is_ready = self._active is not None and not self._hands_over(coordinator, now)
+        is_ready &= self._active is not None and _covers(self._active, coordinator)
         return RadioReport(
             coordinator.incarnation,
             tuple(self._groups()),
@@ -54,6 +57,7 @@ class OwnCrossing:
             self._active.since if self._active is not None and is_ready else None,
             self._ended,
             restarts,
+            work=coordinator.attempt,
         )
 
     def permit(self, grant: FloorGrant, contact_at: float, retreat_m: float) -> GrantFloor:
@@ -101,6 +105,10 @@ class OwnCrossing:
                 is_squad = replica is coordinator.replica
                 heard = (x for x in others if not is_squad or replica.ledger.is_present(x))
                 yield Quorum(min(members.quorum, len(others)), tuple(heard))
+
+
+def _covers(record: Crossing, coordinator: Coordinator) -> bool:
+    return record.work is None or coordinator.attempt in (NO_ATTEMPT, record.work)
 
 
 def motion_bounds(ledger: Ledger) -> dict[RobotId, MotionBound]:

@@ -69,6 +69,7 @@ def _has_enough_tasks(ledger: Ledger, entry: ScheduleEntry) -> bool:
     own = [
         x for x in map(ledger.tasks.__getitem__, jobs) if x.spec.labels.get(SCHEDULE) == order.name
     ]
+    own = [task for task in own if not task.state.is_final]
     unstarted = [task for task in own if not (task.started_at or task.cargo)]
     lacks_claim = any(not any(one.station for one in jobs[task.id].visits) for task in unstarted)
     return lacks_claim or len(unstarted) >= MOST_UNSTARTED or bool(own and order.skips_if_open)

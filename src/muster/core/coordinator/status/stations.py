@@ -109,11 +109,26 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
         yield Line(STATION_BLOCKED, text, remedies, subject=Subject('station', name))
     for name, station in ledger.stations.items():
         if text := _trouble(name, station, ledger, at):
-            yield Line(STATION_BLOCKED, text, subject=Subject('station', name))
+            buttons = _command_remedies(name, station)
+            yield Line(STATION_BLOCKED, text, buttons, subject=Subject('station', name))
     for name, entry in ledger.schedules.items():
         if entry.failures > MOST_MISSES:
             text = f'the tasks of the standing order {name} keep failing; see `muster tasks`'
             yield Line(STATION_BLOCKED, text, subject=Subject('schedule', name))
+
+
+def _command_remedies(name: str, station: Station) -> tuple[Remedy, ...]:
+    command = station.open_command
+    if command is None or not command.is_abandoned:
+        return ()
+    label = f'{name} stands, and I have cleared its request'
+    return (
+        Remedy(
+            label,
+            'report_command',
+            {'name': name, 'number': str(command.number), 'outcome': 'failed'},
+        ),
+    )
 
 
 def _trouble(name: str, station: Station, ledger: Ledger, at: float) -> str:
@@ -127,12 +142,14 @@ def _trouble(name: str, station: Station, ledger: Ledger, at: float) -> str:
     if command.state == 'pending':
         return f'nothing sends {command.name} to {name}; start the link to its equipment'
     task = ledger.tasks.get(command.task_id)
-    is_orphan = task is None or task.state.is_final
-    planned_s = task.spec.steps[command.step - 1].duration_s if task else 0.0
-    is_late = command.state == 'sent' and at - command.issued_at > (planned_s or COMMAND_S)
+    is_orphan = task is None or task.state.is_final or command.is_abandoned
+    steps = task.spec.steps[command.step - 1 :] if task else ()
+    planned_s = steps[0].duration_s if steps else 0.0
+    is_late = command.state == 'sent' and command.age_s(at) > (planned_s or COMMAND_S)
     if is_late or (is_orphan and command.state == 'unknown'):
         return (
-            f'{name} has not reported the end of {command.name}; look at it, and run '
+            f'{name} has not reported the end of {command.name}; make sure that it neither '
+            'runs nor still has the request, and run '
             f'`muster station command {name} {command.number} done`, or `failed`'
         )
     return ''

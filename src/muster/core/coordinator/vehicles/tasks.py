@@ -94,6 +94,9 @@ class VehicleTasks:
         unable : why it does no work at all.
         is_low : it has to charge first.
         """
+        for task in self._ledger.stopping_for(self._name):
+            if work is None or work.task_id != task.id:
+                self.end(task, Outcome.STOPPED, '', now)
         for task in self._ledger.held_by(self._name):
             if work is not None and (task.id, task.attempt) == (work.task_id, work.attempt):
                 continue

@@ -18,6 +18,7 @@ from muster.core.coordinator.requests.together import Crews
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.ledger.commands import DissolveUnit, NoteDepartures
+from muster.core.ledger.robots import may_still_work
 from muster.core.types import GroupId, Instant, RobotId
 
 
@@ -40,6 +41,7 @@ class Departures:
             robot: number
             for robot, number in self._ledger.duty.leaving.items()
             if not raft.is_changing
+            and not may_still_work(self._ledger, robot)
             and (is_last or not raft.membership.is_voter(robot))
             and all(
                 unit in summaries and summaries[unit].released.get(robot) == number

@@ -124,7 +124,7 @@ TOLD_AT_THE_TOP = frozenset(
         *('model_learned', 'learning_steered', 'floor_cleared', 'time_stepped'),
         *('crossing_granted', 'crossing_ended'),
         *('station_reported', 'command_issued', 'command_reported', 'step_ended'),
-        *('task_blocked', 'task_unblocked', 'outcome_unknown'),
+        *('task_blocked', 'task_unblocked', 'outcome_unknown', 'claims_freed'),
     }
 )
 """What concerns operators. That a task is done, its squad has told, unless a person did it."""
@@ -542,7 +542,7 @@ class Directorate(LeaderTerm):
         return elsewhere(self._ledger, report.unit, members, crews, may_begin)
 
     def _note(self, unit: GroupId, news: News, now: Instant) -> None:
-        if not self._ledger.holds(unit, news.task_id, news.attempt):
+        if not self._ledger.awaits_end(unit, news.task_id, news.attempt):
             return
         claim: BeginTask | EndTask
         if news.stage is Stage.BEGUN:

@@ -58,13 +58,14 @@ class OrderBook:
         """Note how what the unit has to do differs from what it was told."""
         held = {task.id: ledger.promoted(task) for task in ledger.held_by(self._unit)}
         wanted = {task.id: task for task in held.values() if not task.trouble}
+        held |= {task.id: task for task in ledger.stopping_for(self._unit)}
         for task_id, attempt in (*self._told.items(), *self._stopped.items()):
             if task_id not in held or held[task_id].attempt != attempt:
                 self._told.pop(task_id, None)
                 self._stopped.pop(task_id, None)
                 self._steps.append(OrderGiven(task_id, attempt, is_gone=True))
         for task in held.values():
-            if task.trouble and task.id not in self._stopped:
+            if task.id not in wanted and task.id not in self._stopped:
                 self._told.pop(task.id, None)
                 self._stopped[task.id] = task.attempt
                 is_unwanted = self._unit in task.avoid

@@ -27,7 +27,7 @@ NOT_THERE = 'without that load'
 
 
 class ClaimTable:
-    """The claims of all open tasks, by station."""
+    """The claims of all open or stopping tasks, by station."""
 
     def __init__(self, state: LedgerState) -> None:
         self._state = state
@@ -69,7 +69,7 @@ class ClaimTable:
             earlier = bound[:position]
             if visit.action == 'take':  # A command may be what produces the load.
                 commands = (one.command and not one.status for one in steps[: visit.step])
-                ignores_stock = visit.is_begun or any(commands)
+                ignores_stock = visit.is_begun or any(commands) or visit.is_retrieval
             else:  # The station may be full of this task's own load.
                 is_elsewhere = task.cargo is not None and bool(task.cargo.left_at)
                 ignores_stock = visit.is_begun and step is None and not is_elsewhere

@@ -110,15 +110,26 @@ def set_outcome(
     assert station.command is not None
     command = replace(station.command, state='failed' if outcome == 'refused' else outcome)
     state.stations[name], state.needs_job_review = replace(station, command=command), True
+    if command.is_repeat and (station.command.state, command.state) == ('pending', 'failed'):
+        # Nothing was sent, so the equipment may still act on the command that this one replaced.
+        doubtful = replace(command, state='unknown', is_abandoned=True)
+        state.stations[name] = replace(station, command=doubtful)
     text = f'{command.name} at {name}: {outcome}' + (detail and f': {detail}')
     data = {'station': name, 'number': command.number, 'step': command.step, 'outcome': outcome}
     changes = [Change('command_reported', command.task_id, detail=text, data=data)]
     task, index = state.tasks.get(command.task_id), command.step - 1
-    if task is None or task.state.is_final or command.is_open:
+    if task is None or task.state.is_final or command.is_open or command.is_abandoned:
         return changes
     if task.spec.steps[index].status == StepStatus.STARTED:
         changes += end_step(state, task, index, command.state, at, values, text)
     return changes
+
+
+def abandon_command(state: LedgerState, name: str) -> None:
+    """Ask the link to withdraw a station's command, which stays open until then (I21)."""
+    station = state.stations[name]
+    assert station.command is not None
+    state.stations[name] = replace(station, command=replace(station.command, is_abandoned=True))
 
 
 def confirm(state: LedgerState, command: ConfirmTask) -> Applied:
@@ -153,7 +164,11 @@ def confirm(state: LedgerState, command: ConfirmTask) -> Applied:
         detail = f'an operator reports it as {outcome}'
         changes += end_step(state, task, index, outcome, command.at, command.values, detail)
     for name, station in state.stations.items():
-        if station.command and station.command.is_open and station.command.task_id == task.id:
+        if (issued := station.open_command) is None or issued.task_id != task.id:
+            continue
+        if outcome != 'done' and state.all_have(Feature.KEPT_CLAIMS):
+            abandon_command(state, name)
+        elif not issued.is_abandoned:
             changes += set_outcome(
                 state, name, 'done' if outcome == 'done' else 'failed', command.at
             )
@@ -195,7 +210,7 @@ def is_command_overdue(station: Station, at: float) -> bool:
     command = station.command
     if command is None or command.state not in ('pending', 'sent'):
         return False
-    return 0 < command.timeout_s < abs(at - command.issued_at)
+    return 0 < command.timeout_s < abs(command.age_s(at))
 
 
 def _defined(old: Station | None, config: StationConfig) -> Station:

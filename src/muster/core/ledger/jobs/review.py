@@ -9,15 +9,17 @@ from collections.abc import Container, Iterable
 
 from msgspec.structs import replace
 
+from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.claims import IN_USE, ClaimTable
-from muster.core.ledger.jobs.reports import set_outcome
+from muster.core.ledger.jobs.exclusion import wait_for_access
+from muster.core.ledger.jobs.reports import abandon_command, set_outcome
 from muster.core.ledger.jobs.steps import apply_conditions, begin_step, pass_step, wait_for_outcome
 from muster.core.ledger.jobs.stock import follow_visits
 from muster.core.ledger.missions import end_step, step_change
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.state import Applied, Change, JobRecord, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.missions import from_step, has_rules
+from muster.core.missions import CLEANUP_OF, from_step, has_rules
 from muster.core.queues import MOST_OVERTAKEN, Rank, rank
 from muster.core.stations import OUT_OF_SERVICE, Visit, members_of, steps_of
 from muster.core.types import StepStatus, TaskHold, TaskId, TaskState
@@ -46,12 +48,29 @@ def _follow_task(state: LedgerState, task: Task) -> list[Change]:
         if job or visits or has_rules(task.spec):
             state.job_records[task.id] = replace(job or JobRecord(), visits=visits)
         return []
-    state.job_records.pop(task.id, None)
-    for name, station in state.stations.items() if job else ():
-        command = station.command
-        if command and (command.task_id, command.state) == (task.id, 'pending'):
-            return set_outcome(state, name, 'failed', state.last_stamp, detail='its task ended')
-    return []
+    if task.id in state.stopping:
+        state.job_records[task.id] = JobRecord(visits)
+    else:
+        state.job_records.pop(task.id, None)
+    if (task.spec.on_cancel or task.spec.on_failure) and state.all_have(Feature.KEPT_CLAIMS):
+        # The load that the clean-up is to fetch may have come to lie on a station.
+        cleanups = (x.id for x in state.open_tasks() if x.spec.labels.get(CLEANUP_OF) == task.id)
+        state.changed_jobs.update(dict.fromkeys(cleanups))
+    return _give_up_commands(state, task) if job else []
+
+
+def _give_up_commands(state: LedgerState, task: Task) -> list[Change]:
+    changes = []
+    for name, station in state.stations.items():
+        if (command := station.open_command) is None or command.task_id != task.id:
+            continue
+        if command.state == 'pending':
+            changes += set_outcome(
+                state, name, 'failed', state.last_stamp, detail='its task ended'
+            )
+        elif state.all_have(Feature.KEPT_CLAIMS):
+            abandon_command(state, name)
+    return changes
 
 
 class _Review:
@@ -77,7 +96,7 @@ class _Review:
         for task in sorted(map(state.tasks.__getitem__, due), key=self._rank):
             if task.state is TaskState.PENDING:
                 self._set_wait(task, self._admit(task))
-            else:
+            elif task.is_held:
                 self._set_wait(task, None if task.trouble else self._guide(task))
         if self._holds != state.duty.holds:
             state.change_duty(holds=self._holds)
@@ -108,6 +127,8 @@ class _Review:
         )
         wait = self._other_wait(task) or self._refused.get(key)
         bound = wait or self._table.bind(task, job.visits, reserved=self._reserved)
+        if not (isinstance(bound, Wait) or task.spec.steps):  # Its robot will not ask again.
+            bound = wait_for_access(self._state, task, 0, bound) or bound
         if not isinstance(bound, Wait):
             if is_new and bound != job.visits and not self._is_whole:
                 self._state.needs_job_review = True  # The queue may have a better right.
@@ -158,6 +179,8 @@ class _Review:
             self._changes += ended
         else:
             bound = self._table.bind(task, state.job_records[task.id].visits, index)
+            if not isinstance(bound, Wait):
+                bound = wait_for_access(state, task, index, bound) or bound
             if not isinstance(bound, Wait):
                 self._begin(task, index, bound)
             elif step.optional and bound.detail != IN_USE:
@@ -210,7 +233,8 @@ class _Review:
         tasks = (
             self._state.tasks[k] for k, job in self._state.job_records.items() if not job.wait
         )
-        return any(x.state is not TaskState.EXECUTING and (x.cargo or x.progress) for x in tasks)
+        unattended = TaskState.PENDING, TaskState.AWARDED
+        return any(x.state in unattended and (x.cargo or x.progress) for x in tasks)
 
     def _claim(self, task: Task, visits: tuple[Visit, ...]) -> None:
         """Record a task's claims, and send its stops to the stations that were chosen."""

@@ -119,6 +119,7 @@ def _own_load(visits: Sequence[Visit], index: int) -> str:
 
 def _issue(state: LedgerState, name: str, task: Task, index: int, step: Step, at: float) -> Change:
     state.turns_taken += 1
+    earlier = state.stations[name].open_command
     command = StationCommand(
         number=state.turns_taken,
         name=step.command,
@@ -127,6 +128,7 @@ def _issue(state: LedgerState, name: str, task: Task, index: int, step: Step, at
         step=index + 1,
         issued_at=at,
         timeout_s=step.timeout_s,
+        is_repeat=earlier is not None and earlier.is_abandoned,
     )
     state.stations[name] = replace(state.stations[name], command=command)
     data = {'station': name, 'number': command.number, 'step': command.step}

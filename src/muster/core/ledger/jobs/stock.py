@@ -8,15 +8,19 @@ from __future__ import annotations
 import msgspec
 from msgspec.structs import replace
 
-from muster.core.ledger.jobs.load_history import last_known, newest_of
+from muster.core.ledger.cargo import note
+from muster.core.ledger.commands import NoteCargo
+from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.load_history import IN_HANDS, last_known, newest_of
 from muster.core.ledger.missions import steps_done
-from muster.core.ledger.state import LedgerState
+from muster.core.ledger.state import Applied, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import UNNAMED, LoadEvent, open_picks
 from muster.core.stations import Action, Visit, steps_of, visits_of
 from muster.core.types import Cargo, StepStatus, TaskState
 
 UNPLANNED = (LoadEvent.LEFT, LoadEvent.LOST, LoadEvent.FOUND, LoadEvent.REMOVED)
+UNDONE = (TaskState.CANCELLED, TaskState.FAILED)
 MOST_NAMES = 64
 """The ledger keeps the names of so many loads at one station."""
 
@@ -26,7 +30,8 @@ def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> t
     by_key, steps, visits = {one.key: one for one in known}, steps_of(task.spec), []
     is_done = task.state is TaskState.DONE
     reached = len(steps) if is_done else task.progress.step if task.progress else 0
-    for planned in visits_of(task.spec, state.station_configs()):
+    plan = [*_retrievals(state, task, known), *visits_of(task.spec, state.station_configs())]
+    for planned in sorted(plan, key=lambda one: one.step):
         visit, status = by_key.get(planned.key, planned), steps[planned.step].status
         if visit.station not in state.stations:
             visit = planned
@@ -39,6 +44,7 @@ def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> t
         elif not visit.is_over:
             visit = _with_load(replace(visit, amount=planned.amount), task)
             has_lifted = task.cargo is not None and task.cargo.step == visit.step
+            has_lifted &= not (visit.is_retrieval and _inherited_load(task))
             places = (one.place for one in newest_of(task).values() if one.name in visit.loads)
             was_left = task.state.is_final and visit.is_begun and visit.station in places
             if visit.step < reached or (has_lifted if visit.action == 'take' else was_left):
@@ -51,6 +57,38 @@ def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> t
         state.move(task, task.state, found_empty=msgspec.UNSET)
         visits = [x if x.is_over else replace(x, is_begun=False, is_counted=False) for x in visits]
     return tuple(visits)
+
+
+def _inherited_load(task: Task) -> Cargo | None:
+    """Return the load of a clean-up's mission, until the clean-up has taken it up."""
+    return task.cargo if task.cargo is not None and not task.cargo.attempt else None
+
+
+def _retrievals(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> list[Visit]:
+    """Return a clean-up's visit to the station on which the load of its mission lies."""
+    planned = [one for one in known if one.is_retrieval and one.step < len(task.spec.steps)]
+    cargo = _inherited_load(task) if state.all_have(Feature.KEPT_CLAIMS) else None
+    if cargo is None or cargo.step >= len(task.spec.steps) or any(x.is_begun for x in planned):
+        return planned
+    _, report = last_known(state.tasks.values()).get(cargo.name, (task, cargo))
+    if report.event in IN_HANDS or report.place not in state.stations:
+        return []
+    return [Visit(step=cargo.step, action='take', wanted=report.place, loads=(cargo.name,))]
+
+
+def note_cargo(state: LedgerState, command: NoteCargo) -> Applied:
+    """Record a report of a load. Count a grasp that is heard of after its task lost its claims."""
+    task, cargo = state.tasks.get(command.task_id), command.cargo
+    source = state.stations.get(name := cargo.source.place)
+    if task and source and task.state in UNDONE and state.all_have(Feature.KEPT_CLAIMS):
+        is_first = task.cargo is None and cargo.name not in newest_of(task)
+        is_uncounted = task.id not in state.job_records and not source.config.is_reported
+        result = note(state, command)
+        if is_first and is_uncounted and state.tasks[task.id].cargo is not None:
+            take = Visit(step=0, action='take', wanted=name, station=name, loads=(cargo.name,))
+            _finish(state, take)
+        return result
+    return note(state, command)
 
 
 def _count_unplanned_move(state: LedgerState, report: Cargo) -> None:

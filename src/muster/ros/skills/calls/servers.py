@@ -37,6 +37,7 @@ CHECK_S = 1.0
 class End:
     outcome: Outcome
     detail: str
+    is_timeout: bool = False
 
 
 class Call:
@@ -123,7 +124,9 @@ class ActionCall(Call):
             return
         now, timeout_s = steady_now(), self._mapping.entry.timeout_s
         if timeout_s and self._time.now() - self._began_at > timeout_s and self.end is None:
-            self.end = End(Outcome.TASK_FAILED, f'{self.name} took more than {timeout_s:g} s')
+            self.end = End(
+                Outcome.TASK_FAILED, f'{self.name} took more than {timeout_s:g} s', is_timeout=True
+            )
             self.cancelled_at = min(self.cancelled_at, now)
         watch = self._server.watch
         if self._handle is None and watch.is_listed(self.goal_id):
@@ -197,7 +200,8 @@ class ServiceCall(Call):
             return
         timeout_s = self._mapping.entry.timeout_s or SERVICE_TIMEOUT_S
         if self._time.now() - self._began_at > timeout_s:
-            self._finish(Outcome.TASK_FAILED, f'{self.name} took more than {timeout_s:g} s')
+            detail = f'{self.name} took more than {timeout_s:g} s'
+            self.end, self.is_running = End(Outcome.TASK_FAILED, detail, is_timeout=True), False
         elif self._is_check_due() and not self._client.service_is_ready():
             self._finish(Outcome.ROBOT_FAILED, f'the server of {self.name} is gone')
         if not self.is_running:

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
+from muster.core.missions import CUT_SHORT
 from muster.core.types import Outcome, TaskSpec
 from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import (
@@ -82,8 +83,9 @@ class CallSkill(BackgroundSkill):
 
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period."""
-        if self._is_once and self._call is not None and self._call.must_repeat:
-            detail = f'{self._call.name} was interrupted, and a step marked once is not repeated'
+        if self._is_once and self._call is not None and _was_cut_short(self._call):
+            detail = f'{self._call.name} {CUT_SHORT}'
+            detail += f': {self._call.end.detail}' if self._call.end else ''
             return self._end(Outcome.TASK_FAILED, detail)
         if self._call.must_repeat if self._call is not None else self._was_suspended:
             self._begin_stop_again()
@@ -143,3 +145,8 @@ class CallSkill(BackgroundSkill):
         """The progress of the task when the current stop is done to this share."""
         self._progress = max(self._progress, (self._index + share) / self._count)
         return self._progress
+
+
+def _was_cut_short(call: Call) -> bool:
+    """Return whether a suspension or a timeout has ended a call, rather than its server."""
+    return call.must_repeat or (call.end is not None and call.end.is_timeout)
