@@ -127,6 +127,9 @@ class GivenTeamRun(TeamRun):
         self.fairness = FairnessReferee(self.agenda, self.robots, self._newest)
         self.pose_error_m = team.pose_error_m
         self.checks = Checks(self)
+        self.checks.unchecked['I13'] = 'because no models run'
+        if team.has_clients:
+            self.checks.unchecked['I4 and I10'] = 'because a client may block the work'
         self._deliveries.proper_spot = self.proper_spot
         self._deliveries.report_drop = partial(self.checks.report, 'I17')
         self.referee.on_began = self._began

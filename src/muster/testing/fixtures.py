@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Iterator
+from typing import Any
 
 import pytest
 
@@ -14,7 +15,14 @@ from muster.testing.team import VirtualTeam
 
 
 @pytest.fixture
-def virtual_team() -> Iterator[Callable[..., VirtualTeam]]:
+def virtual_team(request: pytest.FixtureRequest) -> Iterator[Callable[..., VirtualTeam]]:
     """Starts teams with the arguments of `VirtualTeam`, and checks them after the test."""
     with contextlib.ExitStack() as stack:
-        yield lambda *args, **options: stack.enter_context(VirtualTeam(*args, **options))
+
+        def start(*args: Any, **options: Any) -> VirtualTeam:
+            team = VirtualTeam(*args, **options)
+            # pytest shows this section only if the test fails.
+            request.node.add_report_section('call', 'muster', f'This run repeats with {team!r}')
+            return stack.enter_context(team)
+
+        yield start

@@ -43,6 +43,8 @@ from muster.runtime.files.scenario_file import (
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.scenarios.play.rehearsal import LOOK_S, Rehearsal
+from muster.scenarios.play.rehearsal_faults import FAULT_MARK
+from muster.scenarios.shifts.any_team import ProgressChecker
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.battery import G1_BATTERY
 from muster.simulation.robot import SimulatedRobot
@@ -117,8 +119,11 @@ class VirtualTeam:
         self._stack.callback(self._link.close)
         self.simulation = self._rehearsal.team_run
         """The simulation's internals, which may change in any release."""
+        ProgressChecker(self._rehearsal, stage)
         if strict is not None:
             self.simulation.checks.is_strict = strict
+        self.start = self._rehearsal.start_s
+        """[s] since 1970 at which team time began. The run depends on it, as on its seed."""
         self.trace = self.simulation.trace
         """What has happened, a line for each event."""
         for name in [off] if isinstance(off, str) else off:
@@ -138,7 +143,10 @@ class VirtualTeam:
 
     def __exit__(self, kind: object, *error: object) -> None:
         with self._stack, self._link.lock:
-            if kind is None:
+            self._stack.push(self._tell_how_to_repeat)
+            if kind is not None:
+                self._tell_how_to_repeat(kind)
+            else:
                 self.run(0.0)
                 self.simulation.check_ledger()
                 for text in self.simulation.checks.warnings:
@@ -149,6 +157,13 @@ class VirtualTeam:
                     else:  # tests rely on stand-ins, also where warnings are errors
                         logging.getLogger(__name__).warning('Fallback: %s', fallback)
 
+    def __repr__(self) -> str:
+        return f'VirtualTeam(seed={self.simulation.seed}, start={self.start!r})'
+
+    def _tell_how_to_repeat(self, kind: object, *error: object) -> None:
+        if kind is not None:
+            logging.getLogger(__name__).warning('This run repeats with %r', self)
+
     @property
     def fallbacks(self) -> tuple[Fallback, ...]:
         """The costs and skills that have failed or were replaced so far. Those that the test has
@@ -157,6 +172,11 @@ class VirtualTeam:
             found = self._rehearsal.fallbacks
         self._fallbacks_read = len(found)
         return found
+
+    @property
+    def unchecked(self) -> tuple[str, ...]:
+        """The invariants that this run does not check, or only in part."""
+        return self.simulation.checks.omissions
 
     @cached_property
     def client(self) -> Client:
@@ -212,9 +232,17 @@ class VirtualTeam:
         return wanted.robot
 
     def switch_off(self, robot: RobotId) -> None:
-        """Cut a member's power. Its body stays where it is."""
+        """Shut a member down, which its teammates notice at once. Its body stays where it is."""
         member = self._robot(self.inject('process_kill', robot))
         member.is_away, member.has_crashed = True, False
+
+    def cut_power(self, robot: RobotId) -> None:
+        """Cut a member's power. Its teammates cannot tell that from a gap in its radio."""
+        with self._link.lock:
+            member = self._robot(robot)
+            self.simulation.note(f'{FAULT_MARK}{member.name} loses its power')
+            member.crash(loses_power=True)
+            member.is_away = True
 
     def switch_on(self, robot: RobotId) -> None:
         """Start a member that is switched off, or whose process was killed."""

@@ -59,9 +59,10 @@ def rehearse(
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
-    from muster.scenarios.play.rehearsal import RehearsalResult, rehearse_stage
+    from muster.scenarios.play.rehearsal import RehearsalResult
     from muster.scenarios.play.rehearsal_faults import FAULT_MARK
     from muster.scenarios.play.rehearsal_fields import ignored_in
+    from muster.scenarios.shifts.any_team import rehearse_with_progress
     from muster.simulation.campaign import sum_up
     from muster.simulation.crew import results_of
 
@@ -74,7 +75,7 @@ def rehearse(
     if trace or not scheduler:
         prepare_kernels()
     if trace:
-        run = rehearse_stage((stage, seeds[0]))
+        run = rehearse_with_progress((stage, seeds[0]))
         echo('\n'.join(run.trace))
         sys.exit(ExitCode.FAILED if run.violation else ExitCode.OK)
     began = time.monotonic()
@@ -84,15 +85,20 @@ def rehearse(
     missed: Counter[str] = Counter()
     requests: Counter[str] = Counter()
     fallbacks: Counter[str] = Counter()
+    warned: dict[int, tuple[str, ...]] = {}
+    unchecked: set[str] = set()
 
     def note(run: RehearsalResult) -> RehearsalResult:
         missed.update(run.missed_deadlines)
         requests.update(list(dict.fromkeys(map(str, run.requests))))
         fallbacks.update(one.cause for one in run.fallbacks)
+        unchecked.update(run.unchecked)
+        if run.warnings:
+            warned[run.seed] = run.warnings
         return run
 
     result = sum_up(
-        map(note, results_of(rehearse_stage, played, processes, scheduler)), shown.after
+        map(note, results_of(rehearse_with_progress, played, processes, scheduler)), shown.after
     )
     sensed = stage.scenario.sensors.describe()
     shown.close()
@@ -103,10 +109,11 @@ def rehearse(
 
         told = {'ok': failure is None, 'scenario': scenario, 'took_s': round(took_s, 2)}
         told |= {'sensed': sensed, 'requests': requests, 'missed_deadlines': missed}
-        told |= {'fallbacks': fallbacks}
+        told |= {'fallbacks': fallbacks, 'warnings': warned, 'unchecked': sorted(unchecked)}
         echo(json.dumps(msgspec.to_builtins(result) | told | {'ignored': ignored}))
     else:
-        verdict = 'every task done, all invariants held' if failure is None else 'one FAILED'
+        held = 'but see the WARNINGS' if warned else 'all invariants held'
+        verdict = f'every task done, {held}' if failure is None else 'one FAILED'
         runs = '1 run' if result.runs == 1 else f'{result.runs} runs'
         echo(f'{scenario}: {runs} in {took_s:.1f} s: {verdict}')
         echo(f'{team_summary(result)}\n  {sensed}')
@@ -116,6 +123,11 @@ def rehearse(
             echo(f'  {name} MISSED its hard deadline ({count} of {runs})')
         for cause, count in fallbacks.items():
             echo(f'  Fallback in {count} of {runs}: {cause}')
+        echo(f'  Not checked: {"; ".join(sorted(unchecked))}')
+        for seed, texts in warned.items():
+            echo(f'  WARNING, seed {seed}: {"; ".join(texts)}')
+        if warned:
+            echo('  With `strict: true` in the scenario, such a run fails.')
         if failure is not None:
             repeat = f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed} --trace'
             faults = [line.strip() for line in failure.trace if FAULT_MARK in line]

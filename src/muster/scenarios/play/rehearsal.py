@@ -18,6 +18,7 @@ from pathlib import Path
 
 import msgspec
 
+from muster.core.learning.rounds import ROUND_S
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import HAND_OVER, TEAM, Pose2D, TaskState
 from muster.dashboard.fallbacks import Fallback, defects
@@ -61,6 +62,7 @@ class RehearsalResult(RunResult, frozen=True, kw_only=True):
     fallbacks: tuple[Fallback, ...] = ()
     warnings: tuple[str, ...] = ()
     """The violations that would have failed a strict run."""
+    unchecked: tuple[str, ...] = ()
 
 
 def rehearse_stage(job: tuple[Stage, int]) -> RehearsalResult:
@@ -117,7 +119,8 @@ class Rehearsal:
             file = describe_bytes(*stage.site_file())[0]
             configs = {name: replace(x, world_file=file) for name, x in configs.items()}
         needs_date = has_clients or any(one.until or one.cron for one in world.areas.values())
-        now = float(int(time.time())) if needs_date else NODE_TIME_S
+        # Robots learn in rounds of team time, whose phase must not change what a seed means.
+        now = time.time() // ROUND_S * ROUND_S if needs_date else NODE_TIME_S
         date = seconds_since_1970(scenario.date) if scenario.date else now
         team = GivenTeam(
             configs=configs,
@@ -140,6 +143,8 @@ class Rehearsal:
             has_clients=has_clients,
             start_s=date if start_s is None else start_s,
         )
+        self.start_s = team.start_s
+        """[s] since 1970 at which team time begins."""
         if 'sensors' in scenario.model_fields_set:
             team = replace(
                 team,
@@ -237,6 +242,7 @@ class Rehearsal:
             missed_deadlines=tuple(missed.values()),
             fallbacks=self.fallbacks,
             warnings=run.checks.warnings,
+            unchecked=run.checks.omissions,
         )
 
     @property

@@ -19,7 +19,7 @@ from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.scenarios.play.rehearsal_faults import middle
-from muster.scenarios.shifts.orders import Orders
+from muster.scenarios.shifts.orders import CrewRecord
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.floors.rule_referee import polygon_distance
@@ -41,34 +41,23 @@ SIGHT_M = 8.0
 """[m] from the place or the robot that an alert names within which crates are found."""
 
 
-class Crew:
+class Crew(CrewRecord):
     """The people of one shift."""
 
     def __init__(self, rehearsal: Rehearsal, stage: Stage) -> None:
         assert rehearsal.link is not None
+        super().__init__(rehearsal.team_run)
         self.spills: dict[str, dict[str, Any]] = {}
         """The areas that they have drawn and not yet removed."""
-        self.in_workshop: set[RobotId] = set()
         self.vehicle_repairs: list[tuple[RobotId, Callable[[], None]]] = []
         """What ends each lasting trouble of a vehicle."""
-        self.orders = Orders()
-        self.cleared_loads: set[str] = set()
-        """The stray loads that they have taken off the site."""
-        self.taken_from: dict[RobotId, list[Pose2D]] = {}
-        """Where they have picked each robot up, until they have told the team where it is."""
         self.busy = 0
         """Requests that are under way."""
         self._rehearsal, self._link, self._stage = rehearsal, rehearsal.link, stage
-        self._run = rehearsal.team_run
         transport = VirtualTransport(self._link, advances=False)
         self.client = AsyncClient(transport=transport, timeout=PATIENCE_S)
         self._numbers = itertools.count(1)
-        self._site_changes = 0
         self._removed: set[str] = set()
-        self.outlines = self.keep_outs
-        """Of every keep-out area that the site has ever had."""
-        self.possible_keep_outs = set(self.outlines)
-        """Those that are drawn, or whose removal the team has not accepted yet."""
         self._run.has_crew = True
 
     def ask(
@@ -118,12 +107,6 @@ class Crew:
             self._run.agenda.after(PATIENCE_S, forget)
 
         self.ask('locate', tell)
-
-    def is_dismissed(self, robot: RobotId) -> bool:
-        """Whether the team has accepted that a robot leaves, and it has not joined again."""
-        ledger = self._run.ledger
-        is_gone = not ledger.is_of_units and bool(ledger.members) and robot not in ledger.members
-        return is_gone or robot in {*ledger.leaving, *ledger.duty.leaving, *ledger.duty.left}
 
     def rejoin(self, robot: RobotId) -> None:
         """Put a robot that has left the team on a start, and start it with `--join`."""
@@ -345,10 +328,6 @@ class Crew:
             'polygon': [(at.x + SPILL_M * x, at.y + SPILL_M * y) for x, y in corners],
         }
         self._apply_site()
-
-    @property
-    def has_changed_site(self) -> bool:
-        return self._site_changes > 0
 
     @property
     def areas(self) -> set[str]:

@@ -8,6 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from muster.core.types import Pose2D, RobotId
+from muster.simulation.given_team import GivenTeamRun
+
 ENDS = {
     'resume': ('pause', 'hold'),
     'end_evacuation': ('evacuate',),
@@ -42,3 +45,36 @@ class Orders:
     def has(self, operation: str, subject: str = '') -> bool:
         """Whether an order about a robot, a task or a lane may be in force."""
         return (operation, subject) in self._standing
+
+
+class CrewRecord:
+    """What people have done to a team and its site."""
+
+    def __init__(self, run: GivenTeamRun) -> None:
+        world = run.terrain.world
+        self.in_workshop: set[RobotId] = set()
+        self.orders = Orders()
+        self.cleared_loads: set[str] = set()
+        """The stray loads that they have taken off the site."""
+        self.taken_from: dict[RobotId, list[Pose2D]] = {}
+        """Where they have picked each robot up, until they have told the team where it is."""
+        self.outlines = {
+            name: (world.level_of(one.level), list(one.polygon))
+            for name, one in sorted(world.areas.items())
+            if one.speed is None
+        }
+        """Of every keep-out area that the site has ever had."""
+        self.possible_keep_outs = set(self.outlines)
+        """Those that are drawn, or whose removal the team has not accepted yet."""
+        self._run = run
+        self._site_changes = 0
+
+    @property
+    def has_changed_site(self) -> bool:
+        return self._site_changes > 0
+
+    def is_dismissed(self, robot: RobotId) -> bool:
+        """Whether the team has accepted that a robot leaves, and it has not joined again."""
+        ledger = self._run.ledger
+        is_gone = not ledger.is_of_units and bool(ledger.members) and robot not in ledger.members
+        return is_gone or robot in {*ledger.leaving, *ledger.duty.leaving, *ledger.duty.left}

@@ -34,9 +34,12 @@ class ShiftReferee:
         self.found: Counter[str] = Counter()
         self.notes: list[str] = []
         self.truth = truth = Truth(link.run, crew)
+        unchecked = link.run.checks.unchecked
+        unchecked['I4 and I10'] = 'while the shift is disturbed'
+        del unchecked['I15'], unchecked['I16']
         causes = Causes(truth)
         self.waits = StatedWaits(truth, causes)
-        neglect = Neglect(truth, causes, self.waits)
+        neglect = Neglect(truth, causes, lambda name: name in self.waits.stated)
         alerts = Alerts(link.observer, truth, causes, self.waits, neglect)
         self._checks = self.waits, neglect, alerts, Silence(truth, self.waits, alerts)
         """Each uses the results of those before it."""

@@ -37,6 +37,8 @@ class Checks:
 
     def __init__(self, run: Run) -> None:
         self.is_strict = os.environ.get(STRICT_VARIABLE) == '1'
+        self.unchecked = dict.fromkeys(('I15', 'I16'), 'at all')
+        """By invariant, the part that is not checked. Whoever attaches a checker corrects it."""
         self._run = run
         self._found: dict[tuple[str, str], str] = {}
         self._checkers = [
@@ -52,6 +54,15 @@ class Checks:
     def warnings(self) -> tuple[str, ...]:
         """The violations so far: the first of each invariant for each subject."""
         return tuple(self._found.values())
+
+    @property
+    def omissions(self) -> tuple[str, ...]:
+        """What this run does not check, in words."""
+        return tuple(f'{name} {part}' for name, part in self.unchecked.items())
+
+    def attach(self, checker: Checker) -> None:
+        """Add a checker that needs more than the run has, such as the view of a client."""
+        self._checkers.append(checker)
 
     def report(self, invariant: str, subject: str, text: str) -> None:
         """Raise a violation if the run is strict, or else keep it."""

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.ledger.task import Task
@@ -14,7 +14,6 @@ from muster.scenarios.shifts.checks.causes import Causes
 from muster.scenarios.shifts.checks.finding import NEGLECTED_TASK, Finding
 from muster.scenarios.shifts.checks.routes import TrueRoutes
 from muster.scenarios.shifts.checks.truth import STALE_S, Fact, Truth
-from muster.scenarios.shifts.checks.waits import StatedWaits
 from muster.simulation.referees.exemptions import Exemption
 
 LOCAL_S = 90.0
@@ -27,21 +26,21 @@ CHARGED = 0.5
 class Neglect:
     """Finds the free robots of one shift, and the tasks that they could do."""
 
-    def __init__(self, truth: Truth, causes: Causes, waits: StatedWaits) -> None:
+    def __init__(self, truth: Truth, causes: Causes, has_cause: Callable[[RobotId], bool]) -> None:
         self.doable: set[TaskId] = set()
         """The tasks that a free robot could have begun some time ago."""
-        self._truth, self._causes, self._waits = truth, causes, waits
+        self._truth, self._causes, self._has_cause = truth, causes, has_cause
         self._routes = TrueRoutes(truth)
         self._free_since: dict[RobotId, float] = {}
         self._since: dict[TaskId, float] = {}
 
-    def check(self) -> Iterator[Finding]:
+    def check(self, is_judged: Callable[[Task], bool] = lambda task: True) -> Iterator[Finding]:
         truth, now = self._truth, self._truth.now
         free = filter(self._is_free, truth.bodies)
         self._free_since = {name: self._free_since.get(name, now) for name in free}
         idle = [name for name, since in self._free_since.items() if now - since > JUDGED_S]
         before, self._since = self._since, {}
-        for task in truth.tasks.values() if idle else ():
+        for task in filter(is_judged, truth.tasks.values()) if idle else ():
             waited_s = now - truth.advanced_at[task.id]
             if waited_s > JUDGED_S and (robot := self._able_robot(task, idle)):
                 self._since[task.id] = since = before.get(task.id, now)
@@ -64,8 +63,8 @@ class Neglect:
             return truth.holds(name, Fact.STALLED) and any(
                 self._causes.is_in_the_way(other, name) for other in stuck
             )
-        truth.exemptions[Exemption.ROBOT_WAITS] += name in self._waits.stated
-        return name not in self._waits.stated
+        truth.exemptions[Exemption.ROBOT_WAITS] += (waits := self._has_cause(name))
+        return not waits
 
     def _able_robot(self, task: Task, free: list[RobotId]) -> RobotId:
         """A free robot that could certainly do a task; empty if there is none."""

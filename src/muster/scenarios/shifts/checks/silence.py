@@ -9,7 +9,7 @@ at a set time, or be named by a true alert. Any other alert excuses nothing.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Container, Iterator
 
 from muster.core.types import RobotId, TaskId
 from muster.scenarios.shifts.checks.alerts import Alerts
@@ -25,24 +25,14 @@ SILENCE_S = 150.0
 """[s] for which a task may stand without an excuse."""
 
 
-class Silence:
-    """Watches one shift."""
+class RobotsDown:
+    """Finds the robots that are down without an alert."""
 
-    def __init__(self, truth: Truth, waits: StatedWaits, alerts: Alerts) -> None:
-        self._truth, self._waits, self._alerts = truth, waits, alerts
+    def __init__(self, truth: Truth, is_shown: Callable[[RobotId], bool]) -> None:
+        self._truth, self._is_shown = truth, is_shown
         self._down_since: dict[RobotId, float] = {}
-        self._excused_at: dict[TaskId, float] = {}
 
-    def check(self) -> Iterator[Finding]:
-        robots = self._truth.run.robots.values()
-        if all(one.is_stalled or not (one.is_up and one.has_radio) for one in robots):
-            self._truth.exemptions[Exemption.TEAM_SILENT] += 1
-            self._excused_at.clear()
-        yield from self._robots_down()
-        yield from self._tasks()
-        yield from self._jams()
-
-    def _robots_down(self) -> Iterator[Finding]:
+    def check(self, excused: Container[RobotId]) -> Iterator[Finding]:
         truth, now = self._truth, self._truth.now
         on_floor = (name for name in truth.bodies if not truth.holds(name, Fact.OFF_THE_FLOOR))
         self._down_since = {
@@ -52,14 +42,32 @@ class Silence:
         }
         settled_s = max(map(truth.run.links.linked_s, truth.run.robots))
         for name, since in self._down_since.items():
-            if now - since <= ALERT_S or name in self._alerts.named:
+            if now - since <= ALERT_S or name in excused:
                 continue
             if settled_s <= ALERT_S:
                 truth.exemptions[Exemption.TEAM_UNSETTLED] += 1
             elif truth.held(name, Fact.CROSSING):
                 truth.exemptions[Exemption.MAY_BE_CROSSING] += 1
-            elif not self._alerts.is_shown(name):
+            elif not self._is_shown(name):
                 yield Finding(SILENT_STALL, name, f'{name} is down, and no alert names it')
+
+
+class Silence:
+    """Watches one shift."""
+
+    def __init__(self, truth: Truth, waits: StatedWaits, alerts: Alerts) -> None:
+        self._truth, self._waits, self._alerts = truth, waits, alerts
+        self._robots_down = RobotsDown(truth, alerts.is_shown)
+        self._excused_at: dict[TaskId, float] = {}
+
+    def check(self) -> Iterator[Finding]:
+        robots = self._truth.run.robots.values()
+        if all(one.is_stalled or not (one.is_up and one.has_radio) for one in robots):
+            self._truth.exemptions[Exemption.TEAM_SILENT] += 1
+            self._excused_at.clear()
+        yield from self._robots_down.check(self._alerts.named)
+        yield from self._tasks()
+        yield from self._jams()
 
     def _tasks(self) -> Iterator[Finding]:
         truth, now = self._truth, self._truth.now

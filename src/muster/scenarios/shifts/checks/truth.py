@@ -19,8 +19,7 @@ from muster.core.ledger.task import Task
 from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, TaskId, separation
 from muster.execution.skills import SkillStep
 from muster.scenarios.shifts.checks.track import Track
-from muster.scenarios.shifts.crew import Crew
-from muster.scenarios.shifts.orders import lane_name
+from muster.scenarios.shifts.orders import CrewRecord, lane_name
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.floors.rule_referee import is_in_force
 from muster.simulation.given_team import GivenTeamRun
@@ -87,7 +86,7 @@ ROUTINE = (Fact.AT_WORK, Fact.STALLED, Fact.STANDING, Fact.LOADED, Fact.UNTRIED)
 class Truth:
     """Call `update` every `PERIOD_S`."""
 
-    def __init__(self, run: GivenTeamRun, crew: Crew) -> None:
+    def __init__(self, run: GivenTeamRun, crew: CrewRecord) -> None:
         assert run.traffic.crowd is not None
         self.run, self.crew, self.world = run, crew, run.terrain.world
         self.exemptions: Counter[Exemption] = run.traffic.crowd.exemptions
@@ -108,7 +107,7 @@ class Truth:
         self.restarts: Counter[TaskId] = Counter()
         """Those that were stopped while a robot was cut off."""
         self._seen: dict[tuple[Fact, str], float] = {}
-        run.on_ended = self._note_end
+        self._on_ended, run.on_ended = run.on_ended, self._note_end
 
     def update(self) -> None:
         run = self.run
@@ -180,6 +179,7 @@ class Truth:
         return {one.robot for one in granted if resource in one.names}
 
     def _note_end(self, start: StartTask, last: SkillStep) -> None:
+        self._on_ended(start, last)
         if last.outcome is Outcome.ROBOT_FAILED:
             self.failures[start.task_id] += 1
         elif last.outcome is Outcome.STOPPED and self.subjects(Fact.CUT_OFF):
