@@ -225,7 +225,7 @@ def failed_work(plant: Plant) -> Iterator[str]:
     for name, source in plant.setup.loads.items():
         true, at = plant.true_loads().get(name), plant.simulation.terrain.world.pose_of(source)
         is_moved = true is not None and separation(true.pose, at) > 0.05
-        if is_moved and plant.leader and name not in [one.name for one in plant.client.loads()]:
+        if is_moved and plant.leader and name not in [one.name for one in plant.call('loads')]:
             yield f'{name} was moved, and has no history'
 
 

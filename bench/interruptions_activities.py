@@ -39,11 +39,11 @@ def step(kind: str, *stops: str, **rules: Any) -> dict[str, Any]:
 
 
 def task(kind: str, *stops: str, **options: Any) -> Test:
-    return lambda plant: plant.client.submit(kind, stops, **options)
+    return lambda plant: plant.call('submit', kind, stops, **options)
 
 
 def mission(*steps: dict[str, Any], **options: Any) -> Test:
-    return lambda plant: plant.client.submit_mission(list(steps), **options)
+    return lambda plant: plant.call('submit_mission', list(steps), **options)
 
 
 def then(begin: Test, condition: Test, act: Test) -> Test:
@@ -58,7 +58,7 @@ def errand(name: str, which: Errand, begin: Test, setup: Setup = Setup(), **more
 
 def cancel(plant: Plant) -> None:
     plant.cancelled.add(task_id := plant.open_tasks[0].id)
-    plant.client.cancel(task_id)
+    plant.call('cancel', task_id)
 
 
 def drain(plant: Plant) -> None:
@@ -67,7 +67,7 @@ def drain(plant: Plant) -> None:
 
 def order_for_later(plant: Plant) -> None:
     spec = TaskSpec(kind='go_to', stops=(Stop(place='source'),), earliest_start_s=plant.now + 10)
-    plant.client.request(Submit('later', spec))
+    plant.call('request', Submit('later', spec))
 
 
 def run_low_without_dock(plant: Plant) -> None:
@@ -290,7 +290,7 @@ ACTIVITIES = (
     errand(
         'going_home',
         Errand.WAY_HOME,
-        lambda plant: plant.client.send_home(ROBOT),
+        lambda plant: plant.call('send_home', ROBOT),
         Setup(robot={'home': 'slot'}),
         is_done=is_home,
     ),
@@ -341,7 +341,7 @@ ACTIVITIES = (
         lambda plant: plant.metres_to('dock') < 0.5,
         has_task=False,
     ),
-    errand('evacuating', Errand.EVACUATE, lambda plant: plant.client.evacuate(), is_done=is_out),
+    errand('evacuating', Errand.EVACUATE, lambda plant: plant.call('evacuate'), is_done=is_out),
 )
 
 NO_ACTIVITY = {

@@ -146,6 +146,7 @@ def amend(plant: Plant) -> None:
 
 
 def leave(plant: Plant) -> None:
+    plant.cancelled.update(one.id for one in plant.open_tasks if one.spec.robot == ROBOT)
     request(plant, 'leave', ROBOT)
     plant.answers_alerts = True
     if not plant.wait(lambda: ROBOT in plant.crew.in_workshop, 2 * PATIENCE_S):

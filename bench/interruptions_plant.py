@@ -190,18 +190,21 @@ class Plant(VirtualTeam):
             self.run(step_s)
         return bool(condition())
 
-    def ask(self, method: str, *arguments: Any, **options: Any) -> MusterError | None:
-        """Call a method of the client, and return its error."""
-
-        async def call() -> object:
-            return await getattr(self.crew.client, method)(*arguments, **options)
-
+    def call(self, method: str, *arguments: Any, **options: Any) -> Any:
+        """Call a method of the client. `self.client` has a thread, which a fork would lose."""
         self.simulation.note(f'request: {method} {str(arguments)[:60]}')
-        answer = self._link.start(call().__await__())
+        work = getattr(self.crew.client, method)(*arguments, **options)
+        answer = self._link.start(work.__await__())
         self.run_until(answer.done, 300)
+        return answer.result()
+
+    def ask(self, method: str, *arguments: Any, **options: Any) -> MusterError | None:
+        """The same, but return the client's error."""
         try:
-            answer.result()
+            self.call(method, *arguments, **options)
         except MusterError as error:
+            if error is self._link.failure:
+                raise
             self.simulation.note(f'request: {method}: {error}')
             return error
         return None
