@@ -54,7 +54,11 @@ class Authority:
 
     def renew(self, now: float, lease_remaining_s: float) -> None:
         """The coordinator lives, and may have exclusive work done for so long."""
-        self._word = Word(now, now + lease_remaining_s)
+        until = now + lease_remaining_s
+        if lease_remaining_s <= 0.0:
+            # The body's thread may have read its clock before `now`, and must find no lease then.
+            until = min(until, self._word.exclusive_until)
+        self._word = Word(now, until)
 
     def clear(self, word: ClearZone) -> None:
         """The coordinator says in which zone the body may walk."""
