@@ -99,6 +99,7 @@ nav:
       - Leases: leases.md
       - Emergency stops: stops.md
       - Robots and machines: machine-access.md
+      - Interrupted work: resuming.md
       - Consensus: consensus.md
       - Allocation: allocation.md
       - Your own allocator: allocators.md

@@ -76,6 +76,8 @@ class Site(VirtualTeam):
         senses=False,
         seed=1,
         features=None,
+        members=(),
+        options=(),
         **times,
     ):
         team = {
@@ -87,6 +89,7 @@ class Site(VirtualTeam):
                 {'name': f'r{n + 1}', 'squad': squad, 'start': [*STARTS[n], 0]}
                 for n, squad in enumerate(squads)
             ],
+            **dict(members),
         }
         scenario = {
             'title': 'site',
@@ -97,7 +100,9 @@ class Site(VirtualTeam):
         }
         for name, content in ('world', world), ('team', team), ('scenario', scenario):
             (folder / f'{name}.yaml').write_text(json.dumps(content))
-        super().__init__(scenario=folder / 'scenario.yaml', seed=seed, start=1.8e9)
+        super().__init__(
+            scenario=folder / 'scenario.yaml', seed=seed, start=1.8e9, **dict(options)
+        )
         self.is_dead, self.cut = is_dead or (lambda at: False), set()
         self.offline_s, self.leaderless_s, self.fastest = defaultdict(float), 0.0, 0.0
         self.simulation.shared.network.out_of_reach.append(

@@ -212,4 +212,32 @@ RADIO = (
         '',
         ('tests/execution/test_without_radio.py',),
     ),
+    Mutant(
+        'works where a retreat has ended',
+        'core/coordinator/execution/gate.py',
+        ' and displacement is None',
+        '',
+        ('tests/radio/test_resuming.py::test_steps_without_a_stop_run_inside_a_marked_area',),
+    ),
+    Mutant(
+        'retreats during a hold',
+        'execution/executor.py',
+        'cleared.may_retreat or',
+        'True or',
+        ('tests/radio/test_resuming.py::test_a_robot_that_has_heard_a_hold_does_not_retreat',),
+    ),
+    Mutant(
+        'grants the zone of a suspended robot',
+        'core/floor/conflicts.py',
+        ' or holder.may_resume or',
+        ' or',
+        ('tests/radio/test_resuming.py::test_nobody_enters_the_zone_of_a_suspended_robot',),
+    ),
+    Mutant(
+        'closes a dead spot during an evacuation',
+        'core/floor/coverage.py',
+        ' and not self.is_evacuating',
+        '',
+        ('tests/radio/test_resuming.py::test_a_dead_spot_that_is_closed_bars_no_evacuation',),
+    ),
 )

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
+from reference.activities import describe_activities
 from reference.commands import PAGES, describe_commands, describe_common_options
 from reference.failures import describe_failures
 from reference.interfaces import describe_actions, describe_messages, describe_services
@@ -33,6 +34,7 @@ PARTS: dict[str, Callable[[], str]] = {
     'skill-interface': describe_skill_interface,
     'task-life': describe_task_life,
     'failures': describe_failures,
+    'activities': describe_activities,
     'recovery': describe_recovery,
     'scenarios': describe_scenarios,
     'skills': describe_skills,

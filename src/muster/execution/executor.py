@@ -65,7 +65,7 @@ from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.return_walk import ReturnWalk
 from muster.execution.safeguards.rule_keeper import RuleKeeper
-from muster.execution.safeguards.site_change import OutdatedAttempt
+from muster.execution.safeguards.site_change import InheritedPlace, OutdatedAttempt
 from muster.execution.safeguards.standstill import Standstill
 from muster.execution.safeguards.wall_keeper import off_walls
 from muster.execution.skills import (
@@ -168,6 +168,7 @@ class SkillExecutor:
         self._next_building: CoordinatorConfig | None = None
         self._begun_with = TaskSpec(kind=''), world
         self._outdated: OutdatedAttempt | None = None
+        self._place = InheritedPlace()
         self._body = floor or FloorConfig()
         self._rules = RuleKeeper(world, self._body)
         self._keeper = PlaceKeeper()
@@ -293,6 +294,7 @@ class SkillExecutor:
         if self._site is not None:  # the site may have changed since the attempt was sent
             spec = renamed_spec(spec, self._site.former_names)
         self._begun_with, self._outdated = (spec, self.world), None
+        self._place.begin((task_id, attempt), spec, self.world)
         is_driven = spec.kind == DRIVE
         self.dead_man = DeadMan(spec, DriveBounds(self.world, self._body)) if is_driven else None
         skill = self.dead_man or self._skill_for(spec)
@@ -511,6 +513,12 @@ class SkillExecutor:
             view = replace(view, conditions=outdated.in_old_names(view.conditions))
             if outdated.is_affected(view.pose, execution.last.path):
                 execution.stop_reason = execution.stop_reason or CHANGED
+        if (
+            (site := self._site)
+            and execution.path is None
+            and self._place.has_moved(self.world, site.former_names)
+        ):
+            execution.stop_reason = execution.stop_reason or CHANGED
         if self.guard is not None and self.guard.awaits_check and execution.spec.stops:
             view = replace(view, is_localising=not self.pose_check.problem)
         step = execution.step(view, now, self.pose_check.problem)

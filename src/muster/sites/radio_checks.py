@@ -8,8 +8,18 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
+from muster.core.site.local_rules import Rule
 from muster.runtime.files.team_file import Team
-from muster.runtime.files.world_file import World
+from muster.runtime.files.world_file import DOCK, EVACUATION, PARKING, SEAT, World
+
+RESTING_PLACES = {
+    DOCK: 'dock',
+    SEAT: 'seat',
+    PARKING: 'parking place',
+    EVACUATION: 'evacuation place',
+}
+SPARES_TWO = 5
+"""The smallest group that keeps its majority while one member is off and another has no radio."""
 
 
 def radio_problems(team: Team, world: World) -> Iterator[str]:
@@ -17,7 +27,11 @@ def radio_problems(team: Team, world: World) -> Iterator[str]:
     book = world.roadmap().rules.local
     if not book.without_radio:
         return
-    poses = {f'the dock {name}': world.pose_of(name) for name in world.docks()}
+    poses = {
+        f'the {RESTING_PLACES[place.kind]} {name}': world.pose_of(name)
+        for name, place in world.places.items()
+        if place.kind in RESTING_PLACES
+    }
     for robot in team.robots:
         poses[f'the start of {robot.name}'] = team.start_pose(robot.name)
         if robot.home in world.places:
@@ -31,3 +45,29 @@ def radio_problems(team: Team, world: World) -> Iterator[str]:
                 f'squad {squad} has two members, so one stands while the other is in '
                 f'{book.without_radio[0].words}; add a witness or a third robot'
             )
+    if len(team.member_squads()) < SPARES_TWO and (found := next(_uncovered_exits(world), None)):
+        yield (
+            f'the evacuation route from {found[0]} leads through {found[1].words}, which no voter '
+            f'enters while another is off; add witnesses up to {SPARES_TWO} members, or mark an '
+            'evacuation place on that side'
+        )
+
+
+def _uncovered_exits(world: World) -> Iterator[tuple[str, Rule]]:
+    """Yield each place with radio whose route to the nearest evacuation place has none."""
+    roadmap = world.roadmap()
+    book = roadmap.rules.local
+    covered = {
+        name: at
+        for name, at in roadmap.places.items()
+        if not book.without_radio_at(at.level, complex(at.x, at.y), 0.0)
+    }
+    exits = [covered[k] for k, x in world.places.items() if x.kind == EVACUATION and k in covered]
+    for name, start in covered.items():
+        metres = {at: roadmap.distance(start, at) for at in exits if at.level == start.level}
+        route = roadmap.route(start, min(metres, key=metres.__getitem__)) if metres else ()
+        line = [complex(at.x, at.y) for at in (start, *route)]
+        for area in book.without_radio:
+            region = area.regions.get(start.level)
+            if region is not None and not region.least_distance(line):
+                yield name, area

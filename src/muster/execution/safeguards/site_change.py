@@ -15,15 +15,18 @@ from itertools import groupby
 import numpy as np
 from msgspec.structs import replace
 
+from muster.core.coordinator.base.config import DRIVE
 from muster.core.floor import geometry
 from muster.core.site.renames import renamed_blocker, renamed_lane
 from muster.core.site.rules import RouteConditions
-from muster.core.types import Pose2D, TaskSpec
+from muster.core.types import Pose2D, TaskId, TaskSpec, separation
 from muster.runtime.files.world_file import World
 from muster.runtime.world_difference import changed_floor, has_moved
 
 NEAR_M = 0.5
 """[m] from a change within which a path is affected: a body's radius and a margin."""
+MOVED_M = 0.25
+"""[m] from a place within which a body counts as being at it."""
 
 
 class OutdatedAttempt:
@@ -73,3 +76,26 @@ class OutdatedAttempt:
                 if near.any() and geometry.between_all(a, b, c[near], d[near]).min() < NEAR_M:
                     return True
         return self._is_everywhere
+
+
+class InheritedPlace:
+    """Remembers the last stop of an attempt, at which its steps without a stop belong."""
+
+    def __init__(self) -> None:
+        self._attempt: tuple[TaskId, int] | None = None
+        self._place: tuple[str, Pose2D] | None = None
+
+    def begin(self, attempt: tuple[TaskId, int], spec: TaskSpec, world: World) -> None:
+        """Take a new step or attempt."""
+        if spec.stops or attempt != self._attempt or spec.kind == DRIVE:
+            name = spec.stops[-1].place if spec.stops else ''
+            self._place = (name, world.pose_of(name)) if name in world.places else None
+        self._attempt = attempt
+
+    def has_moved(self, world: World, former_names: Mapping[str, str]) -> bool:
+        """Return whether a later version of the site has that stop elsewhere."""
+        if self._place is None:
+            return False
+        name, was = self._place
+        name = former_names.get(name, name)
+        return name not in world.places or separation(was, world.pose_of(name)) > MOVED_M

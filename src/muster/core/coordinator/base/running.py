@@ -17,16 +17,16 @@ from muster.core.waits import Wait
 class Errand(enum.Enum):
     """What a robot does by itself: nobody has submitted it, and the ledger does not know it."""
 
-    CHARGE = 'at a dock'
-    WAY_OUT = 'of a zone'
-    WAY_HOME = 'where an operator has sent it'
-    WAY_AHEAD = 'where it is to begin later'
-    MAKE_ROOM = 'to where it blocks nobody'
-    EVACUATE = 'to a place that is marked for evacuations'
-    SET_DOWN = 'a load where it is not in the way'
-    LET_GO = 'of the parcel of a mission that has ended early'
-    LAST_STOP = 'off the lanes, before its battery is empty'
-    IDLE = 'to where it waits for work'
+    CHARGE = 'goes to a dock'
+    WAY_OUT = 'leaves a zone or a lift in which it has nothing to do'
+    WAY_HOME = 'goes home, where an operator has sent it'
+    WAY_AHEAD = 'goes to where it is to begin later'
+    MAKE_ROOM = 'makes way for a teammate'
+    EVACUATE = 'goes to an evacuation place, and stays there'
+    SET_DOWN = 'takes a load to where it is not in the way'
+    LET_GO = 'lets go of the load of a mission that has ended early'
+    LAST_STOP = 'sits down or leaves the lanes before its battery is empty'
+    IDLE = 'goes to where it waits for work'
 
 
 CASUAL_ERRANDS = (Errand.WAY_AHEAD, Errand.MAKE_ROOM, Errand.IDLE)
