@@ -122,3 +122,17 @@ def test_a_once_goal_that_was_cut_short_has_an_unknown_outcome(tmp_path, monkeyp
     with Plant(tmp_path) as plant:
         order = plant.client.submit_mission([work('a', once=True, optional=optional)], retries=0)
         assert plant.alert('outcome_unknown').subject == order.id
+
+
+@pytest.mark.parametrize('squads', ['a', pytest.param('ab', marks=pytest.mark.slow)])
+def test_a_cancelled_drop_keeps_the_machine_until_the_hands_are_empty(tmp_path, squads):
+    file = write_plant(tmp_path, squads, stations={'press': {}})
+    with VirtualTeam(file, loads={'part': 's1'}, handling={'release_s': 12}) as team:
+        order = team.client.submit('carry_parcel', ['s1', 'press'])
+        team.client.submit_mission([CYCLE])
+        team.run_until(lambda: team.locate_load('part').pose.y < -1.8)
+        team.run(4)
+        assert team.locate_load('part').carrier
+        order.cancel()
+        team.run_until(lambda: team.simulation.ledger.stations['press'].command, 30)
+        assert not team.locate_load('part').carrier

@@ -129,3 +129,17 @@ def test_mapped_actions_move_the_loads_of_a_rehearsal_and_come_in_pairs(tmp_path
         assert places(team) == {'a': 'cart'}
     with pytest.raises(ConfigurationError, match='manages_loads'):
         read_team(write_team(tmp_path, kinds={'pick': ros}))
+
+
+def test_a_load_that_a_cancelled_action_has_caught_is_recorded_and_put_down(arms, tmp_path):
+    with arms.start(tmp_path, {'a': 'conveyor'}) as team:
+        order = move(team, 'conveyor', 'press')
+        team.run(18)
+        order.cancel()
+        team.run(1)
+        assert not arms.calls
+        arms.work('pick', 'a')
+        assert team.locate_load('a').carrier
+        team.run_until(lambda: not team.locate_load('a').carrier, 90)
+        assert places(team) == {'a': 'conveyor'}
+        assert [one.name for one in team.client.loads()] == ['a']

@@ -292,6 +292,8 @@ class Performer:
         self.alone.tick(now, is_willing=not leader and self._would_work_alone(now))
         work_now = now.work
         self._note_hold_up(work_now)
+        if self._config.stations:
+            self._unloading.sensed(self.waiting.body)
         self._unloading.tick(self.state.report.is_fit, work_now)
         if self._replica.ledger.duty.holds or self._stations.wait is not None:
             step = self._errands.mission.step if self._errands.mission is not None else 0

@@ -15,21 +15,23 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import WALK, CoordinatorConfig
-from muster.core.coordinator.base.events import Load
+from muster.core.coordinator.base.events import BodySensed, Load
 from muster.core.coordinator.base.running import Errand, Running, walk
 from muster.core.ledger.cargo import without_event
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.load_history import IN_HANDS
 from muster.core.ledger.ledger import Ledger
-from muster.core.loads import LoadEvent, open_picks
+from muster.core.loads import LIES_AT_M, LoadEvent, open_picks
 from muster.core.missions import DROP
-from muster.core.types import LEVEL_MARK, Cargo, Pose2D, TaskId, TaskSpec
+from muster.core.types import LEVEL_MARK, Cargo, Pose2D, TaskId, TaskSpec, separation
 
 LET_GO, SET_DOWN = 'let_go_', 'set_down@'
 """What the names of its two errands begin with."""
 REPORT_S = 1.0
 """[s] by which the body's report of its load may follow the end of an attempt."""
+OPEN_S = 60.0
+"""[s] after which hands that have not opened count as broken."""
 AGAIN_S = 1.0
 """[s] between two walks, so that one which fails at once is not repeated without a pause."""
 
@@ -48,7 +50,9 @@ class Unloading:
         self._reports: tuple[tuple[TaskId, Cargo], ...] = ()
         self._name = f'{SET_DOWN}{config.me}.{incarnation}'
         self._walks = 0
-        self._awaited_until = self._next_at = -math.inf
+        self._awaited_until = self._opening_until = self._next_at = -math.inf
+        self._is_at_station = False
+        """The body holds a load within reach of a station."""
 
     def kept(self, mission: Running, step: int) -> Cargo | None:
         """Return the newest load that a mission took up before a step, counted from 1, and has
@@ -75,8 +79,18 @@ class Unloading:
                 self._note(task_id, replace(cargo, time=now) if cargo.event else cargo, repeat)
         self._reports = reports
 
+    def sensed(self, body: BodySensed) -> None:
+        """Note whether opening the hands would be work at a station (invariant I21)."""
+        roadmap = self._config.roadmap
+        places = filter(None, map(roadmap.places.get, self._config.stations))
+        self._is_at_station = body.is_holding and any(
+            separation(at, roadmap.on_level(body.report.pose)) < LIES_AT_M for at in places
+        )
+
     def ended_early(self, task_id: TaskId, now: float) -> None:
         """An attempt is over without success. Call it before its end is claimed."""
+        if self._is_at_station:
+            self._claims.withheld, self._opening_until = task_id, now + OPEN_S
         if self.load.is_misplaced or self.load.needs_drop:
             self._awaited_until = now + REPORT_S
             self._claims.withheld = task_id
@@ -94,7 +108,8 @@ class Unloading:
         """Update `is_busy`, and let the end of the attempt go to the leader when it is time."""
         is_awaited = (self.load.is_misplaced or self.load.needs_drop) and now < self._awaited_until
         self.is_busy = self.load.is_owed or is_awaited
-        if self._claims.withheld and not (self.is_busy and is_fit):
+        is_opening = self._is_at_station and now < self._opening_until
+        if self._claims.withheld and not ((self.is_busy or is_opening) and is_fit):
             self._claims.withheld = ''
             self._claims.hurry()
 
