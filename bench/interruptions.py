@@ -143,7 +143,7 @@ def moments_of(plant: Plant, activity: Activity, wanted: set[str]) -> Iterator[s
     def duration_s() -> float:
         since = plant.now
         plant.simulation.checks.is_strict = False
-        plant.wait(lambda: not activity.is_on(plant), 60.0, LOOK_S)
+        plant.wait(lambda: not activity.is_on(plant), 30.0, LOOK_S)
         return plant.now - since
 
     plant.run(2.0)
@@ -171,6 +171,7 @@ def play(plant: Plant, activity: Activity, kind: Interruption, run: Run, traces:
             kind.play(plant)
         except ImpossibleError as reason:
             verdict, detail = IMPOSSIBLE, str(reason)
+        activity.end(plant)
         plant.answers_alerts = True
         plant.wait(lambda: not any(open_work(plant, activity)), DRAIN_S)
         plant.simulation.check_ledger()

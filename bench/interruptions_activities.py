@@ -13,8 +13,11 @@ from typing import Any
 from interruptions_plant import PLACES, ROBOT, Plant, Setup
 
 from muster.core.coordinator.base.running import Errand
+from muster.core.coordinator.execution import activities
+from muster.core.coordinator.execution.activities import Activity as Row
 from muster.core.missions import RULES
 from muster.core.types import CONFIRM, MEET, WAITS, Stop, Submit, TaskSpec
+from muster.execution.safeguards.return_walk import RETURNING
 
 Test = Callable[[Plant], object]
 
@@ -24,14 +27,16 @@ class Activity:
     """Something that a robot can be at."""
 
     name: str
-    covers: tuple[Errand | str, ...]
-    """The errands, skills, waiting steps and step rules of muster that it stands for."""
+    covers: tuple[activities.Key | str, ...]
+    """The activities, skills, waiting steps and step rules of muster that it stands for."""
     begin: Test
     is_on: Test
     setup: Setup = field(default_factory=Setup)
     is_done: Test = lambda plant: True
     """What must hold in the end, besides that all tasks are done."""
     has_task: bool = True
+    end: Test = lambda plant: None
+    """What the operator does after the interruption, for an activity that lasts until then."""
 
 
 def step(kind: str, *stops: str, **rules: Any) -> dict[str, Any]:
@@ -72,6 +77,22 @@ def order_for_later(plant: Plant) -> None:
 
 def run_low_without_dock(plant: Plant) -> None:
     plant.swap_battery(ROBOT, 0.08)
+
+
+def order_without_leader(plant: Plant) -> None:
+    """The robot is unfit for a moment, so its task is pending when it is cut off."""
+    plant.call('submit', 'go_to', ['source'], robot=ROBOT, exclusive=False)
+    plant.inject('sensor_dropout', ROBOT, duration_s=1)
+    plant.run(0.8)
+    plant.inject('partition', ROBOT, duration_s=16)
+
+
+def is_returning(plant: Plant) -> bool:
+    return plant.body.last.activity == RETURNING
+
+
+def has_set_out(plant: Plant) -> bool:
+    return plant.metres_to('west') > 0.7
 
 
 def is_working(plant: Plant) -> bool:
@@ -134,7 +155,9 @@ TEND = (
 UNLOAD = step('pick', 'slot'), step('drop', 'middle')
 
 ACTIVITIES = (
-    Activity('walking', ('go_to',), task('go_to', 'source'), lambda plant: plant.is_walking),
+    Activity(
+        'walking', (Row.TASK, 'go_to'), task('go_to', 'source'), lambda plant: plant.is_walking
+    ),
     Activity(
         'queueing',
         (),
@@ -194,7 +217,7 @@ ACTIVITIES = (
     Activity('working', (), task('work', 'source'), is_working, Setup(coordination=RETREATS)),
     Activity(
         'once_step',
-        ('once',),
+        (Row.ONCE, 'once'),
         mission(step('go_to', 'source'), step('work', once=True)),
         is_working,
         Setup(coordination=RETREATS),
@@ -218,7 +241,7 @@ ACTIVITIES = (
     ),
     Activity(
         'machine_cycle',
-        ('command',),
+        (Row.CYCLE, 'command'),
         mission(*TEND, *UNLOAD, on_cancel=UNLOAD),
         is_cycling,
         MACHINE,
@@ -251,7 +274,7 @@ ACTIVITIES = (
     ),
     Activity(
         'crossing',
-        (),
+        (Row.CROSSING,),
         task('work', 'far'),
         lambda plant: not plant.robot.has_radio,
         replace(EAST, world={'areas': {'cold': COLD}}),
@@ -265,7 +288,7 @@ ACTIVITIES = (
     ),
     Activity(
         'retreat',
-        (),
+        (Row.RETREAT,),
         then(
             task('go_to', 'press'),
             lambda plant: plant.pose(ROBOT).x > 3.5,
@@ -321,11 +344,16 @@ ACTIVITIES = (
         TOTE,
     ),
     Activity(
-        'charging', (Errand.CHARGE, 'charge'), drain, is_docked, is_done=is_charged, has_task=False
+        'charging',
+        (Row.DOCKED, Errand.CHARGE, 'charge'),
+        drain,
+        is_docked,
+        is_done=is_charged,
+        has_task=False,
     ),
     Activity(
         'swap',
-        (),
+        (Row.SWAP,),
         then(drain, lambda plant: plant.is_walking, lambda plant: plant.swap_battery('r2', 0.25)),
         is_docked,
         Setup(motion={'charge_w': 0, 'swap_s': 10, 'swap_by_hand': True}),
@@ -342,15 +370,52 @@ ACTIVITIES = (
         has_task=False,
     ),
     errand('evacuating', Errand.EVACUATE, lambda plant: plant.call('evacuate'), is_done=is_out),
+    Activity(
+        'walking_back',
+        (),
+        mission(step('go_to', 'far'), step('work')),
+        is_returning,
+        replace(EAST, world={'areas': {'cold': COLD}}),
+    ),
+    Activity(
+        'standing_stopped',
+        (Row.STOP,),
+        then(task('go_to', 'source'), has_set_out, lambda plant: plant.call('estop')),
+        lambda plant: plant.body.is_stopped,
+        end=lambda plant: plant.ask('release_estop'),
+    ),
+    Activity(
+        'standing_held',
+        (Row.HOLD, Row.PAUSE),
+        then(task('go_to', 'source'), has_set_out, lambda plant: plant.call('pause', hold=True)),
+        lambda plant: plant.simulation.ledger.duty.pause and not plant.is_walking,
+        end=lambda plant: plant.ask('resume'),
+    ),
+    Activity(
+        'awaiting_help',
+        (Row.HELP,),
+        task('tricky', 'source'),
+        lambda plant: plant.simulation.ledger.duty.help_for(ROBOT),
+        end=lambda plant: plant.ask('perform', 'help_retry', robot=ROBOT),
+    ),
+    Activity(
+        'without_leader',
+        (Row.LEADERLESS,),
+        order_without_leader,
+        lambda plant: plant.running and plant.running.is_alone,
+        Setup(senses_others=True),
+    ),
 )
 
 NO_ACTIVITY = {
+    Row.STANDBY: 'the body has begun nothing, so there is nothing to interrupt',
+    Row.STEP_ASIDE: 'it is the pair of making_way and evacuate',
     **dict.fromkeys(('name', 'when', 'inputs', 'task'), 'the ledger applies it between two steps'),
     **dict.fromkeys(
         ('inspect', 'hold', 'stand_by', 'open_door'), 'it is a walk, and work on the spot'
     ),
 }
-"""The step rules and skills that have no row of their own, with the reason."""
+"""The activities, step rules and skills that have no row of their own, with the reason."""
 
 
 def uncovered() -> list[str]:
@@ -359,4 +424,4 @@ def uncovered() -> list[str]:
         x.name for x in entry_points(group='muster.skills') if x.module.startswith('muster.')
     )
     covered = {one for activity in ACTIVITIES for one in activity.covers} | NO_ACTIVITY.keys()
-    return [str(one) for one in (*Errand, *skills, *WAITS, *RULES) if one not in covered]
+    return [str(one) for one in (*Errand, *Row, *skills, *WAITS, *RULES) if one not in covered]

@@ -16,11 +16,11 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
-from muster.core.coordinator.base.running import Errand
+from muster.core.coordinator.base.running import Errand, Running
 from muster.core.ledger.task import Task
 from muster.core.remedies import Remedy
 from muster.core.types import CONFIRM, MusterError, Outcome, TaskSpec, separation
-from muster.execution.skills import BodyView, Skill, SkillStep, Twist2D
+from muster.execution.skills import BodyView, Skill, SkillStep, Trouble, Twist2D
 from muster.ros.skills.calls.servers import End
 from muster.ros.skills.calls.skill import Binding, CallSkill
 from muster.runtime.files.world_file import World
@@ -57,6 +57,7 @@ SKILLS = {
     'charge': {},
     'sit_down': {},
     'work': {'stops': [0, 1], 'duration_s': WORK_S},
+    'tricky': {},
     'action': {'duration_s': WORK_S},
 }
 MOTION = {'battery_j': 1e6, 'idle_w': 145, 'walking_w': 265, 'charge_w': 1e5, 'charge_below': 0.3}
@@ -74,6 +75,7 @@ class Setup:
     motion: Mapping[str, Any] = field(default_factory=dict)
     coordination: Mapping[str, Any] = field(default_factory=dict)
     loads: Mapping[str, str] = field(default_factory=dict)
+    senses_others: bool = False
 
     def world_file(self) -> dict[str, Any]:
         places = {**PLACES, **self.places}
@@ -109,18 +111,19 @@ class Setup:
 
 
 class Plant(VirtualTeam):
-    """A strict team whose robots sense their own poses and loads, but not each other."""
+    """A strict team with its operator."""
 
     def __init__(self, setup: Setup, squads: int, seed: int) -> None:
         self.setup = setup
         self.cancelled: set[str] = set()
         self.answers_alerts = False
         self._waited_s = 0.0
+        self._has_asked = False
         scenario = {
             'title': 'interruptions',
             'team': './team.yaml',
             'time_limit_s': 9000,
-            'sensors': {'only_odometry': True},
+            'sensors': {'only_odometry': not setup.senses_others},
             'handling': {'grasp_s': 3, 'release_s': 2},
             'machines': {name: {'cycle_s': 12} for name in setup.team.get('stations', ())},
             'tasks': [{'name': 'never', 'at': 8000, 'kind': 'go_to', 'stops': ['west']}],
@@ -137,7 +140,7 @@ class Plant(VirtualTeam):
                 scenario=Path(folder, 'scenario.yaml'),
                 seed=seed,
                 start=1.8e9,
-                skills={'work': Work, 'action': self._action},
+                skills={'work': Work, 'action': self._action, 'tricky': self._tricky},
                 loads=setup.loads,
                 strict=True,
             )
@@ -148,10 +151,13 @@ class Plant(VirtualTeam):
         self.simulation.agenda.after(1.0, self._look_after)
 
     @property
-    def errand(self) -> Errand | None:
+    def running(self) -> Running | None:
         coordinator = self.robot.coordinator
-        running = coordinator._performer.state.running if coordinator else None
-        return running.errand if running and self.body.work else None
+        return coordinator._performer.state.running if coordinator else None
+
+    @property
+    def errand(self) -> Errand | None:
+        return self.running.errand if self.running and self.body.work else None
 
     @property
     def kind(self) -> str:
@@ -220,6 +226,14 @@ class Plant(VirtualTeam):
             self.crew.take_away(ROBOT, math.inf)
         if self.answers_alerts:
             self._operator.look()
+
+    def _tricky(self, spec: TaskSpec, world: World) -> Any:
+        """Build a skill that asks for help the first time, and then only walks."""
+        if self._has_asked:
+            return GoTo(spec, world)
+        self._has_asked = True
+        asks = SkillStep(outcome=Outcome.TASK_FAILED, detail='jammed', trouble=Trouble.NEEDS_HELP)
+        return SimpleNamespace(step=lambda body: asks)
 
     def _action(self, spec: TaskSpec, world: World) -> Skill:
         """Build muster's skill for ROS actions, with a model in place of the server."""

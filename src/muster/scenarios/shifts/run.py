@@ -84,6 +84,7 @@ class ShiftRun:
         link = self._link = self._rehearsal.link
         self.team = self._rehearsal.team_run
         self.team.is_over = self._is_over
+        self.team.checks.is_strict = True
         self.team.draw_computers()
         self.crew = Crew(self._rehearsal, stage)
         self.referee = ShiftReferee(link, self.crew)

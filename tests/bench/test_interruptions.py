@@ -1,0 +1,59 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A slice of the table of activities and interruptions, and the table's own completeness."""
+
+import dataclasses
+import json
+import random
+import subprocess
+import sys
+
+import interruptions
+import interruptions_activities as activities
+import interruptions_kinds as kinds
+import pytest
+from tests.sweeps import slice_key
+
+from muster.core.operations.table import OPERATIONS
+from muster.runtime.faults.failures import FAILURES
+
+NAMES = [one.name for one in activities.ACTIVITIES]
+KINDS = [one.name for one in kinds.interruptions()]
+
+
+def drawn(names):
+    return ' '.join(random.Random(slice_key()).sample(names, 8))
+
+
+def test_every_row_of_the_products_tables_is_accounted_for():
+    assert not activities.uncovered()
+    named = {*kinds.FURTHER.split()}.union(*map(str.split, kinds.LEFT_OUT.values()))
+    assert named <= {*OPERATIONS, *FAILURES}
+
+
+def test_a_new_operation_is_played_and_a_new_step_rule_is_missed(monkeypatch):
+    monkeypatch.setitem(OPERATIONS, 'rest', dataclasses.replace(OPERATIONS['pause'], name='rest'))
+    monkeypatch.setattr(activities, 'RULES', ('twice',))
+    assert {'rest', 'rest_unheard'} <= {one.name for one in kinds.interruptions()}
+    assert interruptions.report_of([], kinds=5).figures['pairs_missed'] == 5
+
+
+@pytest.mark.parametrize(
+    'flags',
+    [
+        '-m early -s 1 -a grasping steps_without_radio -i stop_of_all_unheard cancel short_gap',
+        # The committed source chooses these, so later commits try other pairs.
+        pytest.param(
+            f'--quick -a {drawn(NAMES)} -i {drawn(KINDS)}',
+            id='drawn',
+        ),
+    ],
+)
+def test_a_slice_of_the_table_passes(flags):
+    command = [sys.executable, interruptions.__file__, '--json', '--jobs', '1', *flags.split()]
+    finished = subprocess.run(command, capture_output=True, text=True)
+    assert finished.returncode == 0, finished.stderr
+    figures = json.loads(finished.stdout.splitlines()[-1])['figures']
+    assert figures['pairs'] >= 6
+    assert figures['pairs_missed'] == figures['violations'] == figures['unfinished'] == 0
