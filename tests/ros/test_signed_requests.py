@@ -192,6 +192,35 @@ def test_anybody_stops_but_a_release_needs_a_fresh_signature(
     assert stopped.exists()
 
 
+@pytest.mark.team
+@pytest.mark.soak
+def test_a_teammate_passes_a_release_on_only_if_it_was_signed(
+    robots: RobotProcesses, wire: Wire, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv('MUSTER_OPERATOR_KEY', str(tmp_path / 'missing.key'))
+    signer = Signer(Role.OPERATOR, create_key(tmp_path / 'alice.key', 'alice').public_key)
+    write_signers(tmp_path / 'trio.operators', {'alice': signer})
+    has_keys(robots.team_file)
+    robots.team_file.write_text(f'{robots.team_file.read_text()}operators: trio.operators\n')
+    robots.start('r1')
+    brakes, stopped = Brakes(wire.node), robots.data / 'r2' / 'stopped'
+
+    def tell_all(is_pulled: bool) -> Pull:
+        pull = Pull(brakes, is_pulled=is_pulled, by=account(), is_for_all=True)
+        wire.until(lambda: pull.ask(['r1']) or 'r1' not in pull.silent, 'an answer')
+        return pull
+
+    assert tell_all(True).is_committed is False
+    assert 'r1' in tell_all(False).refused
+    robots.start('r2')
+    wire.until(stopped.exists, 'the stop that r2 has missed')
+    robots.stop('r2')
+    monkeypatch.setenv('MUSTER_OPERATOR_KEY', str(tmp_path / 'alice.key'))
+    assert 'r1' in tell_all(False).done
+    robots.start('r2')
+    wire.until(lambda: not stopped.exists(), 'the release that r2 has missed')
+
+
 def test_a_stop_of_all_names_the_members_that_are_silent(
     robots: RobotProcesses, wire: Wire
 ) -> None:

@@ -388,8 +388,6 @@ class SimulatedRobot:
 
     def _follow_stops(self, host: Host) -> None:
         stops = host.stops
-        if stops.known is NO_STOPS and not self._is_braked:
-            return
         if not self.disks[''].is_broken:
             self.stored_stops = stops.known
         for request_id, is_release in stops.take_notes():
@@ -552,7 +550,7 @@ class SimulatedRobot:
                 case Archive():
                     self.shared.on_published(self.name, effect)
         self.shared.referee.observe(self.name)
-        if self.host is not None:
+        if self.host is not None and (self._is_braked or self.host.stops.known is not NO_STOPS):
             self._follow_stops(self.host)  # The body acts on the effects only after this.
 
     def _publish(self, effect: Reply | Report | Warn) -> None:

@@ -234,6 +234,9 @@ class FloorService:
     ) -> None:
         at = Instant(now, coordinator.time.now.node, self._lag_s)
         if config.stops is not None:
+            stops = top.ledger.duty.stops if (top := self._top()) is not None else None
+            if stops is not None and stops is not config.stops.committed:
+                config.stops.learn(stops, now)
             vehicles.link.follow(config.stops.known)
         due = vehicles.tick(config, self._top(), self.controller, coordinator.watch, at)
         for alert in vehicles.alerts(at):

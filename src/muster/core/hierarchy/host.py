@@ -249,22 +249,6 @@ class Host:
 
     def step(self, event: Event, now: Instant) -> tuple[Effect, ...]:
         """Take one event; ProtocolError when it is an envelope that no correct peer sends."""
-        if isinstance(event, EnvelopeReceived) and event.kind == STOPS:
-            self._stop_relay.heard(event, now.steady)
-            return self._relay_stops(now)
-        effects = self._route(event, now)
-        return effects if isinstance(event, ProcessEnded) else effects + self._relay_stops(now)
-
-    def _relay_stops(self, now: Instant) -> tuple[Effect, ...]:
-        top, own = self.top_replica(), self.coordinator
-        had_proposals = top is None or top.has_proposals
-        effects = self._stop_relay.tick(self.config, own.replica, top, now.steady)
-        if top is not None and not had_proposals and top.has_proposals:
-            self._floors_due = -math.inf
-            effects += self._tick(now)
-        return effects
-
-    def _route(self, event: Event, now: Instant) -> tuple[Effect, ...]:
         traffic, ended = self.traffic, self.config.ended_processes
         if isinstance(event, ProcessEnded):
             ended[event.robot] = event.incarnation
@@ -273,6 +257,9 @@ class Host:
             event.sender, math.inf
         ):
             del ended[event.sender]
+        if type(event) is EnvelopeReceived and event.kind == STOPS:
+            self._stop_relay.heard(event, now.steady)
+            return self._relay_stops(now)
         if isinstance(event, KernelsLoading):
             if traffic is not None:
                 traffic.is_loading = event.is_loading
@@ -307,7 +294,18 @@ class Host:
             effects += self._webhook_alert.look(top.ledger.deliveries if top else (), now.steady)
             effects += self._stray_alert.look(top.ledger if top else None, now.work)
             effects += self._record_alerts(now)
-        return effects + self._relay_stops(now)
+        relay = self._stop_relay
+        if now.steady >= relay.rests_until or self.stops.known is not relay.told:
+            effects += self._relay_stops(now)
+        return effects
+
+    def _relay_stops(self, now: Instant) -> tuple[Effect, ...]:
+        top = self.top_replica()
+        effects = self._stop_relay.tick(self.config, self.coordinator.replica, top, now.steady)
+        if top is not None and top.has_proposals:
+            self._floors_due = -math.inf
+            effects += self._tick(now)
+        return effects
 
     def _record_alerts(self, now: Instant) -> tuple[Effect, ...]:
         top = self.top_replica()
@@ -327,7 +325,10 @@ class Host:
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
         due = self._next_tick() if self._floors else self.coordinator.next_tick()
-        due = min(due, self._stop_relay.due)
+        relay = self._stop_relay
+        if self.stops.known is not relay.told:
+            return -math.inf
+        due = due if due < relay.due else relay.due
         return due if self.traffic is None or due < self.traffic.due else self.traffic.due
 
     def _with_traffic(self, effects: tuple[Effect, ...], now: Instant) -> tuple[Effect, ...]:
