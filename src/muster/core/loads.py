@@ -72,6 +72,18 @@ def last_seen(spec: TaskSpec) -> LastSeen | None:
         raise ConfigurationError(f'parameters: {error}') from error
 
 
+def split_hint(spec: TaskSpec) -> tuple[TaskSpec, LastSeen | None]:
+    """Return a task without the position that the ledger has added, and that position."""
+    try:
+        hint = last_seen(spec) if LAST_SEEN in spec.parameters else None
+    except ConfigurationError:
+        hint = None  # A user's skill may take any text.
+    if hint is None:
+        return spec, None
+    given = {key: one for key, one in json.loads(spec.parameters).items() if key != LAST_SEEN}
+    return msgspec.structs.replace(spec, parameters=json.dumps(given)), hint
+
+
 def in_words(report: Cargo) -> str:
     """Return the place or position of a report as `muster submit` takes it; '' if it has none."""
     at = report.at

@@ -19,7 +19,7 @@ from numbers import Real
 import msgspec
 
 from muster.core.coordinator.base.config import DRIVE
-from muster.core.loads import UNNAMED
+from muster.core.loads import UNNAMED, split_hint
 from muster.core.site.renames import renamed_spec, renamed_stop
 from muster.core.types import Cargo, Outcome, Pose2D, Stop, TaskId, TaskSpec
 from muster.core.waits import Wait, WaitKind
@@ -72,6 +72,7 @@ class Execution:
         self._suspended_s = 0.0
         self._has_retreated = False
         self._skill = skill
+        self._last_seen = split_hint(spec)[1]
         self._authority = authority
         self._limits = limits
 
@@ -186,7 +187,9 @@ class Execution:
             return kept.waiting(Wait(WaitKind.LEADER))
         if seconds := self._suspended_s:
             body = replace(body, now_s=body.now_s - seconds, suspended_s=seconds)
-        body = replace(body, task_id=self.task_id, step=self.spec.first_step + 1)
+        body = replace(
+            body, task_id=self.task_id, step=self.spec.first_step + 1, last_seen=self._last_seen
+        )
         try:
             step = self._skill.step(body)
             flaw = _flaw(step) or _joint_flaw(step, body)

@@ -30,6 +30,7 @@ from muster.core.coordinator.base.sites import CHANGED
 from muster.core.coordinator.execution.gate import is_in_place
 from muster.core.floor.config import LAPSE_S, FloorConfig
 from muster.core.floor.messages import FloorRequest
+from muster.core.loads import split_hint
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.renames import renamed_spec
 from muster.core.site.sizes import excess_m
@@ -582,7 +583,7 @@ class SkillExecutor:
             detail = f'no skill {spec.kind!r} is installed here; there is: {known}'
             raise NotHereError(detail, Trouble.OTHER)
         try:
-            return factory(spec, self.world)
+            return factory(split_hint(spec)[0], self.world)
         except ConfigurationError:
             raise
         except Exception as error:  # foreign code: it must not end one robot after another

@@ -22,6 +22,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.floor.messages import Carrying as Carrying
+from muster.core.loads import LastSeen
 from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
@@ -195,6 +196,8 @@ class BodyView:
     """The task that the skill works on. It stays the same over all attempts and robots."""
     step: int = 1
     """The number of the mission's step, from 1. A task without steps has 1."""
+    last_seen: LastSeen | None = None
+    """Where the team last knew the task's load to be, unless that is its first stop."""
 
 
 @dataclass(frozen=True)

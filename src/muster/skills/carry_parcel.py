@@ -26,7 +26,7 @@ from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
-from muster.skills.handling.finding import UNSEEN_S, LoadSearch, bearing, likely_spots
+from muster.skills.handling.finding import UNSEEN_S, LoadSearch, bearing
 from muster.skills.handling.identity import (
     SAME_M,
     Spot,
@@ -87,7 +87,7 @@ class CarryParcel:
         )
         self._source, self._goal = Spot(self._pick, world), Spot(self._place, world)
         self._parcel = _named_parcel(spec)
-        self._search = LoadSearch(self._router, likely_spots(spec, world, self._pick))
+        self._search = LoadSearch.for_task(self._router, spec, world, self._pick)
         self._world, self._work_s = world, spec.duration_s
         self._before: dict[str, Pose2D] | None = None
         """The parcels in sight before a grasp whose result has not been checked yet."""
@@ -114,6 +114,7 @@ class CarryParcel:
             return unfit
         if self._since_s is None:
             self._since_s = body.now_s
+            self._search.take_hint(body)
         if self._kept is None:
             self._kept = tuple(name for name in body.loads if name != self._parcel)
             if why := self._why_not(body):

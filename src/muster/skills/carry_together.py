@@ -27,7 +27,7 @@ from muster.runtime.files.world_file import Parcel, World, end_of
 from muster.skills.approach import Approach
 from muster.skills.carry_parcel import CAMERA
 from muster.skills.fitness import failed, unfit_step
-from muster.skills.handling.finding import LoadSearch, likely_spots
+from muster.skills.handling.finding import LoadSearch
 from muster.skills.navigation import Getting, Leg, Navigator
 from muster.skills.parameters import parameter_of
 from muster.skills.routing import Router, gap
@@ -83,7 +83,7 @@ class CarryTogether:
         parcel = _named_beam(spec, world)
         self._name = parcel.name
         source = self._router.pose_of(spec.stops[0])
-        self._search = LoadSearch(self._router, likely_spots(spec, world, source))
+        self._search = LoadSearch.for_task(self._router, spec, world, source)
         self._seen_at: Pose2D | None = None
         self._work_s = spec.duration_s
         self._reach_m = end_of(parcel)
@@ -109,6 +109,7 @@ class CarryTogether:
             return unfit
         if self._since_s is None:
             self._since_s = body.now_s
+            self._search.take_hint(body)
         if self._name in body.objects:
             self._seen_at = body.objects[self._name]
             self._search.interrupt()

@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 
-from muster.core.loads import last_seen, named_load
+from muster.core.loads import LastSeen, last_seen, named_load
 from muster.core.types import Pose2D, TaskSpec, separation
 from muster.execution.skills import BodyView
 from muster.runtime.files.world_file import World
@@ -22,9 +22,11 @@ LOOK_M = 0.6
 """[m] before a spot at which a robot stops to look."""
 
 
-def likely_spots(spec: TaskSpec, world: World, source: Pose2D) -> list[Pose2D]:
+def likely_spots(
+    spec: TaskSpec, world: World, source: Pose2D, seen: LastSeen | None = None
+) -> list[Pose2D]:
     """Return where the load of a task may lie, the most likely spot first."""
-    seen, name = last_seen(spec), named_load(spec.parameters)
+    seen, name = seen or last_seen(spec), named_load(spec.parameters)
     if seen is None:
         return [source, *(world.pose_of(one.place) for one in world.parcels if one.name == name)]
     known = (one for one in seen.spots if not one.place or one.place in world.places)
@@ -37,15 +39,32 @@ class LoadSearch:
 
     def __init__(self, router: Router, spots: Iterable[Pose2D]) -> None:
         self._router = router
+        self._plan(spots)
+        self._task: tuple[TaskSpec, World, Pose2D] | None = None
+        self.unreached: Leg | None = None
+        """The walk to a spot that could not be reached, so that the load may still lie there."""
+        self._navigator: Navigator | None = None
+        self._looks_since: float | None = None
+
+    @classmethod
+    def for_task(cls, router: Router, spec: TaskSpec, world: World, source: Pose2D) -> LoadSearch:
+        """Return the search for a task's load. Call `take_hint` before using it."""
+        search = cls(router, likely_spots(spec, world, source))
+        search._task = spec, world, source
+        return search
+
+    def take_hint(self, body: BodyView) -> None:
+        """Include the load's last known position, once."""
+        if self._task is not None and body.last_seen is not None:
+            self._plan(likely_spots(*self._task, body.last_seen))
+        self._task = None
+
+    def _plan(self, spots: Iterable[Pose2D]) -> None:
         self._ahead: list[Pose2D] = []
         for at in spots:
             if all(separation(at, other) > LOOK_M for other in self._ahead):
                 self._ahead.append(at)
         self.likeliest = self._ahead[0]
-        self.unreached: Leg | None = None
-        """The walk to a spot that could not be reached, so that the load may still lie there."""
-        self._navigator: Navigator | None = None
-        self._looks_since: float | None = None
 
     def step(self, body: BodyView) -> Leg | None:
         """Advance by one period. Returns None once there is no spot left to look at."""

@@ -32,7 +32,7 @@ from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed
-from muster.skills.handling.finding import LoadSearch, likely_spots
+from muster.skills.handling.finding import LoadSearch
 from muster.skills.handling.identity import (
     Spot,
     caught_load,
@@ -234,9 +234,9 @@ class _Fetch(_Checked):
     def __init__(self, hands: OwnHands, spec: TaskSpec, world: World) -> None:
         super().__init__(hands, spec, world)
         self._source = Spot(self._pose_of(spec.stops[0]), world)
-        self._search = LoadSearch(self._router, likely_spots(spec, world, self._source.pose))
+        self._search = LoadSearch.for_task(self._router, spec, world, self._source.pose)
         self._is_named = bool(self._name) and not self._name.startswith(UNNAMED)
-        self._lies = Spot(self._search.likeliest, world)
+        self._lies: Spot | None = None
         self._of_others = parcels_of_others(spec)
         self._way = Approach(0.0, carries=True)
         self._before: dict[str, Pose2D] = {}
@@ -265,6 +265,8 @@ class _Fetch(_Checked):
         """Look for the load, and build the user's skill once its position is known."""
         if why := without_room(body):
             return failed(why, Trouble.NOT_POSSIBLE, 0.0)
+        self._search.take_hint(body)
+        self._lies = self._lies or Spot(self._search.likeliest, self._world)
         at: Pose2D | None = self._search.likeliest
         if body.recognises_loads:
             if not self._is_named:
