@@ -26,7 +26,7 @@ from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
-from muster.skills.handling.finding import UNSEEN_S, LoadSearch, bearing
+from muster.skills.handling.finding import UNSEEN_S, LoadSearch, bearing, outcome_without_load
 from muster.skills.handling.identity import (
     SAME_M,
     Spot,
@@ -95,6 +95,7 @@ class CarryParcel:
         """The other parcels that the robot is meant to hold."""
         self._wrong = ''
         """A parcel that was caught by mistake, until it has been put back."""
+        self._has_own_rules = spec.keeps_load
         self._has_erred = False
         self._losses = 0
         self._is_named = bool(self._parcel)
@@ -177,11 +178,14 @@ class CarryParcel:
             return self._walk(leg, body, f'looking for {self._parcel or "the parcel"}')
         if (leg := self._search.unreached) is not None:
             return self._fail(f'{self._parcel or self._pick_name}: {leg.detail}', leg.trouble)
+        outcome = outcome_without_load(body, self._has_own_rules)
         if self._parcel:
-            return self._fail(f'{self._parcel} is nowhere to be seen', Trouble.NOT_FOUND)
+            return self._fail(f'{self._parcel} is nowhere to be seen', Trouble.NOT_FOUND, outcome)
         other = min(loads_in_sight(body), default='')
         advice = other and f'; name one in the parameters, such as {{"parcel": "{other}"}}'
-        return self._fail(f'no parcel lies at {self._pick_name}{advice}', Trouble.NOT_FOUND)
+        return self._fail(
+            f'no parcel lies at {self._pick_name}{advice}', Trouble.NOT_FOUND, outcome
+        )
 
     def _is_delivered(self, at: Pose2D) -> bool:
         return self._goal.has(at) and gap(at, self._place) <= gap(at, self._pick)

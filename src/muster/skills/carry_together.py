@@ -27,7 +27,7 @@ from muster.runtime.files.world_file import Parcel, World, end_of
 from muster.skills.approach import Approach
 from muster.skills.carry_parcel import CAMERA
 from muster.skills.fitness import failed, unfit_step
-from muster.skills.handling.finding import LoadSearch
+from muster.skills.handling.finding import LoadSearch, outcome_without_load
 from muster.skills.navigation import Getting, Leg, Navigator
 from muster.skills.parameters import parameter_of
 from muster.skills.routing import Router, gap
@@ -140,7 +140,8 @@ class CarryTogether:
             return self._walk(leg, body, f'looking for {self._name}')
         if (leg := self._search.unreached) is not None:
             return failed(f'{self._name}: {leg.detail}', leg.trouble, self._progress)
-        return failed(detail, Trouble.NOT_FOUND, self._progress)
+        outcome = outcome_without_load(body, has_own_rules=False)
+        return failed(detail, Trouble.NOT_FOUND, self._progress, outcome)
 
     def _approach(self, body: BodyView) -> SkillStep:
         if self._lies_at_goal(body):

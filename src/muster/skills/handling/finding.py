@@ -9,7 +9,7 @@ import math
 from collections.abc import Iterable
 
 from muster.core.loads import LastSeen, last_seen, named_load
-from muster.core.types import Pose2D, TaskSpec, separation
+from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.skills import BodyView
 from muster.runtime.files.world_file import World
 from muster.skills.navigation import STANDING, Getting, Leg, Navigator
@@ -89,6 +89,19 @@ class LoadSearch:
     def interrupt(self) -> None:
         """The body walks elsewhere, so a later step must find its route anew."""
         self._navigator = self._looks_since = None
+
+
+def outcome_without_load(body: BodyView, has_own_rules: bool) -> Outcome:
+    """Return how an attempt ends that has not found its load.
+
+    A robot that recognises nothing at all cannot tell a missing load from a late one, or from a
+    fault of its detector, so it uses none of the task's retries. It does if the load was lost on
+    its way, or if the step `has_own_rules` for a failure.
+    """
+    is_lost = any(body.loads.values()) or (body.last_seen and body.last_seen.is_under_way)
+    return (
+        Outcome.TASK_FAILED if body.objects or is_lost or has_own_rules else Outcome.ROBOT_FAILED
+    )
 
 
 def bearing(here: Pose2D, there: Pose2D) -> float:
