@@ -103,3 +103,36 @@ def test_cleared_floor_stays_held_while_its_robot_may_retreat(tmp_path):
         team.move('r1', (9, 5))
         team.run(15)
         assert 'r1' not in team.simulation.ledger.floor
+
+
+@pytest.mark.parametrize('squads', ['aaa', pytest.param('aaabb', marks=pytest.mark.slow)])
+def test_the_load_of_a_robot_whose_radio_has_died_is_fetched(tmp_path, squads):
+    with Site(tmp_path, squads=squads, senses=True, load_wait_s=10) as team:
+        order = team.client.submit('carry_parcel', ['near', 'east'])
+        team.run_until(lambda: team.pose('r1').x > 7)
+        team.cut.add('r1')
+        team.finish(order)
+        assert team.task(order).attempt > 1
+
+
+@pytest.mark.slow
+def test_nobody_follows_a_robot_that_falls_silent_while_it_fetches_a_load(tmp_path):
+    with Site(tmp_path, is_dead=in_band, squads='aaaaa', senses=True, load_wait_s=10) as team:
+        team.client.submit('carry_parcel', ['near', 'east'])
+        team.run_until(lambda: team.is_offline('r1'))
+        for _ in range(3):
+            team.client.submit('go_to', ['middle'])
+        team.run(100)
+        assert len(team.offline_s) == 2 and team.leader
+
+
+def test_a_silent_robot_does_not_close_the_aisle_behind_a_wall(tmp_path):
+    world = HALL | {
+        'places': HALL['places'] | places(a=(3, 2), b=(8, 2)),
+        'lanes': [*HALL['lanes'], ['near', 'a'], ['a', 'b']],
+        'walls': [{'start': [4, 1], 'end': [13, 1]}],
+    }
+    with Site(tmp_path, world, lambda at: in_band(at) and at.y < 1) as team:
+        walk_in(team)
+        team.finish(team.client.submit('go_to', ['b']), timeout=60)
+        assert set(team.offline_s) == {'r1'}

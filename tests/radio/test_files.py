@@ -4,9 +4,11 @@
 """Marks that cannot work are refused, or named by the check."""
 
 import pytest
+from tests.radio.sites import Site
 from tests.small_sites import area, street
 
 from muster.runtime.files.team_file import Team
+from muster.sites.checking import check_file
 from muster.sites.team_checks import check_team
 
 STORE = area(2 - 5j, 9 + 5j) | {'kind': 'no_radio'}
@@ -38,3 +40,11 @@ def test_the_check_names_a_start_inside_and_a_squad_of_two(xs, named):
         x.message for x in check_team(team, street(areas={'store': STORE})) if 'radio' in x.message
     ]
     assert all(word in text for word, text in zip(named, found, strict=True))
+
+
+@pytest.mark.parametrize(('robots', 'retreat_m', 'count'), [(3, 0, 1), (3, 4, 0), (5, 0, 0)])
+def test_the_check_notes_where_fetching_a_load_could_cost_the_majority(
+    tmp_path, robots, retreat_m, count
+):
+    Site(tmp_path, squads='a' * robots, retreat_m=retreat_m)
+    assert len(check_file(tmp_path / 'team.yaml').notes) == count

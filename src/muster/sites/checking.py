@@ -31,6 +31,7 @@ from muster.runtime.files.yaml_file import read_yaml, with_lines
 from muster.sites.document import Element, read_document
 from muster.sites.loading import load_site
 from muster.sites.model_checks import model_mistakes
+from muster.sites.radio_checks import radio_notes
 from muster.sites.team_checks import check_tasks, check_team
 from muster.sites.vehicle_checks import check_vehicles
 from muster.sites.world_checks import (
@@ -63,6 +64,8 @@ class FileReport:
     kind: str
     """A key of `KINDS`, or a site format; empty if unreadable."""
     findings: tuple[Finding, ...]
+    notes: tuple[str, ...] = ()
+    """Risks of valid settings, which fail no check."""
 
     def count(self, severity: Severity) -> int:
         """The number of findings of one severity."""
@@ -106,7 +109,9 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
     except ConfigurationError as error:
         findings += findings_of(path, error)
     ordered = sorted(dict.fromkeys(findings), key=lambda one: one.severity is Severity.WARNING)
-    return FileReport(str(path), kind, tuple(ordered))
+    is_team = kind == 'team' and all(one.severity is Severity.WARNING for one in ordered)
+    notes = radio_notes(read_yaml(path, Team)) if is_team else ()
+    return FileReport(str(path), kind, tuple(ordered), tuple(notes))
 
 
 def require_runnable(world: World, name: str) -> list[str]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
+from muster.core.loads import CARRY, PICK
 from muster.core.site.local_rules import Rule
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import DOCK, EVACUATION, PARKING, SEAT, World
@@ -71,3 +72,16 @@ def _uncovered_exits(world: World) -> Iterator[tuple[str, Rule]]:
             region = area.regions.get(start.level)
             if region is not None and not region.least_distance(line):
                 yield name, area
+
+
+def radio_notes(team: Team) -> Iterator[str]:
+    """Yield the risks that a team takes with the default settings. They are no warnings."""
+    if team.coordination.retreat_m or team.skills.keys().isdisjoint((CARRY, PICK)):
+        return
+    for squad, size in Counter(team.member_squads().values()).items():
+        if 2 < size < SPARES_TWO and len(team.robots) > 1:
+            yield (
+                'a robot that fetches the load of a silent teammate may lose its radio there too, '
+                f'and squad {squad} would then have no majority; set `coordination.retreat_m`, or '
+                f'add witnesses up to {SPARES_TWO} members'
+            )

@@ -54,6 +54,8 @@ def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) 
             for finding in report.findings:
                 name = click.format_filename(finding.file)
                 echo(f'{name}: {finding.severity.value}: {finding.message}')
+            for note in report.notes:
+                click.echo(f'{click.format_filename(report.file)}: note: {note}', err=True)
             counts = (
                 f'{count} {severity.value}{"s" * (count != 1)}'
                 for severity in Severity

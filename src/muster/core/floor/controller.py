@@ -188,6 +188,7 @@ class TrafficController:
             return {}
         self.coverage.update(self.walkers.values())
         self._reservations.dead_spots = self.coverage.closed
+        self._reservations.tried_spots = self.coverage.tried
         self.dispatcher.heed(conditions, self.coverage.avoided)
         self._reservations.reconcile_pairs()
         self._grant_loads()

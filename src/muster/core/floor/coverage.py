@@ -39,6 +39,8 @@ class Coverage:
         """Dead spots are then avoided, but none is closed."""
         self.ended: Container[RobotId] = ()
         """The robots that are silent because their process has ended."""
+        self.unloaded: Container[RobotId] = ()
+        """The silent robots whose loads are due to be fetched."""
         self.found: Mapping[str, tuple[Pose2D, bool]] = {}
         """The dead spots that robots have retreated from, and whether each is closed."""
         self.ready: Mapping[RobotId, str] = {}
@@ -50,6 +52,9 @@ class Coverage:
         """Where robots have fallen silent while they walked."""
         self.closed: dict[str, geometry.Circle] = {}
         """The circles in which no robot gets nearer to the centre, by robot or by name."""
+        self.tried: dict[str, geometry.Circle] = {}
+        """Those that are open to fetch a load. A second spot nearby shows that the place has no
+        radio, and not just the robot, so they close again."""
         self.avoided: Circles = frozenset()
         self._graph, self._areas = graph, {x.name: x for x in graph.rulebook.without_radio}
         self._wanted: dict[RobotId, tuple[Rule, float]] = {}
@@ -72,6 +77,12 @@ class Coverage:
         spots = {**self.found, **{name: (at, True) for name, at in self.suspected.items()}}
         circles = {name: (self._graph.point(at), self.radius_m) for name, (at, _) in spots.items()}
         self.closed = {k: x for k, x in circles.items() if spots[k][1] and not self.is_evacuating}
+        self.tried = {
+            name: self.closed.pop(name)
+            for name, (centre, radius_m) in circles.items()
+            if name in self.unloaded and name in self.closed
+            if sum(abs(at - centre) < 2 * radius_m for at, _ in circles.values()) == 1
+        }
         self.avoided = frozenset((one, name in self.closed) for name, one in circles.items())
 
     def suspended(self, walkers: Collection[Walker], now: float) -> set[RobotId]:
@@ -82,7 +93,7 @@ class Coverage:
     def is_on_path(self, walker: Walker) -> bool:
         """Whether a skill's path leads to a marked area or a dead spot."""
         path = walker.path
-        if path and any(geometry.enters(path, one) for one, _ in self.avoided):
+        if path and any(self._graph.enters_dead_spot(path, one) for one, _ in self.avoided):
             return True
         return self._first_entry(walker, path) is not None
 

@@ -20,11 +20,14 @@ from numpy.typing import ArrayLike, NDArray
 
 from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.floor.geometry import (
+    Circle,
     Floats,
     Points,
     between_all,
     enters,
     feet,
+    foot,
+    segments,
     to_line,
 )
 from muster.core.floor.kernels.arrays import Network
@@ -281,6 +284,23 @@ class FloorGraph:
             for arc in (2 * move, 2 * move + 1)
             if meets(self.spots[self._tails[arc]], self.spots[self._heads[arc]], obstacle, reach_m)
         ]
+
+    def enters_dead_spot(self, line: Sequence[complex], spot: Circle) -> bool:
+        """Return whether a walk leads into a dead spot. None reaches through a wall or a rack."""
+        return any(
+            enters(leg, spot) and not self.walls.hide(spot[0], foot(spot[0], *leg))
+            for leg in segments(line)
+        )
+
+    def arcs_into_dead_spot(self, spot: Circle) -> Ints:
+        """Return the numbers of the arcs that do so."""
+        spots, tails, heads = self.spots, self._tails, self._heads
+        arcs = [
+            arc
+            for arc in self.arcs_meeting(*spot)
+            if self.enters_dead_spot((spots[tails[arc]], spots[heads[arc]]), spot)
+        ]
+        return np.array(arcs, np.intp)
 
     def distances(
         self, metres: Floats, targets: Sequence[int] | Ints, costs: ArrayLike = 0.0

@@ -73,11 +73,8 @@ class Claim:
         self.aside = ()
 
     def _blocker(self, line: list[complex], room_m: float, escapes: bool) -> str:
-        spots = {} if self._holder.is_vehicle else self._reservations.dead_spots
-        entered = (
-            k for k, x in spots.items() if k != self._holder.name and geometry.enters(line, x)
-        )
-        return self._reservations.blocker(self._holder, line, room_m, escapes) or next(entered, '')
+        name = self._reservations.blocker(self._holder, line, room_m, escapes)
+        return name or self._reservations.dead_spot_on(self._holder, line)
 
 
 class Reservations(Generic[H]):
@@ -90,6 +87,8 @@ class Reservations(Generic[H]):
         self.unplaced: RobotId = ''
         """A robot that may be anywhere, so that no strip is granted."""
         self.dead_spots: Mapping[str, geometry.Circle] = {}
+        self.tried_spots: Mapping[str, geometry.Circle] = {}
+        """The dead spots in which one robot at a time may walk."""
         self.line = graph.line
         self._graph, self._first_poses, self._work, self._changed = graph, poses, work, changed
 
@@ -129,6 +128,24 @@ class Reservations(Generic[H]):
             near = conflicts.in_box(geometry.box_of([(line, reach_m)]), near)
         others = list(kept_apart(one, near))
         return conflicts.in_the_way(self._graph, one, (line, room_m), others, escapes)
+
+    def dead_spot_on(self, one: Holder, line: list[complex]) -> str:
+        """Return a closed dead spot that a line enters, or the robot that is trying one."""
+        enters = self._graph.enters_dead_spot
+        for name, spot in (
+            () if one.is_vehicle else (*self.dead_spots.items(), *self.tried_spots.items())
+        ):
+            if name == one.name or not enters(line, spot):
+                continue
+            if name in self.dead_spots:
+                return name
+            for other in kept_apart(one, self.holders.values()):
+                lines = (
+                    () if other.name == name or other.is_vehicle else map(self.line, other.strips)
+                )
+                if any(len(x) > 1 and geometry.to_line(spot[0], x) < spot[1] for x in lines):
+                    return other.name
+        return ''
 
     def admit(self, holder: H, hold: Hold, is_recorded: bool) -> None:
         """Add a robot that has not been heard."""

@@ -56,6 +56,10 @@ class Walls:
             along_m += max(CELL_M, room_m - least_m)
         return least_m
 
+    def hide(self, a: complex, b: complex) -> bool:
+        """Return whether something solid lies on the straight line between two points."""
+        return self.room_along(a, b, CELL_M) < CELL_M
+
     def separate(self, one: Segment, one_m: float, other: Segment, other_m: float) -> bool:
         """Whether a wall is between bodies on two segments, each with its room [m]."""
         p, q = _nearest_points(one, other)

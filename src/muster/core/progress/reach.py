@@ -52,7 +52,7 @@ class Reach:
                     moves = [key for key in keys if key < graph.moves]
                     self._barred_by.reshape(-1, 2)[moves] = index
             if (spot := one.dead_spot) is not None:
-                self._barred_by[graph.arcs_meeting(spot.line[0], spot.room_m)] = index
+                self._barred_by[graph.arcs_into_dead_spot((spot.line[0], spot.room_m))] = index
             if inside := list(graph.zone_spots(one.zone)):
                 is_inside = np.bincount(inside, minlength=len(graph.spots)) > 0
                 self._barred_by[is_inside[tails] & is_inside[heads]] = index
@@ -64,7 +64,12 @@ class Reach:
         """The obstruction that leaves no room to stand at a point."""
         graph, own_m = self._graph, TRACK_M + self._extra_m
         for one in self._obstructions:
-            if one.dead_spot and abs(point - one.dead_spot.line[0]) < one.dead_spot.room_m:
+            spot = one.dead_spot
+            if (
+                spot
+                and abs(point - spot.line[0]) < spot.room_m
+                and not graph.walls.hide(spot.line[0], point)
+            ):
                 return one
             for line, room_m in one.shapes:
                 if geometry.to_line(

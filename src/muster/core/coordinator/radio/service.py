@@ -21,6 +21,7 @@ from muster.core.floor.coverage import marked_area_of
 from muster.core.floor.messages import FloorGrant, FloorReport
 from muster.core.ledger.commands import SetRadio
 from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.load_history import IN_HANDS
 from muster.core.ledger.ledger import Ledger
 from muster.core.progress.alerts import DEAD_SPOT, KEEPS_RESTARTING, Line
 from muster.core.remedies import Remedy
@@ -51,6 +52,14 @@ class RadioService:
         coverage.radius_m, coverage.ended = config.radio.dead_spot_m, config.ended_processes
         coverage.wait_s = max(config.radio.work_wait_s, config.radio.load_wait_s)
         coverage.is_evacuating = duty.is_evacuating
+        coverage.unloaded = [
+            name
+            for name in coverage.suspected
+            if (walker := controller.walkers.get(name)) is not None
+            and now.work - walker.heard_at > config.radio.load_wait_s
+            and _has_left_a_load(name, ledger)
+            and not marked_area_of(walker, config.roadmap.rules.local)
+        ]
         coverage.take_crossings(duty.crossings, now.work)
         coverage.ready = self.records.ready(duty.crossings, reports)
         coverage.found = {
@@ -100,7 +109,7 @@ class RadioService:
             walker = controller.walkers[robot]
             is_due = now - walker.heard_at >= config.recovery.teammate.alert_s
             if is_due and not marked_area_of(walker, config.roadmap.rules.local):
-                what = f'{robot} fell silent while it walked there, so nobody is sent after it'
+                what = f'{robot} fell silent while it walked there, so others keep away'
                 yield _about_spot(config, at, what, f'if {robot} still runs, {_MEND}')
         restarts = Counter[TaskId]()
         for report in self._reports.values():
@@ -114,6 +123,12 @@ class RadioService:
                 )
                 cancel = Remedy(f'Cancel {task_id}', 'cancel', {'task_id': task_id})
                 yield Line(KEEPS_RESTARTING, text, (cancel,), subject=Subject('task', task_id))
+
+
+def _has_left_a_load(robot: RobotId, ledger: Ledger) -> bool:
+    """Return whether a robot last reported the load of an open task to be in its hands."""
+    reports = (x for task in ledger.open_tasks() for x in task.loads or () if x.robot == robot)
+    return any(one.event in IN_HANDS for one in {x.name: x for x in reports}.values())
 
 
 def _about_spot(config: CoordinatorConfig, at: Pose2D, what: str, advice: str) -> Line:

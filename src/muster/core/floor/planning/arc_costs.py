@@ -11,7 +11,7 @@ from typing import TypeAlias
 
 import numpy as np
 
-from muster.core.floor.geometry import Circle, Floats, enters
+from muster.core.floor.geometry import Circle, Floats
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import FloorRequest
 from muster.core.floor.rule_costs import RuleCosts
@@ -70,12 +70,13 @@ class ArcCosts:
         self._field.cache_clear()
         dearer = [self._graph.arcs_of(conditions.closed - before.closed)]
         dearer += (self._meeting(x) for x in obstacles if x not in before.blockers)
-        dearer += (np.array(self._graph.arcs_meeting(*x), np.intp) for x, _ in dead_spots - old)
+        dearer += (self._graph.arcs_into_dead_spot(x) for x, _ in dead_spots - old)
         is_lifted = before.closed - conditions.closed or {*before.blockers} - {*obstacles}
         return np.concatenate(dearer), bool(is_lifted or old - dead_spots)
 
     def enters_dead_spot(self, *line: complex) -> bool:
         """Whether a walk off the graph leads into a closed dead spot."""
+        enters = self._graph.enters_dead_spot
         return any(is_closed and enters(line, one) for one, is_closed in self._dead_spots)
 
     def of(
@@ -118,7 +119,7 @@ class ArcCosts:
         for blocker in self._conditions.blockers:
             metres[self._meeting(blocker)] += BLOCKER_M
         for (at, radius_m), is_closed in self._dead_spots:
-            arcs = np.array(self._graph.arcs_meeting(at, radius_m), np.intp)
+            arcs = self._graph.arcs_into_dead_spot((at, radius_m))
             tails = self._graph.network.points[self._graph.arc_ends[0][arcs]]
             metres[arcs] += np.inf if is_closed else BLOCKER_M * (np.abs(tails - at) >= radius_m)
         rule_costs.add_to(metres, rules, speed)
