@@ -342,7 +342,7 @@ class CarryParcel:
             if name not in (self._parcel, *body.held)
             and (self._has_erred or gap(other, at) > SAME_M)
         ]
-        return standing_place(self._router, body, at, others)
+        return standing_place(self._router, body, at, others, has_missed=self._tries > 0)
 
     def _doing(
         self, activity: str, command: Twist2D = Twist2D(), grip: bool | None = None

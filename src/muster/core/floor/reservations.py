@@ -139,11 +139,11 @@ class Reservations(Generic[H]):
                 continue
             if name in self.dead_spots:
                 return name
-            for other in kept_apart(one, self.holders.values()):
-                lines = (
-                    () if other.name == name or other.is_vehicle else map(self.line, other.strips)
-                )
-                if any(len(x) > 1 and geometry.to_line(spot[0], x) < spot[1] for x in lines):
+            for other in self.holders.values():
+                if other.is_vehicle or other.name in (name, one.name, one.footprint.mate):
+                    continue
+                lines = (x for x in map(self.line, other.strips) if len(x) > 1 or other.is_silent)
+                if any(geometry.to_line(spot[0], x) < spot[1] for x in lines):
                     return other.name
         return ''
 

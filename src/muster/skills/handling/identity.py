@@ -91,10 +91,15 @@ def caught_load(
 
 
 def standing_place(
-    router: Router, body: BodyView, load: Pose2D, other_loads: Collection[Pose2D]
+    router: Router,
+    body: BodyView,
+    load: Pose2D,
+    other_loads: Collection[Pose2D],
+    has_missed: bool = False,
 ) -> Pose2D:
     """Return where to stand to take a load: beside it, with room, where no other load is nearer to
-    the hands, and then on the nearest side."""
+    the hands, and then on the nearest side. If every side is crowded, a robot whose grasp
+    `has_missed` takes the one with the most room."""
     options = []
     router.heed(body.conditions)
     for index in range(DIRECTIONS):
@@ -107,12 +112,13 @@ def standing_place(
         )
         if router.floor_at(load).obstacle_at(option) or router.forbids(option):
             continue
-        is_crowded = any(separation(option, other) < CROWD_M for other in body.neighbours)
+        lacks_m = max([0.0, *(CROWD_M - separation(option, other) for other in body.neighbours)])
+        crowding = lacks_m if has_missed else float(lacks_m > 0.0)
         in_the_way = sum(
             separation(option, other) < STAND_OFF_M + min(separation(load, other) / 2, SAME_M / 2)
             for other in other_loads
         )
-        options.append((is_crowded, in_the_way, separation(option, body.pose), index, option))
+        options.append((crowding, in_the_way, separation(option, body.pose), index, option))
     return min(options)[-1] if options else load
 
 
