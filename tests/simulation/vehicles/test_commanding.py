@@ -282,3 +282,18 @@ def test_robots_and_idle_vehicles_make_room_for_each_other():
     yard.submit(70, 'vehicle', 'go_to', 'nw', robot='cart')
     assert is_at(play(yard), 'nw')
     assert {yard.task(name).state for name in ('robot', 'vehicle')} == {TaskState.DONE}
+
+
+@pytest.mark.parametrize('squads', [1, 2])
+def test_a_cancelled_task_keeps_its_station_until_the_vehicle_stands(squads):
+    yard = Yard(
+        seconds=25,
+        squads=squads,
+        setups={'cart': VehicleSetup(traits=VehicleTraits(stops_at_once=False))},
+        team_fields={'stations': {'ne': {'count': 1}}},
+    )
+    carry(yard, source='ne')
+    yard.ask(7, Cancel('never mind', 'task_0001'))
+    seen = [note(yard, at, lambda: dict(yard.ledger.stopping)) for at in (8, 22)]
+    play(yard)
+    assert seen == [[{'task_0001': ('cart',)}], [{}]]
