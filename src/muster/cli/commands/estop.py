@@ -165,11 +165,11 @@ def _tell_outcome(pull: Pull | StopReport, release: bool, as_json: bool) -> None
                 'done': sorted(pull.done),
                 'refused': pull.refused,
                 'silent': sorted(pull.silent),
-                **({} if pull.is_committed is None else {'is_committed': pull.is_committed}),
+                **({'is_committed': pull.is_committed} if pull.silent and not release else {}),
                 **({'without_radio': pull.without_radio} if pull.without_radio else {}),
             }
         )
     elif pull.done:
         echo(f'{", ".join(sorted(pull.done))}: {"released" if release else "stopped"}')
-        if pull.is_committed is not None and not pull.silent:
-            echo(commit_text(pull.is_committed), err=True)
+    if pull.is_committed is not None and not pull.silent:
+        echo(commit_text(pull.is_committed), err=True)
