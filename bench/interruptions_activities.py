@@ -10,13 +10,13 @@ from dataclasses import dataclass, field, replace
 from importlib.metadata import entry_points
 from typing import Any
 
-from interruptions_plant import PLACES, ROBOT, Plant, Setup
+from interruptions_plant import ROBOT, Plant, Setup
 
 from muster.core.coordinator.base.running import Errand
 from muster.core.coordinator.execution import activities
 from muster.core.coordinator.execution.activities import Activity as Row
 from muster.core.missions import RULES
-from muster.core.types import CONFIRM, MEET, WAITS, Stop, Submit, TaskSpec
+from muster.core.types import CONFIRM, MEET, WAITS, Stop, Submit, TaskSpec, separation
 from muster.execution.safeguards.return_walk import RETURNING
 
 Test = Callable[[Plant], object]
@@ -119,7 +119,8 @@ def is_charged(plant: Plant) -> bool:
 
 def is_out(plant: Plant, robot: str = ROBOT) -> bool:
     """Return whether a robot stands on an evacuation place."""
-    return any(plant.metres_to(name, robot) < 1.0 for name in PLACES if name.startswith('out_'))
+    places = plant.simulation.terrain.places_of('evacuation')
+    return any(separation(plant.pose(robot), at) < 1.0 for at in places)
 
 
 def is_home(plant: Plant) -> bool:
@@ -143,7 +144,11 @@ LIFT = replace(
 MARKED_LIFT = {'lifts': {'lift': {**LIFT.world['lifts']['lift'], 'no_radio': True}}}
 BEAM = {'name': 'beam', 'place': 'west', 'size': [2.2, 0.12, 0.12], 'carriers': 2}
 VEHICLE = {'name': 'agv', 'manufacturer': 'muster', 'serial_number': 'agv', 'home': 'unload'}
-ROAD = {'load': (9.5, 2, 'far', {}), 'unload': (9.5, 5, 'load', {})}
+ROAD = {
+    'load': (9.5, 2, 'far', {}),
+    'unload': (9.5, 5, 'load', {}),
+    'bay': (9.5, -3, 'far', {'kind': 'evacuation'}),
+}
 FLEET = {'broker': {'host': '127.0.0.1', 'tls': False}, 'vehicles': [VEHICLE | {'radius_m': 0.35}]}
 PICK = step('pick', 'source')
 TEND = (

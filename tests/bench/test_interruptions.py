@@ -43,6 +43,7 @@ def test_a_new_operation_is_played_and_a_new_step_rule_is_missed(monkeypatch):
     'flags',
     [
         '-m early -s 1 -a grasping steps_without_radio -i stop_of_all_unheard cancel short_gap',
+        '-m early -s 1 -a carrying_as_pair hand_over -i long_gap hold_unheard',
         # The committed source chooses these, so later commits try other pairs.
         pytest.param(
             f'--quick -a {drawn(NAMES)} -i {drawn(KINDS)}',
@@ -55,5 +56,5 @@ def test_a_slice_of_the_table_passes(flags):
     finished = subprocess.run(command, capture_output=True, text=True)
     assert finished.returncode == 0, finished.stderr
     figures = json.loads(finished.stdout.splitlines()[-1])['figures']
-    assert figures['pairs'] >= 6
+    assert figures['pairs'] >= 4
     assert figures['pairs_missed'] == figures['violations'] == figures['unfinished'] == 0

@@ -144,8 +144,8 @@ class CarryTogether:
         return failed(detail, Trouble.NOT_FOUND, self._progress, outcome)
 
     def _approach(self, body: BodyView) -> SkillStep:
-        if self._lies_at_goal(body):
-            return self._done()
+        if self._lies_at_goal(body):  # The hands may still be lowering it for the last attempt.
+            return self._enter(self._set_down, body) if body.is_holding else self._done()
         if body.carrying is Carrying.TAKES_NEAR_END:
             far = max((1, -1), key=lambda side: gap(body.pose, self._end(body, side)))
             self._mates_side, self._changed_at = far, body.now_s

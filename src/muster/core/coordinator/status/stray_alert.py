@@ -10,9 +10,10 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.ledger.jobs.load_history import IN_HANDS, unattended
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import LoadEvent, in_words
+from muster.core.loads import HANDLING, PICK, LoadEvent, in_words
 from muster.core.remedies import Remedy
-from muster.core.types import Cargo
+from muster.core.stations import steps_of
+from muster.core.types import Cargo, TaskState
 
 OVER = 'no load is astray, or another robot leads'
 ENDED_S = 15.0
@@ -30,7 +31,9 @@ class StrayAlert:
 
     def look(self, ledger: LedgerState | None, now: float) -> tuple[Warn, ...]:
         """Return the change of the alert, if any. A robot that does not lead passes no ledger."""
-        found = list(unattended(ledger)) if ledger is not None else []
+        found = (
+            [x for x in unattended(ledger) if not _has_arrived(*x)] if ledger is not None else []
+        )
         self._since = {report: self._since.get(report, now) for _, report in found}
         causes = (
             _cause(task, report)
@@ -44,6 +47,16 @@ class StrayAlert:
             Warn.about('stray_load', causes, OVER, undecided=undecided),
         )
         return (self.state,) if self.state.text != before.text else ()
+
+
+def _has_arrived(task: Task, report: Cargo) -> bool:
+    """An interrupted attempt has left the load at its destination, and the next found it there."""
+    if task.state is not TaskState.DONE or report.event != LoadEvent.LEFT:
+        return False
+    deliveries = (x for x in steps_of(task.spec) if x.kind in HANDLING and x.kind != PICK)
+    goals = {stop.place for one in deliveries for stop in one.stops[-1:] if stop.place}
+    # A load for two arrives with one of its ends, so its report may name no place.
+    return report.place in goals or task.spec.robots_needed > 1
 
 
 def _cause(task: Task, report: Cargo) -> Cause:
