@@ -112,7 +112,7 @@ def test_the_load_of_a_robot_whose_radio_has_died_is_fetched(tmp_path, squads):
         team.run_until(lambda: team.pose('r1').x > 7)
         team.cut.add('r1')
         team.finish(order)
-        assert team.task(order).attempt > 1
+        assert team.pose('r1').x < 10 and team.task(order).loads[-1].robot != 'r1'
 
 
 @pytest.mark.slow
