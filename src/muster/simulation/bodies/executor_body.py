@@ -34,6 +34,7 @@ from muster.core.coordinator.base.events import (
     SkillProgressed,
     Whereabouts,
 )
+from muster.core.coordinator.execution.unloading import LET_GO
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskId, TaskSpec
 from muster.execution.authority import Authority
@@ -353,7 +354,8 @@ class ExecutorBody(SimulatedBody):
             self._end(refusal(error))
             return
         if not (is_charge(start) or is_errand(start) or is_driven):
-            self._energy.work_began(self.robot, start, self.pose, self.battery.level)
+            if not start.task_id.startswith(LET_GO):  # It frees the hands, perhaps to charge.
+                self._energy.work_began(self.robot, start, self.pose, self.battery.level)
             self._referee.count_execution(self.robot, start)
         self._occupy(start)
         self._wake(REACTION_S)
