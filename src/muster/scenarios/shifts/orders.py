@@ -73,6 +73,11 @@ class CrewRecord:
     def has_changed_site(self) -> bool:
         return self._site_changes > 0
 
+    @property
+    def areas(self) -> set[str]:
+        """The names of all areas of the site."""
+        return set(self._run.terrain.world.areas)
+
     def is_dismissed(self, robot: RobotId) -> bool:
         """Whether the team has accepted that a robot leaves, and it has not joined again."""
         ledger = self._run.ledger
