@@ -496,8 +496,11 @@ class SkillExecutor:
         step = IDLE if execution is None else self._step_attempt(execution, view, now)
         is_blind = view.is_localising or view.silent_input or view.sensed_age_s > FRESH_S
         is_unfit = view.fault or view.is_sitting or self.pose_check.problem or not self.keeps_place
-        is_barred = authority.standstill or authority.why_not(False, COORDINATOR_S, now)
-        is_barred = is_barred or guard.retreat.is_outranked
+        is_barred = (
+            guard.retreat.is_outranked
+            or authority.standstill
+            or authority.why_not(False, COORDINATOR_S, now)
+        )
         is_working = execution is not None and execution.running
         path = tuple(Pose2D(at.real, at.imag, 0.0, view.pose.level) for at in line[1:] or line)
         step = replace(step, path=path, activity=RETREATING)

@@ -17,6 +17,7 @@ from __future__ import annotations
 import enum
 from collections.abc import Callable
 from dataclasses import dataclass
+from operator import attrgetter
 from typing import TypeAlias
 
 from muster.core.coordinator.base.running import Errand, Running
@@ -77,7 +78,7 @@ ACTIVITIES = (
     ),
     Row(
         Activity.SWAP,
-        lambda x: x.state.charging.swap.dock,
+        attrgetter('state.charging.swap.dock'),
         Errands.charge,
         holds=True,
         reason_to_end=Errands.reason_to_end_charge,
@@ -91,19 +92,19 @@ ACTIVITIES = (
     ),
     Row(Activity.PAUSE, lambda x: x.state.is_paused(), holds=True),
     Row(Activity.CYCLE, Errands.awaits_machine, holds=True),
-    Row(Activity.RETREAT, lambda x: x.state.whereabouts.is_retreating, holds=True),
-    Row(Activity.CROSSING, lambda x: x.is_crossing, holds=True),
+    Row(Activity.RETREAT, attrgetter('state.whereabouts.is_retreating'), holds=True),
+    Row(Activity.CROSSING, attrgetter('is_crossing'), holds=True),
     Row(Errand.WAY_OUT, Errands.must_leave_zone, Errands.leave_zone, holds=True),
     Row(
         Errand.SET_DOWN,
-        lambda x: x.unloading.is_busy,
+        attrgetter('unloading.is_busy'),
         lambda x: x.unloading.set_out(x.now.work),
         holds=True,
         reason_to_end=Errands.reason_to_end_unloading,
     ),
     Row(
         Errand.LAST_STOP,
-        lambda x: x.state.last_stop.is_wanted,
+        attrgetter('state.last_stop.is_wanted'),
         lambda x: x.state.last_stop.set_out(x.state.report),
         holds=True,
         interrupts=lambda x: NEARLY_EMPTY,
@@ -123,7 +124,7 @@ ACTIVITIES = (
     Row(Activity.DOCKED, reason_to_end=Errands.reason_to_end_charge),
     Row(
         Errand.CHARGE,
-        lambda x: x.state.replica.ledger.reservations,
+        attrgetter('state.replica.ledger.reservations'),
         Errands.charge,
         reason_to_end=Errands.reason_to_end_charge,
     ),
@@ -132,7 +133,7 @@ ACTIVITIES = (
     Row(Activity.STANDBY, Errands.stands_by, holds=True),
     Row(
         Activity.TASK,
-        lambda x: x.prospect.has_work,
+        attrgetter('prospect.has_work'),
         Errands.begin_task,
         interrupts=lambda x: 'something can begin',
         spares=(Activity.LEADERLESS, Errand.WAY_HOME),
@@ -148,7 +149,7 @@ ACTIVITIES = (
     ),
     Row(
         Errand.WAY_HOME,
-        lambda x: x.state.way_home.is_wanted,
+        attrgetter('state.way_home.is_wanted'),
         lambda x: x.state.way_home.set_out(x.state.report.pose, x.now.work),
         reason_to_end=lambda x, _: '' if x.state.way_home.is_wanted else 'it is called back',
     ),

@@ -105,7 +105,7 @@ class Errands:
         state, errands = self.state, dict[Errand | None, list[Pose2D]]()
         if self.unloading.is_busy:
             errands[Errand.SET_DOWN] = []
-        if self.way.should_step_out(None):
+        if state.whereabouts.is_inside and self.way.should_step_out(None):
             errands[Errand.WAY_OUT] = []
         if docks := state.charging.wanted_docks:
             errands[Errand.CHARGE] = docks

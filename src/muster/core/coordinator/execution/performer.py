@@ -310,7 +310,8 @@ class Performer:
         self._way.tick(
             self.state.running, self.state.is_present(), self.state.has_lease, self._stations.wait
         )
-        self.waiting.tick(self._way.standstill or self._gate.wait, now)
+        at_gate = self._gate.wait if self.state.running is not None else None
+        self.waiting.tick(self._way.standstill or at_gate, now)
         self.bidding.tick(now)
         if self._described_at != self._replica.applied_index:
             self._described_at = self._replica.applied_index

@@ -43,7 +43,7 @@ class WayHome:
     def goal(self, here: Pose2D) -> Pose2D | None:
         """Its home, if the robot is to walk there and has not arrived."""
         home = self._config.home if WALK in self._config.skills and self.is_wanted else None
-        self._has_visited &= self.is_wanted
+        self._has_visited &= home is not None
         if self._has_visited:
             return None
         return home if home is not None and separation(home, here) > AT_HOME_M else None
