@@ -156,6 +156,8 @@ def test_a_limit_is_not_mistaken_for_poor_tracking(monkeypatch):
     assert (gait.tracking, gait.dead_band) == ((0.8, 0.8, 0.8), (0, 0, 0))
 
 
-def test_a_policy_that_never_turns_right_is_refused(monkeypatch):
+def test_a_policy_that_never_turns_is_refused_and_a_one_sided_one_is_measured(monkeypatch):
     with pytest.raises(ConfigurationError, match='turns right'):
-        fitted(LaggingBody(lambda one: np.maximum(one, (-1, -1, 0))), monkeypatch)
+        fitted(LaggingBody(lambda one: one * np.array((1, 1, 0))), monkeypatch)
+    gait = fitted(LaggingBody(lambda one: np.maximum(one, (-1, -1, 0))), monkeypatch)
+    assert gait.tracking == pytest.approx((1, 1, 1), abs=0.02)

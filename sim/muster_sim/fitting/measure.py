@@ -121,9 +121,10 @@ class _Response:
         rate = min(TURNING, self._gait.max_command[2])
         shares, stepping = self._shares(2, rate), 0.0
         if ignored := [name for name, share in shares.items() if share < RESPONDS]:
-            self.findings.append(f'It {" or ".join(ignored)} only while it walks.')
             stepping = min(max(forwards[1], STEPPING), self._gait.max_command[0])
             shares = self._shares(2, rate, stepping)
+            if helped := [name for name in ignored if shares[name] >= RESPONDS]:
+                self.findings.append(f'It {" or ".join(helped)} only while it walks.')
         turning = self._tracking(2, rate, shares)
         if turning * rate < SLOW_TURN:
             self.findings.append(
@@ -160,12 +161,15 @@ class _Response:
             f'{limit} when it {first}, and {abs(max(other, 0)):.0%} when it {second}'
         )
         # Skills can do without walking backwards, which many policies have not learned.
-        if (min(one, other) if axis else one) < RESPONDS:
+        if (max(one, other) if axis else one) < RESPONDS:
             raise ConfigurationError(
                 f"the robot {found}; compare the gait file's observations, scales and max_command "
                 "with those of the policy's training"
             )
         self.findings.append(f'It {found}.')
+        if axis and min(one, other) < RESPONDS:
+            self.findings.append('It follows that command to one side only, so tasks may fail.')
+            return round(max(one, other), 2)
         return round((one + other) / 2 if axis else one, 2)
 
     def _dead_band(self, axis: int, followed: float, share: float) -> float:

@@ -13,6 +13,7 @@ import codecs
 import json
 import math
 import re
+import warnings
 from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
@@ -21,9 +22,9 @@ from xml.etree.ElementTree import Element as XmlElement
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.limits import MAX_MISTAKES
-from muster.runtime.files.robots.templates import expand_xml
+from muster.runtime.files.robots.templates import MissingForXacroError, expand_xml
 from muster.runtime.files.robots.xml_file import parse_xml
-from muster.runtime.files.text_file import decode, read_bytes
+from muster.runtime.files.text_file import InputWarning, decode, read_bytes
 from muster.runtime.files.yaml_document import parse_yaml, repeated_keys
 
 MAX_NUMBER = 1e12
@@ -126,14 +127,14 @@ def read_document(path: Path) -> Element | XmlElement:
     """Parse a file as XML, JSON or YAML, according to its first character."""
     data = read_bytes(path)
     if data.removeprefix(codecs.BOM_UTF8).lstrip().startswith(b'<'):
-        return _xml(expand_xml(data, path))
+        return _xml(_expanded(data, path))
     if data.startswith((b'\x89PNG', b'P5\n', b'P5\r', b'P2\n', b'P2\r')):
         raise ConfigurationError(
             'is an image, which has no scale; give the map YAML that names it'
         )
     text = decode(data, str(path))
     if text.lstrip().startswith('<'):
-        expanded = expand_xml(data, path)
+        expanded = _expanded(data, path)
         return _xml(text.lstrip() if expanded is data else expanded)
     is_named_json = path.suffix.lower() in ('.json', '.geojson')
     if text.strip() and (is_named_json or text.lstrip().startswith(('{', '['))):
@@ -172,3 +173,18 @@ def _xml(data: bytes | str) -> XmlElement:
     for element in root.iter():
         element.tag = element.tag.rpartition(':')[2]
     return root
+
+
+def _expanded(data: bytes, path: Path) -> bytes:
+    """Expand a template. One that needs something absent is read as it stands, with a warning."""
+    try:
+        return expand_xml(data, path)
+    except MissingForXacroError as error:
+        cause = str(error).partition(';')[0]
+        warnings.warn(
+            f'{path}: {cause}, so the obstacles that its macros would add are missing; source its '
+            'workspace, or expand it with `xacro` and give the result',
+            InputWarning,
+            stacklevel=2,
+        )
+        return re.sub(rb'<xacro:include\b[^>]*/>', b'', data)

@@ -196,6 +196,10 @@ def locate(ladder_file: Path, rung: RungEntry, field: str, place: str) -> Path:
                 'which is not installed'
             )
         found = Path(spec.submodule_search_locations[0]) / inside
+        if field == 'model' and rung.sha256:
+            # A package keeps the weights of its earlier releases as NAME.HASH.SUFFIX.
+            earlier = found.parent / f'{found.stem}.{rung.sha256[:8]}{found.suffix}'
+            found = earlier if is_file(earlier) else found
     if not is_file(found):
         raise ConfigurationError(
             f'{ladder_file.name}: `{field}` of rung {rung.name!r} is not there: {found}'

@@ -12,6 +12,7 @@ sites/SHA256, results/SHA256    files, as the robots keep them
 from __future__ import annotations
 
 import hashlib
+import lzma
 import zipfile
 import zlib
 from collections.abc import Iterator
@@ -30,8 +31,8 @@ from muster.runtime.files.limits import MAX_BYTES
 
 MANIFEST, LEDGER, ARCHIVE = 'manifest.json', 'ledger', 'archive.json'
 SITES, RESULTS = 'sites', 'results'
-PIECE_BYTES = 2**20
-_DAMAGE = (zipfile.BadZipFile, zlib.error, EOFError, KeyError, RuntimeError)
+PIECE_BYTES, SMALL_READ_BYTES = 2**20, 64
+_DAMAGE = (zipfile.BadZipFile, zlib.error, lzma.LZMAError, EOFError, KeyError, RuntimeError)
 
 
 class Manifest(msgspec.Struct, kw_only=True):
@@ -73,8 +74,8 @@ class Backup:
 
     def _pieces(self, name: str) -> Iterator[bytes]:
         digest = hashlib.sha256()
-        with _errors(self.path), self._members.open(name) as member:
-            while piece := member.read(PIECE_BYTES):
+        with _errors(self.path):
+            for piece in _unpacked(self._members, name):
                 digest.update(piece)
                 yield piece
             if digest.hexdigest() != self.manifest.sha256[name]:
@@ -148,16 +149,21 @@ def reading(path: Path) -> Iterator[Backup]:
 
 def _manifest_of(members: zipfile.ZipFile, size: int) -> bytes:
     """No checksum covers the manifest. It is smaller than the members that it lists."""
-    if {one.compress_type for one in members.infolist()} - {
-        zipfile.ZIP_STORED,
-        zipfile.ZIP_DEFLATED,
-    }:
-        raise zipfile.BadZipFile('its kind of compression cannot be unpacked piece by piece')
     most = max(MAX_BYTES, size)
     if members.getinfo(MANIFEST).file_size > most:
         raise zipfile.BadZipFile(f'its manifest is larger than the limit of {most // 10**6} MB')
-    with members.open(MANIFEST) as member:
-        return member.read(most)
+    return b''.join(_unpacked(members, MANIFEST))
+
+
+def _unpacked(members: zipfile.ZipFile, name: str) -> Iterator[bytes]:
+    """Yield a member piece by piece. For bzip2 and LZMA, `zipfile` unpacks at once all that it
+    has read, so only small reads keep the memory bounded."""
+    is_bounded = members.getinfo(name).compress_type in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
+    with members.open(name) as member:
+        assert isinstance(member, zipfile.ZipExtFile)
+        member.MIN_READ_SIZE = SMALL_READ_BYTES
+        while piece := member.read(PIECE_BYTES if is_bounded else SMALL_READ_BYTES):
+            yield piece
 
 
 def _entry(name: str) -> zipfile.ZipInfo:

@@ -25,6 +25,10 @@ OTHER_TEMPLATE = re.compile(rb'>\s*(?:\{%|\{\{[^<{}]*\}\}\s*<\w|@\[(?:for|if)\b)
 """Jinja and EmPy are valid XML, but the elements that they generate would be lost."""
 
 
+class MissingForXacroError(ConfigurationError):
+    """A file may be correct, but a package, an argument or xacro itself is missing here."""
+
+
 def expand_xml(
     data: bytes, path: Path, packages: Mapping[str, Path] = {}, arguments: Mapping[str, str] = {}
 ) -> bytes:
@@ -40,7 +44,7 @@ def expand_xml(
 def _expanded(path: Path, named: Mapping[str, Path], arguments: Mapping[str, str]) -> bytes:
     """xacro finds packages only by the ament index, so it gets one for those that are named."""
     if not find_spec('xacro'):
-        raise ConfigurationError('needs xacro; run `pip install xacro`')
+        raise MissingForXacroError('needs xacro; run `pip install xacro`')
     with tempfile.TemporaryDirectory(prefix='muster_xacro_') as prefix:
         index = Path(prefix, 'share', 'ament_index', 'resource_index', 'packages')
         index.mkdir(parents=True)
@@ -63,7 +67,7 @@ def _expanded(path: Path, named: Mapping[str, Path], arguments: Mapping[str, str
         for link in Path(prefix, 'share').iterdir():  # `$(find ...)` has put them into paths
             text = text.replace(bytes(link) + b'/', bytes(link.resolve()) + b'/')
     if done.returncode:
-        raise ConfigurationError(_xacro_problem(text.decode(errors='replace')))
+        raise _xacro_problem(text.decode(errors='replace'))
     if len(text) > MAX_BYTES:
         raise ConfigurationError(f'once expanded, {TOO_LARGE}; split it')
     return text
@@ -95,22 +99,24 @@ def _package_in(folder: Path) -> dict[str, Path]:
     return {manifest.findtext('name', '').strip(): folder}
 
 
-def _xacro_problem(said: str) -> str:
+def _xacro_problem(said: str) -> ConfigurationError:
     """The cause and the remedy, from the error output of xacro."""
     if match := re.search(r"package '([^']+)' not found", said):
-        return (
+        return MissingForXacroError(
             f'xacro needs the package {match[1]}; source its workspace, or name its folder in '
             f'`packages` (for a draft: --package {match[1]}=FOLDER)'
         )
     if match := re.search(r'Undefined substitution argument (\S+)', said):
-        return (
+        return MissingForXacroError(
             f'xacro needs the argument {match[1]}; give it in `xacro_args` (for a draft: '
             f'--xacro-arg {match[1]}=VALUE)'
         )
     # Warnings come before the cause, and the chain of includes and macros after it.
     lines = (x for x in said.splitlines() if not x.startswith(('included from', 'instantiated')))
     cause = ' '.join(' '.join(lines).split())[-600:]
-    return f'xacro fails: {cause}; correct the description, its `xacro_args` or its `packages`'
+    return ConfigurationError(
+        f'xacro fails: {cause}; correct the description, its `xacro_args` or its `packages`'
+    )
 
 
 def search_path(variable: str) -> list[str]:
