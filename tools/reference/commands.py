@@ -23,7 +23,7 @@ PAGES = {
     'models': ('Models',),
     'maintain': ('Maintain',),
 }
-"""The groups of `muster --help` on each page. Commands of no group are on the first."""
+"""The groups of `muster --help-all` on each page. Commands of no group are on the first."""
 COMMON = ('--url', '--json', '--timeout', '--request-id')
 GATHERING = ('task', 'robot')
 """Groups that give second names to other commands."""

@@ -76,7 +76,20 @@ GROUPS = {
     ),
 }
 COMMANDS = tuple(name for names in GROUPS.values() for name in names)
-"""In the order of `muster --help`."""
+"""In the order of `muster --help-all`."""
+FIRST_COMMANDS = {
+    'demo': 'Watch a simulated team work and survive a failure.',
+    'init': 'Write a project of your own.',
+    'import': 'Turn a map of your site into a world file.',
+    'check': 'Find mistakes in your files.',
+    'up': 'Start a simulated team.',
+    'submit': 'Give the team a task.',
+    'status': 'Show the robots and their alerts.',
+    'tasks': 'List the tasks.',
+    'estop': 'Stop robots at once.',
+    'doctor': 'Check the installation, a robot or the network.',
+}
+"""The overview of `muster --help`, which must fit a terminal of 80 columns and 24 lines."""
 ENTRY_POINT_GROUP = 'muster.commands'
 """In which other packages name click commands of theirs."""
 
@@ -95,6 +108,7 @@ REMEDIES = {
 
 DEBUG_VARIABLE = 'MUSTER_DEBUG'
 """Set to anything, it lets tracebacks through."""
+_LISTS_ALL = 'muster.lists_all'
 
 
 class CommandFailed(click.ClickException):
@@ -131,6 +145,23 @@ class Commands(click.Group):
         if isinstance(command, click.Group):
             command.commands = {**_declared(cmd_name), **command.commands}
         return command
+
+    def format_help(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """A terminal gets one screen. A pipe gets every command, for `grep` and pagers."""
+        if ctx.meta.get(_LISTS_ALL) or not sys.stdout.isatty():
+            super().format_help(ctx, formatter)
+            return
+        self.format_usage(ctx, formatter)
+        self.format_help_text(ctx, formatter)
+        with formatter.section('Common commands'):
+            formatter.write_dl(list(FIRST_COMMANDS.items()))
+        with formatter.section('More'):
+            formatter.write_dl(
+                [
+                    ('muster --help-all', 'List all commands, options and exit statuses.'),
+                    ('muster COMMAND --help', 'Describe one command.'),
+                ]
+            )
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """By purpose, each with the whole first sentence of its help."""
@@ -255,6 +286,13 @@ def _load(name: str) -> click.Command | None:
     return None
 
 
+def _list_all(ctx: click.Context, _: click.Parameter, is_given: bool) -> None:
+    if is_given and not ctx.resilient_parsing:
+        ctx.meta[_LISTS_ALL] = True
+        click.echo(ctx.get_help())
+        ctx.exit()
+
+
 @click.group(
     cls=Commands,
     context_settings={'help_option_names': ['-h', '--help'], 'max_content_width': 99},
@@ -266,6 +304,14 @@ def _load(name: str) -> click.Command | None:
     ),
 )
 @click.version_option(__version__)
+@click.option(
+    '--help-all',
+    is_flag=True,
+    is_eager=True,
+    expose_value=False,
+    callback=_list_all,
+    help='List all commands and exit.',
+)
 def cli() -> None:
     """Coordinate a team of humanoid robots: no server, no single point of failure."""
 
