@@ -291,3 +291,15 @@ def test_the_check_names_places_and_escape_routes_without_radio(x, kind, robots,
     team = Team.model_validate({'team': 't', 'world': 'w', 'robots': members, 'skills': SKILLS})
     world = World.model_validate(with_places(marked(), spot=(x, 2, kind, 'near')))
     assert all(word in text for word, text in zip(named, radio_problems(team, world), strict=True))
+
+
+def test_the_brake_alone_ends_the_walk_back_between_two_steps(tmp_path):
+    with Workshop(tmp_path, retreat_m=4, dead_spot_m=0) as team:
+        team.mission(step('go_to', 'middle'), step('confirm'))
+        team.run_until(lambda: team.pose('r1').x > 8.7)
+        team.gap(12, *team.simulation.robots)
+        body = team.simulation.robots['r1'].body
+        team.run_until(lambda: body.last.command.vx and body.last.path[-1].x > 8.8)
+        assert body.work is None
+        body.set_stopped(True)
+        assert body.last.command == SkillStep().command

@@ -410,7 +410,8 @@ class SkillExecutor:
         if guard is not None and is_retreating:
             step = self._retreat(guard, view, cleared, now, site_now)
             return self._output(guard.limit_retreat(step, view, work_now), level)
-        walk = self._return.prepare(execution is not None or cleared.must_return)
+        is_awaited = execution is not None or cleared.must_return
+        walk = self._return.prepare(is_awaited and self.keeps_place)
         if (execution := execution or walk) is None:
             if math.isfinite(view.sensed_age_s):
                 self._gate.stand(here, cleared)
