@@ -210,7 +210,7 @@ def simulate(
         assert seeds is not None
         sys.exit(_trace(runs, seeds[0]))
     began = time.monotonic()
-    shown = RunProgress(None if forever else len(seeds or DEFAULT_SEEDS))
+    shown = RunProgress(None if forever else len(seeds or DEFAULT_SEEDS), shrinks=True)
     with StopSignals() if forever else nullcontext() as stop:
         wanted = seeds or DEFAULT_SEEDS if stop is None else _endless(seeds, stop)
         result = _search(runs, wanted, jobs, shown, scheduler)

@@ -20,16 +20,23 @@ class _Seeded(Protocol):
     @property
     def seed(self) -> int: ...
 
+    @property
+    def violation(self) -> str: ...
+
 
 class RunProgress:
     """One line that is rewritten on a terminal; a line now and then elsewhere."""
 
-    def __init__(self, total: int | None) -> None:
-        self._total = total
+    def __init__(self, total: int | None, shrinks: bool = False) -> None:
+        self._total, self._shrinks = total, shrinks
         self._is_terminal = sys.stderr.isatty()
         self._began = self._told_at = time.monotonic()
 
     def after(self, done: int, result: _Seeded) -> None:
+        if self._shrinks and result.violation:  # Shrinking it may take minutes.
+            self.close()
+            echo(f'seed {result.seed}: {result.violation}; shrinking it now', err=True)
+            return
         rate = done / max(time.monotonic() - self._began, 1e-3)
         of_total = left = ''
         if self._total is not None:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import re
+import time
 from collections.abc import Callable, Iterable
 
 from msgspec.structs import replace
@@ -19,6 +20,8 @@ from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.run import RunResult
 from muster.simulation.shrink import shrink_schedule
 
+SHRINK_S = 300.0
+"""[s] of processor time after which shrinking makes do with what it has found."""
 FULL_SWEEP = 200
 """Runs from which a sweep must reach every `Situation`."""
 
@@ -57,11 +60,13 @@ def as_played(shift: Shift, result: RunResult) -> Shift:
 
 
 def shrink_shift(shift: Shift, result: RunResult) -> tuple[Shift, RunResult]:
-    """The same kind of failure with as few events as possible."""
-    symptom = symptom_of(result.violation)
+    """The same kind of failure with as few events as `SHRINK_S` allows."""
+    symptom, deadline = symptom_of(result.violation), time.process_time() + SHRINK_S
 
     def still_fails(events: tuple[Event, ...]) -> bool:
         nonlocal result
+        if time.process_time() > deadline:
+            return False
         again = run_shift(replace(shift, events=events, backlog=(), situations=()))
         if symptom_of(again.violation) == symptom:
             result = again
