@@ -23,6 +23,7 @@ from .plant import alerts, metres, plant
 
 BROKEN = {
     'raise ValueError("no luck")': 'ValueError in own.py, line 4: no luck',
+    '__import__("numpy").argmax([])': 'ValueError in own.py, line 4',
     'os._exit(7)': 'status 7',
     'while True: pass': 'within 2 s',
     'return [1]': 'must map',

@@ -101,6 +101,7 @@ def campaign(
     from muster.runtime.files.share import find_config
     from muster.scenarios.campaigns.analysis import smallest_teams
     from muster.scenarios.campaigns.campaign_file import read_campaign
+    from muster.scenarios.campaigns.comparison import comparisons
     from muster.scenarios.campaigns.report import MOST_ROWS, write_report
     from muster.scenarios.campaigns.rows import rows
     from muster.scenarios.campaigns.running import OK, Job
@@ -160,6 +161,7 @@ def campaign(
             shown.close()
         write_report(plan, store, folder, notes + (ignored_in(stage) if is_virtual else []))
         counts, problems = store.counts(), store.problems(SHOWN)
+        compared = list(comparisons(plan, store))
         answers = list(itertools.islice(smallest_teams(plan, store), MOST_ROWS))
         size, told = runs_in_all(plan, store), list(caveats(plan, answers))
         if not answers:
@@ -177,6 +179,9 @@ def campaign(
                 'statuses': counts,
                 'smallest_teams': [_answer(plan, one) for one in answers],
                 'configurations': findings,
+                'comparisons': [
+                    x._asdict() | {'difference': asdict(x.difference)} for x in compared
+                ],
                 'warnings': told,
                 'fallbacks': [one._asdict() for one in fallbacks],
                 'problems': [dict(zip(fields, one, strict=True)) for one in problems],

@@ -103,9 +103,25 @@ def serve(connection: Connection) -> None:
     except InvalidAssignmentError as error:
         connection.send((str(error), None))
     except Exception as error:  # whatever users' code may raise
-        last = traceback.extract_tb(error.__traceback__)[-1]
-        where = f'{Path(last.filename).name}, line {last.lineno}'
-        connection.send((f'{type(error).__name__} in {where}: {error}', None))
+        connection.send((f'{type(error).__name__} in {_own_line(error)}: {error}', None))
+
+
+def _own_line(error: Exception) -> str:
+    """Return the innermost line of the plug-in's package, and not that of a library it called."""
+    frames = [
+        (frame.f_globals.get('__name__', '').partition('.')[0], frame.f_code.co_filename, line)
+        for frame, line in traceback.walk_tb(error.__traceback__)
+    ]
+    callers = (
+        'muster',
+        '__main__',
+        'importlib',
+        '_frozen_importlib',
+        '_frozen_importlib_external',
+    )
+    own = next((package for package, _, _ in frames if package not in callers), frames[-1][0])
+    _, file, line = next(one for one in reversed(frames) if one[0] == own)
+    return f'{Path(file).name}, line {line}'
 
 
 if __name__ == '__main__':

@@ -38,10 +38,13 @@ FIRST_METRICS = (
 )
 """Those of release 0.2.0, whose columns keep their places."""
 LATER_METRICS = ('wait_mean_s', 'robot_use', 'capacity_per_hour', 'backlog_per_hour')
-METRICS = (*FIRST_METRICS, *LATER_METRICS)
+ORDER_TIME = 'order_time_s'
+METRICS = (*FIRST_METRICS, *LATER_METRICS, ORDER_TIME)
 """What is measured of each run."""
 SHARES = ('missed_deadlines', 'undone', 'broken_invariants', 'robot_use')
-OF_QUEUE = frozenset({'wait_p50_s', 'wait_p95_s', 'wait_mean_s', 'missed_deadlines', 'undone'})
+OF_QUEUE = frozenset(
+    {'wait_p50_s', 'wait_p95_s', 'wait_mean_s', 'missed_deadlines', 'undone', ORDER_TIME}
+)
 """Metrics that grow with the length of the run under overload."""
 HOPELESS_BACKLOG = 150
 """Tasks that must wait before a search ends a run early."""

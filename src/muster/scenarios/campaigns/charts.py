@@ -37,13 +37,15 @@ def chart(
 ) -> str:
     """A PNG picture as a data URL. `lines` are keyed by their name in the legend, and the
     `marked` values had runs with fallbacks."""
-    figure = Figure(figsize=(13, 7.8), layout='constrained')
+    figure = Figure(figsize=(13, 8.6), layout='constrained')
     FigureCanvasAgg(figure)
+    rows = math.ceil(len(SHOWN) / 4)
+    grid = figure.add_gridspec(rows + 1, 4, height_ratios=[3] * rows + [1])
     ticks = range(0, len(values), -(-len(values) // MOST_TICKS))
     labels = [_shortened(values[x], 16) + '*' * (values[x] in marked) for x in ticks]
     limits = [*goal.at_least.items(), *goal.at_most.items()] if goal else []
-    for index, (name, shown) in enumerate(SHOWN.items(), start=1):
-        axes = figure.add_subplot(3, 4, index)
+    for index, (name, shown) in enumerate(SHOWN.items()):
+        axes = figure.add_subplot(grid[index])
         for number, line in enumerate(lines.values()):
             colour, shift = KIND_COLOURS[number], 0.05 * (number - (len(lines) - 1) / 2)
             points = {
@@ -77,9 +79,9 @@ def chart(
         legend['goal'] = Line2D([], [], color='red', linestyle=':')
     if marked:
         legend['* has runs with fallbacks'] = Line2D([], [], linestyle='')
-    corner = figure.add_subplot(3, 4, len(SHOWN) + 1)
+    corner = figure.add_subplot(grid[-1, :])
     corner.set_axis_off()
-    corner.legend(legend.values(), legend, loc='center', frameon=False)
+    corner.legend(legend.values(), legend, loc='center', frameon=False, ncol=4)
     picture = BytesIO()
     figure.savefig(picture, dpi=100, format='png')
     return f'data:image/png;base64,{base64.b64encode(picture.getvalue()).decode()}'

@@ -19,7 +19,8 @@ from muster.scenarios.campaigns.waits import Waits
 
 Values = Sequence[float | None]
 """In the order of `METRICS`."""
-SIGNED = ('backlog_per_hour',)
+DIFFERENCE = 'difference'
+SIGNED = ('backlog_per_hour', DIFFERENCE)
 
 
 @dataclass(frozen=True)
@@ -105,6 +106,13 @@ def estimates(samples: Iterable[Values]) -> tuple[int, dict[str, Estimate]]:
     for sample in samples:
         summary.add(sample)
     return summary.runs, summary.estimates()
+
+
+def mean_difference(differences: Sequence[float]) -> Estimate:
+    """Return the mean of paired differences, with its confidence interval."""
+    mean = sum(differences) / len(differences)
+    squares = sum((one - mean) ** 2 for one in differences)
+    return _estimate(DIFFERENCE, len(differences), mean, squares)
 
 
 def _estimate(name: str, n: int, mean: float, squares: float) -> Estimate:

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from muster.scenarios.campaigns.campaign_file import Plan
+from muster.scenarios.campaigns.campaign_file import ORDER_TIME, Plan
 from muster.scenarios.campaigns.waits import Waits
 
 ROBOTS, DOCKS, STATION, LIFT, AISLE = 'robots', 'docks', 'station', 'lift', 'aisle'
@@ -118,6 +118,10 @@ def measure(plan: Plan, record: Record) -> tuple[dict[str, float], Details]:
         'broken_invariants': float(record.is_broken),
         'robot_use': min(sum(doing.values()), 1.0),
     }
+    if counted:
+        metrics[ORDER_TIME] = sum((x.done or record.end) - x.arrived for x in counted) / len(
+            counted
+        )
     if spans:
         metrics['energy_per_task_j'] = record.spent_j / len(spans)
     if (fullest := _fullest(doing, use)) and done:

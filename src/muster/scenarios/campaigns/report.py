@@ -20,8 +20,15 @@ from typing import TextIO
 from muster.client.exits import FailedError
 from muster.runtime.files.table import as_text
 from muster.scenarios.campaigns.analysis import smallest_teams
-from muster.scenarios.campaigns.campaign_file import FIRST_METRICS, LATER_METRICS, Plan, label
+from muster.scenarios.campaigns.campaign_file import (
+    FIRST_METRICS,
+    LATER_METRICS,
+    ORDER_TIME,
+    Plan,
+    label,
+)
 from muster.scenarios.campaigns.charts import MOST_LINES, Line, chart
+from muster.scenarios.campaigns.comparison import comparisons
 from muster.scenarios.campaigns.estimates import Estimate, estimates
 from muster.scenarios.campaigns.judging import CAPACITY, THROUGHPUT, Verdict
 from muster.scenarios.campaigns.rows import Row, rows
@@ -84,14 +91,15 @@ def _replacing(path: Path, encoding: str) -> Iterator[TextIO]:
 
 
 def _csv(plan: Plan, store: Store) -> Iterator[list[object]]:
-    first, later = (
+    first, later, last = (
         [f'{name}{end}' for name in names for end in ('', '_low', '_high')]
-        for names in (FIRST_METRICS, LATER_METRICS)
+        for names in (FIRST_METRICS, LATER_METRICS, (ORDER_TIME,))
     )
     yield [
         *(*map(as_text, plan.campaign.axes), 'runs', *first, 'meets_goal', 'is_smallest', *later),
         *('verdict', 'overloaded', 'needed_duration_s', 'bottleneck', 'bottleneck_name'),
         'fallbacks',
+        *last,
     ]
     for row, is_smallest in _marked(plan, store):
         values, judgement = row.configuration.values(), row.judgement
@@ -107,6 +115,7 @@ def _csv(plan: Plan, store: Store) -> Iterator[list[object]]:
             math.ceil(judgement.needed_s) or '',
             *((row.bottleneck.kind, as_text(row.bottleneck.name)) if row.bottleneck else ('', '')),
             '; '.join(map(str, row.fallbacks)),
+            *_numbers(row, (ORDER_TIME,)),
         ]
 
 
@@ -135,6 +144,8 @@ def _page(plan: Plan, store: Store, notes: Sequence[str]) -> Iterator[str]:
     if fallbacks := store.fallbacks():
         yield f'<h2>Fallbacks</h2>\n{_list(fallback_notes(fallbacks))}'
     yield from _answers(plan, store)
+    if compared := list(itertools.islice(comparisons(plan, store), MOST_ROWS)):
+        yield f'<h2>Seed by seed</h2>\n{_list(map(str, compared))}'
     yield '<h2>Configurations</h2>'
     lines: Iterable[list[str]] = (
         [

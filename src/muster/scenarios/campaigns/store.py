@@ -25,6 +25,7 @@ from muster.scenarios.campaigns.campaign_file import (
     FIRST_METRICS,
     LATER_METRICS,
     METRICS,
+    ORDER_TIME,
     Plan,
     label,
 )
@@ -41,7 +42,7 @@ from muster.scenarios.campaigns.running import (
 )
 
 _COLUMNS = ', '.join(METRICS)
-_DETAILED = 'LEFT JOIN details USING (key, seed)'
+_DETAILED = 'LEFT JOIN details USING (key, seed) LEFT JOIN order_times USING (key, seed)'
 _DETAILS = msgspec.json.Decoder(Details)
 _OURS = 'runs JOIN wanted USING (key) WHERE seed < :seeds'
 
@@ -76,6 +77,8 @@ class Store:
             f'{", ".join(LATER_METRICS)}, json, PRIMARY KEY (key, seed)); '
             'CREATE TABLE IF NOT EXISTS fallbacks (key, seed, kind, name, is_defect, cause, '
             'PRIMARY KEY (key, seed, kind, name, is_defect)); '
+            f'CREATE TABLE IF NOT EXISTS order_times (key, seed, {ORDER_TIME}, '
+            'PRIMARY KEY (key, seed)); '
             'CREATE TEMP TABLE wanted (key PRIMARY KEY); '
             'CREATE TEMP TABLE cells (axis, value, key, PRIMARY KEY (axis, value, key));'
         )
@@ -94,6 +97,7 @@ class Store:
         rows = {
             'runs': (*run, *texts, *map(outcome.metrics.get, FIRST_METRICS)),
             'details': (*run, *map(outcome.metrics.get, LATER_METRICS), details),
+            'order_times': (*run, outcome.metrics.get(ORDER_TIME)),
         }
         with self._database:
             for table, row in rows.items():
@@ -157,6 +161,14 @@ class Store:
                 yield values, _DETAILS.decode(text) if text else None
             except (msgspec.DecodeError, TypeError) as error:
                 raise sqlite3.DataError(f'the details of a run are damaged ({error})') from error
+
+    def order_times(self, key: str) -> dict[int, float]:
+        """Return the mean time [s] from order to done of one configuration, by seed."""
+        query = (
+            f'SELECT seed, {ORDER_TIME} FROM runs JOIN order_times USING (key, seed) WHERE '
+            f"key = :key AND seed < :seeds AND status = '{OK}' AND {ORDER_TIME} IS NOT NULL"
+        )
+        return dict(self._database.execute(query, self._seeds | {'key': key}))
 
     def of_axis(self, axis: str, value: str) -> Iterator[Values]:
         """For each seed, the means over all configurations with one value of an axis."""

@@ -59,6 +59,12 @@ SHOWN = {
     'backlog_per_hour': Shown(
         'Backlog growth', 'tasks per hour', 1, 'The trend of the number of tasks that wait.'
     ),
+    'order_time_s': Shown(
+        'Order to done',
+        's',
+        1,
+        "The mean time from a task's arrival until it is done, or else until the run ends.",
+    ),
     'wait_mean_s': Shown('Waiting, mean', 's', 1, "From a task's arrival to its start."),
     'wait_p50_s': Shown('Waiting, p50', 's', 1, 'Half of the tasks start within this time.'),
     'wait_p95_s': Shown('Waiting, p95', 's', 1, '95 % of the tasks start within this time.'),
