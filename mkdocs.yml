@@ -9,7 +9,7 @@ theme:
   font: false
   features:
     - content.code.copy
-    - navigation.sections
+    - navigation.tabs
     - navigation.footer
     - toc.follow
   palette:
@@ -44,92 +44,118 @@ validation:
   absolute_links: warn
   unrecognized_links: warn
   anchors: warn
+hooks:
+  - tools/reference/redirects.py
 nav:
   - Home: index.md
-  - Try it:
+  - Start:
+      - Install: installing.md
       - Quick start: tutorial.md
       - Concepts: concepts.md
-      - Simulation: simulation.md
-      - Your own robot model: robot-models.md
-      - Sizing a team with campaigns: campaigns.md
-      - Guarantees and limits: guarantees.md
-      - What was tried: support.md
-  - Deploy:
-      - Installing: installing.md
-      - Deploying: deploying.md
-      - Batteries: batteries.md
-      - Expecting demand: demand.md
-      - Real bodies: bodies.md
-      - Unitree G1 and Booster T1: humanoids.md
+      - Limits and failures: guides/limits.md
+  - Build:
+      - Map a site: guides/site.md
+      - Move totes: guides/totes.md
+      - Tend a machine: guides/machine.md
+      - Write and test a skill: guides/skill.md
+      - Connect your software: guides/software.md
+      - Simulate and size a team: guides/sizing.md
+      - Bring a robot model: robot-models.md
+      - Run models: guides/models.md
+  - Operate:
+      - Connect a robot: guides/robot.md
       - Two G1s in a lab: lab.md
-      - Security: security.md
-      - Health monitoring: health.md
-  - Describe a site:
-      - Sites: sites.md
-      - Import a map: importing.md
-      - Areas, zones and closed lanes: rules.md
-      - Doors and lifts: doors-and-lifts.md
-      - Changing a site: site-changes.md
-  - Run a shift:
-      - Daily work: operations.md
-      - Dashboard and recordings: dashboard.md
-      - Missions, schedules and order lists: missions.md
-      - Loads: loads.md
-      - Stations and standing orders: stations.md
-      - Machines and other equipment: equipment.md
-      - Totes, machines and rounds: jobs.md
-      - Troubleshooting: troubleshooting.md
-      - Maintenance: maintenance.md
-      - Backup and restore: backup.md
-      - Upgrade: upgrading.md
-  - Integrate:
-      - Python client and HTTP API: api.md
-      - Test your program: testing.md
-      - Skills and custom costs: extending.md
-      - Nav2 and Open-RMF: integrations.md
-      - Wheeled vehicles: vehicles.md
-  - Models:
-      - Inference: inference.md
-      - Policies as skills: policies.md
-      - Building a ladder: ladders.md
-      - Rolling out a model: rollouts.md
-      - Learning from work: learning.md
+      - Network and keys: guides/network.md
+      - Keep batteries charged: guides/batteries.md
+      - Run a shift: guides/shift.md
+      - Troubleshoot: troubleshooting.md
+      - Maintain: maintenance.md
+  - Reference:
+      - reference/index.md
+      - Promises:
+          - Guarantees: guarantees.md
+          - What was tried: support.md
+          - Benchmarks: benchmarks.md
+          - Limits of input: reference/limits.md
+      - Commands:
+          - Command line: reference/cli.md
+          - Simulate and import: reference/cli-simulate.md
+          - Give work: reference/cli-work.md
+          - Control: reference/cli-control.md
+          - Watch: reference/cli-watch.md
+          - Models: reference/cli-models.md
+          - Maintain: reference/cli-maintain.md
+      - Configuration:
+          - Files: reference/files.md
+          - Launch files and processes: reference/processes.md
+          - Parameters: reference/parameters.md
+      - Sites:
+          - Roadmaps and checks: sites.md
+          - Map formats: importing.md
+          - Areas and zones: rules.md
+          - Doors and lifts: doors-and-lifts.md
+          - Changing a site: site-changes.md
+      - Work:
+          - Missions and schedules: missions.md
+          - Loads: loads.md
+          - Stations: stations.md
+          - Machines and other equipment: equipment.md
+          - Rounds and other jobs: jobs.md
+      - Robots:
+          - Drivers, computers and DDS: deploying.md
+          - Real bodies: bodies.md
+          - Unitree G1 and Booster T1: humanoids.md
+          - Batteries: batteries.md
+          - Gaps in the radio: radio.md
+          - Health: health.md
+          - Wheeled vehicles: vehicles.md
+      - Operation:
+          - Stops, evacuations and help: operations.md
+          - Dashboard: dashboard.md
+          - Alerts: reference/alerts.md
+          - Events: reference/events.md
+          - Metrics: reference/metrics.md
+          - Security: security.md
+          - Backup and restore: backup.md
+          - Upgrade: upgrading.md
+      - Programming:
+          - HTTP API and webhooks: api.md
+          - Python client: reference/client.md
+          - Requests: reference/requests.md
+          - Skills and costs: extending.md
+          - Skill interface: reference/skills.md
+          - Allocators: allocators.md
+          - VirtualTeam: testing.md
+      - ROS:
+          - Topics: reference/topics.md
+          - Services: reference/services.md
+          - Nav2 and Open-RMF: integrations.md
+      - Simulation:
+          - Simulators and scenarios: simulation.md
+          - Shipped skills, failures and scenarios: reference/simulation.md
+          - Campaigns: campaigns.md
+      - Models:
+          - Inference: inference.md
+          - Building a ladder: ladders.md
+          - Policies as skills: policies.md
+          - Roll-outs: rollouts.md
+          - Learning: learning.md
   - Design:
+      - design.md
       - Architecture: architecture.md
+      - Consensus: consensus.md
+      - Membership and squads: membership.md
       - Leases: leases.md
       - Emergency stops: stops.md
-      - Robots and machines: machine-access.md
       - Interrupted work: resuming.md
-      - Consensus: consensus.md
+      - Robots and machines: machine-access.md
       - Allocation: allocation.md
-      - Your own allocator: allocators.md
+      - Allocation constants: reference/allocation.md
+      - Expecting demand: demand.md
       - Shared resources: resources.md
       - Traffic: traffic.md
       - Progress: progress.md
-      - Gaps in the radio: radio.md
+  - Contribute:
+      - contributing/index.md
       - Simulated shifts: shifts.md
-      - Membership and squads: membership.md
-  - Reference:
-      - Command line:
-          - reference/cli.md
-          - reference/cli-simulate.md
-          - reference/cli-work.md
-          - reference/cli-control.md
-          - reference/cli-watch.md
-          - reference/cli-models.md
-          - reference/cli-maintain.md
-      - Launch files and processes: reference/processes.md
-      - Operations: reference/requests.md
-      - Files: reference/files.md
-      - Python client: reference/client.md
-      - Skill interface: reference/skills.md
-      - Limits: reference/limits.md
-      - Topics: reference/topics.md
-      - Services: reference/services.md
-      - Events and alerts: reference/events.md
-      - Metrics: reference/metrics.md
-      - Parameters: reference/parameters.md
-      - Skills, failures and scenarios: reference/simulation.md
-      - Allocation constants: reference/allocation.md
-      - Benchmarks: benchmarks.md
       - Mutants: reference/mutants.md

@@ -13,6 +13,12 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / 'docs'
 REFERENCE = DOCS / 'reference'
+FOLLOWED = [
+    page
+    for page in (DOCS / 'concepts.md', *sorted(DOCS.glob('guides/*.md')))
+    if '```console' in page.read_text(encoding='utf-8')
+]
+"""Guides whose `console` blocks are run in their order, and compared with the real output."""
 
 _FENCE = re.compile(
     r'^```(?P<language>\w*)(?: title="(?P<title>[^"]*)")?\n(?P<code>.*?)^```$', re.M | re.S
@@ -56,8 +62,8 @@ def all_blocks(language: str) -> list[Block]:
 
 
 def shown_commands() -> list[str]:
-    """Every command that somebody is told to type, once."""
-    shells = [*all_blocks('console'), *all_blocks('sh')]
+    """Every command that somebody is told to type, once, unless a guide's test runs it."""
+    shells = [one for one in all_blocks('console') if one.page not in FOLLOWED] + all_blocks('sh')
     return sorted({line for block in shells for line, _ in conversation(block)})
 
 

@@ -23,20 +23,29 @@ def linked_from(page: Path) -> set[Path]:
     return {(page.parent / target.partition('#')[0]).resolve() for target in links(page)}
 
 
-def test_the_readme_leads_to_every_page_of_the_manual() -> None:
-    assert set(DOCS.glob('*.md')) - linked_from(ROOT / 'README.md') <= {DOCS / 'index.md'}
+CONTENTS = [DOCS / name for name in ('index.md', 'reference/index.md', 'design.md')]
+CONTRIBUTING = DOCS / 'contributing/index.md'
 
 
-def test_the_index_leads_to_every_page_of_the_site() -> None:
-    assert set(DOCS.rglob('*.md')) - linked_from(DOCS / 'index.md') <= {DOCS / 'index.md'}
+def test_the_readme_leads_to_every_part_with_few_links() -> None:
+    assert {*CONTENTS, ROOT / 'CONTRIBUTING.md'} <= linked_from(ROOT / 'README.md')
+    assert len(links(ROOT / 'README.md')) <= 20
 
 
-@pytest.mark.parametrize('page', [ROOT / 'README.md', DOCS / 'index.md'], ids=relative)
+def test_the_index_leads_to_every_page_through_its_part() -> None:
+    home, *parts = *CONTENTS, CONTRIBUTING
+    assert set(parts) <= linked_from(home)
+    assert set(DOCS.rglob('*.md')) <= linked_from(home).union(*map(linked_from, parts))
+
+
+@pytest.mark.parametrize('page', CONTENTS, ids=relative)
 def test_the_contents_are_in_the_order_of_the_navigation(page: Path) -> None:
-    home, *navigation = re.findall(r'\S+\.md', (ROOT / 'mkdocs.yml').read_text())
+    navigation = [DOCS / one for one in re.findall(r'\S+\.md', (ROOT / 'mkdocs.yml').read_text())]
     rows = ''.join(re.findall(r'^\|.*', page.read_text(encoding='utf-8'), re.M))
-    assert home == 'index.md'
-    assert re.findall(r'\]\((?:docs/)?(\S+?\.md)\)', rows) == navigation
+    listed = [(page.parent / one).resolve() for one in re.findall(r'\]\((\S+?\.md)\)', rows)]
+    following = navigation[navigation.index(page) + 1 :]
+    assert following[: len(listed)] == listed
+    assert following[len(listed)] in (*CONTENTS, CONTRIBUTING)
 
 
 def test_the_quality_declaration_names_every_library_that_muster_needs() -> None:

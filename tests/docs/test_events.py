@@ -18,7 +18,7 @@ from muster.invariants import record
 from muster.ros.skills import input_watch
 from muster.scenarios.play import summary
 
-from .pages import DOCS, REFERENCE, ROOT, table, unquoted
+from .pages import REFERENCE, ROOT, table, unquoted
 
 PAGE = REFERENCE / 'events.md'
 KIND_ARGUMENT = {'Change': 0, 'Report': 0, 'report': 0, '_of': 1, '_change': 0, '_about': 1}
@@ -76,9 +76,9 @@ def test_every_alert_is_described_with_a_remedy() -> None:
         *(NO_LEADER, SHUT_DOWN),
     }
     assert 'storage_failed' in codes
-    assert set(described('Alerts', 'code')) == codes
-    remedies = table(DOCS / 'troubleshooting.md', 'Alerts and remedies')
-    assert {unquoted(row['code']) for row in remedies if row['remedy']} == codes
+    rows = table(REFERENCE / 'alerts.md', 'Alerts')
+    assert {unquoted(row['code']) for row in rows} == codes
+    assert all(row['raised when'] and row['remedy'] for row in rows)
 
 
 def test_every_record_of_a_run_is_described_and_no_other() -> None:

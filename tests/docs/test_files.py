@@ -143,4 +143,4 @@ def test_the_wait_before_work_is_given_away_is_the_one_stated() -> None:
         f'{1 - times.clock_drift} + {times.lease_grace_s} = {wait:.1f} s'
     )
     assert formula in ' '.join((DOCS / 'leases.md').read_text(encoding='utf-8').split())
-    assert f'{wait:.1f} s' in (DOCS / 'guarantees.md').read_text(encoding='utf-8')
+    assert f'{wait:.1f} s' in (DOCS / 'guides/limits.md').read_text(encoding='utf-8')

@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
+import yaml
 
-from .pages import DOCS, all_pages, anchors, links, relative
+from .pages import DOCS, ROOT, all_pages, anchors, links, relative
 
 
 @pytest.mark.parametrize('page', all_pages(), ids=relative)
@@ -30,3 +32,25 @@ def test_pages_of_the_site_link_to_nothing_outside_it(page: Path) -> None:
         if not target.startswith(('https://', '#')):
             file = (page.parent / target.partition('#')[0]).resolve()
             assert file.is_relative_to(DOCS), f'{target} is not part of the site'
+
+
+def exists(address: str) -> bool:
+    name, _, anchor = address.partition('#')
+    return (DOCS / name).exists() and (not anchor or anchor in anchors(DOCS / name))
+
+
+def test_old_addresses_lead_to_new_ones() -> None:
+    moved = yaml.safe_load((ROOT / 'tools/reference/moved.yaml').read_bytes())
+    for old, new in moved.items():
+        assert exists(old.partition('#')[0]) and not exists(old), old
+        assert exists(new), new
+
+
+def test_the_pages_that_messages_and_shipped_files_name_exist() -> None:
+    named = {
+        address
+        for pattern in ('src/**/*.py', 'sim/**/*.py', 'config/**/*.yaml', 'config/**/*.in')
+        for file in ROOT.glob(pattern)
+        for address in re.findall(r'\bdocs/([\w/-]+\.md(?:#[\w-]+)?)', file.read_text('utf-8'))
+    }
+    assert named and not [address for address in named if not exists(address)]

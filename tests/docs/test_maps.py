@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-from .pages import ROOT, table
+from .pages import DOCS, ROOT, table
 
 
 def mapped() -> list[str]:
@@ -23,3 +23,16 @@ def test_every_package_is_on_the_map() -> None:
     packages = {path.parent.name for path in (ROOT / 'src/muster').glob('*/__init__.py')}
     assert packages
     assert not [name for name in packages if f'src/muster/{name}' not in mapped()]
+
+
+def quoted(heading: str, column: str) -> set[str]:
+    rows = table(DOCS / 'architecture.md', heading)
+    return {name for row in rows for name in re.findall(r'`([^`]+)`', row[column])}
+
+
+def test_the_architecture_names_every_package_and_only_files_that_exist() -> None:
+    source = ROOT / 'src/muster'
+    packages = {path.parent.name for path in source.glob('*/__init__.py')}
+    assert quoted('The packages', 'packages') == packages
+    files = quoted('One order, from start to end', 'where')
+    assert files and not [name for name in files if not (source / name).exists()]

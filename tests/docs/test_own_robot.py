@@ -59,10 +59,10 @@ def titled(page: str, title: str) -> str:
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
     """The files of the page, with a team of one."""
-    (tmp_path / 'body.py').write_text(titled('deploying.md', 'body.py'), encoding='utf-8')
+    (tmp_path / 'body.py').write_text(titled('guides/robot.md', 'body.py'), encoding='utf-8')
     (tmp_path / 'my_robot.py').write_text(LIBRARY, encoding='utf-8')
-    (tmp_path / 'lab.yaml').write_text(titled('sites.md', 'lab.yaml'), encoding='utf-8')
-    team = yaml.safe_load(titled('deploying.md', 'my_team.yaml'))
+    (tmp_path / 'lab.yaml').write_text(titled('guides/robot.md', 'lab.yaml'), encoding='utf-8')
+    team = yaml.safe_load(titled('guides/robot.md', 'my_team.yaml'))
     team['robots'] = team['robots'][:1]
     (tmp_path / 'my_team.yaml').write_text(yaml.safe_dump(team), encoding='utf-8')
     return tmp_path

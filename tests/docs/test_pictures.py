@@ -25,5 +25,5 @@ def test_a_picture_can_be_drawn(name: str, tmp_path: Path) -> None:
 
 
 def test_every_picture_is_on_a_page() -> None:
-    shown = {target for page in DOCS.glob('*.md') for target in links(page)}
+    shown = {target.removeprefix('../') for page in DOCS.rglob('*.md') for target in links(page)}
     assert {f'images/{name}.png' for name in PICTURES} <= shown

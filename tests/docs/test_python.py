@@ -30,7 +30,10 @@ SAMPLES = {
     'CONTRIBUTING.md': 2,
     'docs/api.md': 1,  # tests/api/test_real_team.py
     'docs/architecture.md': 1,
-    'docs/deploying.md': 1,  # test_own_robot.py
+    'docs/guides/robot.md': 1,  # test_own_robot.py
+    'docs/guides/models.md': 3,  # test_guides.py, like the next two
+    'docs/guides/skill.md': 2,
+    'docs/guides/software.md': 1,
     'docs/allocators.md': 1,  # dispatch/test_allocators.py
     'docs/extending.md': 6,  # the last two: test_own_cost.py
     'docs/inference.md': 2,

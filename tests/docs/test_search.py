@@ -27,3 +27,11 @@ def test_a_site_on_a_disk_is_searched_without_a_network(site: Path, page: str) -
         found = tab.locator('.md-search-result__item', has_text='Revoke a robot')
         playwright.expect(found.first).to_be_visible(timeout=PATIENCE_MS)
     assert asked and not [url for url in asked if not url.startswith('file://')]
+
+
+def test_the_old_address_of_a_section_opens_its_new_page(site: Path) -> None:
+    with open_browser() as browser:
+        tab = browser.new_page()
+        tab.goto(f'{(site / "deploying.html").as_uri()}#connect-the-body', wait_until='commit')
+        new = f'{(site / "guides/robot.html").as_uri()}#2-connect-the-body'
+        playwright.expect(tab).to_have_url(new, timeout=PATIENCE_MS)

@@ -1,0 +1,19 @@
+# Sections of the manual that have moved: the old address and the new one, below docs/.
+guarantees.md#behaviour-under-failure: guides/limits.md#behaviour-under-failure
+integrations.md#when-to-choose-something-else: guides/limits.md#when-to-choose-something-else
+sites.md#try-your-site: guides/site.md#3-watch-robots-walk-it
+jobs.md#totes: guides/totes.md
+jobs.md#machine-tending: guides/machine.md
+extending.md#rehearsing-a-skill: guides/skill.md#5-rehearse-it
+deploying.md#connect-the-body: guides/robot.md#2-connect-the-body
+deploying.md#describe-the-team: guides/robot.md#1-describe-the-team
+deploying.md#start: guides/robot.md#5-start-muster
+deploying.md#charging: guides/batteries.md
+deploying.md#two-robots-and-a-witness: guides/network.md#two-robots-and-a-witness
+security.md#create-keys: guides/network.md#3-create-a-team-key
+operations.md#change-a-task: guides/shift.md#3-change-a-task
+troubleshooting.md#alerts-and-remedies: reference/alerts.md
+reference/events.md#alerts: reference/alerts.md
+architecture.md#names-in-the-source: contributing/index.md#names-in-the-source
+testing.md#musters-own-tests: contributing/index.md#which-tests-run-on-a-commit
+maintenance.md#monitoring: health.md#diagnostics-of-the-coordinator
