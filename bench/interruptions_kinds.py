@@ -73,11 +73,6 @@ def let_it_hear(plant: Plant) -> None:
     plant.run(LASTS_S)
 
 
-def end_order(plant: Plant, method: str, *arguments: object, **options: object) -> None:
-    if (error := plant.ask(method, *arguments, **options)) and plant.robot.has_radio:
-        raise UnfinishedError(f'{method}: {error}')
-
-
 def gap(plant: Plant, seconds: float) -> None:
     plant.gap(seconds)
     require(not plant.robot.has_radio, 'the robot has radio')
@@ -97,7 +92,7 @@ def stop(plant: Plant, robots: tuple[str, ...]) -> None:
     if plant.robot.has_radio and not plant.body.is_stopped:
         text = f'{ROBOT} has radio again, and its brake is off'
         raise InvariantViolationError('I19', plant.simulation.agenda.now, text)
-    end_order(plant, 'release_estop', *robots)
+    plant.ask('release_estop', *robots)
 
 
 def evacuate(plant: Plant) -> None:
@@ -207,7 +202,7 @@ def any_operation(plant: Plant, name: str) -> None:
     request(plant, 'perform', name, **arguments)
     for ending in (one for one, ended in ENDS.items() if name in ended):
         let_it_hear(plant)
-        end_order(plant, 'perform', ending, **arguments)
+        plant.ask('perform', ending, **arguments)
 
 
 def _operation(name: str, play: Callable[[Plant], object] | None = None) -> Interruption:
