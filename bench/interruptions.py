@@ -167,6 +167,7 @@ def play(plant: Plant, activity: Activity, kind: Interruption, run: Run, traces:
     began, verdict, detail = time.process_time(), PASSED, ''
     plant.simulation.note(f'interruption: {kind.name} during {activity.name}')
     try:
+        watch(plant, activity)
         try:
             kind.play(plant)
         except ImpossibleError as reason:
@@ -190,6 +191,14 @@ def play(plant: Plant, activity: Activity, kind: Interruption, run: Run, traces:
         poses = [f'{name} ends at {plant.pose(name)}' for name in plant.simulation.robots]
         print('\n'.join((*plant.trace, *poses)), flush=True)
     return replace(run, verdict=verdict, detail=detail, cpu_s=time.process_time() - began)
+
+
+def watch(plant: Plant, activity: Activity) -> None:
+    """Check the activity's own rule from now on."""
+    agenda = plant.simulation.agenda
+    agenda.after(LOOK_S, partial(watch, plant, activity))
+    if offence := activity.offence(plant):
+        raise InvariantViolationError(activity.name, agenda.now, offence)
 
 
 def open_work(plant: Plant, activity: Activity) -> Iterator[str]:

@@ -35,6 +35,8 @@ class Activity:
     is_done: Test = lambda plant: True
     """What must hold in the end, besides that all tasks are done."""
     has_task: bool = True
+    offence: Callable[[Plant], str] = lambda plant: ''
+    """Says how a rule of this activity is broken at present, if it is."""
     end: Test = lambda plant: None
     """What the operator does after the interruption, for an activity that lasts until then."""
 
@@ -115,6 +117,11 @@ def is_docked(plant: Plant) -> bool:
 
 def is_charged(plant: Plant) -> bool:
     return plant.battery(ROBOT) > 0.3
+
+
+def leaves_the_swap(plant: Plant) -> str:
+    is_off = plant.is_walking and plant.metres_to('dock') > 0.5 and not is_charged(plant)
+    return f'{ROBOT} walks off while a person changes its battery' if is_off else ''
 
 
 def is_out(plant: Plant, robot: str = ROBOT) -> bool:
@@ -363,6 +370,7 @@ ACTIVITIES = (
         is_docked,
         Setup(motion={'charge_w': 0, 'swap_s': 10, 'swap_by_hand': True}),
         is_charged,
+        offence=leaves_the_swap,
         has_task=False,
     ),
     Activity(

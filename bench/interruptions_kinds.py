@@ -15,7 +15,7 @@ from interruptions_activities import is_out
 from interruptions_plant import LOAD_WAIT_S, ROBOT, Plant
 from msgspec import to_builtins
 
-from muster.client import InvalidRequestError, NoTeamError, RefusedError
+from muster.client import NoTeamError, RefusedError
 from muster.core.missions import as_asked
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import Step, Stop, TaskSpec
@@ -25,6 +25,15 @@ from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.simulation.referees.referee import InvariantViolationError
 
 LASTS_S, GAP_S, PATIENCE_S = 6.0, 8.0, 120.0
+REFUSALS = (
+    'would lose its floor',
+    'cannot hear of that',
+    'only the missions of a hand_over',
+    'no robot has it',
+    'the site is being evacuated',
+    'is DONE',
+)
+"""Words of the refusals that make a pair impossible. After any other, it counts as missed."""
 
 
 class MissedError(Exception):
@@ -62,7 +71,7 @@ def request(plant: Plant, method: str, *arguments: object, **options: object) ->
         error = plant.ask(method, *arguments, **options)
         if not isinstance(error, NoTeamError):
             break
-    if isinstance(error, RefusedError) and not isinstance(error, InvalidRequestError):
+    if isinstance(error, RefusedError) and any(one in str(error) for one in REFUSALS):
         raise ImpossibleError(f'the team refuses it: {error}')
     require(error is None, f'{method}: {error}')
 
