@@ -134,6 +134,7 @@ nav:
           - Simulators and scenarios: simulation.md
           - Shipped skills, failures and scenarios: reference/simulation.md
           - Campaigns: campaigns.md
+          - Makers' gaits: reference/gaits.md
       - Models:
           - Inference: inference.md
           - Building a ladder: ladders.md

@@ -17,3 +17,12 @@ reference/events.md#alerts: reference/alerts.md
 architecture.md#names-in-the-source: contributing/index.md#names-in-the-source
 testing.md#musters-own-tests: contributing/index.md#which-tests-run-on-a-commit
 maintenance.md#monitoring: health.md#diagnostics-of-the-coordinator
+robot-models.md#a-makers-policy-xbot-l-in-an-office: reference/gaits.md#a-makers-policy-xbot-l-in-an-office
+robot-models.md#gaits-from-isaac-lab: reference/gaits.md#gaits-from-isaac-lab
+robot-models.md#observations-in-python: reference/gaits.md#observations-in-python
+lab.md#install: lab.md#1-install
+lab.md#describe-the-room-and-the-network: lab.md#2-describe-the-room-and-the-network
+lab.md#test-that-each-body-stops: lab.md#3-test-that-each-body-stops
+lab.md#start-and-locate: lab.md#4-start-and-locate
+lab.md#first-walk: lab.md#5-first-walk
+lab.md#mixed-ros-distributions: deploying.md#mixed-ros-distributions
