@@ -80,8 +80,9 @@ def radio_notes(team: Team) -> Iterator[str]:
         return
     for squad, size in Counter(team.member_squads().values()).items():
         if 2 < size < SPARES_TWO and len(team.robots) > 1:
+            group = f'squad {squad}' if squad else 'the team'
             yield (
                 'a robot that fetches the load of a silent teammate may lose its radio there too, '
-                f'and squad {squad} would then have no majority; set `coordination.retreat_m`, or '
+                f'and {group} would then have no majority; set `coordination.retreat_m`, or '
                 f'add witnesses up to {SPARES_TWO} members'
             )
