@@ -55,8 +55,8 @@ def _has_arrived(task: Task, report: Cargo) -> bool:
         return False
     deliveries = (x for x in steps_of(task.spec) if x.kind in HANDLING and x.kind != PICK)
     goals = {stop.place for one in deliveries for stop in one.stops[-1:] if stop.place}
-    # A load for two arrives with one of its ends, so its report may name no place.
-    return report.place in goals or task.spec.robots_needed > 1
+    # The report may name no place for a load on a vehicle, or one for two with an end there.
+    return report.place in goals or bool(task.hand_over) or task.spec.robots_needed > 1
 
 
 def _cause(task: Task, report: Cargo) -> Cause:
