@@ -13,7 +13,7 @@ import pytest
 
 import muster
 from muster.client.orders.reading import read_orders
-from muster.core.types import ConfigurationError
+from muster.core.types import ConfigurationError, StorageError
 from muster.invariants.record import read_history
 from muster.models.serving.ladder_file import read_ladder
 from muster.models.serving.training_file import read_training
@@ -32,6 +32,7 @@ from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.weights_file import read_weights
 from muster.runtime.files.world_file import read_world
+from muster.runtime.stop_file import read_stops
 from muster.scenarios.campaigns.campaign_file import read_campaign
 from muster.scenarios.campaigns.learned import read_learned
 from muster.scenarios.shifts.shift_file import read_shift
@@ -52,6 +53,7 @@ READERS = {
     'urdf': (lambda path: Urdf(path.name, path.parent).read(), 'urdf'),
     'orders': (read_orders, 'csv jsonl xlsx'),
     'shift': (read_shift, 'json'),
+    'stops': (read_stops, 'json'),
     'keys': (read_keys, 'json'),
     'signers': (read_signers, 'json'),
     'operators': (lambda path: OperatorsFile(path).all(), 'json'),
@@ -106,7 +108,7 @@ def test_excess_is_refused_in_bounded_memory(name, suffix, excess, tmp_path, req
         os.truncate(path, 10 * MAX_BYTES)
     tracemalloc.start()
     try:
-        with pytest.raises(ConfigurationError) as refusal:
+        with pytest.raises(StorageError if name == 'stops' else ConfigurationError) as refusal:
             READERS[name][0](path)
         assert tracemalloc.get_traced_memory()[1] < 3 * MAX_BYTES
     finally:
