@@ -89,11 +89,12 @@ def check_file(path: Path, **options: Any) -> FileReport:
 def _check(path: Path, options: dict[str, Any]) -> FileReport:
     kind = kind_of(path)
     findings: list[Finding] = []
+    notes: list[str] = []
     try:
         if kind == 'scenario':
             _check_scenario(path, findings)
         elif kind == 'team':
-            _check_team(path, findings)
+            _check_team(path, findings, notes)
         elif kind == 'robot model':
             findings += _check_model(path)
         elif kind == 'gait':
@@ -109,8 +110,6 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
     except ConfigurationError as error:
         findings += findings_of(path, error)
     ordered = sorted(dict.fromkeys(findings), key=lambda one: one.severity is Severity.WARNING)
-    is_team = kind == 'team' and all(one.severity is Severity.WARNING for one in ordered)
-    notes = radio_notes(read_yaml(path, Team)) if is_team else ()
     return FileReport(str(path), kind, tuple(ordered), tuple(notes))
 
 
@@ -151,7 +150,7 @@ def kind_of(path: Path) -> str:
 def _check_scenario(path: Path, findings: list[Finding]) -> None:
     team_file = find_config(read_yaml(path, Scenario).team, 'teams', beside=path.parent)
     try:
-        _check_team(team_file, findings)
+        _check_team(team_file, findings, [])
     except ConfigurationError as error:
         findings += findings_of(team_file, error)
     if any(finding.rule == BAD_NUMBER for finding in findings):
@@ -163,7 +162,7 @@ def _check_scenario(path: Path, findings: list[Finding]) -> None:
     findings += _in(path, check_tasks(read_scenario(path)))
 
 
-def _check_team(path: Path, findings: list[Finding]) -> None:
+def _check_team(path: Path, findings: list[Finding], notes: list[str]) -> None:
     team = read_yaml(path, Team)
     for name in sorted({one.model for one in team.robots} - set(SHIPPED_MODELS)):
         with suppress(ConfigurationError):  # `with_models` reports a file that is not there
@@ -182,6 +181,7 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
     if any(finding.rule == BAD_NUMBER for finding in findings):
         return
     findings += _in(path, check_team(team, world))
+    notes += radio_notes(team, world)
     findings += _in(path, check_vehicles(team, world, path.parent))
     if team.equipment:
         equipment_file = equipment_path(team, path)

@@ -46,18 +46,14 @@ def radio_problems(team: Team, world: World) -> Iterator[str]:
                 f'squad {squad} has two members, so one stands while the other is in '
                 f'{book.without_radio[0].words}; add a witness or a third robot'
             )
-    if len(team.member_squads()) < SPARES_TWO and (found := next(_uncovered_exits(world), None)):
-        yield (
-            f'the evacuation route from {found[0]} leads through {found[1].words}, which no voter '
-            f'enters while another is off; add witnesses up to {SPARES_TWO} members, or mark an '
-            'evacuation place on that side'
-        )
 
 
 def _uncovered_exits(world: World) -> Iterator[tuple[str, Rule]]:
     """Yield each place with radio whose route to the nearest evacuation place has none."""
     roadmap = world.roadmap()
     book = roadmap.rules.local
+    if not book.without_radio:
+        return
     covered = {
         name: at
         for name, at in roadmap.places.items()
@@ -74,8 +70,14 @@ def _uncovered_exits(world: World) -> Iterator[tuple[str, Rule]]:
                 yield name, area
 
 
-def radio_notes(team: Team) -> Iterator[str]:
+def radio_notes(team: Team, world: World) -> Iterator[str]:
     """Yield the risks that a team takes with the default settings. They are no warnings."""
+    if len(team.member_squads()) < SPARES_TWO and (found := next(_uncovered_exits(world), None)):
+        yield (
+            f'the evacuation route from {found[0]} leads through {found[1].words}, which no voter '
+            f'enters while another is off; add witnesses up to {SPARES_TWO} members, or mark an '
+            'evacuation place on that side'
+        )
     if team.coordination.retreat_m or team.skills.keys().isdisjoint((CARRY, PICK)):
         return
     for squad, size in Counter(team.member_squads().values()).items():
