@@ -14,7 +14,7 @@ from muster.core.types import Outcome
 from muster.execution.skills import SkillStep
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
-from muster.sites.radio_checks import radio_problems
+from muster.sites.radio_checks import radio_notes, radio_problems
 from muster.skills.go_to import GoTo
 
 KINDS = {name: {'stops': [0, 1]} for name in ('work', 'pick', 'drop', 'charge', 'sit_down')}
@@ -288,9 +288,12 @@ def test_a_place_does_not_move_under_a_robot_that_cannot_hear_of_it(tmp_path, sq
 )
 def test_the_check_names_places_and_escape_routes_without_radio(x, kind, robots, named):
     members = [{'name': f'r{n}', 'start': (*STARTS[n], 0)} for n in range(robots)]
-    team = Team.model_validate({'team': 't', 'world': 'w', 'robots': members, 'skills': SKILLS})
+    team = Team.model_validate(
+        {'team': 't', 'world': 'w', 'robots': members, 'skills': {'go_to': {}}}
+    )
     world = World.model_validate(with_places(marked(), spot=(x, 2, kind, 'near')))
-    assert all(word in text for word, text in zip(named, radio_problems(team, world), strict=True))
+    found = *radio_problems(team, world), *radio_notes(team, world)
+    assert all(word in text for word, text in zip(named, found, strict=True))
 
 
 def test_the_brake_alone_ends_the_walk_back_between_two_steps(tmp_path):
@@ -303,3 +306,14 @@ def test_the_brake_alone_ends_the_walk_back_between_two_steps(tmp_path):
         assert body.work is None
         body.set_stopped(True)
         assert body.last.command == SkillStep().command
+
+
+def test_a_load_in_the_hands_of_a_stopped_robot_is_not_delivered(tmp_path):
+    with Workshop(tmp_path, loads={'tote': 'near'}) as team:
+        order = team.client.submit('carry_parcel', ['near', 'west'])
+        team.run_until(lambda: team.pose('r1').x < 0.6)
+        team.client.estop('r1')
+        team.run(70)
+        assert team.locate_load('tote').carrier == 'r1' and not team.task(order).state.is_final
+        team.client.release_estop('r1')
+        team.finish(order)

@@ -111,6 +111,8 @@ class Performer:
         self.state.whereabouts = whereabouts
         is_news = self._way.sensed(whereabouts)
         self._unloading.load = whereabouts.load
+        is_holding = self.waiting.body.is_holding and not report.has_fallen
+        self._unloading.holds_at = report.pose if is_holding else None
         if report.mode != self.state.report.mode:
             is_news = True
             self.heartbeats.hurry()
@@ -236,7 +238,7 @@ class Performer:
         if outcome is Outcome.ROBOT_FAILED:
             self.waiting.failures.note(event.task_id, detail, now)
         if outcome is not Outcome.SUCCEEDED:
-            self._unloading.ended_early(event.task_id, now)
+            self._unloading.ended_early(running, now)
         if running.is_alone:
             self.alone.ended(event.task_id, outcome, detail, self._time.now.steady)
         else:
@@ -292,9 +294,7 @@ class Performer:
         self.alone.tick(now, is_willing=not leader and self._would_work_alone(now))
         work_now = now.work
         self._note_hold_up(work_now)
-        if self._config.stations:
-            self._unloading.sensed(self.waiting.body)
-        self._unloading.tick(self.state.report.is_fit, work_now)
+        self._unloading.tick(self.state.report, work_now)
         if self._replica.ledger.duty.holds or self._stations.wait is not None:
             step = self._errands.mission.step if self._errands.mission is not None else 0
             self._stations.tick(self.state.running, step, self.waiting.body, work_now)

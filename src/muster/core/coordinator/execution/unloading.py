@@ -15,16 +15,26 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import WALK, CoordinatorConfig
-from muster.core.coordinator.base.events import BodySensed, Load
+from muster.core.coordinator.base.events import Load
 from muster.core.coordinator.base.running import Errand, Running, walk
 from muster.core.ledger.cargo import without_event
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.load_history import IN_HANDS
 from muster.core.ledger.ledger import Ledger
-from muster.core.loads import LIES_AT_M, LoadEvent, open_picks
+from muster.core.loads import HANDLING, LIES_AT_M, PICK, LoadEvent, open_picks
 from muster.core.missions import DROP
-from muster.core.types import LEVEL_MARK, Cargo, Pose2D, TaskId, TaskSpec, separation
+from muster.core.stations import steps_of
+from muster.core.types import (
+    LEVEL_MARK,
+    STOPPED,
+    Cargo,
+    Pose2D,
+    RobotReport,
+    TaskId,
+    TaskSpec,
+    separation,
+)
 
 LET_GO, SET_DOWN = 'let_go_', 'set_down@'
 """What the names of its two errands begin with."""
@@ -32,6 +42,8 @@ REPORT_S = 1.0
 """[s] by which the body's report of its load may follow the end of an attempt."""
 OPEN_S = 60.0
 """[s] after which hands that have not opened count as broken."""
+HELD_M = 0.4
+"""[m] from its centre at which a body holds a load."""
 AGAIN_S = 1.0
 """[s] between two walks, so that one which fails at once is not repeated without a pause."""
 
@@ -51,8 +63,8 @@ class Unloading:
         self._name = f'{SET_DOWN}{config.me}.{incarnation}'
         self._walks = 0
         self._awaited_until = self._opening_until = self._next_at = -math.inf
-        self._is_at_station = False
-        """The body holds a load within reach of a station."""
+        self.holds_at: Pose2D | None = None
+        """Where the body stands with a load."""
 
     def kept(self, mission: Running, step: int) -> Cargo | None:
         """Return the newest load that a mission took up before a step, counted from 1, and has
@@ -79,22 +91,31 @@ class Unloading:
                 self._note(task_id, replace(cargo, time=now) if cargo.event else cargo, repeat)
         self._reports = reports
 
-    def sensed(self, body: BodySensed) -> None:
-        """Note whether opening the hands would be work at a station (invariant I21)."""
-        roadmap = self._config.roadmap
-        places = filter(None, map(roadmap.places.get, self._config.stations))
-        self._is_at_station = body.is_holding and any(
-            separation(at, roadmap.on_level(body.report.pose)) < LIES_AT_M for at in places
-        )
-
-    def ended_early(self, task_id: TaskId, now: float) -> None:
+    def ended_early(self, running: Running, now: float) -> None:
         """An attempt is over without success. Call it before its end is claimed."""
-        if self._is_at_station:
+        task_id = running.task_id
+        if self._must_open_first(running.spec):
             self._claims.withheld, self._opening_until = task_id, now + OPEN_S
         if self.load.is_misplaced or self.load.needs_drop:
             self._awaited_until = now + REPORT_S
             self._claims.withheld = task_id
             self.is_busy = True
+
+    def _must_open_first(self, spec: TaskSpec) -> bool:
+        """Return whether the attempt ends only when the hands are empty. At a station, opening
+        them is work (I21). At the destination, a teammate would take the load for delivered."""
+        if self.holds_at is None:
+            return False
+        roadmap = self._config.roadmap
+        goals = (
+            stop
+            for x in steps_of(spec)
+            if x.kind != PICK and x.kind in HANDLING
+            for stop in x.stops[-1:]
+        )
+        places = (*map(roadmap.places.get, self._config.stations), *map(roadmap.pose_of, goals))
+        here = roadmap.on_level(self.holds_at)
+        return any(separation(at, here) < LIES_AT_M + HELD_M for at in filter(None, places))
 
     def let_go(self, task_id: TaskId, cargo: Cargo, repeat: int, here: Pose2D) -> Running:
         """The errand that opens the hands after a mission, which may end between two steps."""
@@ -104,12 +125,16 @@ class Unloading:
         spec = TaskSpec(kind=DROP, exclusive=False)
         return Running(f'{LET_GO}{task_id}_{cargo.attempt}', 1, spec, errand=Errand.LET_GO)
 
-    def tick(self, is_fit: bool, now: float) -> None:
+    def tick(self, report: RobotReport, now: float) -> None:
         """Update `is_busy`, and let the end of the attempt go to the leader when it is time."""
         is_awaited = (self.load.is_misplaced or self.load.needs_drop) and now < self._awaited_until
         self.is_busy = self.load.is_owed or is_awaited
-        is_opening = self._is_at_station and now < self._opening_until
-        if self._claims.withheld and not ((self.is_busy or is_opening) and is_fit):
+        if self.holds_at is None:
+            self._opening_until = -math.inf
+        elif now < self._opening_until and report.unfit_reason == STOPPED:
+            self._opening_until = now + OPEN_S  # Stopped hands open only after the release.
+        is_opening = now < self._opening_until
+        if self._claims.withheld and not (is_opening or (self.is_busy and report.is_fit)):
             self._claims.withheld = ''
             self._claims.hurry()
 
