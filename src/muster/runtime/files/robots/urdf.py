@@ -10,6 +10,7 @@ import xml.etree.ElementTree as Xml
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
+from xml.parsers.expat import ExpatError
 
 from defusedxml import DefusedXmlException
 from defusedxml.ElementTree import fromstring
@@ -56,6 +57,10 @@ class Urdf:
             data = expand_xml(read_bytes(path), path, dict(self.packages), dict(self.arguments))
             parse_xml(data)  # It enforces the limits, but does not resolve namespaces.
         except ConfigurationError as error:
+            if isinstance(cause := error.__cause__, ExpatError):
+                raise ConfigurationError(
+                    f'{path} is not XML ({cause}); name a URDF file'
+                ) from error
             raise ConfigurationError(f'{path}: {error}') from error
         try:
             robot: Xml.Element = fromstring(with_blank_comments(data))
