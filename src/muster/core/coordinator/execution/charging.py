@@ -164,6 +164,8 @@ class Charging:
         rest = self.docks.left(stay.dock)
         if outcome is Outcome.SUCCEEDED:
             self.swap.end()
+        elif outcome is not Outcome.STOPPED:
+            self.swap.give_up(now)
         was_stopped = outcome is Outcome.STOPPED and bool(
             running.stopping_because or detail == CHANGED
         )

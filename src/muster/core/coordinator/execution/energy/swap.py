@@ -45,12 +45,12 @@ class Swap:
         self.pose = Pose2D(0.0, 0.0)
         self.awaits_battery = False
         self._motion = motion
-        self._before, self._until = 0.0, math.inf
+        self._before, self._began_at, self._until = 0.0, 0.0, math.inf
 
     def begin(self, dock: str, pose: Pose2D, battery: float, now: float) -> None:
         """Note that the robot has reached a dock."""
         self.dock, self.pose, self._before, self.awaits_battery = dock, pose, battery, True
-        motion = self._motion
+        motion, self._began_at = self._motion, now
         self._until = math.inf if motion.swap_by_hand else now + patience_s(motion.swap_s)
 
     def follow(self, report: RobotReport, now: float) -> None:
@@ -58,6 +58,12 @@ class Swap:
         if self.awaits_battery and is_fresh(report.battery, self._before):
             self.awaits_battery, self._until = False, now + CLEAR_S
         if now >= self._until or (report.is_fit and separation(self.pose, report.pose) > LEFT_M):
+            self.end()
+
+    def give_up(self, now: float) -> None:
+        """Take a failure of the skill. It ends the wait for a station that is overdue."""
+        is_overdue = self.awaits_battery and now - self._began_at > self._motion.swap_s
+        if is_overdue and not self._motion.swap_by_hand:
             self.end()
 
     def end(self) -> None:
