@@ -53,11 +53,19 @@ class PlaceChecker(Checker):
             stops = poses_of(spec.stops, body)
             is_there = any(separation(body.pose, at) <= self._near_m for at in stops)
             spot = body.pose if is_there or not spec.stops else None
-        elif (metres := separation(body.pose, spot)) > self._near_m:
+        elif (metres := separation(body.pose, spot)) > self._near_m and self._is_sensed(
+            body, spot
+        ):
             what = f'step {spec.first_step + 1} ({spec.kind}) of {work.task_id}'
             where = f'{metres:.1f} m from its place at ({spot.x:.1f}, {spot.y:.1f})'
             self._report(work.task_id, f'{body.robot} runs {what} {where}')
         self._spots[body.robot] = work, spot
+
+    def _is_sensed(self, body: KinematicBody, spot: Pose2D) -> bool:
+        """Return whether the simulated odometry, which lags, shows the body away from a spot."""
+        sensor = body.odometry
+        reading = body.pose if sensor is None else sensor.read(body.pose, self._run.agenda.now)
+        return separation(reading, spot) > NEAR_M
 
     def work_ended(self, body: KinematicBody, work: StartTask, last: SkillStep) -> None:
         spec, task_id = work.spec, work.task_id
