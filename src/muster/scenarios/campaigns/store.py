@@ -158,7 +158,7 @@ class Store:
         )
         for *values, text in found:
             try:
-                yield values, _DETAILS.decode(text) if text else None
+                yield self._as_stored(values), _DETAILS.decode(text) if text else None
             except (msgspec.DecodeError, TypeError) as error:
                 raise sqlite3.DataError(f'the details of a run are damaged ({error})') from error
 
@@ -173,11 +173,16 @@ class Store:
     def of_axis(self, axis: str, value: str) -> Iterator[Values]:
         """For each seed, the means over all configurations with one value of an axis."""
         means = ', '.join(f'avg({name})' for name in METRICS)
-        return self._database.execute(
+        found = self._database.execute(
             f'SELECT {means} FROM cells JOIN runs USING (key) {_DETAILED} '
             'WHERE axis = :axis AND value = :value AND seed < :seeds GROUP BY seed',
             self._seeds | {'axis': axis, 'value': value},
         )
+        return map(self._as_stored, found)
+
+    def _as_stored(self, values: Values) -> Values:
+        """Results up to release 0.5.0 have no order time, and keep their former length."""
+        return values[:-1] if self._plan.release and values[-1] is None else values
 
 
 def with_stored_release(folder: Path, plan: Plan) -> Plan:
