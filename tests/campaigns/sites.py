@@ -53,6 +53,13 @@ def rates(*kinds):
 
 
 ACROSS = rates({'kind': 'carry_parcel', 'per_hour': 600, 'places': ['a_ne', 'b_nw']})
+ACROSS_FROM_ALL = rates(
+    *(
+        {'kind': 'carry_parcel', 'per_hour': 150, 'places': [f'a_{one}', f'b_{one}']}
+        for one in ('ne', 'nw', 'se', 'sw')
+    )
+)
+"""The same load over eight stations, so that only the corridor is shared by all orders."""
 SMALL_BATTERIES = {
     'motion.battery_j': [1e5],
     'robots.*.battery': [0.22],
@@ -67,7 +74,7 @@ CASES = {
         **rates({'kind': 'hold', 'per_hour': 500, 'places': ['station_1'], 'duration_s': 15}),
     },
     'lift': {'robots': 3, 'site': two_levels(), **ACROSS},
-    'aisle': {'robots': 6, 'site': two_halls(), **ACROSS},
+    'aisle': {'robots': 9, 'site': two_halls(), **ACROSS_FROM_ALL},
 }
 
 
