@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import json
 import shutil
+from dataclasses import replace
 from itertools import pairwise
 from pathlib import Path
 
@@ -18,6 +19,8 @@ from click.testing import CliRunner, Result
 from onnx import helper, numpy_helper
 
 from muster.cli.main import cli
+from muster.models.building import builder
+from muster.models.building.selection import select
 from muster.models.serving.ladder_file import read_ladder
 from muster.models.serving.respondent import Respondent
 
@@ -56,13 +59,21 @@ def build(*options: str, model: str = 'My Net.onnx') -> Result:
     return CliRunner().invoke(cli, ['model', 'ladder', model, '--samples', 'data.npz', *options])
 
 
+def select_by_size(candidates, *rest):
+    """These models take microseconds, so the noise of a busy computer would decide their order."""
+    timed = {one.name: one.median_ms for one in candidates}
+    judged = select([replace(one, median_ms=one.file_mb) for one in candidates], *rest)
+    return [replace(one, median_ms=timed[one.name]) for one in judged]
+
+
 def contents(folder: Path) -> dict[Path, bytes | None]:
     return {one: one.read_bytes() if one.is_file() else None for one in folder.rglob('*')}
 
 
 @pytest.mark.slow
-def test_the_folder_runs_as_a_ladder_without_the_original_files(folder: Path) -> None:
+def test_the_folder_runs_as_a_ladder_without_the_original_files(folder: Path, monkeypatch) -> None:
     write_model(folder / 'small.onnx', idle_layers=0, inputs='bx')
+    monkeypatch.setattr(builder, 'select', select_by_size)
     result = build('--smaller', 'small.onnx', '--deadline', '5s', '--json')
     assert result.exit_code == 0, result.output
     found = {one['name']: one for one in json.loads(result.stdout)['candidates']}
