@@ -126,6 +126,20 @@ def test_a_request_that_was_given_up_is_withdrawn_and_never_starts(cell, press, 
     assert press.set(halted=False)['Cycles'] == 0
 
 
+def test_a_repetition_is_sent_only_after_the_first_request_was_withdrawn(cell, press):
+    press.set(halted=True)
+    task = cell.order('guarded')
+    cell.until_command('unknown')
+    first = press['Request']
+    cell.team.client.confirm(task, step=1, outcome='repeat')
+    cell.until(lambda: press['Request'] != first)
+    assert (press['Request'], cell.station.command.state) == (0, 'pending')
+    cell.until(lambda: press['Request'])
+    press.set(halted=False)
+    press.set(finish='Done')
+    assert (cell.end_of(task).state, press['Cycles']) == (TaskState.DONE, 1)
+
+
 def test_a_cycle_that_begins_during_its_withdrawal_keeps_the_station_closed(cell, press):
     press.set(halted=True)
     task = cell.order('guarded')

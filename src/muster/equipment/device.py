@@ -64,6 +64,9 @@ class Device(Protocol):
 class Withdrawing(Protocol):
     """A device that can take requests back. Its methods may also raise `CommandError`."""
 
+    def offers_withdrawal(self, command: StationCommand) -> bool:
+        """Return whether this kind of command can ever be withdrawn."""
+
     async def can_withdraw(self, command: StationCommand) -> bool:
         """Return whether the command has a withdrawal, and the machine is certainly idle."""
         ...

@@ -134,8 +134,9 @@ class StationLink:
         return self._now() - self._awaited_since
 
     async def _withdraw(self, command: StationCommand) -> Verdict | None:
-        """Take an abandoned request back. It has ended if the machine is still idle afterwards."""
+        """Take an abandoned or replaced request back. It has ended if the machine stays idle."""
         device, is_due = self._device, self._open_s(command) > ARRIVED_S and command.is_abandoned
+        is_due |= command.is_repeat and command.state == 'pending'
         has_settled = (
             self._withdrawn_at is not None and self._now() > self._withdrawn_at + REACTION_S
         )
@@ -185,16 +186,26 @@ class StationLink:
     async def _begin(self, name: str, command: StationCommand) -> None:
         if _identity(command) == self._handled:
             return
+        if command.is_repeat and not await self._has_cleared_the_way(command):
+            return
         try:
             transmissions = await self._device.prepare(command)
         except CommandError as error:
             detail = str(error)[:MOST_TEXT]
             await self._client.report_command(name, command.number, 'refused', detail=detail)
         else:
+            self._awaited = (0, 0.0)  # Its age counts from this claim.
             deadline = self._now() + min(SEND_S, self._timeout_s)
             self._claim = _Claim(command.number, new_request_id(), transmissions, deadline)
         self._handled = _identity(command)
         await self._carry_out(name)
+
+    async def _has_cleared_the_way(self, repeat: StationCommand) -> bool:
+        """Withdraw the request that a repetition replaces, so that the machine never has both.
+        Where that is impossible, the person who has asked for the repetition has cleared it."""
+        if not (isinstance(self._device, Withdrawing) and self._device.offers_withdrawal(repeat)):
+            return True
+        return await self._withdraw(repeat) is not None or self._withdrawn_at == math.inf
 
     async def _carry_out(self, name: str) -> None:
         claim = self._claim

@@ -120,6 +120,12 @@ class OpcUaDevice:
             return Verdict('failed', detail, await self._values(entry))
         return Verdict('done', values=await self._values(entry)) if holds(entry.done) else None
 
+    def offers_withdrawal(self, command: StationCommand) -> bool:
+        try:
+            return self._mapped(command)[0].withdraw is not None
+        except CommandError:
+            return False
+
     async def can_withdraw(self, command: StationCommand) -> bool:
         entry, resolve = self._mapped(command)
         if entry.withdraw is None:

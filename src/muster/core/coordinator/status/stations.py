@@ -163,6 +163,8 @@ def _about_outcome(task: Task) -> Line:
         f'find out, and run `muster confirm {task.id} --step {index + 1} --outcome done`, '
         '`repeat` or `failed`'
     )
+    if steps[index].command:
+        text += '; before `repeat`, make sure that the machine no longer has the first request'
     labels = {'done': 'It was done', 'repeat': 'It was not done: run it', 'failed': 'Give it up'}
     remedies = tuple(
         Remedy(label, 'confirm', {'task_id': task.id, 'step': str(index + 1), 'outcome': outcome})
