@@ -13,6 +13,7 @@ import interruptions
 import interruptions_activities as activities
 import interruptions_kinds as kinds
 import pytest
+from interruptions_plant import Plant
 from tests.sweeps import slice_key
 
 from muster.core.operations.table import OPERATIONS
@@ -58,3 +59,16 @@ def test_a_slice_of_the_table_passes(flags):
     figures = json.loads(finished.stdout.splitlines()[-1])['figures']
     assert figures['pairs'] >= 4
     assert figures['pairs_missed'] == figures['violations'] == figures['unfinished'] == 0
+
+
+def test_a_hand_over_fails_if_its_tote_is_taken_off_the_vehicle():
+    hand_over = activities.ACTIVITIES[NAMES.index('hand_over')]
+    with Plant(hand_over.setup, squads=1, seed=1) as plant:
+        plant.run(2)
+        hand_over.begin(plant)
+        assert plant.wait(lambda: plant.locate_load('tote').carrier == 'agv', 100)
+        plant.run(6)
+        plant.remove_load('tote')
+        assert plant.wait(lambda: not plant.open_tasks, 200)
+        order = plant.simulation.ledger.tasks['task_0003']
+        assert (order.state.name, 'tote' in order.detail) == ('FAILED', True)

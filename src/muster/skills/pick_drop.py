@@ -62,6 +62,8 @@ class Pick(CarryParcel):
         spec, reaching = _there_and_back(spec, spec.stops[0])
         super().__init__(spec, world)
         self._reach_m = reaching.reach_m
+        self._search.vehicle = (self._pick, self._reach_m) if self._reach_m else None
+        self._has_own_rules |= bool(self._reach_m)  # No parcel comes late to a waiting vehicle.
         self._turns_to: float | None = None
         self._deck = self._router.pose_of(Stop(place=reaching.deck)) if reaching.deck else None
 
@@ -70,6 +72,8 @@ class Pick(CarryParcel):
         if at is not None and self._deck is not None and gap(at, self._deck) < ON_VEHICLE_M:
             return self._done(f'{self._parcel} lies on the vehicle already')
         is_within_reach = gap(body.pose, self._pick) < self._reach_m
+        if is_within_reach and not body.is_holding:
+            at = self._locate(body)
         if at is not None and is_within_reach and gap(at, self._pick) < ON_VEHICLE_M:
             self._target = at
             # It ends facing past the vehicle, so that the parcel cannot be set down on it again.

@@ -43,6 +43,8 @@ class LoadSearch:
         self._task: tuple[TaskSpec, World, Pose2D] | None = None
         self.unreached: Leg | None = None
         """The walk to a spot that could not be reached, so that the load may still lie there."""
+        self.vehicle: tuple[Pose2D, float] | None = None
+        """Where a vehicle waits for this robot, and from how far [m] the robot reaches over it."""
         self._navigator: Navigator | None = None
         self._looks_since: float | None = None
 
@@ -71,6 +73,10 @@ class LoadSearch:
         if not self._ahead:
             return None
         spot, here = self._ahead[0], body.pose
+        if self._looks_since is None and self.vehicle is not None:
+            deck, reach_m = self.vehicle
+            if separation(spot, deck) < LOOK_M and separation(here, deck) < reach_m:
+                self._navigator, self._looks_since = None, body.now_s
         if self._looks_since is None:
             self._navigator = self._navigator or Navigator(self._router, spot)
             leg = self._navigator.step(body)
