@@ -14,6 +14,7 @@ from muster.execution.skills import SkillStep
 from muster.runtime.files.team_file import read_team
 from muster.simulation.bodies.hands import Hands
 from muster.simulation.bodies.kinematic import KinematicBody
+from muster.sites.checking import check_file
 from muster.skills.go_to import GoTo
 from muster.skills.handling.own_hands import with_load_checks
 
@@ -127,6 +128,7 @@ def test_mapped_actions_move_the_loads_of_a_rehearsal_and_come_in_pairs(tmp_path
     with plant(tmp_path, {'a': 'conveyor'}, kinds={'pick': ros, 'drop': ros}) as team:
         done(team, move(team, 'conveyor', 'cart'))
         assert places(team) == {'a': 'cart'}
+    assert any('is_holding' in note for note in check_file(tmp_path / 'team.yaml').notes)
     with pytest.raises(ConfigurationError, match='manages_loads'):
         read_team(write_team(tmp_path, kinds={'pick': ros}))
 

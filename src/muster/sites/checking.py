@@ -182,6 +182,12 @@ def _check_team(path: Path, findings: list[Finding], notes: list[str]) -> None:
         return
     findings += _in(path, check_team(team, world))
     notes += radio_notes(team, world)
+    unsensed = [one.name for one in team.robots if 'is_holding' not in one.sensors]
+    if unsensed and any(one.ros and one.ros.manages_loads for one in team.skills.values()):
+        notes.append(
+            f'a cancelled grasp can leave an unrecorded load with {", ".join(unsensed)}; publish '
+            'is_holding and name it in `sensors`, or let a cancelled pick put its load back'
+        )
     findings += _in(path, check_vehicles(team, world, path.parent))
     if team.equipment:
         equipment_file = equipment_path(team, path)
