@@ -31,6 +31,7 @@ from muster.models.rollout.trainer import require_installed
 from muster.ros.base import names
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
+from muster.ros.base.steady import steady_now
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
 from muster.ros.coordinator.site_publisher import SitePublisher
 from muster.ros.coordinator.vehicle_link import VehicleFiles
@@ -141,7 +142,7 @@ class Robot:
                 f'{folder} cannot be made ({error.strerror}): choose another data folder'
             ) from error
         brake = Brake(folder / 'stopped')
-        self._stops = StopFile(folder, robot, stoppable(config), brake.is_pulled)
+        self._stops = StopFile(folder, robot, stoppable(config), brake.is_pulled, steady_now())
         self._mark = CrashMark(folder)
         config = dataclasses.replace(
             config, stops=self._stops.keeper, follows_crash=self._mark.follows_crash

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import secrets
 import threading
+import time
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -57,10 +58,16 @@ class StopFile:
     ----------
     folder : the member's data folder; None if nothing is to outlive the process.
     is_marked : the robot's `Brake` was found pulled. Up to release 0.5, that was all it stored.
+    now : of the steady clock that the keeper's callers use.
     """
 
     def __init__(
-        self, folder: Path | None, me: RobotId, members: Iterable[RobotId], is_marked: bool = False
+        self,
+        folder: Path | None,
+        me: RobotId,
+        members: Iterable[RobotId],
+        is_marked: bool = False,
+        now: float = 0.0,
     ) -> None:
         self.warning = ''
         """Says that the file could not be used."""
@@ -75,10 +82,20 @@ class StopFile:
                 f'`muster estop {me} --release`'
             )
         self._written = self._tried = stored
-        self.keeper = StopKeeper(me, members, secrets.token_hex(16), stored, threading.RLock())
+        self.keeper = StopKeeper(
+            me, members, secrets.token_hex(16), stored, threading.RLock(), now - self._age_s()
+        )
         if (is_marked or self.warning) and not self.keeper.is_stopped:
             self.keeper.stop('', (me,), 0.0)
             self.keeper.take_notes()  # No operator has asked for anything.
+
+    def _age_s(self) -> float:
+        """Return how long ago the file was written; 0 if the wall clock was set back."""
+        try:
+            age_s = time.time() - self._path.stat().st_mtime if self._path else 0.0
+        except OSError:
+            age_s = 0.0
+        return max(age_s, 0.0)
 
     def write(self) -> str:
         """Store what the keeper knows, and wait for the disk. Returns why that failed, if so."""

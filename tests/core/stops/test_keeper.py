@@ -14,7 +14,7 @@ from muster.core.ledger.commands import SetStops
 from muster.core.ledger.ledger import Ledger
 from muster.core.stops import table
 from muster.core.stops.keeper import SPARE_STOPS, Note, StopKeeper
-from muster.core.stops.requests import FOR_ALL, age_in, age_text
+from muster.core.stops.requests import FOR_ALL, ReleaseAge, age_in, age_text
 from muster.core.stops.table import NO_STOPS
 
 
@@ -79,6 +79,35 @@ def test_a_late_release_ends_no_newer_stop():
     assert a.release('2', [], 4) and restarted(a).release('2', [], 0) and b.release('2', [], 4)
     assert c.release('2', [], 4, age_in(age_text(3.0)))
     assert exchange([a, b, c], 5) == 'abc'
+
+
+@pytest.mark.parametrize('restarts', [False, True])
+@pytest.mark.parametrize('stopped_at', [9.9, 10.1])
+@pytest.mark.parametrize('first_delays', list(itertools.product([0.2, 30.0], repeat=3)))
+def test_no_delay_changes_the_order_of_a_stop_and_a_release(first_delays, stopped_at, restarts):
+    """The release is ordered at 10 s by the robot's clock. No teammate hears it."""
+    robot, offset, now = team()[0], 5000.0, 10.0
+    robot.stop('1', [], stopped_at)
+    if restarts:
+        robot = StopKeeper('a', 'abc', 'new', robot.known, stored_at=stopped_at)
+    age, delays = ReleaseAge(now + offset), iter([*first_delays, *[0.01] * 4])
+    while True:
+        copy, now = age.text(now + offset), now + next(delays)
+        if not (reading := robot.clock_query('2', [], copy, now)):
+            break
+        now += next(delays)
+        age.hear(reading, now + offset)
+    robot.release('2', [], now, age_in(copy))
+    assert robot.is_stopped == (stopped_at > 10)
+
+
+@pytest.mark.parametrize(
+    ('robots', 'copy'), [([], ''), ([], 'age_ms=5'), (['b'], 'age_ms=5 after=')]
+)
+def test_an_earlier_client_or_a_release_of_another_robot_is_not_asked(robots, copy):
+    robot = team()[0]
+    robot.stop('1', ['a'], 0)
+    assert not robot.clock_query('2', robots, copy, 1)
 
 
 def test_a_release_ends_no_stop_from_the_other_side_of_a_partition():

@@ -29,7 +29,7 @@ from std_srvs.srv import SetBool
 from muster.client.identity import account
 from muster.client.unconfirmed import unconfirmed_text
 from muster.core.radio import MotionBound
-from muster.core.stops.requests import COMMIT_S, COMMITTED, FOR_ALL, QUERY, age_text
+from muster.core.stops.requests import CLOCK, COMMIT_S, COMMITTED, FOR_ALL, QUERY, ReleaseAge
 from muster.core.types import ConfigurationError, RequestId, RobotId, Severity
 from muster.ros.base import qos
 from muster.ros.base.names import (
@@ -142,6 +142,8 @@ class Brakes:
             pull.hear(response)
         elif (pull := self.pulls.get(response.request_id.removesuffix(COMMITTED))) is not None:
             pull.is_committed = True
+        elif (pull := self.pulls.get(response.request_id.removesuffix(CLOCK))) is not None:
+            pull.age.hear(response.challenge, time.monotonic())
 
 
 class Pull:
@@ -176,6 +178,7 @@ class Pull:
         self._signed: dict[RobotId, EstopRequest] = {}
         self._bounds: dict[RobotId, MotionBound] = {}
         self._began_at = time.monotonic()
+        self.age = ReleaseAge(self._began_at)
         self._sent_at = -math.inf
         self._call_at: dict[RobotId, float] = {}
         brakes.stops += is_pulled
@@ -215,9 +218,7 @@ class Pull:
                     request_id=self._request_id,
                     release=not self._is_pulled,
                     robots=[] if is_broadcast else unsigned,
-                    challenge=''
-                    if self._is_pulled
-                    else age_text(time.monotonic() - self._began_at),
+                    challenge='' if self._is_pulled else self.age.text(time.monotonic()),
                 )
             )
         if self.is_committed is False and self.is_begun:

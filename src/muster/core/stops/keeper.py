@@ -20,7 +20,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from muster.core.stops.requests import FOR_ALL
+from muster.core.stops.requests import FOR_ALL, age_in, earliest_in, reading_text
 from muster.core.stops.table import NO_STOPS, Key, OpenStop, Stops, key_of
 from muster.core.types import RequestId, RobotId
 
@@ -48,6 +48,7 @@ class StopKeeper:
     secret : differs for each process, and cannot be guessed.
     stored : `known` of the previous process.
     lock : a reentrant one, if several threads call.
+    stored_at : no stop of `stored` became known later than this.
     """
 
     def __init__(
@@ -57,6 +58,7 @@ class StopKeeper:
         secret: str,
         stored: Stops = NO_STOPS,
         lock: AbstractContextManager[object] | None = None,
+        stored_at: float = -math.inf,
     ) -> None:
         self.me = me
         self.known = stored
@@ -66,8 +68,9 @@ class StopKeeper:
         self._has_body = me in self._members
         self.is_stopped = self._has_body and stored.holds(me)
         self._secret, self._lock = secret, lock or nullcontext()
-        self._heard_at = dict.fromkeys((*stored.open, *stored.ended), -math.inf)
+        self._heard_at = dict.fromkeys(stored.ended, -math.inf)
         """When each stop and release first became known here."""
+        self._heard_at |= dict.fromkeys(stored.open, stored_at)
         self._now = -math.inf
         self._stops_heard = 0
         self._notes: list[Note] = []
@@ -87,6 +90,22 @@ class StopKeeper:
                 # The operator still asks for a stop that was released, or uses its id again.
                 self._noted.pop(Note(request_id, False), None)
                 self._add(self._nonce(), request_id, robots, now)
+
+    def clock_query(
+        self, request_id: RequestId, robots: Collection[RobotId], challenge: str, now: float
+    ) -> str:
+        """Return a reading of the clock if a release may or may not be older than a stop that it
+        would end. The driver then sends that to the client, and ignores this copy."""
+        process = key_of(self._secret, 'clock')
+        if (earliest := earliest_in(challenge, process)) is None:
+            return ''
+        latest, whom = now - age_in(challenge), () if request_id.endswith(FOR_ALL) else robots
+        with self._lock:
+            stops = (
+                x for k, x in self.known.open.items() if earliest <= self._heard_at[k] <= latest
+            )
+            is_in_doubt = any(stop.holds(one) for stop in stops for one in whom or stop.robots)
+        return reading_text(process, now) if is_in_doubt else ''
 
     def release(
         self, request_id: RequestId, robots: Collection[RobotId], now: float, age_s: float = 0.0

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 
 FOR_ALL = '.all-robots'
@@ -14,8 +15,48 @@ QUERY = '?'
 """Put before each name of a stop, it asks whether that stop is committed, and stops nobody."""
 COMMITTED = '#committed'
 """Follows the request id in the answer to such a query. There is no answer until it is true."""
+CLOCK = '#clock'
+"""Follows the request id when a member cannot tell whether a release is older than a stop. The
+`challenge` of that answer is a reading of the member's clock, for `ReleaseAge.hear`."""
 COMMIT_S = 1.0
 """[s] for which a client still waits for the commit when all robots have answered."""
+_READING = re.compile(r'([0-9a-f]{16}):(-?[0-9]{1,18})')
+"""A process, and a time [µs] of its steady clock."""
+
+
+class ReleaseAge:
+    """Lets a client tell each member when a release was ordered, whatever the network delays.
+
+    A reading of a member's clock was taken before it arrives. The order was therefore given no
+    earlier than that reading, less the age of the release at its arrival.
+    """
+
+    def __init__(self, ordered_at: float) -> None:
+        self._ordered_at = ordered_at
+        self._earliest_us: dict[str, int] = {}
+
+    def hear(self, reading: str, now: float) -> None:
+        """Take the `challenge` of a `CLOCK` answer. `now` is of the client's steady clock."""
+        if found := _READING.fullmatch(reading):
+            moment = int(found[2]) - math.ceil(1e6 * (now - self._ordered_at))
+            self._earliest_us[found[1]] = max(moment, self._earliest_us.get(found[1], moment))
+
+    def text(self, now: float) -> str:
+        """Return the `challenge` of the next unsigned copy."""
+        bounds = ','.join(f'{process}:{us}' for process, us in self._earliest_us.items())
+        return f'{age_text(now - self._ordered_at)} after={bounds}'
+
+
+def reading_text(process: str, now: float) -> str:
+    """Return the `challenge` of a `CLOCK` answer."""
+    return f'{process}:{math.floor(1e6 * now)}'
+
+
+def earliest_in(challenge: str, process: str) -> float | None:
+    """Return the earliest time, by a process's clock, at which a release can have been ordered.
+    None if its client does not answer `CLOCK`."""
+    _, mark, bounds = challenge.partition(' after=')
+    return float(dict(_READING.findall(bounds)).get(process, '-inf')) / 1e6 if mark else None
 
 
 def age_text(seconds: float) -> str:
@@ -25,5 +66,5 @@ def age_text(seconds: float) -> str:
 
 def age_in(challenge: str) -> float:
     """Return the seconds that `age_text` has stated; 0 if a client states none."""
-    found = re.fullmatch(r'age_ms=([0-9]{1,12})', challenge)
+    found = re.fullmatch(r'age_ms=([0-9]{1,12})( after=.*)?', challenge)
     return int(found[1]) / 1000 if found else 0.0

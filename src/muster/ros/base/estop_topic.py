@@ -10,15 +10,27 @@ from functools import partial
 
 from muster_msgs.msg import EstopRequest, EstopResponse
 from rclpy.node import Node
+from rclpy.publisher import Publisher
 from rclpy.serialization import deserialize_message
 
 from muster.core.stops.keeper import StopKeeper
-from muster.core.stops.requests import COMMITTED, QUERY, age_in
+from muster.core.stops.requests import CLOCK, COMMITTED, QUERY, age_in
 from muster.core.types import RobotId
 from muster.ros.base import names, qos
 from muster.ros.base.estops import ID_LENGTH, release_refusal
 from muster.ros.base.steady import steady_now
 from muster.runtime.access.signers import UNSIGNED, Verifier
+
+
+def asks_for_time(
+    keeper: StopKeeper, request: EstopRequest, responses: Publisher, now: float
+) -> bool:
+    """Ask the client when a release was ordered, if that is in doubt. Return whether it is."""
+    reading = keeper.clock_query(request.request_id, request.robots, request.challenge, now)
+    if reading:
+        query = EstopResponse(request_id=request.request_id + CLOCK, challenge=reading)
+        qos.try_publish(responses, query)
+    return bool(reading)
 
 
 class EstopTopic:
@@ -68,6 +80,8 @@ class EstopTopic:
         now, challenge = steady_now(), request.challenge
         if not request.release:
             keeper.stop(request_id, robots, now)
+        elif asks_for_time(keeper, request, self._responses, now):
+            return
         elif self._verifier is None:
             response.message = keeper.release(request_id, robots, now, age_in(challenge))
         elif not request.signature:

@@ -27,6 +27,7 @@ from muster.core.types import RequestId, RobotId
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import VehicleState
 from muster.ros.base import names, qos
+from muster.ros.base.estop_topic import asks_for_time
 from muster.ros.base.estops import BRAKING_S, ID_LENGTH, REMEMBERED, release_refusal
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
@@ -135,7 +136,9 @@ class VehicleEstop:
     def _release(self, name: RobotId, request: EstopRequest, key: _Key) -> str | None:
         # A release is passed on once, so that a late copy does not undo a newer stop.
         if key not in self._done:
-            challenge = self._challenges[name]
+            challenge, keeper = self._challenges[name], self._keeper
+            if keeper and asks_for_time(keeper, request, self._responses, steady_now()):
+                return None
             if self._verifier is not None and request.challenge != challenge:
                 is_settled = steady_now() - self._stopped.get(name, -math.inf) > SETTLE_S
                 is_first = is_settled and self._is_leader() and not request.signature
