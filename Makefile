@@ -7,6 +7,7 @@ SIM_ARGS ?=
 BENCH_ARGS ?=
 MUTANT_ARGS ?=
 FUZZ_ARGS ?=
+RELEASE_ARGS ?=
 BIN := .venv/bin
 SOLVERS := build/bench/solvers
 OPERATORS := build/mutants/operators
@@ -22,7 +23,7 @@ unexport AMENT_PREFIX_PATH CMAKE_PREFIX_PATH COLCON_PREFIX_PATH LD_LIBRARY_PATH
 unexport PYTHONHOME PYTHONPATH RMW_IMPLEMENTATION _ROS_WHEELS_BOOTSTRAP_COMPLETE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup ready demo sim test test-slow soak scenarios coverage mutants mutants-drawn fuzz lint fmt type bench docs lock clean distclean
+.PHONY: help setup ready demo sim test test-slow soak release-check scenarios coverage mutants mutants-drawn fuzz lint fmt type bench docs lock clean distclean
 
 help: ## List what can be made
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
@@ -58,6 +59,10 @@ soak: ready ## What CI has no time for: all seeds, benchmarks, Jazzy, Gazebo, al
 	for target in $(if $(TEST_ARGS),,scenarios mutants); do \
 		$(MAKE) --no-print-directory $$target || failed="$$failed $$target"; \
 	done; test -z "$$failed" || { echo "Failed:$$failed" >&2; exit 1; }
+
+release-check: ready ## Every check of a release, on one commit; goes on where it stopped (RELEASE_ARGS)
+	@tools/fetch_test_tools
+	@$(BIN)/python tools/release_check.py $(RELEASE_ARGS)
 
 scenarios: ready ## Play and judge every scenario in PyBullet, one after the other (DEMO_ARGS)
 	@tools/fetch_test_tools --broker || true
@@ -96,7 +101,7 @@ fmt: ready ## Format the code, and mend what ruff can mend
 
 type: ready ## Types
 	$(BIN)/mypy
-	MYPYPATH=tools $(BIN)/mypy --strict -p bootstrap -p mutants
+	MYPYPATH=tools $(BIN)/mypy --strict -p bootstrap -p mutants -m release_check
 
 bench: ready ## Each benchmark, with a table at its end (BENCH_ARGS)
 	@$(BIN)/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps \

@@ -32,6 +32,12 @@ def choose(cases, name):
     return random.Random(f'{slice_key()} {name}').choice(cases)
 
 
+def pytest_addoption(parser):
+    parser.addoption(
+        '--no-rotation', action='store_true', help='run every case that any commit could choose'
+    )
+
+
 def pytest_report_header():
     return f'sweeps: MUSTER_SLICE={slice_key()}'
 
@@ -52,7 +58,7 @@ def mark_rotation(items):
 @pytest.hookimpl(trylast=True)  # among the tests that are selected
 def pytest_collection_modifyitems(config, items):
     """Keep one case of each test that is marked `sweep`, or of each group `sweep(name)`."""
-    if config.getoption('soak'):
+    if config.getoption('soak') or config.getoption('no_rotation'):
         return
     keep_one_of_each(config, items)
     if config.getoption('part') and not (config.option.keyword or config.option.file_or_dir):
@@ -75,4 +81,6 @@ def keep_one_of_each(config, items):
 @pytest.fixture
 def sweep(request, breadth):
     """`for seed in sweep(range(8), soak=range(100))` tries one of the eight, or all hundred."""
+    if request.config.getoption('no_rotation'):
+        return lambda cases, soak=(): breadth(cases, soak=soak or cases)
     return lambda cases, soak=(): breadth([choose(cases, request.node.nodeid)], soak=soak or cases)

@@ -185,7 +185,7 @@ def test_listed_slow_tests_take_turns_unless_they_are_asked_for(run_tier, tmp_pa
     with (tmp_path / 'tests/rotation.py').open('a') as file:
         file.write("ONE_IN['test_marked.py'] = 4\n")
     assert (count('slow'), count('slow', '-k', 'marked')) == (3, 12)
-    assert count('soak') == 12
+    assert count('soak') == count('slow', '--no-rotation') == 12
 
 
 def test_the_rotation_names_tests_that_exist(repository):

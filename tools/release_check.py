@@ -1,0 +1,162 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Run every check of a release on one commit. A second call skips the stages that have passed.
+
+Each attempt's output and result are kept in build/release-check/COMMIT, so a stage that passes
+only when it is repeated is reported as such. The exit status is 0 once all stages have passed.
+"""
+
+from __future__ import annotations
+
+import argparse
+import fcntl
+import os
+import subprocess
+import sys
+import tempfile
+from collections.abc import Collection, Mapping
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[1]
+SHIFTS, SHIFTS_PER_STAGE = 100, 20
+FIRST_FRESH_SEED = 1_000_000
+"""Above the seeds that tests use."""
+PIP_INSTALLATION = """
+.venv/bin/python -m venv "$SCRATCH/env"
+cd "$SCRATCH"
+. env/bin/activate
+export XDG_CACHE_HOME="$SCRATCH/cache"
+pip install --upgrade pip
+pip install "muster-ros[sim] @ $SOURCE_URL"
+muster demo --no-view
+"""
+
+
+class RefusedError(Exception):
+    """The results would not describe one commit."""
+
+
+def stages_of(root: Path, commit: str) -> dict[str, str]:
+    """Shell scripts by name. The commit chooses the shifts, so a resumed check plays the same."""
+    first = FIRST_FRESH_SEED + int(commit[:6], 16) * SHIFTS
+    scenarios = sorted(file.stem for file in root.glob('config/scenarios/*.yaml'))
+    muster = '.venv/bin/muster'
+    return {
+        'lint': 'make lint docs',
+        'coverage': 'tools/run_tests quick',
+        'quick': 'tools/run_tests quick --no-rotation',
+        'slow': 'tools/run_tests slow --no-rotation',
+        **{
+            f'scenario-{name}': f'{muster} demo config/scenarios/{name}.yaml --no-view'
+            for name in scenarios
+        },
+        'mutants': 'make mutants MUTANT_ARGS=',
+        'interruptions': '.venv/bin/python bench/interruptions.py',
+        **{
+            f'shifts-{n}': f'{muster} simulate --group shifts --seeds {n}:{n + SHIFTS_PER_STAGE}'
+            for n in range(first, first + SHIFTS, SHIFTS_PER_STAGE)
+        },
+        'install-pip': PIP_INSTALLATION,
+        'install-colcon': '.venv/bin/python -m pytest --soak tests/installation/test_colcon.py',
+    }
+
+
+def clean_commit(root: Path) -> str:
+    def git(*words: str) -> str:
+        done = subprocess.run(
+            ['git', *words], cwd=root, capture_output=True, text=True, check=False
+        )
+        if done.returncode:
+            raise RefusedError(f'{done.stderr.strip()}; run this in a clone of muster')
+        return done.stdout.rstrip()
+
+    changes = git('status', '--porcelain', '--untracked-files=normal')
+    if changes:
+        raise RefusedError(
+            f'these files differ from the commit; commit or remove them:\n{changes}'
+        )
+    return git('rev-parse', 'HEAD')
+
+
+class ReleaseCheck:
+    """The attempts on the present commit. The name of an attempt's log is its only record."""
+
+    def __init__(self, root: Path) -> None:
+        self.root = root
+        self.commit = clean_commit(root)
+        self.folder = root / 'build' / 'release-check' / self.commit
+
+    def logs(self, stage: str, result: str) -> list[Path]:
+        return sorted(self.folder.glob(f'{stage}.*.{result}.log'))
+
+    def run(self, stages: Mapping[str, str]) -> None:
+        """Try each stage that has not passed, also after another has failed."""
+        self.folder.mkdir(parents=True, exist_ok=True)
+        with (self.folder.parent / 'lock').open('w') as lock:
+            try:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                raise RefusedError('another check runs in this clone; wait for it') from None
+            for stage, script in stages.items():
+                if not self.logs(stage, 'passed'):
+                    self._attempt(stage, script)
+
+    def report(self, stages: Collection[str]) -> bool:
+        """Print the result of each stage, and return whether all have passed."""
+        print(f'Release check of {self.commit}')
+        for stage in stages:
+            failures = self.logs(stage, 'failed')
+            result = 'FAILED' if failures else 'not finished'
+            if self.logs(stage, 'passed'):
+                result = 'passed, but FAILED at first' if failures else 'passed'
+            print(f'  {stage:24} {result}', *(log.relative_to(self.root) for log in failures))
+        return all(self.logs(stage, 'passed') for stage in stages)
+
+    def _attempt(self, stage: str, script: str) -> None:
+        name = f'{stage}.{len(self.logs(stage, "*")) + 1}'
+        log = self.folder / f'{name}.unfinished.log'
+        print(f'{stage}: {log.relative_to(self.root)}', flush=True)
+        with log.open('wb') as output, tempfile.TemporaryDirectory() as scratch:
+            variables = {
+                **os.environ,
+                'PATH': f'{os.environ["PATH"]}:{self.root}/build/test-tools/bin',
+                'MUSTER_REQUIRE_TOOLS': '1',
+                'PYTEST_ADDOPTS': '',  # It could leave tests out.
+                'SCRATCH': scratch,
+                'SOURCE_URL': f'git+{self.root.as_uri()}@{self.commit}',
+            }
+            status = subprocess.call(
+                ['sh', '-exc', script], cwd=self.root, env=variables, stdout=output, stderr=output
+            )
+        if clean_commit(self.root) != self.commit:
+            raise RefusedError(f'the commit changed during {stage}; run the check again')
+        log.rename(self.folder / f'{name}.{"failed" if status else "passed"}.log')
+
+
+def main() -> int:
+    options = argparse.ArgumentParser(description=__doc__)
+    options.add_argument('--only', nargs='+', default=[''], help='stages whose names begin so')
+    options.add_argument('--status', action='store_true', help='list the results, and run nothing')
+    given = options.parse_args()
+    try:
+        check = ReleaseCheck(ROOT)
+        stages = stages_of(ROOT, check.commit)
+        for start in given.only:
+            if not any(name.startswith(start) for name in stages):
+                options.error(f'no stage begins with {start!r}; --status lists them')
+        if not given.status:
+            check.run(
+                {x: script for x, script in stages.items() if x.startswith(tuple(given.only))}
+            )
+    except RefusedError as error:
+        print(f'release-check: {error}', file=sys.stderr)
+        return 2
+    except KeyboardInterrupt:
+        print('release-check: interrupted; the same command goes on from here', file=sys.stderr)
+        return 130
+    return 0 if check.report(stages) else 1
+
+
+if __name__ == '__main__':
+    sys.exit(main())
