@@ -5,119 +5,42 @@
 
 from __future__ import annotations
 
-from typing import Any
+import sys
 
-import pytest
 from pydantic import BaseModel
 
 from muster.models.serving import ladder_file
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files import (
-    gait_file,
     health_file,
-    policy_entry,
     scenario_file,
     site_entries,
     team_file,
     world_file,
 )
-from muster.runtime.files.robots import model_file
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
-from muster.runtime.files.vehicles import section
-from muster.scenarios.campaigns import campaign_file
 
-from .pages import DOCS, REFERENCE, table, unquoted
+from .pages import DOCS, REFERENCE, ROOT, table, unquoted
+
+sys.path.insert(0, str(ROOT / 'tools'))
+
+from reference.fields import MODELS
 
 PAGE = REFERENCE / 'files.md'
-MODELS: dict[str, type[BaseModel]] = {
-    'Team files': team_file.Team,
-    'robots': team_file.RobotEntry,
-    'skills': team_file.SkillEntry,
-    'ros': team_file.CallEntry,
-    'policy': policy_entry.PolicyEntry,
-    'cameras': policy_entry.CameraEntry,
-    'motion': team_file.Motion,
-    'body': team_file.BodyBounds,
-    'witnesses': team_file.MemberEntry,
-    'coordination': team_file.Coordination,
-    'between_squads': team_file.BetweenSquads,
-    'allocation': team_file.Allocation,
-    'retention': team_file.Retention,
-    'help': team_file.Help,
-    'vda5050': section.Vda5050Entry,
-    'broker': section.BrokerEntry,
-    'vehicles': section.VehicleEntry,
-    'dialect': section.Dialect,
-    'World files': world_file.World,
-    'levels': site_entries.Level,
-    'lifts': site_entries.Lift,
-    'speed_limits': site_entries.SpeedLimit,
-    'areas': site_entries.Area,
-    'restrictions': site_entries.Restriction,
-    'layout': site_entries.LayoutEdge,
-    'maps': site_entries.OccupancyMap,
-    'zones': world_file.ZoneEntry,
-    'walls': world_file.Wall,
-    'boxes': world_file.Box,
-    'stairs': world_file.Stairs,
-    'parcels': world_file.Parcel,
-    'doors': world_file.Door,
-    'people': world_file.Person,
-    'places': world_file.Place,
-    'Scenario files': scenario_file.Scenario,
-    'tasks': scenario_file.Arrival,
-    'requests': scenario_file.RequestEntry,
-    'handling': scenario_file.Handling,
-    'loads': scenario_file.LoadMove,
-    'machines': scenario_file.MachineEntry,
-    'moves': scenario_file.Move,
-    'sensors': scenario_file.Sensors,
-    'bodies': scenario_file.BodyEntry,
-    'steps': scenario_file.StepEntry,
-    'roles': scenario_file.RoleEntry,
-    'faults': scenario_file.Fault,
-    'Campaign files': campaign_file.Campaign,
-    'workload': campaign_file.Workload,
-    'rates': campaign_file.Rate,
-    'goal': campaign_file.Goal,
-    'Ladder files': ladder_file.LadderFile,
-    'rungs': ladder_file.RungEntry,
-    'server': ladder_file.ServerEntry,
-    'Robot model files': model_file.ModelFile,
-    'policies': model_file.WalkingPolicyEntry,
-    'feet': model_file.Feet,
-    'hands': model_file.Hands,
-    'seat': model_file.Seat,
-    'Gait files': gait_file.GaitFile,
-    'joints': gait_file.JointEntry,
-    'observations': gait_file.TermEntry,
-    'phase': gait_file.PhaseEntry,
-    'Health files': health_file.HealthFile,
-    'health faults': health_file.FaultEntry,
-    'health modes': health_file.ModeEntry,
-}
 
 
-def written(value: Any) -> str:
-    """A default as the reference writes it."""
-    if isinstance(value, BaseModel):
-        return 'see below'
-    if value is None or value in ((), {}):
-        return 'none'
-    return str(list(value)) if isinstance(value, tuple) else str(value)
+def test_each_heading_has_the_fields_of_its_model() -> None:
+    for heading, model in MODELS.items():
+        assert [unquoted(row['field']) for row in table(PAGE, heading)] == list(model.model_fields)
 
 
-@pytest.mark.parametrize('heading', MODELS)
-def test_fields_and_defaults_are_those_of_the_model(heading: str) -> None:
-    described = {unquoted(row['field']): unquoted(row['default']) for row in table(PAGE, heading)}
-    expected = {
-        name: 'required'
-        if field.is_required()
-        else written(field.get_default(call_default_factory=True))
-        for name, field in MODELS[heading].model_fields.items()
-    }
-    assert described == expected
+def test_a_row_has_the_default_and_the_docstring_of_its_field_even_if_inherited() -> None:
+    rows = {unquoted(row['field']): row for row in table(PAGE, 'robots')}
+    defaults = [unquoted(rows[name]['default']) for name in ('name', 'battery', 'capabilities')]
+    assert defaults == ['required', '1.0', 'none']
+    assert '(../deploying.md#name-the-addresses)' in rows['address']['description']
+    assert '(#motion)' in rows['motion']['description']
 
 
 def test_every_model_of_the_files_is_described() -> None:

@@ -11,8 +11,10 @@ from functools import partial
 from pathlib import Path
 
 from reference.activities import describe_activities
+from reference.catalogue import describe_alerts, describe_events
 from reference.commands import PAGES, describe_commands, describe_common_options
 from reference.failures import describe_failures
+from reference.fields import MODELS, anchor, describe_fields
 from reference.interfaces import describe_actions, describe_messages, describe_services
 from reference.operations import describe_operations
 from reference.python_api import describe_client, describe_skill_interface
@@ -24,6 +26,9 @@ from reference.task_life import describe_task_life
 DOCS = Path(__file__).resolve().parents[2] / 'docs'
 
 PARTS: dict[str, Callable[[], str]] = {
+    'alerts': describe_alerts,
+    'events': describe_events,
+    **{f'fields-{anchor(name)}': partial(describe_fields, one) for name, one in MODELS.items()},
     'messages': describe_messages,
     'services': describe_services,
     'actions': describe_actions,
@@ -41,7 +46,7 @@ PARTS: dict[str, Callable[[], str]] = {
     'troubles': describe_troubles,
 }
 
-_PART = re.compile(r'<!-- generated: (?P<name>[a-z-]+) -->\n.*?<!-- end -->', re.DOTALL)
+_PART = re.compile(r'<!-- generated: (?P<name>[\w-]+) -->\n.*?<!-- end -->', re.DOTALL)
 
 
 def pages() -> Iterator[Path]:

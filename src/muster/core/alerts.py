@@ -14,19 +14,11 @@ from collections.abc import Collection, Iterable
 
 import msgspec
 
+from muster.core.catalogue.alerts import TEAM_ALERTS
 from muster.core.remedies import Remedy
 from muster.core.types import Pose2D, RobotId
 
-OF_THE_LEADER = frozenset(
-    {
-        *('floor_blocked', 'robot_down', 'robot_stuck', 'member_unheard', 'pose_doubted'),
-        *('tasks_blocked', 'task_keeps_failing', 'restored_tasks', 'evacuation_incomplete'),
-        *('vehicle_unfit', 'vehicle_not_stopped', 'vehicle_loaded', 'vehicle_size_unknown'),
-        *('broker_unreachable', 'webhook_stalled', 'dead_spot', 'task_keeps_restarting'),
-        *('station_blocked', 'outcome_unknown'),
-        'stray_load',
-    }
-)
+OF_THE_LEADER = frozenset(TEAM_ALERTS)
 """The codes that the team's leader raises, and hands on to the next leader."""
 NO_LEADER, SHUT_DOWN = 'no_leader', 'shut_down'
 """The second takes the place of the first after a shutdown. It has level 0, and pages nobody."""

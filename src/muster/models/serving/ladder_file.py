@@ -31,9 +31,9 @@ class ServerEntry(Strict):
     parts: dict[str, dict[str, PositiveInt]] = Field(default_factory=dict)
     """For a tensor that the server splits along its last axis, the key and size of each part."""
     constants: dict[str, str] = Field(default_factory=dict)
-    """Texts that every request holds, such as a `prompt`."""
+    """Texts that every request holds, such as `prompt`."""
     texts: tuple[str, ...] = ()
-    """Inputs that hold UTF-8 bytes, and are sent as texts."""
+    """Inputs of type `uint8` whose UTF-8 bytes are sent as strings."""
     api_key_variable: str = ''
     """The environment variable that holds the server's key."""
 
@@ -46,30 +46,36 @@ class RungEntry(Strict):
     """A model."""
 
     name: str = Field(min_length=1)
+    """Unique."""
     model: str = Field(min_length=1)
-    """A file that `open_network` takes: a path from the ladder file, or `package:path` inside an
-    installed package. For the best rung, it may be a policy server: `ws://host:port` for
-    openpi, or `gr00t://host:port`."""
+    """An `.onnx`, `.npz` or `.py` file: a path relative to the ladder file, or `package:path`. The
+    first rung may be a [policy server](docs/inference.md#a-policy-server), `ws://host:port` or
+    `gr00t://host:port`."""
     server: ServerEntry = Field(default_factory=ServerEntry)
+    """The requests to a policy server."""
     sha256: str = Field(default='', pattern='^([0-9a-f]{64})?$')
-    """Of the file; another one is refused."""
+    """Expected hash of the file. External weights (`.onnx.data`) are not covered: export with
+    `external_data=False`."""
     typical_s: float = Field(default=0.0, ge=0, allow_inf_nan=False)
-    """[s] of a call on a robot that does nothing else; 0: measured at every start."""
+    """[s] Latency on an idle computer; 0: measured at start."""
     energy_j: float = Field(default=0.0, ge=0, allow_inf_nan=False)
-    """[J] of a call; 0: what a processor takes meanwhile."""
+    """[J] Energy per call; 0: latency times `processor_w`."""
     speed_factor: float = Field(default=1.0, ge=0, le=1)
+    """[0..1] Share of its speed that the robot may use on this rung; 0: it stands."""
     in_process: bool = False
-    """It answers in the process that asks, and needs none of its own."""
+    """Run [in the calling process](docs/inference.md#process-isolation)."""
     trained_on: str = ''
-    """Statistics of its training, found like `model`; empty: it is trusted with any question."""
+    """[Training statistics](docs/inference.md#out-of-distribution-inputs) from `muster model
+    statistics`, located like `model`. Without them, every input is accepted."""
     providers: tuple[str, ...] = ()
-    """Execution providers of ONNX Runtime, preferred first. The CPU is the fallback."""
+    """Execution providers of ONNX Runtime, preferred first, such as `[TensorRT, CUDA]`. The CPU is
+    the fallback."""
     provider_options: dict[str, dict[str, bool | int | float | str]] = Field(default_factory=dict)
-    """Options for ONNX Runtime by provider, such as TensorRT's engine cache."""
+    """Options for ONNX Runtime, by provider as it is spelled under `providers`."""
     load_s: float = Field(default=60.0, gt=0, allow_inf_nan=False)
     """[s] that loading the model may take. Building a TensorRT engine can take many minutes."""
     threads: int = Field(default=1, ge=1, le=256)
-    """That ONNX Runtime uses for one call."""
+    """Threads of ONNX Runtime for one call."""
 
     @property
     def is_remote(self) -> bool:
@@ -81,39 +87,51 @@ class LadderFile(Strict):
     """One question and its models."""
 
     ladder: str = Field(pattern='^[a-z][a-z0-9_]*$')
-    """Name of the question."""
+    """Name: lower case, digits and underscores."""
     period_s: float = Field(gt=0, allow_inf_nan=False)
+    """[s] Interval between requests."""
     deadline_s: float = Field(gt=0, allow_inf_nan=False)
+    """[s] Time allowed for an output; at most the period."""
     last_good_s: float | None = Field(default=None, ge=0, allow_inf_nan=False)
+    """[s] How long the last good output may stand in for a missing one, as suits a control loop;
+    by default never. Longer: bridges longer gaps with staler outputs."""
     least: float | dict[str, float] = -math.inf
-    """Smallest value that a sound answer has: one for all outputs, or one by output name."""
+    """Smallest valid output value, for all outputs or by name: `{actions: -3}`."""
     most: float | dict[str, float] = math.inf
-    """Largest, likewise."""
+    """Largest valid output value, likewise."""
     state: dict[str, str] = Field(default_factory=dict)
-    """For each state input of recurrent rungs, the output that feeds it. Callers see neither."""
+    """For each state input of [recurrent rungs](docs/inference.md#recurrent-models), the output
+    that feeds it."""
     compare: dict[str, str] = Field(default_factory=dict)
-    """By output name, the measure with which a roll-out compares it."""
+    """By output name, the [measure](docs/rollouts.md#comparing-outputs) with which a roll-out
+    compares it."""
     stuck_calls: int = Field(default=50, ge=0)
-    """Equal answers to as many different questions are no sound ones; 0: they may be."""
+    """A model that gives the same output for this many different inputs is stuck. 0: no check, as
+    detectors need."""
     safe_speed_factor: float = Field(default=0.0, ge=0, le=1)
-    """[0..1] of its speed that the robot may use while no model answers."""
+    """[0..1] Share of its speed that the robot may use while no model works."""
     reuse_s: float = Field(default=0.0, ge=0, allow_inf_nan=False)
-    """[s] for which an answer is given again to questions that hardly differ; 0: never."""
+    """[s] How long an output is reused for similar inputs; 0: never."""
     alike: float = Field(default=0.0, ge=0, allow_inf_nan=False)
-    """By which any value of such questions may differ."""
+    """Largest difference per value between similar inputs."""
     priority: int = Field(default=0, ge=0, le=98)
-    """Real-time priority of the models; the thread that asks has one more. 0: none."""
+    """[Real-time priority](docs/inference.md#process-isolation) of the models, 1 to 98; the
+    calling thread gets one more. 0: none."""
     memory_mb: float = Field(default=0.0, ge=0, allow_inf_nan=False)
-    """For the models' processes; those that nobody asked for longest end. 0: all stay."""
+    """[MB] Limit for model processes, further workers included; the least recently used are
+    unloaded. 0: no limit."""
     processor_w: float = Field(default=0.0, ge=0, allow_inf_nan=False)
-    """[W] that a processor takes while it is busy; 0: nobody knows."""
+    """[W] Power of a busy processor, for models without `energy_j`; 0: unknown."""
     power_w: float = Field(default=0.0, ge=0, allow_inf_nan=False)
-    """[W] that answers may take; 0: whatever they do."""
+    """[W] Power budget; costlier rungs are skipped, except the last. 0: no limit."""
     slows_body: bool | None = None
-    """The body depends on it, and obeys its speed factors; left out: if the file sets any."""
+    """Whether the robot obeys this ladder's speed factors; by default only if the file sets
+    `safe_speed_factor` or a `speed_factor` below 1."""
     workers: int = Field(default=0, ge=0, le=64)
-    """Most processes that serve its queue in the inference node; 0: one per processor."""
+    """Most [workers](docs/inference.md#the-inference-node) in the inference node; 0: the
+    processors divided by `threads`."""
     rungs: tuple[RungEntry, ...] = Field(min_length=1)
+    """Models, best first."""
 
     @property
     def limits_speed(self) -> bool:

@@ -8,24 +8,9 @@ from __future__ import annotations
 import difflib
 from collections.abc import Collection
 
-_OF_LEDGER = """
-alert_acknowledged circle_broken confirmation_needed evacuation_ended evacuation_started
-features_enabled floor_cleared group_founded help_answered help_driven help_ended help_released
-help_requested help_taken job_removed job_saved lane_blocked lane_cleared lane_closed lane_opened
-learning_steered load_located
-meeting_ended membership_pinned membership_unpinned model_learned parcel_left
-request_refused resources_assigned robot_admitted robot_called_back robot_described robot_joined
-robot_leaving robot_left robot_lost robot_paused robot_resumed robot_sent_home rollout_advanced
-rollout_rolled_back rollout_started rollout_steered schedule_missed schedule_removed schedule_set
-schedule_skipped site_changed squad_dissolved squad_merges squad_splits step_started task_amended
-task_awarded task_cancelled task_confirmed task_done task_failed task_interrupted task_released
-task_resumed task_started task_submitted task_taken_back task_troubled tasks_traded team_paused
-team_recovered team_restored team_resumed time_stepped trade_void vehicle_released vehicle_stopped
-robot_switched_off webhook_skipped crossing_ended crossing_granted task_kept
-command_issued command_reported outcome_unknown station_reported step_ended task_blocked
-task_unblocked claims_freed
-"""
-LEDGER_KINDS = frozenset(_OF_LEDGER.split())
+from muster.core.catalogue.ledger_events import LEDGER_EVENTS
+
+LEDGER_KINDS = frozenset(LEDGER_EVENTS)
 """The changes of the team's ledger."""
 NOTICE_KINDS = frozenset(
     ('alert_raised', 'alert_cleared', 'robot_stopped', 'robot_released', 'events_lost')

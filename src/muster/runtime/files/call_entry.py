@@ -33,19 +33,35 @@ class CallEntry(Strict):
     model_config = ConfigDict(allow_inf_nan=False)
 
     action: str = ''
+    """Name of the action, relative to the robot's namespace."""
     service: str = ''
+    """Name of the service; give this or `action`."""
     type: str
+    """Such as `my_msgs/action/Grasp` or `std_srvs/srv/Trigger`."""
     goal: dict[str, Any] = Field(default_factory=dict)
+    """Fields of the goal or request; the others keep their defaults."""
     defaults: dict[str, Any] = Field(default_factory=dict)
+    """Values of parameters that a task leaves out."""
     walk: bool = True
+    """Walk to each stop and call there. If false, call once, with the first stop."""
     cmd_vel: str = ''
+    """Topic on which the server publishes velocities for the body."""
     progress: str = ''
+    """Numeric field of the feedback; by default `progress`, if it has one."""
     progress_range: tuple[float, float] = (0.0, 1.0)
+    """Its values at the start and at the end."""
     activity: str = ''
+    """Field of the feedback that is shown as the activity."""
     success: dict[str, Any] = Field(default_factory=dict)
+    """Values that the result must have; by default `{success: true}`, if it has that field."""
     detail: str = ''
+    """Field of the result that is shown; by default `message`, `error_msg` or `detail`, else all
+    fields."""
     timeout_s: float | None = Field(default=None, gt=0)
+    """[s] Limit of one call; by default none for an action and 60 for a service."""
     manages_loads: bool = False
+    """Of `pick` and `drop`: muster [finds, tracks and recovers their
+    loads](docs/loads.md#your-own-pick-and-place-actions)."""
 
     @property
     def name(self) -> str:

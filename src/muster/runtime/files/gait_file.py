@@ -45,66 +45,86 @@ class JointEntry(_Finite):
     """One joint, and its position controller."""
 
     name: str
+    """As in the robot's `joint_states`."""
     default: float = Field(ge=-7, le=7)
-    """[rad] the target for an action of zero."""
+    """[rad] Target for an action of zero; the robot starts there."""
     stiffness: float = Field(gt=0, le=2000)
     """[N m/rad]"""
     damping: float = Field(ge=0, le=100)
     """[N m s/rad]"""
     action_scale: float | None = None
-    """[rad] per unit of its action; left out, the file's."""
+    """Replaces the file's for this joint."""
     role: Literal['driven', 'observed', 'held'] = 'driven'
-    """Only a driven joint has an action. A held one is not observed either."""
+    """`driven`: it has an action. `observed`: it has none, and stays at its default. `held`: it is
+    not observed either."""
 
 
 class TermEntry(_Finite):
     """One part of the observation."""
 
     term: Term
+    """In the base frame: `base_lin_vel`, `base_ang_vel`, `projected_gravity`, `velocity_commands`
+    (vx, vy, turning rate). By joint: `joint_pos`, `joint_pos_rel` (minus the default),
+    `joint_vel`, `last_action`. By offset of the clock: `phase_sin`, `phase_cos`, or both as
+    `phase_sin_cos`. Also `base_euler` (roll, pitch, and yaw in the map, from -π to π) and
+    [`python`](docs/reference/gaits.md#observations-in-python)."""
     select: tuple[Annotated[int, Field(ge=0)], ...] = ()
-    """The indices of the values to take, in their order; left out, all."""
+    """Indices of the values to take, in that order; by default all."""
     scale: float | tuple[float, ...] = 1.0
+    """One factor, or one for each value."""
     clip: tuple[float, float] | None = None
-    """The least and the greatest value, before scaling."""
+    """Least and greatest value, before scaling."""
     function: str | None = None
-    """For the term `python`: FILE.py:FUNCTION, relative to the gait file, or MODULE:FUNCTION."""
+    """For `python`: `FILE.py:FUNCTION`, relative to the gait file, or `MODULE:FUNCTION`."""
     size: int | None = Field(default=None, ge=1, le=10_000)
-    """The number of values that this function returns."""
+    """For `python`: the number of values that it returns."""
 
 
 class PhaseEntry(_Finite):
     """The clock that the terms `phase_sin` and `phase_cos` show."""
 
     cycle_s: float = Field(ge=0.1)
+    """[s] Duration of one cycle."""
     offsets: tuple[Share, ...] = Field(default=(0.0,), min_length=1)
-    """[cycles] one phase for each."""
+    """[cycles] One phase for each, such as `[0, 0.5]` for two legs."""
     standing: Share | None = None
-    """[cycles] all phases while the command is zero; left out, the clock runs on."""
+    """[cycles] All phases while the command is zero; they start from their offsets afterwards. By
+    default the clock runs on."""
 
 
 class GaitFile(_Finite):
     """The interface of one walking policy."""
 
     rate_hz: float = Field(ge=5, le=1000)
+    """[Hz] Rate of the policy, from 5 to 1000."""
     joints: tuple[JointEntry, ...] = Field(min_length=1)
-    """In the policy's order."""
+    """In the policy's order. Joints that are left out are held rigidly in the robot model's
+    posture."""
     action_scale: float
+    """[rad] A joint's target is its `default` plus this times its action."""
     action_clip: Positive | None = None
+    """Largest magnitude of an action, also in `last_action`."""
     observations: tuple[TermEntry, ...] = Field(min_length=1)
+    """Terms, in the policy's order."""
     observation_clip: Positive | None = None
+    """Largest magnitude of a value, after scaling."""
     history: int = Field(default=1, ge=1, le=100)
+    """Steps in one observation. The first observation fills all of them."""
     history_order: Literal['by_term', 'by_step', 'by_step_newest_first'] = 'by_term'
+    """`by_term`: all steps of one term, oldest first, and then the next term. `by_step`: all terms
+    of the oldest step first. Or `by_step_newest_first`."""
     phase: PhaseEntry | None = None
+    """The clock of `phase_sin` and `phase_cos`."""
     max_command: tuple[Positive, Positive, Positive] = MAX_COMMAND
-    """vx, vy [m/s] and turning rate [rad/s] that the policy was trained for."""
+    """Largest vx, vy [m/s] and turning rate [rad/s] that are asked of the policy."""
     tracking: tuple[Positive, Positive, Positive] = (1.0, 1.0, 1.0)
-    """The velocity that the policy reaches, per velocity asked of it."""
+    """Velocity that the policy reaches per velocity asked of it; commands are divided by this."""
     drift: tuple[float, float, float] = (0.0, 0.0, 0.0)
-    """The velocity that the policy reaches when it is asked for none."""
+    """Velocity that the policy reaches at a zero command; commands cancel it."""
     dead_band: tuple[NonNegativeFloat, NonNegativeFloat, NonNegativeFloat] = (0.0, 0.0, 0.0)
-    """The least commands that set a standing robot in motion."""
+    """Least commands that set a standing robot in motion; slower walks are made in bursts."""
     turns_on_spot: bool = True
-    """If not, the robot steps back and forth while it turns."""
+    """False: the robot turns by stepping back and forth, at the first value of `dead_band`."""
 
     @property
     def driven(self) -> tuple[JointEntry, ...]:

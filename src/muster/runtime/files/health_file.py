@@ -22,17 +22,28 @@ class FaultEntry(Strict):
     """A limit of a number, its silence, or a gate over other faults."""
 
     fact: str = ''
+    """Name of a measurement."""
     above: float | None = Field(default=None, allow_inf_nan=False)
+    """Upper limit."""
     below: float | None = Field(default=None, allow_inf_nan=False)
+    """Lower limit."""
     clears_at: float | None = Field(default=None, allow_inf_nan=False)
-    """On the good side of the limit; left out, the limit itself."""
+    """Value at which the fault clears, and beyond which none is predicted. By default it clears at
+    the limit and is predicted anywhere."""
     for_s: float = Field(default=0.0, ge=0, allow_inf_nan=False)
+    """[s] Time that the condition must hold to raise or clear the fault."""
     within_s: float = Field(default=0.0, ge=0, allow_inf_nan=False)
+    """[s] If not 0, also raise the fault when it is predicted within this time."""
     silent_s: float | None = Field(default=None, gt=0, allow_inf_nan=False)
+    """[s] Raise the fault when the fact has been missing this long."""
     any: tuple[str, ...] = ()
+    """Faults, of which one must be active."""
     all: tuple[str, ...] = ()
+    """Faults that must all be active."""
     at_least: int = Field(default=0, ge=0)
+    """With `of`: how many must be active."""
     of: tuple[str, ...] = ()
+    """Faults counted by `at_least`."""
 
     @model_validator(mode='after')
     def _is_one_thing(self) -> FaultEntry:
@@ -74,15 +85,21 @@ class ModeEntry(Strict):
     """What holds while one of some faults is there."""
 
     mode: Literal['reduced', 'limp', 'safe_hold']
+    """`reduced`, `limp` or `safe_hold`."""
     when: tuple[str, ...] = Field(min_length=1)
+    """Faults, any of which triggers the mode."""
     speed_factor: float = Field(default=1.0, ge=0, le=1)
+    """[0..1] Share of its speed that the robot may use; 0: it stands and takes no work. Always 0
+    in `safe_hold`."""
     loses: tuple[str, ...] | Literal['all'] = ()
+    """Capabilities that it loses, or `all`."""
 
 
 class HealthFile(Strict):
     """A health file."""
 
     faults: dict[str, FaultEntry]
+    """By name."""
     modes: tuple[ModeEntry, ...] = ()
 
 

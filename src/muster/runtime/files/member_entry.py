@@ -23,11 +23,14 @@ class MemberEntry(Strict):
     name: str = RobotName
     """Also its ROS namespace: lower case, digits and underscores."""
     squad: str = Field(default='', pattern=r'^([a-z][a-z0-9_]{0,30})?$')
-    """Left out, muster chooses one."""
+    """Its [squad](docs/membership.md#the-hierarchy), usually of 3 to 7 robots. The name must not
+    begin with the team's name. Assigned automatically if omitted; required to join a running
+    team."""
     address: str = ''
-    """The IPv4 address at which the others reach its computer."""
+    """[IPv4 address](docs/deploying.md#name-the-addresses) at which the others reach its
+    computer."""
     interface: str = Field(default='', pattern=r'^[^\s/]{0,15}$')
-    """The network interface that leads to the others; left out, the one that has `address`."""
+    """Network interface that leads to the others; by default the one that has `address`."""
 
     @field_validator('address')
     @classmethod

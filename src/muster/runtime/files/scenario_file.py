@@ -100,21 +100,28 @@ class RoleEntry(Strict):
     """What one robot of several must have, on top of what its task asks of every robot."""
 
     name: str = Field(min_length=1)
+    """Passed to the skill."""
     capabilities: tuple[str, ...] = ()
+    """Required in addition to the task's."""
     quantities: Amounts = Field(default_factory=dict)
+    """Minimum amounts, in addition to the task's."""
 
 
 class StepEntry(StepRules, Strict):
     """One step of a mission."""
 
     kind: str
+    """Skill that performs it, `confirm` or `command`."""
     stops: tuple[Annotated[StopEntry, BeforeValidator(_as_tuple)], ...] = ()
+    """As for a task."""
     duration_s: float = Field(default=0.0, ge=0)
+    """[s] Working time; 0 = the skill's default."""
     parameters: dict[str, Any] = Field(default_factory=dict)
+    """Handed to the skill, as JSON."""
     timeout_s: Time = Field(default=0.0, ge=0, allow_inf_nan=False)
     """[s] after which the step fails; 0 = never."""
     answer_after_s: Time | None = Field(default=None, ge=0, allow_inf_nan=False)
-    """confirm: [s] of waiting after which the scenario confirms; left out, nobody does."""
+    """[s] Of `confirm`: `rehearse` and `demo` confirm after so long; left out, nobody does."""
 
     def step(self) -> Step:
         parameters = json.dumps(self.parameters) if self.parameters else ''
@@ -133,39 +140,47 @@ class Arrival(_Timed):
     """A task that somebody asks for."""
 
     name: str = Field(pattern=r'^[a-z0-9][a-z0-9_-]{0,60}$')
-    """Becomes part of the request id; unique in the scenario."""
+    """Unique; becomes part of the request id."""
     at: Time = Field(ge=0)
-    """[s]"""
+    """[s] Submission time."""
     kind: str
+    """Skill that performs it, or `mission`."""
     stops: tuple[Annotated[StopEntry, BeforeValidator(_as_tuple)], ...] = ()
+    """Places by name, or [x, y] or [x, y, yaw]."""
     steps: tuple[StepEntry, ...] = ()
-    """Of the kind `mission`, in place of stops."""
+    """Of a mission, in place of `stops`."""
     after: tuple[str, ...] = ()
-    """Names of earlier tasks of the scenario that must be done first."""
+    """Names of earlier tasks that must be done first."""
     robot: str = ''
     """The only robot that may do it."""
     priority: int = Field(default=100, ge=0, le=255)
+    """0 (last) to 255 (first)."""
     deadline_s: Deadline = Field(default=0.0, ge=0)
     """[s] after its arrival; 0 = none."""
     deadline_is_soft: bool = False
+    """The deadline may be missed, at `late_cost`."""
     late_cost: float = Field(default=1.0, ge=0, allow_inf_nan=False)
-    """Seconds of work that a second after a soft deadline counts for."""
+    """Cost in seconds of each second after a soft deadline; at most 1e6."""
     duration_s: float = Field(default=0.0, ge=0)
-    """[s] of work at the stops; 0 = as usual for its kind."""
+    """[s] Working time at the stops; 0 = the skill's default."""
     duration_spread_s: float = Field(default=0.0, ge=0)
     """[s] standard deviation of that work."""
     capabilities: tuple[str, ...] = ()
+    """Required of each robot, in addition to the skill's."""
     quantities: Amounts = Field(default_factory=dict)
-    """Least amounts that each robot must have."""
+    """Minimum amounts required of each robot, such as `{payload_kg: 8}`."""
     robots_needed: int = Field(default=1, ge=1, le=255)
+    """Size of the coalition."""
     roles: tuple[RoleEntry, ...] = ()
-    """One for each robot, or none."""
+    """One per robot; none: all are alike."""
     is_critical: bool = False
-    """A second robot is kept ready for it."""
+    """A backup robot is designated."""
     exclusive: bool = True
-    """False: may be done twice, so a robot without authority may go on with it."""
+    """False: needs no lease, and may be done twice."""
     retries: int = Field(default=2, ge=0, le=255)
+    """Failed attempts that are retried."""
     parameters: dict[str, Any] = Field(default_factory=dict)
+    """Handed to the skill, as JSON."""
     again_after_s: tuple[float, ...] = ()
     """[s] after `at` at which the same request is sent again although it may have been answered:
     one task must come of it all the same (invariant I3)."""
@@ -210,25 +225,34 @@ class Fault(_Timed):
     at: Time = Field(ge=0)
     """[s]"""
     target: str
-    """A robot's name, or one of `leader`, `follower`, `random`."""
+    """A robot, or `leader`, `follower`, `random`. The fault waits until its target exists."""
     failure: str
-    """A name in `muster.runtime.faults.failures`, where the next fields are explained."""
+    """One of the [failures](docs/reference/simulation.md#failures), whose table explains the next
+    fields."""
     severity: float = 0.0
-    """0 = as usual."""
+    """0 = the default."""
     direction: Angle = 0.0
+    """[rad] in the map frame."""
     duration_s: float = 0.0
+    """[s]; 0 = until cleared."""
     joints: tuple[str, ...] = ()
+    """By name."""
     companions: int = Field(default=0, ge=0)
-    """How many others share the fate of the target."""
+    """Number of other robots cut off with the target."""
     sensor: str = ''
+    """The sensor that fails."""
     lane: tuple[str, ...] = ()
+    """Two neighbouring places; none = the lane ahead of the target."""
     center: Annotated[str | tuple[float, float], BeforeValidator(_as_tuple)] = ''
+    """Of a `dead_spot`: a place, or `[x, y]` on the target's level; by default the middle of
+    `lane`, or else the target."""
     period_s: float = 0.0
+    """[s] From one gap of `roaming` to the next; 0 = 60."""
     restart_after_s: float | None = Field(default=None, gt=0)
-    """process_kill: [s] until the robot's process is started again."""
+    """[s] Delay before the restart; required for `process_kill`."""
     while_working: bool = False
-    """Wait until the target is in the first half of a task; if it gets none, hit a robot that
-    is. A robot killed so stays away until another one has taken that task over."""
+    """Wait until the target is in the first half of a task; after 10 s take any robot that is. A
+    killed robot returns only once its task was taken over."""
 
     def upon(self, robot: RobotId, companions: tuple[RobotId, ...]) -> Failure:
         """What to ask the simulator for, once it is known whom it hits."""
@@ -253,16 +277,18 @@ class RequestEntry(_Timed):
     at: Time = Field(ge=0)
     """[s]"""
     operation: str
+    """One of the [operations](docs/reference/files.md#operations-of-a-scenario)."""
     arguments: dict[str, Any] = Field(default_factory=dict)
-    """A `task_id` may be the name of one of the scenario's tasks."""
+    """By name. A `task_id` may be the name of one of the scenario's tasks."""
 
 
 class MachineEntry(Strict):
     """Stands in for the equipment of a station, and answers each of its commands."""
 
     cycle_s: float = Field(default=10.0, ge=0, allow_inf_nan=False)
+    """[s] After which it answers a command."""
     values: dict[str, Any] = Field(default_factory=dict)
-    """They become the values of each command's step."""
+    """They become the values of the command's step."""
 
 
 class Move(_Timed):
@@ -272,16 +298,18 @@ class Move(_Timed):
     """[s]"""
     robot: str
     to: Annotated[StopEntry, BeforeValidator(_as_tuple)]
+    """A place, or [x, y] or [x, y, yaw] on the robot's level."""
 
 
 class LoadMove(_Timed):
     """People bring a load, move it, or take it off the site."""
 
     at: Time = Field(default=0.0, ge=0)
-    """[s]"""
+    """[s] When it happens."""
     name: str = Field(min_length=1)
+    """A new name adds a load."""
     to: Annotated[StopEntry | None, BeforeValidator(_as_tuple)]
-    """None takes it off the site."""
+    """A place, or `[x, y]` on the first level; `null` takes the load off the site."""
 
 
 class BodyEntry(BatteryTraits):
@@ -290,11 +318,15 @@ class BodyEntry(BatteryTraits):
     model_config = ConfigDict(allow_inf_nan=False)
 
     speed: float | None = Field(default=None, gt=0)
-    """[m/s]"""
+    """[m/s] Stops and turns included."""
     battery_j: float | None = Field(default=None, gt=0)
+    """[J] In a full battery."""
     idle_w: float | None = Field(default=None, ge=0)
+    """[W] Drawn while standing."""
     walking_w: float | None = Field(default=None, ge=0)
+    """[W] Drawn while walking."""
     charge_w: float | None = Field(default=None, ge=0)
+    """[W] Flowing in at a dock."""
 
 
 class Sensors(Strict):
@@ -303,10 +335,11 @@ class Sensors(Strict):
     model_config = ConfigDict(allow_inf_nan=False)
 
     only_odometry: bool = False
-    """They sense no robots, people or obstacles."""
+    """The robots sense no other robots, people or obstacles."""
     pose_error_m: float = Field(default=0.0, ge=0, le=10)
-    """[m] within which the error of a pose wanders as the robot walks."""
+    """[m] Bound within which the error of a pose wanders as the robot walks."""
     pose_lag_s: float = Field(default=0.0, ge=0, le=10)
+    """[s] By which each pose is late."""
 
     def describe(self) -> str:
         """A sentence for a run's summary."""
@@ -323,27 +356,36 @@ class Scenario(Strict):
 
     title: str
     team: str
-    """A team file: a name in config/teams, or a path relative to the scenario."""
+    """Team file: a name, or a path relative to the scenario."""
     time_limit_s: float = Field(gt=0)
-    """[s] after which work still open counts as undone."""
+    """[s] After this, open tasks count as not done."""
     tasks: tuple[Arrival, ...] = ()
+    """A scenario needs at least one task or request."""
     faults: tuple[Fault, ...] = ()
     hoist_needs_company: bool = False
-    """Whoever falls is helped up only while another robot stands by."""
+    """A fallen robot is lifted only while another stands by."""
     bodies: dict[str, BodyEntry] = Field(default_factory=dict)
-    """By robot. Its coordinator still plans with the values of the team file."""
+    """By robot: true values in a rehearsal that differ from the team file."""
     requests: tuple[RequestEntry, ...] = ()
+    """What operators ask for."""
     machines: dict[str, MachineEntry] = Field(default_factory=dict)
+    """By station, a stand-in for its equipment. It begins empty."""
     moves: tuple[Move, ...] = ()
+    """Rehearsals only: robots that are carried elsewhere."""
     sensors: Sensors = Sensors()
+    """Rehearsals only: what the robots sense."""
     handling: Handling = Handling()
+    """How well robots see and hold [loads](docs/loads.md)."""
     loads: tuple[LoadMove, ...] = ()
+    """Loads that people bring, move or remove."""
     switched_off: tuple[str, ...] = ()
-    """Members that are never started. A robot's body stands at its start."""
+    """Rehearsals only: members that are never started. A robot's body stands at its start."""
     date: str = ''
-    """At which a rehearsal begins, with its offset from UTC; by default, now."""
+    """Rehearsals only: when the robots are started, such as `2027-03-01T06:00+01:00`; by default,
+    now."""
     strict: bool = False
-    """A rehearsal fails for the violations about which it would otherwise only warn."""
+    """Rehearsals only: a run fails for the [invariants](docs/testing.md#invariants) about which it
+    would otherwise warn."""
 
     @field_validator('date')
     @classmethod

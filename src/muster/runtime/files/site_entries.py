@@ -30,9 +30,13 @@ class Wall(Strict):
     """An upright wall between two points."""
 
     start: Point
+    """x, y."""
     end: Point
+    """x, y."""
     height: float = Field(default=2.0, gt=0)
+    """[m]"""
     thickness: float = Field(default=0.1, gt=0)
+    """[m]"""
     level: str = ''
 
 
@@ -41,9 +45,11 @@ class Box(Strict):
 
     name: str
     center: Point
+    """x, y."""
     size: tuple[float, float, float]
-    """Along its own x, y, and up."""
+    """[m] along its own x, y, and up."""
     yaw: Angle = 0.0
+    """[rad]"""
     level: str = ''
 
 
@@ -53,7 +59,7 @@ class Level(Strict):
     model_config = ConfigDict(allow_inf_nan=False)
 
     elevation: float = 0.0
-    """[m] of its floor."""
+    """[m] Of its floor; gives the order of the levels."""
 
 
 class Lift(Strict):
@@ -62,15 +68,16 @@ class Lift(Strict):
     model_config = ConfigDict(allow_inf_nan=False)
 
     places: tuple[str, ...] = Field(min_length=2)
-    """Where a robot stands in the cabin: one place on each level that the lift serves."""
+    """The cabin's place on each level that it serves."""
     wait_s: float = Field(default=6.0, ge=0)
-    """[s] of each ride for the cabin to come and for its doors."""
+    """[s] Per ride, for the cabin to come and for its doors."""
     travel_s: float = Field(default=4.0, gt=0)
     """[s] from one level to the next."""
     width: float = Field(default=2.0, gt=0)
     """[m] of the cabin."""
     no_radio: bool = False
-    """Robots ride it on one grant, and cannot hear a stop meanwhile."""
+    """Robots [ride it on one grant](docs/radio.md#marked-areas-and-lifts), and hear no stop
+    meanwhile."""
 
 
 class SpeedLimit(Strict):
@@ -81,8 +88,9 @@ class SpeedLimit(Strict):
     speed: float = Field(gt=0)
     """[m/s]"""
     lanes: tuple[tuple[str, str], ...] = Field(min_length=1)
+    """Lanes of the world."""
     directed: bool = False
-    """The limit holds only from the first place of each lane to its second."""
+    """The limit holds only from each lane's first place to its second."""
 
 
 class Area(Strict):
@@ -92,20 +100,23 @@ class Area(Strict):
     model_config = ConfigDict(allow_inf_nan=False)
 
     kind: Literal['keep_out', 'slow', 'no_radio']
+    """`keep_out`, `slow` or [`no_radio`](docs/radio.md#marked-areas-and-lifts)."""
     polygon: tuple[Point, ...] = Field(min_length=3, max_length=MAX_CORNERS)
-    """Its corners in turn."""
+    """Its corners in turn, as x, y: 3 to 256. It may be concave, but must not cross itself."""
     level: str = ''
     speed: float | None = Field(default=None, ge=LEAST_SPEED)
-    """[m/s] in a slow area, or in one without radio."""
+    """[m/s] In a slow area; at least 0.1. In one without radio, 0.5 unless given."""
     until: str = ''
-    """The moment at which it ends for good, with its offset from UTC."""
+    """The moment at which it ends for good, with an offset: `2027-03-01T17:00+01:00`."""
     cron: str = ''
     """When it begins, each time for `duration_s`."""
     duration_s: float | None = Field(default=None, gt=0, le=366 * 86400)
+    """[s] Of each occurrence of `cron`."""
     time_zone: str = 'UTC'
     """Of `cron`: an IANA name."""
     max_silence_s: float | None = Field(default=None, ge=30, le=3600)
-    """For which a robot may stay in an area without radio."""
+    """[s] For which a robot may stay in an area without radio: 30 to 3600, and 180 unless
+    given."""
 
     @field_validator('until')
     @classmethod
@@ -182,12 +193,16 @@ class Restriction(Strict):
     model_config = ConfigDict(allow_inf_nan=False)
 
     lanes: tuple[tuple[str, str], ...] = ()
+    """Lanes of the world, in both directions."""
     lifts: tuple[str, ...] = ()
+    """Names of lifts."""
     stairs: tuple[str, ...] = ()
+    """Names of stairs."""
     requires: tuple[str, ...] = ()
     """The capabilities that a robot needs, all of them."""
     max_width_m: float | None = Field(default=None, gt=0)
-    """Of the widest robot that may pass."""
+    """[m] Of the widest robot that may pass. A robot's width is its quantity `width_m`, or else
+    twice its radius."""
 
     @model_validator(mode='after')
     def _is_complete(self) -> Restriction:
@@ -207,7 +222,7 @@ class OccupancyMap(Strict):
     resolution: float = Field(gt=0)
     """[m] per cell."""
     origin: tuple[float, float, Angle]
-    """x [m], y [m] and yaw [rad] of the image's lower left corner, as in Nav2's maps."""
+    """x, y, yaw of the image's lower left corner."""
     png: str = Field(repr=False)
     """The image in base64: white is free, black is occupied, grey is unknown. It is embedded so
     that the world file is all that a robot needs."""
@@ -217,10 +232,11 @@ class LayoutEdge(Strict):
     """A directed edge of the track layout that vehicles know, with the ids that it has there."""
 
     id: str = Field(min_length=1)
+    """The id of this directed edge."""
     places: tuple[str, ...] = Field(min_length=2)
     """Its start, the waypoints along its curve, and its end."""
     nodes: tuple[str, str]
-    """The ids of its start and its end."""
+    """The node ids of its start and its end."""
     map: str = ''
     """The map id of its start."""
     end_map: str = ''

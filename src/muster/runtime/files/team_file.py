@@ -58,31 +58,37 @@ class Motion(Strict):
     model_config = FINITE
 
     speed: float = Field(default=0.55, gt=0)
-    """[m/s] ground speed to plan with, stops and turns included."""
+    """[m/s] Mean speed along the roadmap, including turns and stops. Measure it."""
     battery_j: float = Field(default=3.0e6, gt=0)
-    """[J] in a full battery."""
+    """[J] Battery capacity."""
     idle_w: float = Field(default=150.0, ge=0)
-    """[W] drawn while standing."""
+    """[W] Power while standing."""
     walking_w: float = Field(default=350.0, ge=0)
-    """[W] drawn while walking."""
+    """[W] Power while walking."""
     battery_reserve: float = Field(default=0.1, ge=0, lt=1)
-    """[0..1] a robot takes no task that would leave it with less."""
+    """[0..1] Charge that plans never use. Higher: fewer stranded robots, more tasks without a
+    bidder."""
     charge_w: float = Field(default=0.0, ge=0)
-    """[W] flowing in at a dock; 0: the robots cannot use docks."""
+    """[W] Charging power at a dock. 0: robots do not use docks."""
     charge_below: float = Field(default=0.3, ge=0, le=1)
-    """[0..1] charge at which an idle robot goes to a dock."""
+    """[0..1] Charge at which an idle robot goes to a dock; above `battery_reserve`. Higher: robots
+    are ready for longer tasks, and docks are busier."""
     charge_to: float = Field(default=1.0, gt=0, le=1)
     """[0..1] charge at which a robot leaves its dock at the latest."""
     charge_at_least: float = Field(default=0.0, ge=0, le=1)
-    """[0..1] below which a robot stays on its dock although ordinary work waits."""
+    """[0..1] Charge below which a robot stays on its dock although ordinary work waits."""
     sit_below: float = Field(default=0.0, ge=0, lt=1)
-    """[0..1] with which a robot that cannot charge is to be off the lanes; 0: it stays put."""
+    """[0..1] Charge with which a robot that cannot charge is to [sit off the
+    lanes](docs/batteries.md#before-a-battery-is-empty); below `battery_reserve`. 0: it stays where
+    it is."""
     swap_s: float = Field(default=0.0, ge=0)
-    """[s] that a swap of the battery takes at a dock; 0 where docks charge."""
+    """[s] Duration of a [battery swap](docs/batteries.md#swapping) at a dock, which replaces
+    `charge_w`. 0: docks charge."""
     swap_by_hand: bool = False
     """A person swaps the battery, and is called by an alert."""
     sits_on_floor: bool = False
-    """Lets muster's body node lower the robot to the floor. Only an operator gets it up."""
+    """Lets a real G1 or T1 [go down to the floor](docs/humanoids.md#sitting-down) at a seat. It
+    then never sits just to rest."""
 
     @property
     def dock_w(self) -> float:
@@ -123,7 +129,7 @@ class BodyBounds(Strict):
     radius_m: float = Field(default=0.25, gt=0, le=2)
     """[m] of a circle around the body and its load."""
     height_m: float = Field(default=1.2, gt=0, le=3)
-    """[m] by which the body may reach from its position after a fall."""
+    """[m] By which the body may reach from its reported position after a fall."""
     pose_error_m: float = Field(default=0.05, ge=0, le=2)
     """[m] by which a robot's reported position may be wrong."""
     pose_limit_m: float = Field(default=0.5, ge=0, le=4)
@@ -156,38 +162,48 @@ class RobotEntry(MemberEntry):
     """One robot."""
 
     model: str = Field(default='unitree_g1', min_length=1)
-    """A robot model file: a shipped name, or a path, which `read_team` makes absolute."""
+    """`unitree_g1`, `booster_t1`, or the path of a [robot model
+    file](docs/reference/files.md#robot-model-files)."""
     start: tuple[float, float, Angle]
     """x [m], y [m], yaw [rad] at the start, map frame."""
     level: str = ''
-    """On which it starts; left out, the world's first."""
+    """Level at the start, until the driver publishes `level`; by default the world's first."""
     home: str = ''
-    """A place of the world, where it waits when it is sent home; left out, where it started."""
+    """Place where it waits after `muster home`; by default its start. Must be outside zones."""
     capabilities: tuple[str, ...] = ()
+    """Labels that skills and tasks may require, such as `walk`, `camera`, `arms`."""
     quantities: Amounts = Field(default_factory=dict)
-    """How much it has of what tasks may need."""
+    """Amounts that tasks may require, such as `{payload_kg: 8, hands: 2}`; missing ones are 0.
+    `loads` says [how many it can hold](docs/loads.md#several-loads)."""
     motion: Motion | None = None
-    """Only what it names counts: there the robot is unlike the team."""
+    """Overrides of the team's [`motion`](docs/reference/files.md#motion), such as `{speed:
+    0.4}`."""
     battery: float = Field(default=1.0, ge=0, le=1)
-    """State of charge at the start (simulation)."""
+    """State of charge at the start of a simulation, 0 to 1."""
     tier: Literal['dynamic', 'kinematic'] = 'dynamic'
-    """How its body is simulated: on its own feet, or as a base that follows its commands."""
+    """[Simulation tier](docs/simulation.md#physics-simulation): `dynamic` or `kinematic`."""
     walks_by: str = ''
-    """In a simulation, the ladder that its own process walks by; empty: the simulator's."""
+    """In a simulation, the [ladder that the robot's own process walks
+    by](docs/inference.md#included-ladders). Without it, the simulator runs the policy."""
     gait: str = ''
-    """The gait file of that ladder; empty: it has the interface of the simulator's policy."""
+    """The [gait file](docs/reference/files.md#gait-files) of that ladder. Without it, the ladder
+    has the interface of the included policy."""
     ladders: tuple[str, ...] | None = None
-    """Ladder files that its inference node serves; left out, the team's."""
+    """Replaces the team's `ladders`; `[]` starts no inference node."""
     sensors: tuple[
         Literal['scan', 'points', 'battery', 'neighbours', 'objects', 'is_holding'], ...
     ] = ()
-    """Topics without whose valid data it does not work."""
+    """Those of `scan`, `points`, `battery`, `neighbours`, `objects` and `is_holding` without whose
+    [valid data](docs/guarantees.md#when-an-input-fails) it does not work."""
     max_speed: float | None = Field(default=None, ge=0.1, le=10, allow_inf_nan=False)
-    """[m/s] that no command of any skill exceeds."""
+    """[m/s] At least 0.1. No command of any skill, or of Nav2, is faster. Plans then assume a
+    `speed` of at most 92 % of it. Without it, the included skills walk at up to 0.6 m/s."""
     walking_states: tuple[Annotated[int, Field(ge=0)], ...] = ()
-    """Further ids of a real G1's state machine in which it follows velocity commands."""
+    """Further [states of a real G1](docs/humanoids.md#start) in which it follows velocity
+    commands, such as `[802]`."""
     body: BodyBounds | None = None
-    """Only what it names counts: there the robot is unlike the team."""
+    """Overrides of `radius_m` and `height_m` in the team's
+    [`body`](docs/reference/files.md#body)."""
 
     @model_validator(mode='after')
     def _gait_has_ladder(self) -> RobotEntry:
@@ -224,22 +240,25 @@ class SkillEntry(Strict):
     model_config = FINITE
 
     requires: tuple[str, ...] = ()
+    """Required capabilities, in addition to the task's own."""
     stops: tuple[int, int] = (1, 1)
-    """Fewest and most stops that a task of this kind may have."""
+    """Minimum and maximum number of stops."""
     duration_s: float = Field(default=0.0, ge=0)
-    """[s] usual work at the stops, when the task does not say."""
+    """[s] Default working time at the stops. Too small: deadlines are missed."""
     power_w: float = Field(default=0.0, ge=0)
-    """[W] drawn by that work, on top of standing."""
+    """[W] Power drawn by that work, in addition to `idle_w`."""
     needs: Amounts = Field(default_factory=dict)
-    """Least amounts that a robot must have."""
+    """Required quantities, such as `{payload_kg: 5}`, in addition to the task's own."""
     tools: tuple[str, ...] = ()
-    """Some of the team's."""
+    """Tools that every task of this kind uses."""
     interruptible: bool = False
-    """A running task of this kind stops for one of higher priority, and is done again later."""
+    """A running task of this kind [stops for one of higher
+    priority](docs/allocation.md#priorities) and starts again later."""
     ros: CallEntry | None = None
-    """The ROS action or service that performs it; left out, an installed skill does."""
+    """The action or service that performs it, instead of an installed skill."""
     policy: PolicyEntry | None = None
-    """The policy that performs it, by playing action chunks to joints."""
+    """The policy that performs it, instead of an installed skill. It needs `duration_s`, and
+    allows one stop at most."""
 
     @property
     def is_declared(self) -> bool:
@@ -281,24 +300,51 @@ class Coordination(Strict):
     model_config = FINITE
 
     timing: Literal['lan', 'wifi'] = 'lan'
-    """The profile that gives the next three, where they are not given themselves."""
+    """The [profile](docs/guides/network.md#2-measure-the-links) that sets the next three fields,
+    unless they are given: `lan` or `wifi`."""
     heartbeat_s: float = Field(default=LAN.heartbeat_s, gt=0)
+    """Raft heartbeat interval; at most half of `election_min_s`. Larger: losses are noticed later.
+    Smaller: more traffic."""
     election_min_s: float = Field(default=LAN.election_min_s, gt=0)
+    """Minimum election timeout. Smaller: short stalls cause elections. Larger: slower failover."""
     election_max_s: float = Field(default=LAN.election_max_s, gt=0)
+    """Maximum election timeout. A narrow range makes split votes likelier. A leader without a
+    majority steps down after this time."""
     report_s: float = Field(default=0.2, gt=0)
+    """Interval of a robot's heartbeats to its leader. Smaller: more traffic."""
     detection_s: float = Field(default=1.5, gt=0)
+    """Silence after which auctions stop waiting for a robot; at least twice `report_s`."""
     lease_s: float = Field(default=3.0, gt=0)
+    """Lease duration; more than twice `report_s`. Smaller: a dead robot's work is reassigned
+    sooner, and shorter outages stop work."""
     clock_drift: float = Field(default=0.01, ge=0, lt=0.5)
+    """[1] Bound on the rate error of steady clocks. Invariant I1 depends on it."""
     lease_grace_s: float = Field(default=0.6, gt=0)
+    """Time in which a body must drop its last command and brake. muster's own bodies do so after
+    half of it, at most 0.5 s. Invariant I1 depends on it."""
     seat_patience_s: float = Field(default=30.0, gt=0)
+    """Silence after which a voter may be replaced. Smaller: fault tolerance recovers sooner, but
+    restarting robots lose their vote."""
     voters: Voters = 'auto'
+    """Who votes. `auto`: robots that are heard. `all` or `witnesses` [fix the
+    voters](docs/membership.md#fixed-voters)."""
     bid_timeout_s: float = Field(default=1.0, gt=0)
+    """Longest wait for bids. Smaller: slow robots lose tasks that they should win."""
     schedule_capacity: int = Field(default=8, ge=1)
+    """[tasks] Queued per robot besides the current one. Larger: better routes, more to reassign
+    after a failure."""
     idle: Literal['stay', 'home', 'forecast'] = 'stay'
+    """[Where robots wait](docs/demand.md) without work: `stay`, `home` or `forecast`."""
     work_wait_s: float = Field(default=RadioConfig.work_wait_s, ge=0, le=3600)
+    """Silence for which a robot [keeps a task](docs/radio.md#a-gap-suspends-work) that it has
+    worked at on the spot. Larger: a robot that has lost power delays it more."""
     load_wait_s: float = Field(default=RadioConfig.load_wait_s, ge=0, le=3600)
+    """The same for a robot that holds a load."""
     retreat_m: float = Field(default=RadioConfig.retreat_m, ge=0, le=20)
+    """How far a robot may [walk back into coverage](docs/radio.md#dead-spots), at most 20. It
+    hears no stop meanwhile, and robots follow each other less closely."""
     dead_spot_m: float = Field(default=RadioConfig.dead_spot_m, ge=0, le=10)
+    """The radius that robots keep from a dead spot, at most 10; 0 lets them pass."""
 
     @model_validator(mode='before')
     @classmethod
@@ -323,15 +369,29 @@ class Allocation(Strict):
     each."""
 
     weight_sum: float = Field(default=0.0, ge=0, le=MOST_WEIGHT)
+    """Cost per second of walking, working and charging. Minimises wear and energy, but may load
+    few robots."""
     weight_max: float = Field(default=0.0, ge=0, le=MOST_WEIGHT)
+    """Cost per second until the last task ends. Minimises the makespan."""
     weight_latency: float = Field(default=1.0, ge=0, le=MOST_WEIGHT)
+    """Cost per second until each task ends, scaled by priority. Minimises mean completion time."""
     duration_quantile: float = Field(default=0.8, gt=0, lt=1)
+    """Quantile of a task's duration used in plans; 0.5 is the mean. Lower: more missed deadlines.
+    Higher: more idle time and refused deadlines."""
     stability_s: float = Field(default=5.0, ge=0, allow_inf_nan=False)
+    """[s] Gain required to move a task to another robot. Smaller: plans churn. Larger: useful
+    trades are missed."""
     trade_budget_s: float = Field(default=0.05, ge=0, le=10)
+    """[s] Search time for trades after an auction. Larger: better plans, later. 0: no trades."""
     aging_s: float = Field(default=300.0, ge=1, allow_inf_nan=False)
+    """[s] Of waiting for each step of [age](docs/allocation.md#no-task-starves), which orders the
+    tasks of one priority."""
     promote_after_s: float = Field(default=0.0, ge=0, allow_inf_nan=False)
+    """[s] Of waiting after which a task goes before all priorities but 255. 0: never."""
     allocator: str = AUCTION
+    """`auction`, `nearest`, `hungarian`, `ssi`, `cbba`, or [your own](docs/allocators.md)."""
     allocator_timeout_s: float = Field(default=5.0, gt=0, le=300)
+    """[s] For the answer of such a plug-in."""
 
     @model_validator(mode='after')
     def _something_counts(self) -> Allocation:
@@ -346,14 +406,25 @@ class BetweenSquads(Strict):
     """How squads and the groups above them keep in touch, in a team of several squads."""
 
     most_squads: int = Field(default=MOST_UNITS, ge=2, le=64)
-    """That one group has; more squads make more levels."""
+    """Maximum squads per group. Larger: fewer levels, more traffic per leader."""
     report_s: float = Field(default=0.5, gt=0)
+    """Interval of a squad leader's reports. Smaller: more traffic."""
     detection_s: float = Field(default=2.0, gt=0)
+    """Silence after which a squad gets no new work; at least twice `report_s`."""
     lease_s: float = Field(default=3.0, gt=0)
+    """Duration of a squad's lease; more than twice `report_s`. Smaller: a lost squad's work is
+    reassigned sooner, and shorter outages stop work."""
     dissolve_after_s: float = Field(default=120.0, gt=0)
+    """Wait before a squad without a majority is dissolved. Smaller: survivors work again sooner,
+    but slow starters find their squad gone. `.inf`: never."""
     fewest_robots: int = Field(default=3, ge=1)
+    """A squad with fewer live robots is [merged](docs/maintenance.md#manage-squads). 1: never."""
     most_robots: int = Field(default=14, ge=1)
+    """A squad with more live robots is split; at least twice `fewest_robots` minus one. Larger:
+    longer auctions, fewer squads."""
     resize_after_s: float = Field(default=300.0, gt=0)
+    """Time out of bounds before a merge or split. Smaller: restarting robots may find themselves
+    in another squad. `.inf`: never."""
 
     @model_validator(mode='after')
     def _halves_are_large_enough(self) -> BetweenSquads:
@@ -372,9 +443,11 @@ class Retention(Strict):
     model_config = FINITE
 
     request_days: float = Field(default=7.0, gt=0, le=3650)
-    """For which a repeated request id is recognised."""
+    """Least time for which a [repeated request id](docs/architecture.md#retention) is recognised.
+    The leader's value counts."""
     archive_days: float = Field(default=90.0, ge=0, le=36500)
-    """For which each robot archives ended tasks and operators' actions; 0: no archive."""
+    """Time for which each robot [archives](docs/operations.md#history) ended tasks, events and
+    operators' actions. 0: no archive."""
 
 
 class Help(Strict):
@@ -383,11 +456,12 @@ class Help(Strict):
     model_config = FINITE
 
     when: tuple[Literal['stuck', 'fallen', 'out_of_retries'], ...] = ()
-    """A skill may ask whatever this says."""
+    """Any of `stuck`, `fallen` and `out_of_retries`. A skill may ask without them."""
     timeout_s: float = Field(default=0.0, ge=0)
-    """[s] without a helper after which the attempt fails as it would have; 0: never."""
+    """[s] Without a helper for this long, the attempt fails as it would have. 0: the robot waits
+    for ever."""
     drive_speed: float = Field(default=0.4, ge=0.1, le=2)
-    """[m/s] at most, while a person drives."""
+    """[m/s] Highest speed while a person drives, from 0.1 to 2."""
 
 
 def _in_order(times: dict[str, dict[str, float]]) -> dict[str, dict[str, float]]:
@@ -402,51 +476,64 @@ class Team(Strict):
     """A team file."""
 
     team: str = RobotName
+    """Team name: lower case, digits and underscores. Envelopes of other teams are dropped."""
     world: str
-    """A world file: a name in config/worlds, or a path relative to the team file."""
+    """World file: a name, or a path relative to the team file."""
     network: Literal['localhost', 'subnet'] = 'localhost'
-    """How far DDS discovery reaches unless ROS_AUTOMATIC_DISCOVERY_RANGE is set: one machine, or
-    the network. A team that names addresses or interfaces needs `subnet`. Simulations ignore
-    both."""
+    """DDS discovery range, `localhost` or `subnet`, unless `ROS_AUTOMATIC_DISCOVERY_RANGE` is set.
+    Must be `subnet` if a member has an `address` or `interface`. Simulations ignore all of
+    these."""
     robots: tuple[RobotEntry, ...] = Field(min_length=1)
+    """At least one."""
     witnesses: tuple[MemberEntry, ...] = ()
     """Members without a body. They vote, take no task and hold no floor."""
     vda5050: Vda5050Entry | None = None
-    """Wheeled vehicles that the team watches or commands, and their broker."""
+    """Wheeled vehicles and their MQTT broker."""
     skills: dict[str, SkillEntry]
+    """By task kind."""
     motion: Motion = Motion()
+    """Speed and energy model used for bids."""
     body: BodyBounds = BodyBounds()
+    """Size and braking of the robots, by which traffic control keeps them apart."""
     coordination: Coordination = Coordination()
+    """Timing within a squad."""
     between_squads: BetweenSquads = BetweenSquads()
+    """Timing and size limits of squads."""
     allocation: Allocation = Allocation()
+    """Objective of the auctions."""
     retention: Retention = Retention()
+    """How long request ids and history are kept."""
     help: Help = Help()
+    """When robots [ask for a person](docs/operations.md#help-a-robot)."""
     progress: Annotated[dict[str, dict[str, float]], AfterValidator(_in_order)] = Field(
         default_factory=dict
     )
-    """Times [s] that replace those of the recovery table, by cause and step."""
+    """Times that replace those of the [recovery table](docs/progress.md#the-recovery-table)."""
     learning: bool = True
-    """Whether robots learn durations and energy from their work, and plan with them."""
+    """Whether robots [learn](docs/learning.md) durations and energy from their work."""
     trains: tuple[str, ...] = Field(default=(), max_length=MAX_MODELS)
-    """Users' own models to train: names of entry points in the group `muster.learners`."""
+    """[Your own models](docs/learning.md#your-own-models) to train: at most two entry points in
+    `muster.learners`."""
     health: str = 'humanoid'
-    """A health file: a name in config/health, or a path relative to the team file."""
+    """[Health file](docs/reference/files.md#health-files): a name, or a path relative to the team
+    file."""
     keys: str = ''
-    """The key file of the team, relative to the team file; left out, robots believe everybody."""
+    """[Key file](docs/security.md), relative to the team file. Without it, envelopes are not
+    authenticated."""
     operators: str = ''
-    """The file of operators' public keys, relative to the team file; left out, requests need no
-    signature."""
+    """[List of operators](docs/security.md#signed-requests), relative to the team file; needs
+    `keys`. Without it, requests need no signature."""
     tools: tuple[str, ...] = ()
-    """Names of things that one robot at a time can use."""
+    """Names of [shared tools](docs/deploying.md#tools)."""
     stations: dict[str, StationEntry] = Field(default_factory=dict, max_length=1000)
-    """Places with a state and a capacity, by name. Tasks wait until they are ready."""
+    """[Stations](docs/stations.md) by place."""
     equipment: str = ''
-    """The file that links stations to machines, relative to the team file."""
+    """[Equipment file](docs/equipment.md), relative to the team file."""
     costs: tuple[str, ...] = ()
-    """The team's own costs: names of entry points in the group `muster.costs`."""
+    """Entry-point names of [custom costs](docs/extending.md#custom-costs)."""
     ladders: tuple[str, ...] = ()
-    """Ladder files of robots that name none: names in config/ladders, or paths relative to the
-    team file."""
+    """[Ladder files](docs/reference/files.md#ladder-files) that each robot's inference node
+    serves: names, or paths relative to the team file."""
 
     @model_validator(mode='after')
     def _entries_go_together(self) -> Team:

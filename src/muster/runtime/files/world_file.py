@@ -80,9 +80,12 @@ class Parcel(Strict):
     place: str
     """Roadmap place where it lies at the start."""
     mass_kg: float = Field(default=1.0, gt=0, le=20.0)
+    """[kg] at most 4, or 20 for two robots."""
     size: tuple[float, float, float] = (0.25, 0.25, 0.2)
+    """[m]"""
     carriers: int = Field(default=1, ge=1, le=2)
-    """Robots that it takes: two carry it by the ends of its longest side, which is the first."""
+    """Robots needed to carry it. Two carry a beam by the ends of its first side, which must be at
+    least 1.6 m long."""
 
     @model_validator(mode='after')
     def _can_be_carried(self) -> Parcel:
@@ -108,11 +111,15 @@ class Place(Strict):
     """A named node of the roadmap."""
 
     x: float
+    """[m]"""
     y: float
+    """[m]"""
     yaw: Angle = 0.0
+    """[rad] Heading at the place."""
     kind: str = WAYPOINT
-    """dock: one robot at a time can charge there. seat: robots can sit down there. waypoint,
-    station, shelf, ...: for display and for people."""
+    """`dock`: a charger for one robot. `parking`: where `--site` starts robots. `evacuation`:
+    where robots go in an [evacuation](docs/operations.md#evacuate-the-site). `seat`: a stool for
+    `sit_down`. Others, such as `waypoint`, `station` and `shelf`, are for display."""
     level: str = ''
 
     @field_validator('kind')
@@ -126,20 +133,21 @@ class ZoneEntry(Strict):
     """Lanes with room for one robot at a time: a narrow aisle, a door, a lift."""
 
     lanes: tuple[tuple[str, str], ...] = Field(min_length=1)
-    """Some of the roadmap's."""
+    """Lanes of the world. At least one end must continue into a lane outside any zone."""
     width: float = Field(default=1.5, gt=0)
-    """[m] of floor that belongs to it, across its lanes."""
+    """[m] Across its lanes. Larger: includes robots standing at a shelf face."""
     kind: Literal['exclusive', 'aisle'] = 'exclusive'
-    """`aisle`: it admits any number of robots, and counts as narrower than `passing_m`."""
+    """`exclusive`: one robot at a time. `aisle`: any number of robots; it counts as narrower than
+    `passing_m`."""
 
 
 class Person(Strict):
     """Somebody who walks about in a simulated world."""
 
     places: tuple[str, ...] = Field(min_length=2)
-    """Where to, one after the other, over and over."""
+    """Two or more places, visited in a loop."""
     speed: float = Field(default=0.8, gt=0, le=2.0)
-    """[m/s]"""
+    """[m/s] at most 2."""
     rests_s: float = Field(default=2.0, ge=0)
     """[s] at each place."""
 
@@ -149,14 +157,15 @@ class Door(Strict):
 
     name: str
     lane: tuple[str, str] | tuple[()] = ()
+    """A lane of the world; required without `posts`."""
     width: float = Field(default=1.2, ge=0.9, le=4.0)
-    """[m]"""
+    """[m] 0.9 to 4."""
     is_open: bool = False
     """At the start."""
     posts: tuple[Point, Point] | None = None
-    """Its two sides; they take the place of `width` and of the lane's middle."""
+    """x, y of its two sides, in place of `width`."""
     level: str = ''
-    """Of a door that names no lane."""
+    """Of a door without a `lane`."""
     automatic: bool = False
     """It opens when a robot asks for that, so it closes no lane."""
     has_controller: bool | None = None
@@ -186,15 +195,17 @@ class Stairs(Strict):
 
     name: str
     center: Point
+    """x, y."""
     size: tuple[float, float]
-    """[m] along the way over them, and across."""
+    """[m] Length, and width of at least 1.2."""
     yaw: Angle = 0.0
+    """[rad]"""
     steps: int = Field(default=3, ge=1, le=20)
-    """Up, and down again."""
+    """Number of steps on each side."""
     rise: float = Field(default=0.04, gt=0, le=MOST_RISE_M)
-    """[m] of each step."""
+    """[m] Step height, at most 0.05."""
     tread: float = Field(default=0.35, ge=0.3)
-    """[m] of floor on each step."""
+    """[m] Step depth."""
     level: str = ''
 
     @model_validator(mode='after')
@@ -256,35 +267,39 @@ class World(Strict):
     parcels: tuple[Parcel, ...] = ()
     doors: tuple[Door, ...] = ()
     people: tuple[Person, ...] = ()
-    """Who walks about, in simulation."""
+    """Simulated pedestrians."""
     places: dict[str, Place]
+    """By name: the nodes of the roadmap."""
     lanes: tuple[tuple[str, str], ...] = ()
+    """Pairs of places, joined by a straight two-way path."""
     zones: dict[str, ZoneEntry] = Field(default_factory=dict)
-    """By name."""
+    """By name: parts of the roadmap with room for one robot at a time."""
     access_m: float = Field(default=3.0, gt=0)
-    """How far from a place or a lane a free pose may be and still count as reachable."""
+    """[m] Maximum distance of a free pose from the nearest lane or place. That stretch is walked
+    in a straight line."""
     room_m: float = Field(default=0.4, ge=0)
-    """How far a free pose must be from walls, boxes and the edge to leave room for a robot."""
+    """[m] Minimum clearance of a free pose from walls, boxes and the floor's edge."""
     levels: dict[str, Level] = Field(default_factory=dict)
-    """By name. Whatever names no level is on the first."""
+    """By name. An entry that names no `level` is on the first."""
     lifts: dict[str, Lift] = Field(default_factory=dict)
     """By name."""
     one_way: tuple[tuple[str, str], ...] = ()
     """Lanes that lead only from their first place to their second; `lanes` may omit them."""
     speed_limits: tuple[SpeedLimit, ...] = ()
     areas: dict[str, Area] = Field(default_factory=dict)
-    """Keep-out and slow areas, by name."""
+    """By name: [keep-out and slow areas](docs/rules.md#rules)."""
     restrictions: dict[str, Restriction] = Field(default_factory=dict)
-    """By name."""
+    """By name: lanes, lifts and stairs that only some robots may use."""
     maps: tuple[OccupancyMap, ...] = ()
+    """Occupancy maps."""
     planning_speed: float = Field(default=0.55, gt=0, allow_inf_nan=False)
-    """[m/s] by which routes weigh speed limits and lifts against distance. A team replaces it
-    with its own `motion.speed`."""
+    """[m/s] Weighs speed limits and lifts against distance. A team replaces it with its
+    `motion.speed`."""
     passing_m: float = Field(default=1.6, ge=0, le=10)
     """Free width in which two robots can pass each other. Narrower lanes are aisles; 0: none.
     No robot waits in an aisle for a start time, or takes its start there for its home."""
     layout: tuple[LayoutEdge, ...] = ()
-    """If there are any, vehicles drive only on these edges, and know them by their ids."""
+    """The edges that [vehicles](docs/vehicles.md) know, with their ids."""
 
     @model_validator(mode='before')
     @classmethod

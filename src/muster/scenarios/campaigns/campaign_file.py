@@ -79,21 +79,26 @@ class Rate(Strict):
     model_config = FINITE
 
     kind: str
+    """A skill of the team."""
     per_hour: float = Field(gt=0)
+    """Mean number of arrivals."""
     places: tuple[str, ...] = ()
     """Names or kinds of places from which stops are drawn; left out, all but docks."""
     priority: int = Field(default=100, ge=0, le=255)
     deadline_s: float = Field(default=0.0, ge=0)
+    """[s] After its arrival; 0 for none."""
     deadline_is_soft: bool = False
     duration_s: float = Field(default=0.0, ge=0)
+    """[s] Of work at the stops; 0 for the skill's own."""
 
 
 class Workload(Strict):
     """The work that arrives."""
 
     rates: tuple[Rate, ...] = ()
+    """Tasks that arrive at random, at least one a run."""
     orders: str = ''
-    """An order list, relative to the campaign file."""
+    """An order list as for `muster submit-all`, relative to the campaign file."""
 
     @model_validator(mode='after')
     def _there_is_work(self) -> Workload:
@@ -108,7 +113,9 @@ class Goal(Strict):
     model_config = FINITE
 
     at_least: dict[str, float] = Field(default_factory=dict)
+    """Lower limits, by the name of a [metric](docs/campaigns.md#results)."""
     at_most: dict[str, float] = Field(default_factory=dict)
+    """Upper limits."""
 
     @model_validator(mode='after')
     def _metrics_exist(self) -> Goal:
@@ -132,15 +139,23 @@ class Conditions(Strict):
     model_config = FINITE
 
     robots: int | None = Field(default=None, ge=1, le=1000)
+    """Left out, those of the team, or 4."""
     squads: int | None = Field(default=None, ge=1)
+    """Left out, as in the team."""
     docks: int | None = Field(default=None, ge=0)
+    """Left out, those of the site."""
     timing: Literal['lan', 'wifi'] | None = None
+    """`lan` or `wifi`; left out, as in the team."""
     loss: float = Field(default=0.0, ge=0, le=1)
+    """[0..1] Of the messages between two robots."""
     delay_s: float = Field(default=0.0, ge=0, le=10)
+    """[s] Mean delay of a message."""
     load: float = Field(default=1.0, gt=0)
+    """Factor on the workload."""
     failures: dict[str, Annotated[float, Field(ge=0, le=3600)]] = Field(default_factory=dict)
-    """Per robot and hour, by the name of the failure."""
+    """Per robot and hour, by the failure's name."""
     repair_s: float = Field(default=30.0, gt=0)
+    """[s] For which a failure lasts."""
 
 
 class Campaign(Conditions):
@@ -148,21 +163,39 @@ class Campaign(Conditions):
 
     title: str = ''
     site: str = ''
+    """A world, or any file that `muster import` reads; left out, the team's world."""
     team: str = ''
+    """Team file; left out, G1s with the standard skills. On another site its robots start at free
+    places."""
     learned: str = ''
-    """The output of `muster learning status --json`, relative to the campaign file."""
+    """The output of `muster learning status --json`, relative to this file: [what a real team has
+    learned](docs/campaigns.md#with-learned-values)."""
     workload: Workload
     duration_s: float = Field(default=600.0, gt=0)
+    """[s] For which tasks arrive by rates, and failures occur."""
     warmup_s: float | None = Field(default=None, ge=0)
+    """[s] At the start that are not measured; left out, a fifth of `duration_s`, or 0 with an
+    order list."""
     drain_s: float = Field(default=300.0, gt=0)
+    """[s] That the team then has to finish."""
     axes: dict[str, Annotated[tuple[Any, ...], Field(min_length=1)]] = Field(default_factory=dict)
+    """A list of values for each axis."""
     seeds: int = Field(default=5, ge=1)
+    """Runs of each configuration, with the seeds from 0."""
     goal: Goal | None = None
     search: bool = False
+    """[Search](docs/campaigns.md#searching) for the smallest team instead of running every
+    combination."""
     max_seeds: int | None = Field(default=None, ge=1)
+    """Of a configuration whose verdict is open in a search; left out, four times `seeds`."""
     engine: Literal['virtual', 'pybullet'] = 'virtual'
+    """`pybullet` plays each run with physics."""
     heartbeats: Literal['auto', 'full'] = 'auto'
+    """`auto` [slows the heartbeats](docs/campaigns.md#speed) if no run has a fault; `full` never
+    does."""
     timeout_s: float = Field(default=3600.0, gt=0, le=1e6)
+    """[s] Of real time, after which a run counts as hung. Left out, it grows for long runs: to
+    twice their length, and more for over ten robots."""
 
     @model_validator(mode='after')
     def _is_complete(self) -> Campaign:

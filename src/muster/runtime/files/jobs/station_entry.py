@@ -18,13 +18,14 @@ class StationEntry(Strict):
     """A place that holds loads or has a machine. Its key is the name of the place."""
 
     capacity: int = Field(default=1, ge=1, le=1_000_000)
-    """The number of loads that it can hold."""
+    """The number of loads that it holds."""
     group: str = Field(default='', pattern='^([a-z][a-z0-9_]{0,30})?$')
     """A stop that names the group gets any of its stations that is free."""
     reported: bool = False
-    """Equipment reports its state, which is unknown until then. Otherwise muster counts."""
+    """[Equipment](docs/equipment.md) or your program reports its state, which is `unknown` until
+    then."""
     count: int = Field(default=0, ge=0)
-    """The number of loads on it when the team first starts, unless it is `reported`."""
+    """The loads on it when the team first starts, unless it is `reported`."""
 
     def config(self) -> StationConfig:
         """Return the station as the core takes it."""

@@ -17,7 +17,7 @@ class BatteryTraits(Strict):
     """The gauge and the charging of one robot."""
 
     gauge_step: float = Field(default=0.0, ge=0, le=0.25)
-    """[0..1] resolution of the battery's gauge; 0: exact."""
+    """[0..1] Resolution of the battery's gauge; 0.01 for a G1."""
     taper_above: float = Field(default=1.0, gt=0, le=1)
     """[0..1] charge above which the battery takes less and less power."""
     dead_docks: tuple[str, ...] = ()

@@ -31,16 +31,20 @@ class Handling(Strict):
     model_config = ConfigDict(allow_inf_nan=False)
 
     sight_m: float | None = Field(default=None, ge=1)
-    """[m] within which a robot sees a load, unless a wall hides it; left out, it sees all."""
+    """[m] Within which a robot sees a load, unless a wall or a box hides it; at least 1. Left out,
+    it sees all."""
     recognises_loads: bool = True
+    """If false, robots see no load at all."""
     grasp_s: float = Field(default=0.0, ge=0, le=600)
+    """[s] That hands take to close."""
     release_s: float = Field(default=0.0, ge=0, le=600)
+    """[s] That hands take to open."""
     failed_grasps: float = Field(default=0.0, ge=0, le=1)
-    """The share of grasps that close on nothing."""
+    """The share of grasps that close on nothing, from 0 to 1."""
     wrong_grasps: float = Field(default=0.0, ge=0, le=1)
     """The share of grasps that catch another load, if one is within reach."""
     slips_per_m: float = Field(default=0.0, ge=0, le=1)
-    """[1/m] how often a load slips from the hands of a robot that walks."""
+    """[1/m] How often a carried load slips."""
 
     def sees(self, world: World, robot: Pose2D, load: Pose2D, half_m: float = 0.0) -> bool:
         """Return whether a robot recognises a load whose ends are `half_m` from its middle."""

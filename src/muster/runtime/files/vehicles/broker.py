@@ -22,18 +22,21 @@ class BrokerEntry(Strict):
     model_config = ConfigDict(hide_input_in_errors=True)
 
     host: str
+    """Host name or IP address."""
     port: int | None = Field(default=None, ge=1, le=65535)
     """Left out, 8883 with TLS and 1883 without."""
     tls: bool = True
-    """The broker's certificate and its host name are always verified."""
+    """The broker's certificate and host name are always verified."""
     ca_file: str = ''
-    """The authorities that may have signed the broker's certificate; left out, the system's."""
+    """Certificate authorities, in PEM format. Left out, those of the system."""
     certificate_file: str = ''
-    """The member's own certificate, if the broker asks for one."""
+    """The member's certificate, if the broker asks for one."""
     key_file: str = ''
-    """Its private key; left out, the certificate's file holds it."""
+    """Its private key, without a passphrase. Left out, `certificate_file` holds it."""
     username_file: str = ''
+    """A file that holds the user name. Left out, `MUSTER_BROKER_USERNAME` is read."""
     password_file: str = ''
+    """A file that holds the password. Left out, `MUSTER_BROKER_PASSWORD` is read."""
 
     @model_validator(mode='before')
     @classmethod

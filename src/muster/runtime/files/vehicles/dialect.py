@@ -50,20 +50,27 @@ class Dialect(Strict):
     """The defaults are the text of the standard. A name alone stands for its preset."""
 
     preset: str = 'standard'
+    """The [preset](docs/vehicles.md#dialects) that gives the other fields their defaults."""
     instant_key: InstantKey = 'actions'
-    """The key of the list in a message on the topic `instantActions`."""
+    """The key of the list of instant actions: `actions`, `instantActions` or `both`."""
     schema_keys: bool = False
-    """Also write `allowedDeviationXy` and `actionName`, as the schemas of 2.0 have them."""
+    """In 2.0, also write `allowedDeviationXy` and `actionName`, as its schemas have them."""
     theta: Literal['at_actions', 'always'] = 'at_actions'
+    """Which nodes have an orientation: `at_actions` or `always`."""
     blocking: dict[str, Blocking] = Field(default_factory=dict)
-    """The blocking type of each instant action for which it is not `NONE`."""
+    """The blocking type of each instant action for which it is not `NONE`, such as `{startPause:
+    HARD}`."""
     horizon: bool = True
+    """Whether orders have nodes that are not released."""
     updates: bool = True
+    """If false, each release is an order of its own, and `horizon` must be false too."""
     text_parameters: bool = False
+    """The value of every parameter is sent as text."""
     instant_actions: dict[str, Annotated[str, Field(max_length=64)]] = Field(default_factory=dict)
-    """The vehicle's own name for an instant action; empty if it has none."""
+    """The vehicle's own name for an instant action, such as `{startPause: halt}`. An empty name
+    means that it has none."""
     unreliable: tuple[Literal['paused', 'driving', 'loads'], ...] = ()
-    """Fields of its state that it sends, but does not keep true."""
+    """Fields that it sends but does not keep true: `paused`, `driving` or `loads`."""
 
     @model_validator(mode='before')
     @classmethod

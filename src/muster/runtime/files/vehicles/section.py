@@ -30,29 +30,50 @@ class VehicleEntry(Strict):
     model_config = ConfigDict(allow_inf_nan=False)
 
     name: str = RobotName
+    """What operators call it: lower case, digits and underscores, and no member's name."""
     manufacturer: Text
+    """As in its topics."""
     serial_number: Text
+    """As in its topics."""
     version: Literal['2.0', '2.1', '3.0'] = '2.0'
+    """Of VDA 5050: `2.0`, `2.1` or `3.0`."""
     dialect: Dialect | None = None
-    """Left out, the team tries several spellings."""
+    """The name of a [preset](docs/vehicles.md#dialects), or [its
+    fields](docs/reference/files.md#dialect). Left out, the team tries several spellings."""
     control: Literal['command', 'watch'] = 'command'
     """`watch`: another system commands it, and the team sends it nothing."""
     prefix: str = ''
-    """What its topics begin with; left out, the section's."""
+    """Replaces the section's `prefix` for this vehicle."""
     maps: dict[str, Text] = Field(default_factory=dict)
-    """Its map id for each level, where that differs from the site's."""
+    """Its map id for each level, where that differs from the site's. In a world without levels,
+    give one entry with any key."""
     capabilities: tuple[str, ...] = ()
+    """As for robots. A commanded vehicle also has `vehicle`."""
     quantities: dict[str, Positive] = Field(default_factory=dict)
+    """As for robots."""
     speed: float | None = Field(default=None, ge=0.01, le=20)
+    """[m/s] Its highest speed. Left out, that of its factsheet."""
     radius_m: float | None = Field(default=None, gt=0, le=10)
+    """[m] Of a circle around the vehicle and its load, about the point that it reports. Left out,
+    [from its factsheet](docs/vehicles.md#size)."""
     stray_m: float = Field(default=VehicleConfig.stray_m, gt=0, le=10)
+    """[m] From its base at which it is stopped. Raise it for a vehicle that drives round
+    obstacles."""
     most_loads: int | None = Field(default=None, ge=1, le=1000)
+    """How many loads it carries at once. Left out, its factsheet's load positions, or 1."""
     actions: dict[str, Text] | None = None
+    """Its action type for each kind in `skills` that it does. Left out, `pick`, `drop`, and
+    `startCharging` for `charge`, as far as its factsheet allows."""
     home: str = ''
+    """The place where it is taken to stand until it has reported, and where it makes room."""
     charger: str = ''
+    """The place where it charges. Left out, it takes no work while its battery is low."""
     charge_below: float = Field(default=VehicleConfig.charge_below, ge=0, le=1)
+    """[0..1] Charge below which it takes no work."""
     charge_to: float = Field(default=VehicleConfig.charge_to, gt=0, le=1)
+    """[0..1] Charge at which it takes work again."""
     silent_s: float = Field(default=VehicleConfig.silent_s, gt=0)
+    """[s] Without a state for this long, it counts as silent."""
 
     @field_validator('version', mode='before')
     @classmethod
@@ -104,8 +125,10 @@ class Vda5050Entry(Strict):
 
     broker: BrokerEntry
     prefix: str = ''
-    """What topics begin with; left out, `uagv/v2`, or `vda5050/v3` for a vehicle of 3.0."""
+    """What topics begin with. Left out, `uagv/v2`, or `vda5050/v3` for a vehicle of version
+    3.0."""
     vehicles: tuple[VehicleEntry, ...] = Field(min_length=1)
+    """At least one."""
 
     @field_validator('prefix')
     @classmethod
