@@ -120,6 +120,7 @@ nav:
           - Upgrade: upgrading.md
       - Programming:
           - HTTP API and webhooks: api.md
+          - HTTP routes: reference/http.md
           - Python client: reference/client.md
           - Requests: reference/requests.md
           - Skills and costs: extending.md

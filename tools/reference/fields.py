@@ -16,6 +16,7 @@ from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
 from muster.models.serving import ladder_file
+from muster.runtime import equipment_file
 from muster.runtime.files import (
     gait_file,
     health_file,
@@ -95,6 +96,10 @@ MODELS: dict[str, type[BaseModel]] = {
     'joints': gait_file.JointEntry,
     'observations': gait_file.TermEntry,
     'phase': gait_file.PhaseEntry,
+    'Equipment files': equipment_file.EquipmentFile,
+    'equipment servers': equipment_file.ServerEntry,
+    'equipment stations': equipment_file.MappingEntry,
+    'equipment commands': equipment_file.CommandEntry,
     'Health files': health_file.HealthFile,
     'health faults': health_file.FaultEntry,
     'health modes': health_file.ModeEntry,

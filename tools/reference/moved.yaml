@@ -26,3 +26,13 @@ lab.md#test-that-each-body-stops: lab.md#3-test-that-each-body-stops
 lab.md#start-and-locate: lab.md#4-start-and-locate
 lab.md#first-walk: lab.md#5-first-walk
 lab.md#mixed-ros-distributions: deploying.md#mixed-ros-distributions
+traffic.md#generated-sites: traffic.md#in-virtual-time
+consensus.md#verification: contributing/index.md#how-consensus-is-tested
+sites.md#docks: guides/batteries.md#1-mark-the-docks
+tutorial.md#install: tutorial.md#1-install
+tutorial.md#make-a-project: tutorial.md#2-make-a-project
+tutorial.md#start-a-team: tutorial.md#3-start-a-team
+tutorial.md#submit-tasks: tutorial.md#4-submit-tasks
+tutorial.md#inject-failures: tutorial.md#5-inject-failures
+tutorial.md#a-skill-of-your-own: tutorial.md#6-a-skill-of-your-own
+installing.md#as-a-service: installing.md#3-run-it-as-a-service

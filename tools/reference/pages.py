@@ -19,6 +19,7 @@ from reference.interfaces import describe_actions, describe_messages, describe_s
 from reference.operations import describe_operations
 from reference.python_api import describe_client, describe_skill_interface
 from reference.recovery import describe_recovery
+from reference.routes import describe_routes
 from reference.scenarios import describe_scenarios
 from reference.skills import describe_skills, describe_troubles
 from reference.task_life import describe_task_life
@@ -35,6 +36,7 @@ PARTS: dict[str, Callable[[], str]] = {
     **{f'commands-{page}': partial(describe_commands, page) for page in PAGES},
     'common-options': describe_common_options,
     'operations': describe_operations,
+    'routes': describe_routes,
     'client': describe_client,
     'skill-interface': describe_skill_interface,
     'task-life': describe_task_life,

@@ -5,6 +5,12 @@
 
 These matter most when the team has no leader, so only the leader's own alerts wait for
 one. Servers that hear the same thing give its notice the same id.
+
+- Notices about one subject and code arrive in order. Their `id` is the cursor of the webhook's
+  events, so use `webhook-id` to tell them apart.
+- One server posts, and the others do so 8 to 10 s later unless the ledger shows that it was done.
+  Without a leader, every server posts, under the same `webhook-id`. The ids may differ if the
+  servers have heard different things.
 """
 
 from __future__ import annotations

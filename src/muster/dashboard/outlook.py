@@ -7,6 +7,11 @@
 
 The row of a robot gets `held` and `route` from the traffic controller, and `waits_for`: the robot
 that holds it up. What a leader has not repeated lately is left out, because it may be wrong.
+
+Leaders explain 40 tasks a second, of the newest 500 that wait, and only while a page is open.
+
+The expected end of a running task never moves before its first estimate, because a skill's
+progress need not be proportional to time.
 """
 
 from __future__ import annotations

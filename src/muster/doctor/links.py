@@ -1,7 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Has a running team measure loss and delay between its members, and recommends a timing."""
+"""Has a running team measure loss and delay between its members, and recommends a timing.
+
+The command recommends the fastest `timing` whose election timeout outlasts both the longest gap,
+and a slow round trip plus a run of lost heartbeats that has a chance of 1 in 10,000. The exit
+status is 1 if a member or link is silent, if the team file's timing is too fast, or if the timeout
+would have to exceed 1.4 s.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,21 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What a robot and the controllers of doors and lifts tell each other, in any protocol."""
+"""What a robot and the controllers of doors and lifts tell each other, in any protocol.
+
+A state is unknown for these causes.
+
+- Never heard: No controller has named it since the robot started. For a door, this needs
+  `has_controller: true`.
+- Silent: Its last state came more than 3 s ago.
+- Stale: Its stamp has not changed for 3 s, or a state that opens it is older than the one before.
+  A stamp of zero is not checked. The controller's clock is compared only with itself, so a steady
+  delay is not noticed.
+- Invalid: A door is listed as both open and shut, or as offline. A lift's level is missing or none
+  of its stops, or its motion is unknown.
+- Contradictory: Within 1.2 s it is reported open, shut and open again, or open on two levels. It
+  counts again when its states have agreed for 2 s.
+"""
 
 from __future__ import annotations
 

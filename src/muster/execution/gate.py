@@ -7,6 +7,15 @@ Skills say which way they are going (`SkillStep.path`). The gate sees from that 
 next, so that the coordinator can ask for it in time, and tells the skill where to wait until it is
 the robot's turn (`BodyView.wait_at`). A skill that does not listen is stopped at the zone's edge;
 a body that stands in a zone which is not its own does not move at all.
+
+A robot requests a zone a few metres before it. If the zone is taken, the robot waits outside, on a
+spot that no other robot uses. Every 5 s it looks for a detour, and takes one that adds no more
+distance than it could have walked during its wait. In a crowd, it accepts only shorter detours.
+
+Robots that are heading for a dock have the highest priority in the queue. A robot that has already
+passed a zone during its task moves up by one priority level, so that the floor between zones does
+not fill up. A robot that has nothing more to do in a zone walks out; this is shown as the task
+`make_way@aisle_12`.
 """
 
 from __future__ import annotations

@@ -6,6 +6,9 @@
 An obstacle also keeps a body from advancing, but not from turning, and a body reaches it by
 moving. So a body that has moved lately, and ignores no turn, is taken to be blocked, and its skill
 gets time to find another way.
+
+A robot that is unfit for this reason tries again after 30 s. That wait doubles with each failure,
+up to 10 minutes.
 """
 
 from __future__ import annotations

@@ -6,6 +6,25 @@
 The skill says where to, and a pilot knows how. What the pilot wants of wheels or legs comes back
 through the skill like any other skill's command, so nothing moves the body that muster has not let
 through.
+
+muster responds to Nav2 as follows.
+
+- Nav2 reaches its goal: Proceeds with the task.
+- Nav2 aborts: Fails the attempt, using one retry.
+- Nav2 is absent, inactive, not localised or wired to the motors: Reports a robot failure within 5
+  s.
+- Nav2 publishes `plan`: Reserves the floor and the zones on that path.
+- The plan has more than 0.5 m on a closed lane or against a one-way lane: Stops the body. After 3
+  s it reports its own lane as blocked and takes another route. Without one, the attempt fails at
+  `obstacle.fail_s`.
+- The body has walked 0.5 m that way, whatever the plan: The same.
+- An automatic door or a lift on the route is shut: Sends Nav2 to a point 0.8 m before it, and on
+  once it is open.
+- The robot sees that a door without a controller is shut: Takes another route, or fails the
+  attempt.
+
+A point counts as on the nearest lane in its sight, up to 3 m away. As without Nav2, a robot may
+leave a closed lane by its nearer end, and back out of a one-way lane that is blocked.
 """
 
 from __future__ import annotations

@@ -62,15 +62,24 @@ class ServerEntry(Strict):
     model_config = ConfigDict(hide_input_in_errors=True)
 
     url: str
+    """The endpoint, with its port."""
     security: Literal['Basic256Sha256', 'Aes128Sha256RsaOaep', 'Aes256Sha256RsaPss', 'none'] = (
         'Basic256Sha256'
     )
+    """`Basic256Sha256`, `Aes128Sha256RsaOaep` or `Aes256Sha256RsaPss` signs and encrypts. With
+    `none`, others on the network can forge values and may learn the password."""
     certificate_file: str = ''
+    """The link's certificate, as PEM or DER."""
     key_file: str = ''
+    """Its private key."""
     server_certificate_file: str = ''
+    """Only the server with this certificate is accepted."""
     username: str = ''
+    """The login."""
     password_file: str = ''
+    """A file that holds the password."""
     password_variable: str = ''
+    """An environment variable that holds the password."""
 
     @property
     def is_local(self) -> bool:
@@ -160,12 +169,22 @@ class CommandEntry(Strict):
     """How a command is given, and how its end is recognised."""
 
     write: dict[NodeId, Value] = Field(default_factory=dict)
+    """Nodes and their values, written one by one. Put the one that starts the machine last."""
     call: MethodEntry | None = None
+    """`object`, `method` and `arguments` of a method, called after the writes. It must return
+    within 4 s."""
     done: dict[NodeId, Value] = Field(default_factory=dict)
+    """Nodes, and the values that all of them have after success. Without `done`, the command is
+    done when the server accepts it, and a method's output is the value `result`."""
     failed: dict[NodeId, Value] = Field(default_factory=dict)
+    """Nodes, and the values that all of them have after a failure."""
     values: dict[str, NodeId] = Field(default_factory=dict)
+    """Nodes by name, which are read at the end and become the step's values."""
     defaults: dict[str, Value] = Field(default_factory=dict)
+    """Values for parameters that the step leaves out."""
     withdraw: WithdrawalEntry | None = None
+    """`write` has the values that take a request back, and `idle` the values that show a machine
+    at rest."""
 
     @property
     def parameters(self) -> set[str]:
@@ -196,15 +215,26 @@ class MappingEntry(Strict):
     """The equipment of one station."""
 
     server: str = ''
+    """One of `servers`."""
     state: StateEntry | None = None
+    """A `node`, and its values for `ready`, `empty`, `full` and `faulty`. Any other value is
+    `unknown`. Without it, the count decides."""
     count: NodeId | None = None
+    """A node with the number of loads, or a presence sensor."""
     loads: NodeId | None = None
+    """A node with the name of the load, or an array of names."""
     values: dict[str, NodeId] = Field(default_factory=dict)
+    """Further nodes by name, which operators and clients see."""
     commands: dict[str, CommandEntry] = Field(default_factory=dict)
+    """Commands by name."""
     dispenser: str = ''
+    """The name of an Open-RMF dispenser, in place of `server`."""
     ingestor: str = ''
+    """The name of an Open-RMF ingestor, in place of `server`."""
     remembers_requests: bool = False
+    """That workcell recognises a repeated request, so muster may repeat it."""
     timeout_s: float = Field(default=120.0, ge=1, allow_inf_nan=False)
+    """A command that shows no end for so long has an unknown outcome."""
 
     @property
     def command_names(self) -> set[str]:

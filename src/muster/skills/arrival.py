@@ -6,6 +6,10 @@
 Walking ends within arm's length of a goal, in the direction of the walk. From there a body moves
 in all directions at once, slowly, stands still, and looks where it has come to rest; if that is
 not good enough it goes on.
+
+`go_to`, `hold` and `inspect` succeed only within 0.25 m of their place. If the walk had to end
+further away, beside a partner or within Nav2's tolerance, the limit is that distance plus 0.1 m.
+`hold` and `inspect` walk back when the body leaves the place, and do not count the time away.
 """
 
 from __future__ import annotations

@@ -5,6 +5,10 @@
 
 Contact is a matter of standing at the right spot; whether there is any shows in the battery alone.
 A robot whose pilot can dock walks to the place before the dock, and leaves the rest to the pilot.
+
+A gauge may be coarse: a G1's reports whole percent. A dock therefore counts as dead only when the
+reading has fallen twice and has not risen for 30 s, or has stood still for 10 minutes. A charge
+that stops rising above 80 % counts as complete.
 """
 
 from __future__ import annotations

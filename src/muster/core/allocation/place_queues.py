@@ -9,6 +9,26 @@ not depend on who gets which task, so a search cannot gain by moving tasks back 
 robot that does several of them in a row pays for no wait.
 
 The result is `Problem.place_free`. It changes costs only, never what is feasible.
+
+A bid takes the queue from the ledger, which does not show how long a robot still walks. The
+leader's plan also uses the robots' reported finishing times, and queues the tasks of one auction
+behind each other.
+
+- The wait is only a cost. Deadlines and batteries are checked without it, so it never rules a task
+  out.
+- The estimate assumes that the place is never idle while a task could be there.
+- Tasks with several stops or robots are not counted. Those with predecessors or a common start
+  count only once they run.
+- With `weight_max` as the only objective, an auction may still spread a station's tasks over
+  several robots.
+- Of other squads' tasks, only the twelve longest that are running count. The team's leader tells
+  every robot of them each 2 s. The plan across squads and leaderless mode see no queue.
+- A robot that has nothing else to do still sets out at once and waits near the place, unless that
+  is deep in a dead end. The walk into and out of a dead end is not priced as a queue.
+
+While robots queue for a zone or a lift, a bid whose route needs it has the term `zone_queue`: the
+time for those that would be served first, less the time until the robot gets there. It counts up
+to twelve robots of other squads too. The choice between squads does not include this term.
 """
 
 from __future__ import annotations

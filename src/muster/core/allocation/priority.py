@@ -1,7 +1,32 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""How tasks of higher priority get ahead of others: weights, displacement and interruption."""
+"""How tasks of higher priority get ahead of others: weights, displacement and interruption.
+
+An urgent task gets ahead in these ways.
+
+- Goes first: In the leader's plan, its delay counts up to 100 times that of the next lower
+  priority. A robot begins its most urgent task first, unless an earlier one in the plan has a
+  deadline or a successor. Hard deadlines still hold.
+- Displaces: Unstarted tasks of lower priority do not count against the capacity of a schedule or a
+  squad. Once the urgent task is awarded, the surplus becomes pending again, lowest priority first.
+- Interrupts: A running task of lower priority stops if its skill has `interruptible: true` in the
+  team file. It loses no retry and starts again from the beginning, on any robot. Coalitions and
+  common starts are not interrupted.
+- Keeps robots available: While a task of priority 200 or more has not begun, the squad's free
+  robots that could do it delay starting less urgent work. They do so for up to 10 s, and once for
+  each urgent task. A trade moves the task to one of them if it would be done sooner there.
+- Ends a charge: A task of priority 200 or more takes a robot off its dock if the charge suffices.
+- Speeds up its predecessors: They inherit its priority along the whole chain, until it ends or is
+  cancelled. In a team of one squad they also claim its deadline in queues.
+
+Bids count an interruption as 5 s, so an idle robot nearby is preferred.
+
+Rehearsals, campaigns and tests fail with `starvation` if a task is passed against the rules of age
+(docs/allocation.md) more than `schedule_capacity` times: by the robot that holds it, or else by
+every robot that is equipped for it. That check covers tasks for one robot without times or
+predecessors.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,11 @@
 Robots that set out at once would stand before the dead end for the round trips of all those ahead.
 The controller estimates each one's turn instead, and lets it begin shortly before that.
 Nothing but waiting times depends on these estimates.
+
+Zones, lifts and docks have their own queues in the ledger, which say whose turn it is. Robots wait
+for them beside the lanes too. A robot that waits gives back floor that leads into the zone, so
+that the rider can get out. Nobody gets floor into a lift while another robot may be stuck in its
+doorway on any level, because the rider could then neither leave the cabin nor return the lift.
 """
 
 from __future__ import annotations

@@ -5,6 +5,22 @@
 
 Robots report the places that they may walk to, and the one that they have. A later controller
 therefore goes on where the last one stopped.
+
+1. Each robot stops its task, which uses no retry and starts again afterwards. It sets a load down,
+  but first carries it clear of doors, lifts and narrow passages.
+2. It leaves a zone or a lift, and walks to the place that the team's leader gives it. That place
+  is free, and the robot can reach it without a lift, a closed lane or a keep-out area. A robot
+  that can reach no such place gets a parking place.
+3. It gets another place as soon as a paused, fallen or silent robot bars the way, or after 20 s
+  without progress. If all are barred, it waits as near as it can.
+4. It reports `robot_evacuated` on arrival. It steps aside for a robot that must pass, and then
+  returns. Where places are short, the remaining robots gather around the nearest one, so mark one
+  place for each robot.
+
+The alert `evacuation_incomplete` names every robot that does not get there, with its position and
+the cause. It follows after 5 s for a robot that cannot set out, after 10 s for a silent one, and
+after 20 s for one that is held up on its way. `muster check` warns of a site or a level without
+places.
 """
 
 from __future__ import annotations

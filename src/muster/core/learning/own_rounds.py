@@ -5,6 +5,9 @@
 
 The leader decides which fits are averaged. The averaging itself is a `Training` for its robot,
 which fetches the files and computes outside the coordinator.
+
+Robots without data, or whose last step failed, do not count towards a quorum. The first version
+also waits up to ten minutes for robots that have not yet said how many examples they have.
 """
 
 from __future__ import annotations

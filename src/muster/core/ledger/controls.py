@@ -2,7 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Applies paused robots, evacuations, alerts, the progress of webhooks, shutdowns, and
-requests for help."""
+requests for help.
+
+A pause is a ledger value that each robot checks before starting anything. The leader keeps
+awarding tasks meanwhile, so the plan is ready on resume. The value is numbered, so a late message
+cannot end a newer pause.
+"""
 
 from __future__ import annotations
 

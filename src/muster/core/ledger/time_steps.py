@@ -5,6 +5,14 @@
 
 A moment that was given as a duration moves with a correction, and one given as a date stays. Where
 a request did not say which it was, the ledger takes the reading that loses no work.
+
+Time during which the whole team was off counts towards a wait, even if the clocks are set only
+after the start. If the team stops at one plausible date and restarts at a later one, muster
+assumes that it was off in between.
+
+A plain ROS request does not say whether its times were given as dates or as durations. Times
+before 2020 are treated as durations. Later ones are moved only if the correction would otherwise
+fail or delay the task.
 """
 
 from __future__ import annotations

@@ -2,7 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Turns the monitor's findings into alerts. Each robot is named in at most one of them, with its
-place and the remedy."""
+place and the remedy.
+
+A new leader counts the silence of a lost robot of its own squad from that loss, and any other
+silence from its election.
+"""
 
 from __future__ import annotations
 

@@ -5,6 +5,9 @@
 
 Nobody sees a barrier go away. The team therefore leaves the work behind it alone for a pause, and
 then tries again. The barrier is forgotten when a robot has passed it, or none has met it for long.
+
+If a robot has already turned away from one late door or lift, the times of `building_fault` apply
+at the next. A robot that works with a partner returns its task at least 4 s before `alert_s`.
 """
 
 from __future__ import annotations

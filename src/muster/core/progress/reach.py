@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Tells whether bodies that will not move by themselves leave a robot any route to a goal."""
+"""Tells whether bodies that will not move by themselves leave a robot any route to a goal.
+
+Routes are judged on the floor graph, with the lifts that the roadmap prefers. A robot that gets no
+further although the graph has a route leaves that one task alone for 120 s. The list of
+obstructions is not in the ledger. Robots repeat it to a new leader.
+"""
 
 from __future__ import annotations
 

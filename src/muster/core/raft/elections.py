@@ -10,6 +10,17 @@ vote, so the one with less in its log, or the smaller name, gives way at once.
 
 A vote must be written first by the candidate and then by the voter. Members allow for the time
 that they have seen this take, or slow disks would make every election time out.
+
+- A leader hands over when a write has waited 1 s, and a voter wrote the same entries in a third of
+  that time: Equally slow disks keep their leader.
+- A leader that got its role by a hand-over waits 5 s: Disks that stall in turn do not pass
+  leadership round.
+- An election timeout starts when the vote is written. It grows by twice the time of that write, or
+  of a vote that came too late, up to 10 s: Elections end although each needs two syncs in a row.
+- A member answers no pre-vote while it writes a vote: A member with a fast disk does not depose
+  the winner.
+- A follower that waits for its disk answers appends at once, and acknowledges them later: A busy
+  leader keeps its quorum.
 """
 
 from __future__ import annotations

@@ -6,6 +6,20 @@
 A network carries a long message in many frames, and loses all of it with any one of them: at 10 %
 loss, nine of ten messages of 32 kB. Each follower's messages therefore shrink when one is lost and
 grow when one arrives.
+
+- Appends begin at 48 kB and snapshot pieces at 32 kB. Each loss takes 30 % off, down to 1 kB, and
+  each arrival adds 10 %: A good link carries few, long messages. On a bad one, about four of five
+  arrive.
+- Up to four short pieces are on their way at once: The answer to a later piece reveals a loss
+  without a timeout.
+- During a transfer, the heartbeat is an empty piece: A piece that is only late is not sent twice.
+- A follower that is behind acknowledges at once, without waiting to share an envelope: It catches
+  up at the pace of the link.
+
+On a congested network, answers are late rather than lost. Robots then send heartbeats, and repeat
+unanswered claims and requests, up to four times more rarely. The leader stays in office as long as
+answers arrive. Its leases count from when it sent the message that was answered, so they may lapse
+meanwhile.
 """
 
 from __future__ import annotations

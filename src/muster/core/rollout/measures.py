@@ -4,7 +4,32 @@
 """Measures of how far one output of a model is from the same output of another model.
 
 A measure is given both outputs for a series of requests. Its result is 0 for equal outputs, and
-about 1 where a channel or a class is lost. docs/rollouts.md describes each of them.
+about 1 where a channel or a class is lost.
+
+- `channels`, the default for floats: The RMS error of the worst channel on the second or the last
+  axis, over that channel's own RMS. Scores between 0 and 1 ignore changes below 0.05. On an axis
+  of more than 64, no channel has a smaller scale than the median one, unless it is lost. An output
+  that looks like a picture is also judged by `regions`.
+- `regions`: For depth images, masks and logits. Half the error of the worst region, over that
+  region's value; or the RMS error of the whole picture over its contrast, which shows a mirrored
+  one.
+- `actions`: The RMS error of the worst joint on the last axis, over its standard deviation. It
+  notices a joint that is stuck at a large offset.
+- `detections`: For the worst class, the share of boxes with a score of 0.4 that the other model
+  lacks at 0.2, with an overlap of 0.5. It takes rows of `x1, y1, x2, y2, score, class`, or
+  YOLOv8's raw layout.
+- `classes`, the default for integers: The share of predictions that change, in all or in the worst
+  class. Four axes may be NCHW or NHWC. In a picture, a rare class counts as much as a common one,
+  but unclear pixels and edges that move by one pixel do not count.
+- `pooled`: The relative RMS error of all values together, for embeddings and padded outputs.
+- `ignore`: None.
+- `FILE.py:FUNCTION`: The mean of your `function(old, new)`. The file lies beside the ladder file
+  on the robots, which must name it too.
+
+Small channels, such as idle wrists, share the noise of large ones. The smaller a channel is, the
+more relative error it is therefore allowed. For example, one that is 50 times smaller than the
+largest fails only from an error of 80 %. A small channel whose error looks like that noise is
+ignored, unless it has become zero, stopped varying or changed its sign.
 """
 
 from __future__ import annotations

@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Makes the updates of an order, and reads from a vehicle's state what has become of it."""
+"""Makes the updates of an order, and reads from a vehicle's state what has become of it.
+
+A node with an action has its place's `yaw`. A vehicle that already stands at that place does the
+action without turning, because the first node of an order cannot ask for a turn.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,14 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Describes a vehicle to the ledger, from the team file and the vehicle's factsheet."""
+"""Describes a vehicle to the ledger, from the team file and the vehicle's factsheet.
+
+A vehicle holds a circle around its pivot. The radius is `radius_m`, or else reaches the farthest
+corner of the factsheet's outlines and loads. A factsheet with only a length and a width does not
+say where the pivot is, so the circle allows for a pivot at one end. Without any size, the radius
+is 0.6 m. In both cases `vehicle_size_unknown` asks for `radius_m`. The circle grows while the
+vehicle reports a load whose `loadDimensions` reach beyond it.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,19 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Finds where a load may lie without being in the way, and where another robot can fetch it."""
+"""Finds where a load may lie without being in the way, and where another robot can fetch it.
+
+A robot whose delivery is interrupted sets its load down. It first walks on until it is 1.9 m from
+every door, lift and passage narrower than 2 m, outside all zones, and 1.5 m from keep-out areas.
+That walk is shown as `set_down@ROBOT`. The robot gives its task back only when the load lies.
+
+- No wide floor is within 12 m: In the passage, but clear of doors, lifts and areas.
+- The robot falls, its body fails, or it carries the load with a partner: On the spot.
+- It cannot set out for 15 s, as without a leader or under `muster pause --hold`: On the spot. A
+  robot that is paused by name keeps it.
+- It is in a lift: It keeps the load until it is outside. Only a fall or the end of its process
+  leaves one in a cabin.
+"""
 
 from __future__ import annotations
 

@@ -5,6 +5,17 @@
 
 This is no certified safety function: it sees only what the sensors see, and takes things to stand
 still.
+
+Points count as follows.
+
+- Within the body's radius, or in a box of `own_parts`: The body. Give a box for hands that reach
+  further.
+- Within `load_reach_m` during the first 3 s or 0.3 m after `is_holding` turns true: The load, for
+  as long as they move with the body.
+- `-inf` in a scan: too near to measure (REP 117): An obstacle that touches the body. A sector of
+  up to 0.8 rad that has never measured anything counts as the body.
+- Out of the field of view, and seen earlier: An obstacle, until the sensor sees that place again
+  or the body is 3 m away. `muster locate` and a restart forget them.
 """
 
 from __future__ import annotations

@@ -6,6 +6,29 @@
 After a jump nobody knows whether the old or the new pose is right. The body then stands, and holds
 both places, until the pose jumps back or an operator says where the robot is. A new process has no
 old pose, so the traffic controller judges its first one by the ledger.
+
+A robot stops, returns its work and gives the reason in `muster status` in three cases:
+
+- Its pose jumps by more than 0.5 rad, or by more than 0.25 m and twice `pose_error_m`, beyond what
+  a body can move meanwhile: The pose jumps back, or you locate the robot, or accept the new pose
+  with `muster locate ROBOT --confirm`.
+- After a restart, its first pose is further than 0.25 m and twice `pose_error_m` from the floor
+  that the ledger has for it. Or it reports its `start` or the map's origin, as odometry does after
+  a power cut, and was not there: Its pose agrees with that floor, or you locate it or accept the
+  pose.
+- The standard deviation of its position exceeds `pose_limit_m` (0.5 m): The deviation is below
+  that limit again.
+
+Meanwhile it holds both its old floor and the place that it reports, and the leader raises
+`pose_doubted`. The ledger records a jump, so a restart does not end the doubt. It records no
+heading: locate a robot that was turned while it was off. A restarted robot does not walk before a
+leader has judged its pose. One that has never reported, or whose floor was cleared, is believed.
+
+A standard deviation above `pose_error_m` widens the robot's floor by twice the excess. All planned
+routes then keep that much more distance for each of the two most uncertain robots, which can close
+narrow passing places. The standard deviation comes from the covariance of `odom`, unless a
+localiser corrects that through tf. In that case remap `pose_estimate` to the localiser's output,
+such as `amcl_pose`.
 """
 
 from __future__ import annotations

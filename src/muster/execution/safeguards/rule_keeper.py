@@ -5,6 +5,20 @@
 
 A body that is on forbidden floor when a rule begins, or is put there, may walk freely until it has
 left that floor. Walls may bar the nearest way out, so no direction is prescribed.
+
+Each part of muster obeys areas and restrictions in its own way.
+
+- Bids: A robot prices a task on its own roadmap, with its detours and its time in slow areas.
+- Routes: A keep-out area cuts each lane that comes within 0.52 m of it: the body's radius, its
+  pose error and 0.22 m. The rest of that lane stays in use. No route leaves the lanes to get round
+  an area, so add a lane there.
+- Traffic control: It plans no move and no waiting spot on floor that is forbidden to the robot,
+  and leads every robot whose path comes near such floor.
+- The executor: It slows every command so that the body stops outside, or enters a slow area at its
+  speed. This holds for every skill, for Nav2, and for a person who drives.
+
+A restriction forbids the stairs, the cabin on every level, and the floor along the lane: up to the
+walls, 2 m to each side, or about half way to the next lane. It applies to a robot's centre.
 """
 
 from __future__ import annotations

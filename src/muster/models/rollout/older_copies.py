@@ -1,7 +1,17 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Restores the number of copies of result files that only the archive still names."""
+"""Restores the number of copies of result files that only the archive still names.
+
+- A step ends once its files are on the robot's disk. If the disk refuses them, or takes more than
+  30 s, the attempt fails with the reason and counts against the task's retries.
+- The ledger records a file's hash. Three robots of the squad keep the file: its maker, and two
+  that fetch it at once. With several squads, every voter of the top group keeps it too. If the
+  maker is lost before the first copy, only the values remain.
+- When a holder is lost, another robot fetches the newest files at once, and begins with the older
+  ones after 30 s. A holder whose disk is full raises `files_unwritable`, and its copy is missing
+  until it has room.
+"""
 
 from __future__ import annotations
 

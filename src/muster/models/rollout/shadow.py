@@ -1,7 +1,14 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Serves a robot's requests a second time, with the version that does not act, for the gates."""
+"""Serves a robot's requests a second time, with the version that does not act, for the gates.
+
+Every fallback rung that has changed must also pass the gates of bad outputs and disagreement,
+before a robot acts on the version. It is compared with the old rung of its name, of which a copy
+is loaded meanwhile. A rung with a new name is compared with the old version's outputs. Recurrent
+models get every request in order, and are compared from a caller's 51st on, because the new one
+starts from zeros.
+"""
 
 from __future__ import annotations
 

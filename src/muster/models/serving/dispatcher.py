@@ -2,7 +2,18 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Calls the rungs of one ladder, judges their outputs, and tells the governor whose fault a
-failure is. Neither a bad input nor an unusually large one is held against a rung."""
+failure is. Neither a bad input nor an unusually large one is held against a rung.
+
+A bad input is recognised as follows.
+
+- Wrong name, rank or size; axes of one name that differ: By the model's signature.
+- A value that the model's type cannot hold, such as 1.5 for int64: On conversion. Floats may be
+  rounded, integers never.
+- Too long, or an index out of range: The network fails on it, but still passes its probe input.
+- A Python rung raises, or an output is non-finite: The rung still serves another input, and no
+  lower rung serves this one. Ladders with `last_good_s` demote on any non-finite output.
+- Too large for the deadline: No rung is predicted to be in time.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,16 @@
 The first worker owns the ladder with all its rungs. While requests keep waiting, more workers are
 started, each with a copy of the rung in charge in a process of its own. They end when they are not
 needed, or when another rung takes charge. What such a replica cannot serve goes to the first.
+
+Up to eight waiting requests are batched if they differ only in their number of rows, fit the
+deadline together, and the model treats rows independently, which is tested at the start. Nothing
+is padded.
+
+Ladders with short deadlines take precedence. If another ladder of the same node has a deadline at
+most half as long, a ladder's processes run at nice 10, which also makes them yield to other
+programs. Linux may still keep a thread waiting for up to 4 ms, so its networks without `providers`
+also pause briefly every millisecond, which makes them slower. This does not apply to ladders with
+`priority` or `slows_body`.
 """
 
 from __future__ import annotations

@@ -6,6 +6,12 @@
 A segment gets its name only once it is on disk (it is written as `.new`, synced and renamed), so
 one that has its name begins with a whole header, and a checkpoint with its whole frame. What is
 found otherwise is damage, never a crash.
+
+- Zeros are written 256 KiB ahead of small frames: Syncs avoid a file-size update.
+  `posix_fallocate` does not achieve this.
+
+The zeros ahead are dropped from the page cache, because Linux would count all 256 KiB for each
+frame.
 """
 
 from __future__ import annotations

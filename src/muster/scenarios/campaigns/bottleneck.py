@@ -1,7 +1,16 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Names what limits a team, from the use of robots and shared resources over its runs."""
+"""Names what limits a team, from the use of robots and shared resources over its runs.
+
+The bottleneck is the first of these that applies:
+
+1. A station, lift or zone that is in use 85 % of the time.
+2. What robots wait for most, if that takes 15 % of their busy time: docks, a station, a lift or an
+  aisle.
+3. A station, lift or zone that is in use nearly as much as the robots are.
+4. The robots.
+"""
 
 from __future__ import annotations
 

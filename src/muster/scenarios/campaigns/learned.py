@@ -5,6 +5,18 @@
 
 Speeds, powers and the times of skills replace those of the team file. What a team file cannot
 state is put into the ledger as the team's first learned model. Bodies keep to both.
+
+- Speed and walking power of a robot: Replace its `motion.speed` and `motion.walking_w`. A robot
+  that the file lacks, such as a copy, gets the mean over the robots with the same stated values,
+  or else over all.
+- Time and power of a skill: Replace its `duration_s` and `power_w`.
+- Turns, areas, loads, and tasks that state their duration: Become the team's first model. With
+  `learning: false`, only the bodies follow them.
+
+A body walks at its learned speed, and stays at a task's last stop until the learned time of the
+whole task is over. The time for which it stands and waits on its route is added. The learned
+spread is not used. Areas are matched by their coordinates, so remove their rows when you plan
+another site. You can also edit the `learned` values to try other ones.
 """
 
 from __future__ import annotations

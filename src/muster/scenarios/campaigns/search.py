@@ -5,6 +5,20 @@
 
 The choice depends on the stored results alone. A search therefore resumes, and makes the same runs
 on any number of workers.
+
+1. It runs the fewest robots with the most docks, and takes the next team from the capacity that it
+  measures.
+2. Once a team meets the goal, it halves the gap to the largest that does not.
+3. It then looks for the fewest docks for those robots in the same way.
+
+A run with arrival rates ends early once over 150 tasks wait and chance cannot explain that, unless
+it has failures or the goal allows overload. A grid never does so, and therefore does not share the
+results of long runs with a search.
+
+The search assumes that more docks do no harm, and that a team which is short of robots would do no
+better with fewer. It does not assume that of a team with another bottleneck. Each number of
+squads, and each combination of the other axes, has a search of its own, and these run side by
+side.
 """
 
 from __future__ import annotations

@@ -1,7 +1,24 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Writes the world, team and scenario of one run, so that the usual readers check them."""
+"""Writes the world, team and scenario of one run, so that the usual readers check them.
+
+If no run of a campaign has a failure, loss or delay, and no axis is about timing, its robots send
+a heartbeat only every 2 s, and make their routine checks ten times less often. Awards, bids and
+grants of floor do not wait for those. A body whose command hardly changes is then stepped every
+0.3 s instead of every 0.1 s. The planner, the floor rules, the skills and the invariants are the
+same. `heartbeats: full` turns this off. Results of the two modes are stored apart, so adding the
+first fault to a campaign repeats its runs. See the measured speed and error.
+
+Bodies move as follows, first in a campaign and then in a rehearsal.
+
+- Top speed: 0.6 m/s for a `motion.speed` from 0.5 to 0.55 m/s; 1.2 times a lower one, and 1.09
+  times a higher one. 1.09 times `motion.speed`.
+- Speeding up, braking: 0.75, 1 m/s². 1, 1 m/s².
+- Turning: 95 % of the commanded rate, reached at 6 rad/s². The commanded rate, reached at 2.5
+  rad/s².
+- Setting a parcel down: 1 s. At once.
+"""
 
 from __future__ import annotations
 

@@ -7,6 +7,15 @@ On a wireless network an envelope costs about the same whether it carries 20 byt
 radio has to get hold of the channel each time. So everything for one peer that comes up in one
 step leaves together, and what is in no hurry waits a little for something that leaves anyway.
 Messages to one peer keep their order. Nothing waits longer than it was allowed to.
+
+- Messages to one peer share an envelope; heartbeats, grants and task-start notices wait briefly
+  for one. If several of a follower's replies to Raft heartbeats are waiting, only the newest is
+  sent: Wi-Fi and DDS costs grow with packets more than with bytes.
+- Log entries are sent by unicast: Wi-Fi multicast is slow and is not retransmitted.
+- Messages of 400 bytes or more are compressed with zlib; there is no delta encoding: Any message
+  can be lost without affecting the next.
+- Periodic messages slow down up to four times when round trips grow; votes, bids and awards do
+  not: Latency rises before a congested network drops packets.
 """
 
 from __future__ import annotations

@@ -14,6 +14,11 @@ the turn as its attempt. The body may be at it only while the ledger says that t
 robot's and the authority lease runs. A turn that has ended is never used again, so once
 the robot has said that it leaves, its body is not there. That is why two robots never have one
 dock, whatever is lost, late or repeated (invariants I1 and I6 hold for docks as for tasks).
+
+A robot leaves its dock early when a teammate below `battery_reserve` is waiting. It normally first
+charges enough for its next task, the walk back and its reserve. If the teammate would lose a
+quarter of a reserve in that time, the robot leaves sooner, but not before it has five percentage
+points more than its own reserve.
 """
 
 from __future__ import annotations

@@ -10,6 +10,8 @@ goes as late as it can: until then it may be given something else, and it is in 
 Only tasks that are one robot's own business are gone ahead for. Those that set out together do so
 at one moment, and what waits for another task has no time of its own. The exception is the
 unloader of a hand-over, which goes ahead so as to arrive with the vehicle.
+
+The walk is not part of the task, so skills need no waiting logic and the task can still be traded.
 """
 
 from __future__ import annotations

@@ -6,6 +6,28 @@ clocks of most robots.
 
 A correction takes effect only after the team's ledger has recorded it, so every later leader knows
 of it, and no deadline or retention period is judged across it (docs/architecture.md).
+
+- The leader sends team time with every lease grant. A follower is off by at most half the round
+  trip.
+- A new leader continues from the team time that it last received. With several squads, time comes
+  from the top group.
+- Robots report their wall clocks every 5 s. When more than half of them agree on a time that is
+  over a minute from team time, the leader corrects it. Clocks before 2020, or more than a year
+  ahead, have no vote.
+- When the whole team is switched on, the leader waits up to 3 s for those reports. Without a
+  majority it takes the earliest plausible clock that is not before the ledger's last entry, and
+  otherwise the time of that entry.
+- A correction takes effect only after the ledger has recorded it, so no leader judges a deadline
+  or a retention period across it. The reference lists its effects.
+- The ledger records whether each deadline and earliest start was given as a duration or as a date.
+  A correction keeps the wait of the first, and the date of the second. Squads give back such tasks
+  that have not begun, and get them anew.
+- A robot begins no task with an earliest start until its time and its ledger have had the same
+  corrections.
+- With `use_sim_time`, a process follows `/clock`, and nothing is corrected.
+
+A median of the clocks would jump whenever a robot came or went; a majority of all members does
+not.
 """
 
 from __future__ import annotations

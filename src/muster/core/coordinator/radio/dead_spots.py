@@ -5,6 +5,15 @@
 
 Nobody sees coverage return. A spot is therefore closed for a pause, and then only avoided, so that
 a task without another route tries again. It is forgotten when a robot is heard there.
+
+If the radio returns at the place where it was lost, the ledger records a dead spot, and the alert
+names it. A robot that has a load, or whose team had no leader meanwhile, tries the route twice
+before the spot is recorded.
+
+A recorded spot is closed for two minutes. After that, a robot enters it only if its task has no
+other route. Each further failure closes it for twice as long, up to 30 minutes. The team forgets
+the spot when a robot is heard there, when you mark it in the world file, or an hour after the last
+failure.
 """
 
 from __future__ import annotations

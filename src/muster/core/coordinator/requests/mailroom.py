@@ -7,6 +7,10 @@ Operators publish to everybody, so the leader has usually heard a request itself
 answered after a moment is forwarded, again and again while leaders change. A robot that knows no
 leader keeps requests for a while: an election takes a second, and the operator repeats what stays
 unanswered for longer.
+
+To keep a burst from delaying the leader's heartbeats, a robot buffers at most 2,048 requests and
+forwards the oldest 32 ten times a second. A pause or cancellation queues with the others; `muster
+estop` bypasses the queue.
 """
 
 from __future__ import annotations

@@ -6,6 +6,9 @@
 A cause that a robot's own alert names already, such as a fallen robot, is left to that alert. The
 search goes through a long backlog a few tasks at a time, and keeps one task for each cause that it
 has found.
+
+The leader looks at four tasks a second, so it finds a cause late if only one task of a long
+backlog has it. An evacuation has its own alert. Without a leader, each robot raises `no_leader`.
 """
 
 from __future__ import annotations

@@ -5,6 +5,10 @@
 
 Robots step aside for a vehicle, because they can stand beside the lanes. The vehicle gives way
 only to a robot that cannot: one that it shuts in, or whose goal it stands on.
+
+A vehicle that waits at a meeting makes room for a robot that it has held up for 6 s. The ledger
+first records that it is no longer at the meeting, so that nobody reaches for its deck. It returns
+when that robot has passed, when its partner has come, or after 60 s.
 """
 
 from __future__ import annotations

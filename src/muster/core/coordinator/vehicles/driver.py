@@ -5,6 +5,10 @@
 
 The floor that a vehicle holds is its order's base. A node is released only after the ledger has
 recorded the grant of its edge. Floor is given back only when the vehicle has reported it passed.
+
+A vehicle that reports no coordinates holds each edge from its last node until it reports the next.
+If it stops between them, the team first sends it on to that next node, with an order whose first
+node allows the deviation.
 """
 
 from __future__ import annotations

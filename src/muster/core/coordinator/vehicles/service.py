@@ -1,7 +1,20 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Runs a guest for each vehicle on the team's leader, and informs the auction and operators."""
+"""Runs a guest for each vehicle on the team's leader, and informs the auction and operators.
+
+A vehicle belongs to no squad. The team's leader compares its bid with the squads' prices, and
+gives it one task beyond its present one. A task that starts with others goes to a vehicle only if
+it names one or asks for `vehicle`. It waits for an idle vehicle, which sets out as soon as the
+team's ledger shows that the robots have.
+
+In a hand-over, the two humanoids may be in different squads. The unloader is chosen once the
+vehicle is loaded, so it does not walk ahead, and its squad gives that mission a priority of at
+least 199.
+
+Every member passes on an emergency stop. Only the voters of the team's ledger repeat it until it
+is recorded.
+"""
 
 from __future__ import annotations
 

@@ -5,6 +5,32 @@
 
 Times are those at which states arrived, so silence never counts as disobedience. Nothing here is
 in the ledger: a new leader begins to count anew.
+
+These rules apply when a vehicle does not obey.
+
+- Does not confirm a pause: If it still drives after 1.5 s, its order is cancelled. After 3 s,
+  `vehicle_not_stopped` says that it may still move. Without the field `paused`, a finished
+  `startPause` confirms it.
+- Does not end a pause within 10 s: `vehicle_unfit`.
+- Is more than `stray_m` from its base: It is stopped and its order is cancelled, with
+  `vehicle_unfit`. It holds the floor where it is. `muster estop VEHICLE --release` lets it work
+  again.
+- Refuses an order, or fails an action: The attempt fails. There is no retry once a load has been
+  moved.
+- Loses an order with a released action, or reports nothing of that action: The task fails without
+  a retry, because nobody knows whether the action was done.
+- Reports for 20 s without showing its order: The order is given up.
+- Gets no further on its base: `vehicle_unfit`, and the order is given up, by the recovery table,
+  or at once on `NODE_UNREACHABLE` or a `CRITICAL` error. For five minutes, its routes avoid that
+  spot if they can.
+- Drops two orders in a row without driving, or returns five times to one place on its way to a
+  stop: The order is given up. The alert about returning ends after 15 s.
+- Does not cancel an order within 30 s, or end an action within 5 minutes: `vehicle_unfit`. It
+  keeps its task.
+
+A vehicle whose order was given up is unfit for 15 s, and for twice as long each further time, up
+to ten minutes. Its task goes back without using a retry, unless the vehicle carries its load. The
+alert ends when the vehicle drives an order again.
 """
 
 from __future__ import annotations

@@ -5,6 +5,10 @@
 
 The ledger says what the unit has; this only numbers the differences, so that each is sent until it
 is acknowledged and no more. It is made anew for every leader of a unit, and by every leader above.
+
+A squad numbers its attempts from 1,000 times the parent's attempt: 3002 is the second attempt
+under the third order. Numbers thus grow wherever a task moves, and fencing works unchanged. They
+fit 32 bits for three levels, about 2,000 robots. Retries are counted per task, across squads.
 """
 
 from __future__ import annotations

@@ -7,6 +7,12 @@ What is too small or too large must have been so for a while, and a squad takes 
 at a time. The decision is an entry in the group's ledger; robots then change squads one by one,
 as each is through with its work (`homes`). Operators can pin robots and squads: these are left
 alone.
+
+A new squad starts with one robot, and the others follow once the parent hears it. After 30 s of
+silence it is abandoned, and its name is never reused. A split waits while a task needs more robots
+than either half would have, and after the split, new requests for that many robots are refused.
+With three levels, a split can still make a task impossible that had not yet reached the squad.
+That task stays pending, and `muster explain` gives the reason.
 """
 
 from __future__ import annotations

@@ -6,6 +6,15 @@
 A task claims a load at each source, room at each destination and the use of each machine, all at
 once and before it is auctioned. A task that waits for its first claim holds nothing, so claims
 cannot form a cycle.
+
+- A load that a mission puts into a machine is kept for that mission's next pick there.
+- A mission that names a group several times stays with one station, until it repeats a pick or a
+  drop.
+- Clean-up steps claim and wait like any others. Their first pick claims the station on which the
+  mission's load lies.
+- A pick after a command does not need its load in advance, because the command may produce it.
+- Steps with a condition claim their stations too. An `optional` step claims nothing in advance,
+  and fails if its station is not ready.
 """
 
 from __future__ import annotations
