@@ -10,6 +10,15 @@
 
 The ledger applies this rule, so changing it for requests that an earlier release can make needs a
 `Feature`.
+
+A robot has the priority and the deadline of its task. On its way to a dock, home or an evacuation
+place, it has the highest priority. At a dock the emptier battery goes first, unless a robot must
+charge for a task with a priority above 100, or with the default priority and a deadline. After a
+change of leader, the count of overtakes begins again at stations and dead ends.
+
+A robot that holds a zone, but has stood before it for 20 s because a teammate is in the way, goes
+to the back of the queue. That teammate may need the zone in order to leave. A robot that waits for
+the cabin or a door keeps its turn.
 """
 
 from __future__ import annotations

@@ -6,21 +6,9 @@
 A robot works on when a custom cost, a skill or a model fails. The figures of such a run describe
 the replacement, so every summary lists what `FallbackLog` has found in the run's events.
 
-Each case is listed with what runs instead, and with whether it is a defect.
-
-- A custom cost raises an exception or returns an invalid value: The remaining costs. Yes.
-- A skill does so: Another attempt, if the task has retries. Yes.
-- An allocator does so, crashes or is too slow: muster's own auction. Yes.
-- A rung of a ladder does not load: The other rungs. Yes.
-- A rung or a policy server is late, dies or gives invalid output: A lower rung, or the safe
-  answer. No.
-- An execution provider is missing: The next one, or the CPU. No.
-- A ladder is silent, or a policy skill lacks its ladder: The safe speed, or another robot. No.
-- A version is rolled back or cannot be run, or training fails: The previous model. No.
-- In virtual time, a skill is not installed, or is a ROS server or a policy: A walk to its stops,
-  and a wait. No.
-- In a campaign in virtual time, the team has ladders, gaits or learners: Nothing. No.
-- In Gazebo, a shipped walking policy is not installed: A body without a gait. No.
+A failing cost, skill or allocator is a defect, and so is a rung that does not load. These are not:
+a rung or a policy server that is late, dies or gives invalid output; a missing execution provider;
+a silent ladder; a rollback or a failed training; and whatever a simulation replaces by design.
 """
 
 from __future__ import annotations

@@ -10,12 +10,11 @@ proves it. A biped needs another step or two to stand, and odometry does not sho
 brake. So it walks again, and is told to stop when the grace time is over: if it went less far the
 first time, the command had expired earlier.
 
-`--stop-test` moves the robot. Clear 2 m ahead of it and hold its emergency stop. The test commands
-0.25 m/s until the body has walked 0.25 m (4 s at most), sends nothing for `lease_grace_s` plus 1
-s, and then sends zero, also after Ctrl-C. `lease_grace_s` is 0.6 s, or that of `--team
-my_team.yaml`. The test refuses to start while anything else publishes `cmd_vel`, so stop the
-robot's `muster_robot` first: its zeros would hide a missing timeout. The measured time includes
-the delay of the odometry, and a faster body needs longer to brake, so leave a margin.
+The test commands 0.25 m/s until the body has walked 0.25 m (4 s at most), sends nothing for
+`lease_grace_s` plus 1 s, and then sends zero, also after Ctrl-C. `lease_grace_s` is 0.6 s, or that
+of `--team my_team.yaml`. The test refuses to start while anything else publishes `cmd_vel`, so
+stop the robot's `muster_robot` first: its zeros would hide a missing timeout. The measured time
+includes the delay of the odometry, and a faster body needs longer to brake, so leave a margin.
 """
 
 from __future__ import annotations

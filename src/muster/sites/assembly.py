@@ -1,7 +1,22 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Turns a draft into a world that a team can run in, and reports what had to be left out."""
+"""Turns a draft into a world that a team can run in, and reports what had to be left out.
+
+The importer makes these changes to a map, and reports each.
+
+- It moves a place by up to 0.5 m, or bends a lane, to make enough room.
+- It leaves out lanes that cross a wall or cannot be given enough room, and the places that only
+  those lanes reach.
+- It merges places that have the same position.
+- It leaves out a zone if robots could not wait at any of its ends.
+- It takes a spur that leads only to a charger out of its mutex group, because a dock admits one
+  robot anyway.
+- It turns any other charger inside a zone into a station, because a charging robot would block the
+  zone.
+
+Dead ends that the file itself contains are kept and reported.
+"""
 
 from __future__ import annotations
 

@@ -18,11 +18,10 @@ A spot counts if all of this holds:
 - A robot can walk there from the lanes and back, obeying one-way lanes, while all other counted
   spots are taken. Of two parking places in a row on one dead end, only one counts.
 
-The count is a lower bound, so a part that is short of one or two spots may have enough. A part
-that only one robot can reach is not checked. Neither is a closet: a dead end behind one zone or
-lift, in which at most one robot starts, and which has only one place beyond its entrance or all
-its places within 4 m of each other. Nothing keeps a second robot out of a closet; to ensure that,
-make its lanes part of the zone.
+A part that only one robot can reach is not checked. Neither is a closet: a dead end behind one
+zone or lift, in which at most one robot starts, and which has only one place beyond its entrance
+or all its places within 4 m of each other. Nothing keeps a second robot out of a closet; to ensure
+that, make its lanes part of the zone.
 """
 
 from __future__ import annotations

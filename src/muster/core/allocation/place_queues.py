@@ -14,9 +14,6 @@ A bid takes the queue from the ledger, which does not show how long a robot stil
 leader's plan also uses the robots' reported finishing times, and queues the tasks of one auction
 behind each other.
 
-- The wait is only a cost. Deadlines and batteries are checked without it, so it never rules a task
-  out.
-- The estimate assumes that the place is never idle while a task could be there.
 - Tasks with several stops or robots are not counted. Those with predecessors or a common start
   count only once they run.
 - With `weight_max` as the only objective, an auction may still spread a station's tasks over

@@ -7,10 +7,17 @@ Robots that set out at once would stand before the dead end for the round trips 
 The controller estimates each one's turn instead, and lets it begin shortly before that.
 Nothing but waiting times depends on these estimates.
 
-Zones, lifts and docks have their own queues in the ledger, which say whose turn it is. Robots wait
-for them beside the lanes too. A robot that waits gives back floor that leads into the zone, so
-that the rider can get out. Nobody gets floor into a lift while another robot may be stuck in its
-doorway on any level, because the rider could then neither leave the cabin nor return the lift.
+A place is *deep in a dead end* if it is at least 6 m from any waiting spot, and one lane is the
+only access. The controller estimates the turn of every task with a stop at such a place, in the
+order of all queues, and lets its robot begin 45 s early. Until then the task stays `AWARDED`, and
+the robot shows `waiting for its turn at PLACE`. It can charge and make room, and it does those of
+its other tasks that end in time.
+
+- Missions, hand-overs, tasks for several robots, and tasks with tools, a deadline or a priority of
+  200 or more begin at once. They queue on the floor.
+- Only robots with a stop at the same place count as being ahead.
+- A robot that has set out loses its turn when the monitor finds it blocked, or after 90 s without
+  progress.
 """
 
 from __future__ import annotations

@@ -4,19 +4,6 @@
 """Finds the places that lie deep in a dead end with one lane.
 
 Nobody can pass a robot there, so each visitor must walk in and out again before the next enters.
-
-A place is *deep in a dead end* if it is at least 6 m from any waiting spot, and one lane is the
-only access. Each visitor must walk in and out again before the next enters, so a queue there takes
-minutes. The controller estimates the turn of every task with a stop at such a place, in the same
-order, and lets its robot begin 45 s early. Until then the task stays `AWARDED`, and the robot
-shows `waiting for its turn at PLACE`. It can charge and make room, and it does those of its other
-tasks that end in time.
-
-- Missions, hand-overs, tasks for several robots, and tasks with tools, a deadline or a priority of
-  200 or more begin at once. They queue on the floor.
-- Only robots with a stop at the same place count as being ahead.
-- A robot that has set out loses its turn when the monitor finds it blocked, or after 90 s without
-  progress.
 """
 
 from __future__ import annotations

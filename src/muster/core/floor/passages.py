@@ -1,7 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What robots need to know of each other before they call a lift, or release a lift or a door."""
+"""What robots need to know of each other before they call a lift, or release a lift or a door.
+
+Zones, lifts and docks have their own queues in the ledger, which say whose turn it is. Robots wait
+for them beside the lanes too. A robot that waits gives back floor that leads into the zone, so
+that the rider can get out. Nobody gets floor into a lift while another robot may be stuck in its
+doorway on any level, because the rider could then neither leave the cabin nor return the lift.
+"""
 
 from __future__ import annotations
 

@@ -6,15 +6,8 @@
 A plan has one duration for the work of a task, whoever does it, so factors of skills and loads are
 averaged over the kinds of robot. What differs by robot is its `Pace`, which it reports itself.
 
-Each value is listed with what it is learned for, and with what plans use.
-
-- Time and power of walking, and their spread: Kind of robot: its `model`, stated `speed` and
-  `walking_w`. The robot's own correction of it.
-- Time of turning towards a stop, and into its heading: Kind of robot. The mean over the kinds.
-- Time and power of a skill, with starting and settling: Kind of robot and skill. The mean over the
-  kinds.
-- Walking time with a load (`payload_kg`): Kind of robot. The mean over the kinds.
-- Walking time in an area: Square of 10 m on each level. The mean of a leg's two ends.
+A kind of robot is its `model`, stated `speed` and `walking_w`. Turning times are averaged over the
+kinds too. A leg has the mean factor of the areas at its two ends.
 """
 
 from __future__ import annotations

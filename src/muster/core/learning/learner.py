@@ -3,17 +3,15 @@
 
 """One robot's part: it keeps its newest records, fits them, and tests the team's candidate.
 
-A robot fits the values to its last 32 tasks. Each task has 0.9 times the weight of the next newer
-one, so the fit adapts to a worn joint or a slow floor. It leaves out tasks that failed or were
-stopped, tasks during which its health changed or it was paused or helped, missions, and tasks for
-several robots. A walk that takes up to twice as long as stated counts in full. A larger slowdown
-needs more evidence, so that a wait in one short walk cannot slow the team's plans. For example,
-three times as long needs 10 s of stated walking, and four times needs 15 s. If the robot has
-walked less than half of its planned route, only the walked part counts, so a short cut does not
-pass for speed. Energy counts only if the battery's reading changed four times during the task. The
-records stay in `DATA/ROBOT/learning/records.json` through restarts. A new robot starts from the
-team's model. If the file is damaged, the robot logs the cause, keeps the file as
-`records.damaged-N.json` and also starts from the team's model.
+The fit leaves out tasks that failed or were stopped, tasks during which its health changed or it
+was paused or helped, missions, and tasks for several robots. A walk that takes up to twice as long
+as stated counts in full. A larger slowdown needs more evidence, so that a wait in one short walk
+cannot slow the team's plans. For example, three times as long needs 10 s of stated walking, and
+four times needs 15 s. If the robot has walked less than half of its planned route, only the walked
+part counts, so a short cut does not pass for speed. Energy counts only if the battery's reading
+changed four times during the task. The records stay in `DATA/ROBOT/learning/records.json` through
+restarts. A new robot starts from the team's model. If the file is damaged, the robot logs the
+cause, keeps the file as `records.damaged-N.json` and also starts from the team's model.
 """
 
 from __future__ import annotations

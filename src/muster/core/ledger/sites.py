@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Applies a new version of the site, and carries renamed places over to all that names them."""
+"""Applies a new version of the site, and carries renamed places over to all that names them.
+
+The ledger records each version's hash. The client serves the file as it does a model, and asks for
+the switch only when all robots that are heard have it, or after 5 s a majority. While the switch
+is being recorded, the leader holds other requests back, so none is judged by the wrong map.
+"""
 
 from __future__ import annotations
 

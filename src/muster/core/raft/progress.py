@@ -7,9 +7,6 @@ A network carries a long message in many frames, and loses all of it with any on
 loss, nine of ten messages of 32 kB. Each follower's messages therefore shrink when one is lost and
 grow when one arrives.
 
-- Appends begin at 48 kB and snapshot pieces at 32 kB. Each loss takes 30 % off, down to 1 kB, and
-  each arrival adds 10 %: A good link carries few, long messages. On a bad one, about four of five
-  arrive.
 - Up to four short pieces are on their way at once: The answer to a later piece reveals a loss
   without a timeout.
 - During a transfer, the heartbeat is an empty piece: A piece that is only late is not sent twice.

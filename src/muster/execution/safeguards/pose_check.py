@@ -27,8 +27,7 @@ leader has judged its pose. One that has never reported, or whose floor was clea
 A standard deviation above `pose_error_m` widens the robot's floor by twice the excess. All planned
 routes then keep that much more distance for each of the two most uncertain robots, which can close
 narrow passing places. The standard deviation comes from the covariance of `odom`, unless a
-localiser corrects that through tf. In that case remap `pose_estimate` to the localiser's output,
-such as `amcl_pose`.
+localiser corrects that through tf.
 """
 
 from __future__ import annotations

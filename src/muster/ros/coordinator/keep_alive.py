@@ -11,12 +11,6 @@ silence of others.
 
 Both end after `MOST_BUSY_S`, so a coordinator that hangs is still replaced. Neither extends a
 lease.
-
-Some steps of a coordinator grow with the ledger, such as a snapshot or an auction among thousands
-of waiting tasks. On a loaded computer they outlast the election timeout of `lan`. While a robot
-computes, a second thread therefore sends its heartbeats or answers, and it does not count its busy
-time as the silence of others. These messages extend no lease. They end after 1 s, so a leader that
-hangs is replaced 1 s later than one that crashes.
 """
 
 from __future__ import annotations

@@ -10,14 +10,9 @@ grants of floor do not wait for those. A body whose command hardly changes is th
 same. `heartbeats: full` turns this off. Results of the two modes are stored apart, so adding the
 first fault to a campaign repeats its runs. See the measured speed and error.
 
-Bodies move as follows, first in a campaign and then in a rehearsal.
-
-- Top speed: 0.6 m/s for a `motion.speed` from 0.5 to 0.55 m/s; 1.2 times a lower one, and 1.09
-  times a higher one. 1.09 times `motion.speed`.
-- Speeding up, braking: 0.75, 1 m/s². 1, 1 m/s².
-- Turning: 95 % of the commanded rate, reached at 6 rad/s². The commanded rate, reached at 2.5
-  rad/s².
-- Setting a parcel down: 1 s. At once.
+A campaign's bodies speed up at 0.75 m/s^2, brake at 1 m/s^2, reach 95 % of a commanded turning
+rate at 6 rad/s^2, and take 1 s to set a parcel down. Their top speed is 0.6 m/s for a
+`motion.speed` from 0.5 to 0.55 m/s, 1.2 times a lower one, and 1.09 times a higher one.
 """
 
 from __future__ import annotations

@@ -8,9 +8,7 @@ radio has to get hold of the channel each time. So everything for one peer that 
 step leaves together, and what is in no hurry waits a little for something that leaves anyway.
 Messages to one peer keep their order. Nothing waits longer than it was allowed to.
 
-- Messages to one peer share an envelope; heartbeats, grants and task-start notices wait briefly
-  for one. If several of a follower's replies to Raft heartbeats are waiting, only the newest is
-  sent: Wi-Fi and DDS costs grow with packets more than with bytes.
+- If several of a follower's replies to Raft heartbeats are waiting, only the newest is sent.
 - Log entries are sent by unicast: Wi-Fi multicast is slow and is not retransmitted.
 - Messages of 400 bytes or more are compressed with zlib; there is no delta encoding: Any message
   can be lost without affecting the next.

@@ -7,7 +7,7 @@ Plans take a robot's estimate at its word. A robot that is held up therefore giv
 back and takes no new ones, so that they go to whichever robot is free first. Its current work goes
 on. A robot that waits for a tool does the same with those tasks that the wait keeps it from.
 
-A robot is held up when nobody can say how long its current work will last:
+A robot is held up in these cases:
 
 - A mission has waited at a `confirm` step for longer than the step's `duration_s`, which is 30 s
   by default.
@@ -15,11 +15,10 @@ A robot is held up when nobody can say how long its current work will last:
   stays taken. The overrun must be at least 20 s, and 120 s is always enough.
 - A robot that will not move by itself bars its way. It then gives back its running task too.
 
-The robot goes on with that work, gives its queued tasks back and takes no new ones. The tasks lose
-no retry. They stay pending until any robot of any squad can take them, which may be the same robot
-once it is free. It keeps tasks that name it and, in a team of one squad, tasks that no other robot
-is equipped for. It always gives back a task that it shares with partners. An urgent task can still
-interrupt it.
+The tasks lose no retry. They stay pending until any robot of any squad can take them, which may be
+the same robot once it is free. It keeps tasks that name it and, in a team of one squad, tasks that
+no other robot is equipped for. It always gives back a task that it shares with partners. An urgent
+task can still interrupt it.
 
 A robot that has waited 20 s for a tool keeps its place in the queue, and goes on with tasks that
 need no tool. It leaves to others the tasks that need only other tools, and coalitions. A wait for

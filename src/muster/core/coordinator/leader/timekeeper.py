@@ -17,8 +17,6 @@ of it, and no deadline or retention period is judged across it (docs/architectur
 - When the whole team is switched on, the leader waits up to 3 s for those reports. Without a
   majority it takes the earliest plausible clock that is not before the ledger's last entry, and
   otherwise the time of that entry.
-- A correction takes effect only after the ledger has recorded it, so no leader judges a deadline
-  or a retention period across it. The reference lists its effects.
 - The ledger records whether each deadline and earliest start was given as a duration or as a date.
   A correction keeps the wait of the first, and the date of the second. Squads give back such tasks
   that have not begun, and get them anew.

@@ -7,10 +7,8 @@ A plan of the full schedules alone leaves the worst tasks for the end. So the le
 longer routes. Their heads are what the robots are to hold; it remembers their tails for its next
 search.
 
-When schedules are full, the leader's search also covers pending tasks, by priority and age. The
-search plans a route of any length for each robot, but a robot is awarded only the first
-`schedule_capacity` tasks of its route. One trade awards the pending tasks among those, and returns
-the tasks that they replace to the backlog.
+One trade awards the pending tasks in those heads, and returns the tasks that they replace to the
+backlog.
 
 This needs numba, and covers only *loose* tasks. A task is loose if it needs one robot and names
 none, is not critical, and has no start time, deadline, predecessor, earlier failure or mission

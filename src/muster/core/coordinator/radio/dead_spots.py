@@ -10,10 +10,9 @@ If the radio returns at the place where it was lost, the ledger records a dead s
 names it. A robot that has a load, or whose team had no leader meanwhile, tries the route twice
 before the spot is recorded.
 
-A recorded spot is closed for two minutes. After that, a robot enters it only if its task has no
-other route. Each further failure closes it for twice as long, up to 30 minutes. The team forgets
-the spot when a robot is heard there, when you mark it in the world file, or an hour after the last
-failure.
+A recorded spot is closed for two minutes. Each further failure closes it for twice as long, up to
+30 minutes. The team forgets the spot when a robot is heard there, when you mark it in the world
+file, or an hour after the last failure.
 """
 
 from __future__ import annotations

@@ -8,7 +8,7 @@ search goes through a long backlog a few tasks at a time, and keeps one task for
 has found.
 
 The leader looks at four tasks a second, so it finds a cause late if only one task of a long
-backlog has it. An evacuation has its own alert. Without a leader, each robot raises `no_leader`.
+backlog has it.
 """
 
 from __future__ import annotations

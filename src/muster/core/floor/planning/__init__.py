@@ -11,7 +11,6 @@ that more of its plan can still change.
 
 Every robot builds the graph of spots and the roadmap on another thread, before it needs them. A
 site change therefore holds up no command or stop, and a new leader lacks only the plans.
-Benchmarks has the costs.
 
 A robot whose goal is taken waits on a spot beside the lanes near that goal, and moves up when a
 nearer spot becomes free. Waiting robots are served in the order of all queues. A robot that passes

@@ -10,11 +10,8 @@ for an auction in the squad to say. A batch, a backlog and tasks that are being 
 counts then is that every squad gets its share soon. Tasks of lower priority take up no room: a
 full squad takes an urgent task, and returns what that displaces.
 
-Squad leaders report summaries of capacity, position and capabilities. The parent asks the three
-most promising squads for a price, and the winner holds its own auction. The parent asks for prices
-for at most 48 tasks, highest priorities first. It assigns the rest by its own plan or from the
-summaries. A full squad still takes urgent work. A squad returns a task that it cannot place within
-3 s. Squads also trade unstarted tasks.
+The parent asks for prices for at most 48 tasks, highest priorities first. A squad returns a task
+that it cannot place within 3 s.
 """
 
 from __future__ import annotations

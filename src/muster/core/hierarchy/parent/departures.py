@@ -8,14 +8,6 @@
    waited for, since its authority has ended.
 3. The team's ledger moves it to `Duty.left`, and frees its floor. Its squad then forgets it.
 
-1. The team's ledger records the dismissal, and every group copies it. The robot takes no more
-  work.
-2. The robot finishes its task, and hands over its leadership and its vote in every group. Each
-  group then reports it as released. A lost squad is not waited for, because its authority has
-  ended.
-3. The team's ledger records that the robot has left, and frees its floor. Its squad forgets it,
-  and it raises `left_team`.
-
 The ledger keeps the name until a robot joins under it, so a robot that was switched off meanwhile
 learns that it has left. A squad whose last robot has left is dissolved, and another squad of the
 same parent admits robots that name it. If that parent has no robots either, a newcomer's team file

@@ -8,16 +8,11 @@ says only which squad should have a task. That squad's auction, which knows ever
 the robot. A trade needs no command of its own: the squad that has the task is asked to return it
 unless it has begun, and the dealer gives it out as planned.
 
-Squad leaders report their robots' schedules. Their parent regularly searches a plan for the robots
-of its least and most loaded squads. The plan knows places, speeds and capabilities. It picks only
-the squad, whose auction checks the other constraints and picks the robot.
-
 The plan covers loose tasks below priority 200:
 
-- Tasks that a squad holds can move to another squad, at a cost of `stability_s`. The squad returns
-  the task unless its ledger shows that it has begun, and the parent then awards it as planned. A
-  task is not moved if it is about to start, if it was just moved, or if its robot is degraded or
-  has custom costs.
+- Tasks that a squad holds can move to another squad, at a cost of `stability_s`. A task is not
+  moved if it is about to start, if it was just moved, or if its robot is degraded or has custom
+  costs.
 - Pending tasks wait until their planned squad has room. This needs numba, and applies only if the
   plan includes all of the parent's robots.
 

@@ -14,10 +14,8 @@ The three missions, their steps, and when they set out:
 
 The auction plans the first two to start together, and the third to follow the first. It gives the
 loader the unloading too only as a last resort. An idle unloader walks ahead, so as to arrive with
-the vehicle. At a `meet` step the ledger lets each go on when its partner has come or is done; the
-waits are measured. A humanoid serves a vehicle that waits for it before any other task. Orders
-that share a meeting place are awarded one after the other, so that they cannot wait for each other
-in a circle.
+the vehicle. At a `meet` step the ledger lets each go on when its partner has come or is done. A
+humanoid serves a vehicle that waits for it before any other task.
 
 When one of the three drops out:
 

@@ -6,25 +6,24 @@
 The *load* is the number of robots that the expected orders keep busy, at the duration of recent
 tasks.
 
-Waiting. Idle robots take the parking places, or spots beside the lanes, with the shortest expected
-walk to the orders that they can do. Robots that will soon be free nearby count too. A robot moves
-only if the expected saving pays for the walk. Zones, narrow aisles and areas without radio are
-left free.
+Idle robots take the parking places, or spots beside the lanes, with the shortest expected walk to
+the orders that they can do. Robots that will soon be free nearby count too. A robot moves only if
+the expected saving pays for the walk. Zones, narrow aisles and areas without radio are left free.
 
-Resting. The number of robots that wait for work is the peak load plus three times its square root,
-and at least one. The others only keep off the lanes. They sit down if there is a free `seat` and
-they have the skill `sit_down`. They still bid.
+The number of robots that wait for work is the peak load plus three times its square root, and at
+least one. The others only keep off the lanes. They sit down if there is a free `seat` and they
+have the skill `sit_down`. They still bid.
 
-Charging in lulls. An idle robot uses a free dock as follows. Above 55 %, it makes no long detour
-for that. A task may call it away, also on its walk to the dock.
+In a lull, an idle robot uses a free dock as follows. Above 55 %, it makes no long detour for that.
+A task may call it away, also on its walk to the dock.
 
 A robot that is not needed in the next three minutes goes below 70 %, and charges to 95 %, or to 80
 % if others are low. One that is needed goes below 45 %, and charges to 65 %.
 
-Charging in turns. A busy team would run low all at once. The team counts as busy when tasks pile
-up, or when the load takes 90 % of the time that charging leaves. The emptiest robot then charges
-early enough that the others will not queue, to 80 % at most. Only urgent tasks, deadlines and work
-with partners go before that.
+A busy team would run low all at once. The team counts as busy when tasks pile up, or when the load
+takes 90 % of the time that charging leaves. The emptiest robot then charges early enough that the
+others will not queue, to 80 % at most. Only urgent tasks, deadlines and work with partners go
+before that.
 
 May import `planning`, `base` and `core.demand`.
 """
