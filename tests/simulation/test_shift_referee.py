@@ -218,3 +218,12 @@ def test_a_skill_that_fails_again_and_again_on_one_spot_is_named_as_the_cause(mo
     result = run_shift(in_the_rooms(order(1.0, 'west', 'r1')))
     assert not result.violation
     assert (len(began), result.tasks['DONE']) == (3, 1)
+
+
+def test_work_goes_on_under_its_first_names_after_a_rename_and_a_stop_of_all():
+    rename = Event(2.0, Happening.RENAME, {'place': 'east', 'to': 'orient'})
+    stop = request(8.0, 'estop'), request(12.0, 'release_estop')
+    run = ShiftRun(in_the_rooms(rename, *stop, order(15.0, 'east')))
+    result = run.run()
+    assert (result.violation, result.bites['requests: estop']) == ('', 1)
+    assert run.team.ledger.tasks['task_0001'].spec.stops[0].place == 'orient'

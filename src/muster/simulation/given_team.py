@@ -33,9 +33,8 @@ from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import NODE_TIME_S, draw_clock
-from muster.simulation.faults import BuildingFault, Fault
+from muster.simulation.faults import Fault
 from muster.simulation.no_body import NoBody
-from muster.simulation.radios import Radios
 from muster.simulation.referees.checker import bodies_of
 from muster.simulation.referees.checks import Checks
 from muster.simulation.referees.crowd import Crowd
@@ -45,13 +44,10 @@ from muster.simulation.referees.fairness import FairnessReferee
 from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.run import TeamRun
 from muster.simulation.sites import world_of
-from muster.simulation.vehicles.faults import FleetFault, VehicleHalt
 from muster.simulation.vehicles.fleet import Fleet, VehicleSetup
 from muster.simulation.vehicles.referee import VehicleReferee
 
 SLOWNESS = (1.0, 1.0, 2.0, 4.0)
-RELEASE_S = 5.0
-"""[s] after which an operator looks whether a released vehicle goes on."""
 
 
 @dataclass(frozen=True)
@@ -119,7 +115,8 @@ class GivenTeamRun(TeamRun):
             has_operators=False,
             has_zones=bool(first.zones),
         )
-        self.radios = Radios(self.shared, self.terrain)
+        self.injector.fleet = self.fleet
+        self.radios, self.stop_vehicle = self.injector.radios, self.injector.stop_vehicle
         self._bounds_s = [referee.bound_s for referee in self.progress]
         self.limit_waits(not team.has_clients)
         self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)
@@ -185,39 +182,6 @@ class GivenTeamRun(TeamRun):
     def note(self, text: str) -> None:
         """Add a line to the trace."""
         self._tell(text)
-
-    def inflict(self, fault: Fault | BuildingFault) -> None:
-        super().inflict(fault)
-        if isinstance(fault, FleetFault):
-            assert self.fleet is not None, 'the team has no vehicles'
-            self._later(fault, self.fleet.inflict(fault))
-        elif isinstance(fault, VehicleHalt) and fault.is_emergency:
-            self.stop_vehicle(fault.vehicle)
-            self._later(fault, partial(self._release_vehicle, fault.vehicle))
-        elif isinstance(fault, VehicleHalt):
-            self._foreman.pause_vehicle(fault)
-
-    def stop_vehicle(self, vehicle: RobotId, is_stopped: bool = True) -> None:
-        """Press or release an operator's emergency stop, which every robot hears."""
-        for robot in self.robots.values():
-            robot.stop_vehicle(vehicle, is_stopped)
-
-    def _release_vehicle(self, vehicle: RobotId, is_repeat: bool = False) -> None:
-        """Release a stop, and again whenever the vehicle is found stopped with no stop pressed."""
-        now, record = self.agenda.now, self.ledger.vehicles.get(vehicle)
-        assert self.fleet is not None
-        is_pressed = any(
-            isinstance(one, VehicleHalt)
-            and one.vehicle == vehicle
-            and one.at <= now < one.at + one.lasts_s - 0.001
-            for one in self.faults
-        )
-        is_paused = self.fleet.vehicles[vehicle].is_paused and not (record and record.halt)
-        if not is_repeat:
-            self.bites['emergency stops of vehicles'] += bool(record and record.is_stopped)
-        if not is_pressed and (not is_repeat or is_paused or (record and record.is_stopped)):
-            self.stop_vehicle(vehicle, False)
-        self.agenda.after(RELEASE_S, partial(self._release_vehicle, vehicle, is_repeat=True))
 
     def _is_there(self, name: RobotId) -> bool:
         return self.has_crew or name not in self.robots or super()._is_there(name)

@@ -7,10 +7,9 @@ from __future__ import annotations
 
 import random
 from collections import Counter
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
 from functools import partial
-from typing import TypeVar
 
 import msgspec
 
@@ -55,43 +54,11 @@ from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import Clock, draw_clock
 from muster.simulation.disk import Disk
-from muster.simulation.faults import (
-    BadWeather,
-    BodyFault,
-    BuildingFault,
-    Crash,
-    DeafLink,
-    DiskFailure,
-    Fault,
-    HomeStay,
-    LateConfirmation,
-    LiftRecall,
-    LostLog,
-    LostMajority,
-    OldRelease,
-    OtherFiles,
-    Partition,
-    Pinning,
-    Replacement,
-    ReusedId,
-    Revocation,
-    SilentBuilding,
-    SlowDisk,
-    Stall,
-    TeamPause,
-    ThinNetwork,
-    Visit,
-    WrongClock,
-    draw_schedule,
-)
+from muster.simulation.faults import BuildingFault, Fault, Visit, draw_schedule
+from muster.simulation.injector import FaultInjector
 from muster.simulation.network import Network
-from muster.simulation.operators.clock_setter import ClockSetter
-from muster.simulation.operators.foreman import Foreman
 from muster.simulation.operators.jobs import EVERY_S, JobSystem
 from muster.simulation.operators.late_confirmer import LateConfirmer
-from muster.simulation.operators.locksmith import Locksmith
-from muster.simulation.operators.maintenance import Maintenance
-from muster.simulation.operators.mistakes import Mistakes
 from muster.simulation.operators.releases import ReleaseManager
 from muster.simulation.operators.repair_shop import RepairShop
 from muster.simulation.operators.turnover import Turnover
@@ -163,9 +130,6 @@ EXTRA_S = 120.0
 """What a run may last beyond its time, for tasks to end: with the faults over, they must."""
 CROWDED_EXTRA_S = 480.0
 """The same among shelves, where an attempt may wait 75 s for its goal."""
-
-
-Disturbance = TypeVar('Disturbance', Partition, DeafLink, BadWeather, ThinNetwork)
 
 
 class RunResult(msgspec.Struct, frozen=True, kw_only=True):
@@ -271,18 +235,15 @@ class TeamRun:
             self.links.marks, self.links.on_look = self.terrain.marks, self.absences.look
             self.shared.longer_wait_s = self.absences.wait_s
             self.traffic.crowd.is_held_up = self.absences.hold_up
-        self._locksmith = None
-        if any(isinstance(fault, Revocation) for fault in self.faults):
-            self._locksmith = Locksmith(self.robots, self._stream('keys'))
-        self._foreman = Foreman(self.agenda, self.robots, self.bites)
-        self._maintenance = Maintenance(self.shared, self.faults)
-        self._mistakes = Mistakes(self.shared)
-        self._clocks = ClockSetter(self.shared, self.faults)
         self.progress = self._progress_referees()
         asking = self._stream('operators')
         starts = self._stream('starts')
         self.operators = Operators(self.agenda, asking, self._hosts(), quiet_from, starts)
-        self._confirmer = LateConfirmer(self.shared, self.operators, self._newest)
+        confirmer = LateConfirmer(self.shared, self.operators, self._newest)
+        people = self._stream('keys'), self._turnover, self._repairs, confirmer
+        self.injector = FaultInjector(
+            self.shared, self.terrain, self._newest, self.faults, *people
+        )
         if has_operators:
             self.operators.begin()
         if has_jobs is None:
@@ -348,6 +309,10 @@ class TeamRun:
         for referee in self.progress:
             self.agenda.at(1.0, referee.check)
 
+    def inflict(self, fault: Fault | BuildingFault) -> None:
+        """Have a fault begin now, whatever its time."""
+        self.injector.inject(fault)
+
     def _play(self) -> None:
         """Let the time pass, and judge the end."""
         self.agenda.run(self.seconds)
@@ -360,9 +325,9 @@ class TeamRun:
             if self.agenda.now > self.seconds + PATIENCE_S:
                 self._give_up_the_hopeless()
         self.referee.check_at_end(self._newest())
-        self._maintenance.check_at_end()
+        self.injector.maintenance.check_at_end()
         self._repairs.check_at_end()
-        self._clocks.check_at_end()
+        self.injector.clocks.check_at_end()
         if self._jobs is not None:
             self._jobs.check_at_end(EVERY_S)
         if self._releases is not None:
@@ -543,106 +508,6 @@ class TeamRun:
             *((TeamZoneProgress(self.shared, self.groups),) if self._has_zones else ()),
         )
 
-    # Faults
-
-    def inflict(self, fault: Fault | BuildingFault) -> None:
-        """Have a fault begin now, whatever its time."""
-        self._tell(f'fault {fault}')
-        match fault:
-            case Crash():
-                self._crash(fault, self.agenda.now + (1.0 if fault.in_mid_write else 0.0))
-            case Stall(robot=robot):
-                self.robots[robot].stall()
-                self._later(fault, self.robots[robot].resume)
-            case BodyFault(robot=robot):
-                self.bites['falls'] += 1
-                self.robots[robot].body.fall()
-                self._later(fault, self.robots[robot].body.stand_up)
-            case SlowDisk(robots=robots, sync_s=sync_s):
-                self._set_disks(robots, sync_s)
-                self._later(fault, lambda: self._set_disks(robots, 0.0))
-            case DiskFailure(robot=robot):
-                self._break_disks(robot, True)
-                self._later(fault, lambda: self._mend(self.robots[robot]))
-            case Visit():
-                self._turnover.visit(fault)
-            case Replacement():
-                self._turnover.replace(fault)
-            case LostLog():
-                self._maintenance.lose_log(fault)
-            case LostMajority():
-                self._repairs.lose_majority(fault)
-            case LateConfirmation():
-                self._confirmer.submit(fault)
-            case OldRelease():
-                self._maintenance.upgrade(fault)
-            case TeamPause():
-                self._foreman.pause(fault)
-            case HomeStay():
-                self._foreman.send_home(fault)
-            case Pinning():
-                self._foreman.pin(fault)
-            case OtherFiles():
-                self._later(fault, self._mistakes.edit_files(fault))
-            case ReusedId():
-                self._mistakes.reuse_id(fault)
-            case WrongClock():
-                self._clocks.restart(fault)
-            case Revocation(robot=robot):
-                assert self._locksmith is not None
-                self._locksmith.shut_out(robot)
-                self._later(fault, partial(self._locksmith.let_in, robot))
-            case SilentBuilding():
-                self.terrain.building.is_silent = True
-                self._later(fault, partial(setattr, self.terrain.building, 'is_silent', False))
-            case LiftRecall(lift=lift, level=level):
-                self.terrain.building.recall(lift, level)
-                self._later(fault, partial(self.terrain.building.recalled.discard, lift))
-            case Partition():
-                self._place(self.shared.network.partitions, fault)
-            case DeafLink():
-                self._place(self.shared.network.deaf_links, fault)
-            case BadWeather():
-                self._place(self.shared.network.weather, fault)
-            case ThinNetwork():
-                self._place(self.shared.network.thin, fault)
-
-    def _place(self, active: list[Disturbance], fault: Disturbance) -> None:
-        active.append(fault)
-        self._later(fault, lambda: active.remove(fault))
-
-    def _set_disks(self, robots: tuple[RobotId, ...], sync_s: float) -> None:
-        for robot in robots:
-            for disk in self.robots[robot].disks.values():
-                disk.sync_s = sync_s
-
-    def _break_disks(self, robot: RobotId, is_broken: bool) -> None:
-        for disk in self.robots[robot].disks.values():
-            disk.is_broken, disk.has_refused = is_broken, disk.has_refused and is_broken
-
-    def _mend(self, robot: SimulatedRobot) -> None:
-        self._break_disks(robot.name, False)
-        robot.crash()
-        robot.boot()
-
-    def _crash(self, fault: Crash, at_the_latest: float) -> None:
-        doomed = [self.robots[name] for name in fault.robots]
-        if self.agenda.now < at_the_latest and not any(
-            disk.is_writing for one in doomed for disk in one.disks.values()
-        ):
-            self.agenda.after(0.001, partial(self._crash, fault, at_the_latest))
-            return
-        for robot in doomed:
-            robot.crash()
-            self._later(fault, robot.boot)
-
-    def _later(self, fault: Fault | BuildingFault, mend: Callable[[], None]) -> None:
-        def end() -> None:
-            self._tell(f'over: {fault}')
-            mend()
-
-        self.agenda.after(fault.lasts_s, end)
-
     # Watching
 
     def _on_response(self, robot: RobotId, response: Response) -> None:
@@ -651,8 +516,8 @@ class TeamRun:
         self._tell(f'{robot} answers {response.request_id}: {verdict}')
         self.operators.answered(response)
         self._turnover.answered(response)
-        self._foreman.answered(response)
-        self._mistakes.answered(response)
+        self.injector.foreman.answered(response)
+        self.injector.mistakes.answered(response)
 
     def _on_report(self, robot: RobotId, report: Report) -> None:
         self._elections += report.kind == 'leader_elected'
@@ -681,7 +546,7 @@ class TeamRun:
 
     def _is_finished(self) -> bool:
         ledger = self._newest()
-        return not (self._maintenance.recovering() or self._repairs.missing) and all(
+        return not (self.injector.maintenance.recovering() or self._repairs.missing) and all(
             ledger.has_forgotten(answer.task_id)
             or (answer.task_id in ledger.tasks and ledger.tasks[answer.task_id].state.is_final)
             for answer in self.referee.acknowledged()

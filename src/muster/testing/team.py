@@ -43,7 +43,6 @@ from muster.runtime.files.scenario_file import (
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.scenarios.play.rehearsal import LOOK_S, Rehearsal
-from muster.scenarios.play.rehearsal_faults import FAULT_MARK
 from muster.scenarios.shifts.any_team import ProgressChecker
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.battery import G1_BATTERY
@@ -240,8 +239,7 @@ class VirtualTeam:
         """Cut a member's power. Its teammates cannot tell that from a gap in its radio."""
         with self._link.lock:
             member = self._robot(robot)
-            self.simulation.note(f'{FAULT_MARK}{member.name} loses its power')
-            member.crash(loses_power=True)
+            self._rehearsal.injector.inject(Failure(member.name, 'power_loss'))
             member.is_away = True
 
     def switch_on(self, robot: RobotId) -> None:
@@ -255,7 +253,7 @@ class VirtualTeam:
         for field, why in move_offences(robot, to, self._stage.team, self._stage.world):
             raise ConfigurationError(f'{field} {why}')
         with self._link.lock:
-            self._rehearsal.injector.move(robot, stop_of(to))
+            self._rehearsal.move(robot, stop_of(to))
 
     def add_load(self, name: str, at: StopEntry) -> None:
         """Put a new load at a place or at `(x, y)`. From then on, a world without parcels no

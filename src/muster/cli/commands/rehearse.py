@@ -60,11 +60,11 @@ def rehearse(
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
     from muster.scenarios.play.rehearsal import RehearsalResult
-    from muster.scenarios.play.rehearsal_faults import FAULT_MARK
     from muster.scenarios.play.rehearsal_fields import ignored_in
     from muster.scenarios.shifts.any_team import rehearse_with_progress
     from muster.simulation.campaign import sum_up
     from muster.simulation.crew import results_of
+    from muster.simulation.injector import FAULT_MARK
 
     file = find_config(scenario, 'scenarios')
     stage = read_scenario(file)

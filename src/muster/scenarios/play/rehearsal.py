@@ -3,7 +3,7 @@
 
 """Plays a scenario in virtual time: the real coordinators and skills, on bodies without physics.
 
-`rehearsal_faults` says what each failure does here, and `rehearsal_fields` what is ignored.
+`simulation.injector` says what each failure does, and `rehearsal_fields` what is ignored.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ import msgspec
 
 from muster.core.learning.rounds import ROUND_S
 from muster.core.transfer.messages import describe_bytes
-from muster.core.types import HAND_OVER, TEAM, Pose2D, TaskState
+from muster.core.types import HAND_OVER, TEAM, Pose2D, RobotId, Stop, TaskState
 from muster.dashboard.fallbacks import Fallback, defects
 from muster.dashboard.recorder import ledger_entry
 from muster.execution.skills import SkillFactory
@@ -32,7 +32,6 @@ from muster.runtime.files.scenario_file import Stage, read_scenario, spot_of, st
 from muster.runtime.files.site_entries import seconds_since_1970
 from muster.runtime.files.world_file import Parcel, World
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
-from muster.scenarios.play.rehearsal_faults import FaultInjector
 from muster.scenarios.play.rehearsal_fields import runnable_skills
 from muster.scenarios.play.requests import RequestLine, RequestPlayer, cancelled_by
 from muster.scenarios.play.slow_heartbeats import POLL_SCALE, with_slow_heartbeats
@@ -42,6 +41,7 @@ from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.injector import FAULT_MARK
 from muster.simulation.run import RunResult
 from muster.simulation.vehicles.fleet import VehicleSetup
 
@@ -166,7 +166,8 @@ class Rehearsal:
             self._run.robots[name].is_away = True
         self.link = VirtualLink(self._run, stage) if has_clients else None
         self._director = Director(stage.scenario, RUN, random.Random(f'{seed}/director'))
-        self.injector = FaultInjector(self._run, stage)
+        self.injector = self._run.injector
+        self.injector.hoist_needs_company = scenario.hoist_needs_company
         self._requests: RequestPlayer | None = None
         if (link := self.link) is not None:
             transport = VirtualTransport(link, advances=False)
@@ -202,6 +203,16 @@ class Rehearsal:
         """Start the team and the scenario, for a caller that lets the time pass."""
         self._run.agenda.after(LOOK_S, self._direct)
         self._run.begin()
+
+    def move(self, robot: RobotId, stop: Stop) -> None:
+        """Carry a body to another spot. Its reported pose jumps there."""
+        pose = self._stage.world.pose_of(stop.place) if stop.place else stop.pose
+        body = self._run.terrain.bodies[robot]
+        self._run.note(f'{FAULT_MARK}{robot} is carried to ({pose.x:g}, {pose.y:g})')
+        self._run.bites['robots moved by hand'] += 1
+        pose = Pose2D(pose.x, pose.y, pose.yaw, pose.level or body.pose.level)
+        self._run.traffic.appears(robot, pose)
+        body.carried_to(pose)
 
     def put_load(self, name: str, at: Pose2D | None) -> None:
         """Do as a person who brings or moves a load, or takes it off the site (None)."""
@@ -314,9 +325,7 @@ class Rehearsal:
             run.seconds += self._ready_at
             run.note('the team is ready: the times of the scenario count from here')
             for move in self._stage.scenario.moves:
-                run.agenda.after(
-                    move.at, partial(self.injector.move, move.robot, stop_of(move.to))
-                )
+                run.agenda.after(move.at, partial(self.move, move.robot, stop_of(move.to)))
             for load in self._stage.scenario.loads:
                 at = None if load.to is None else spot_of(load.to, self._stage.world)
                 run.agenda.after(load.at, partial(self.put_load, load.name, at))

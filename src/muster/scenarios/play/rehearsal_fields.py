@@ -15,8 +15,8 @@ from pydantic import BaseModel
 from muster.execution.skills import SkillFactory, installed_skills
 from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.team_file import Team
-from muster.scenarios.play.rehearsal_faults import FALLS, STOPS
 from muster.simulation.bodies.parcels import FETCHING
+from muster.simulation.injector import FALLS, STOPS
 
 HONOURED: Mapping[str, str] = {
     'StationEntry': 'capacity group reported count',

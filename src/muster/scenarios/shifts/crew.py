@@ -18,12 +18,14 @@ from muster.runtime.faults.failures import DEAD_SPOT, MEND, Failure
 from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
-from muster.scenarios.play.rehearsal_faults import middle
 from muster.scenarios.shifts.orders import CrewRecord
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.faults import LiftRecall, SilentBuilding
 from muster.simulation.floors.rule_referee import polygon_distance
+from muster.simulation.injector import AnyFault, middle
 from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.vehicles.faults import VehicleTrouble
 from muster.sites.writing import world_text
 
 PATIENCE_S = 60.0
@@ -49,8 +51,8 @@ class Crew(CrewRecord):
         super().__init__(rehearsal.team_run)
         self.spills: dict[str, dict[str, Any]] = {}
         """The areas that they have drawn and not yet removed."""
-        self.vehicle_repairs: list[tuple[RobotId, Callable[[], None]]] = []
-        """What ends each lasting trouble of a vehicle."""
+        self._names: dict[str, str] = {}
+        """The new name of each place that they have renamed, by its first one."""
         self.busy = 0
         """Requests that are under way."""
         self._rehearsal, self._link, self._stage = rehearsal, rehearsal.link, stage
@@ -156,16 +158,18 @@ class Crew(CrewRecord):
 
     def _is_in_sight(self, at: Pose2D, names: Collection[str]) -> bool:
         world, terrain = self._stage.world, self._run.terrain
-        spots = [world.pose_of(x) for x in names if x in world.places]
+        spots = [world.pose_of(x) for x in world.places if {x, self._names.get(x)} & {*names}]
         spots += (terrain.bodies[x].pose for x in names if x in terrain.bodies)
         return any(separation(at, spot) < SIGHT_M for spot in spots)
 
     def see_to(self, vehicle: RobotId, unloads: bool) -> None:
         """End a vehicle's lasting troubles, and perhaps take its load off."""
         assert self._run.fleet is not None
-        for repair in [one for one in self.vehicle_repairs if one[0] == vehicle]:
-            self.vehicle_repairs.remove(repair)
-            repair[1]()
+        self._run.injector.end(
+            lambda x: (
+                isinstance(x, VehicleTrouble) and (x.vehicle, x.lasts_s) == (vehicle, math.inf)
+            )
+        )
         if unloads:
             self._run.bites['vehicles unloaded by hand'] += 1
             self._run.fleet.vehicles[vehicle].loads = 0
@@ -230,7 +234,7 @@ class Crew(CrewRecord):
     def _move(self, robot: RobotId, to: Pose2D) -> None:
         here = self._run.robots[robot].body.pose
         self.taken_from[robot] = [*self.taken_from.get(robot, ()), here]
-        self._rehearsal.injector.move(robot, Stop(pose=to))
+        self._rehearsal.move(robot, Stop(pose=to))
 
     def _count(self, exemption: Exemption) -> None:
         assert self._run.traffic.crowd is not None
@@ -287,36 +291,33 @@ class Crew(CrewRecord):
         if any(separation(at, x.pose) < CLEAR_M / 2 for x in self._run.terrain.bodies.values()):
             self._run.agenda.after(1.0, partial(self.leave_crates, a, b))
             return
-        self._run.note(f'fault: crates are left between {a} and {b}')
-        self._run.bites['lanes blocked'] += 1
-        self._run.terrain.put(at)
+        self._run.injector.inject(Failure('the site', 'blocked_aisle', lane=(a, b)))
 
     def clear_crates(self, names: Collection[str]) -> None:
         """Take away the crates that can be seen from some places or bodies."""
-        terrain = self._run.terrain
-        for at in list(terrain.obstacles):
-            if self._is_in_sight(at, names):
-                self._run.note('the crates are taken away')
-                self._run.bites['crates taken away'] += 1
-                terrain.remove(at)
 
-    def break_building(self, lift: str) -> None:
-        """Put a lift out of service, or else silence the controllers of all doors and lifts."""
-        building, world = self._run.terrain.building, self._stage.world
-        self._run.note(f'fault: {lift or "the building"} is out of order')
-        self._run.bites['building faults'] += 1
-        if lift:
-            building.recall(lift, world.pose_of(world.lifts[lift].places[0]).level)
-        else:
-            building.is_silent = True
+        def is_seen(fault: AnyFault) -> bool:
+            if not (
+                isinstance(fault, Failure) and fault.failure == 'blocked_aisle' and fault.lane
+            ):
+                return False
+            return self._is_in_sight(middle(*map(self._stage.world.pose_of, fault.lane)), names)
+
+        self._run.bites.update(['crates taken away'] * self._run.injector.end(is_seen))
 
     def repair_building(self, names: Collection[str]) -> None:
         """End the faults of the doors and lifts among some names."""
-        building = self._run.terrain.building
-        if not building.automatic.union(self._stage.world.lifts).isdisjoint(names):
-            self._run.bites['building repairs'] += building.is_silent or bool(building.recalled)
-            building.recalled.difference_update(names)
-            building.is_silent = False
+        if self._run.terrain.building.automatic.union(self._stage.world.lifts) & {*names}:
+            self._run.bites['building repairs'] += self._run.injector.end(
+                lambda x: (
+                    x.lift in names if isinstance(x, LiftRecall) else isinstance(x, SilentBuilding)
+                )
+            )
+
+    def rename(self, place: str, to: str) -> None:
+        """Give a place, by its first name, another one."""
+        self._names[place] = to
+        self._apply_site()
 
     def mark_spill(self, place: str) -> None:
         """Keep robots out of the floor around a place."""
@@ -356,7 +357,7 @@ class Crew(CrewRecord):
         self._site_changes += 1
         fields = self._stage.world.model_dump(exclude_defaults=True)
         kept = {k: x for k, x in fields.get('areas', {}).items() if k not in self._removed}
-        world = World.model_validate(fields | {'areas': kept | self.spills})
+        world = World.model_validate(renamed(fields, self._names) | {'areas': kept | self.spills})
         change, drawn = self._site_changes, self.keep_outs
         self.outlines |= drawn
         self.possible_keep_outs.update(drawn)
@@ -368,6 +369,15 @@ class Crew(CrewRecord):
 
         again = partial(self._apply_site, change)
         self.ask('apply_site', apply, partial(self._run.agenda.after, PATIENCE_S / 4, again))
+
+
+def renamed(value: Any, names: Mapping[str, str]) -> Any:
+    """Return plain data with some names replaced, wherever they occur."""
+    if isinstance(value, dict):
+        return {names.get(key, key): renamed(one, names) for key, one in value.items()}
+    if isinstance(value, list | tuple):
+        return type(value)(renamed(one, names) for one in value)
+    return names.get(value, value) if isinstance(value, str) else value
 
 
 def _is_clear(at: Pose2D, bodies: Collection[Any]) -> bool:

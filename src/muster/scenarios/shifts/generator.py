@@ -17,7 +17,6 @@ from muster.core.operations.table import OPERATIONS
 from muster.core.types import CONFIRM, MISSION, Pose2D, Step, Stop, TaskSpec, separation
 from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.world_file import DOCK, EVACUATION
-from muster.scenarios.play.rehearsal_faults import middle
 from muster.scenarios.shifts import dispatch_generator, load_generator, radio_generator
 from muster.scenarios.shifts.measuring import MEASURE
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
@@ -25,6 +24,7 @@ from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
 from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.floors.generator import Site
 from muster.simulation.floors.rule_generator import equipment, with_rules
+from muster.simulation.injector import middle
 from muster.simulation.vehicles import faults
 from muster.simulation.vehicles.fleet import VehicleSetup
 from muster.simulation.vehicles.generator import LEVEL, draw_mixed_site, home_of, with_habits

@@ -11,9 +11,9 @@ from typing import Any
 
 from muster.core.types import separation
 from muster.runtime.files.world_file import DOCK
-from muster.scenarios.play.rehearsal_faults import middle
 from muster.scenarios.shifts.shift import Event, Happening, Moment
 from muster.simulation.floors.generator import Site
+from muster.simulation.injector import middle
 
 SHARES = {
     'roaming': 0.2,

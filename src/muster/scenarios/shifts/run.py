@@ -18,17 +18,17 @@ from pathlib import Path
 from typing import Any
 
 import msgspec
+from pydantic import TypeAdapter
 
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import RemoveSchedule, RobotId, Submit, TaskSpec
 from muster.runtime.faults.failures import Failure
-from muster.runtime.files.robots.handling import handling_of
-from muster.runtime.files.scenario_file import Scenario, Sensors, Stage
+from muster.runtime.files.scenario_file import Scenario, Stage
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.scenarios.shifts.checks.endings import has_ended_well
-from muster.scenarios.shifts.crew import Crew
+from muster.scenarios.shifts.crew import Crew, renamed
 from muster.scenarios.shifts.keep_out import KeepOutReferee
 from muster.scenarios.shifts.measuring import MEASURE, Measure
 from muster.scenarios.shifts.operator import WORKSHOP_S, Operator
@@ -36,16 +36,16 @@ from muster.scenarios.shifts.referee import PERIOD_S, ShiftReferee
 from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
 from muster.scenarios.shifts.situations import SituationWatch
 from muster.simulation.clock import NODE_TIME_S
+from muster.simulation.faults import Crash, LiftRecall, SilentBuilding
+from muster.simulation.injector import AnyFault
 from muster.simulation.run import RunResult
-from muster.simulation.vehicles.faults import FleetFault, VehicleTrouble
+from muster.simulation.vehicles.faults import FleetFault
 from muster.sites.writing import world_text
 
 DRAIN_S = 1200.0
 """[s] after the last event within which all tasks must have ended."""
 MOMENT_S = 45.0
 """[s] for which an event waits for its moment."""
-BUSY_S = 30.0
-"""[s] after the last event for which the backlog keeps the team at work."""
 SPARE_TASKS = 1
 """Open tasks beyond one for each body, so that a robot finds the next when it has ended one."""
 OFF_THE_FLOOR = ('clear_floor', 'leave')
@@ -58,13 +58,15 @@ class ShiftRun:
     def __init__(self, shift: Shift) -> None:
         self._shift = shift
         world, team = World.model_validate(shift.world), Team.model_validate(shift.team)
+        fields = {name: getattr(shift, name) for name in ('sensors', 'handling', 'switched_off')}
         scenario = Scenario.model_construct(
             title='',
             team='',
             time_limit_s=shift.seconds + DRAIN_S,
-            sensors=Sensors(**shift.sensors),
-            handling=handling_of(shift.handling),
-            switched_off=shift.switched_off,
+            **{
+                name: TypeAdapter(Scenario.model_fields[name].annotation).validate_python(value)
+                for name, value in (fields | shift.scenario).items()
+            },
         )
         with tempfile.TemporaryDirectory() as folder:
             team = team.model_copy(update={'world': 'world.yaml'})
@@ -135,6 +137,11 @@ class ShiftRun:
 
     def order(self, spec: TaskSpec) -> None:
         """Submit a task whose times count from now."""
+        answer = self.team.operators.answers.get(f'order_{self.orders}')
+        previous = tuple(x for x in self.referee.truth.tasks if answer and x == answer.task_id)
+        for name in ('predecessors', 'starts_with'):
+            if getattr(spec, name) == ('previous',):
+                spec = msgspec.structs.replace(spec, **{name: previous})
         self.orders += 1
         times = ('earliest_start_s', 'deadline_s')
         absolute = {x: self.team.node_time + getattr(spec, x) for x in times if getattr(spec, x)}
@@ -164,7 +171,7 @@ class ShiftRun:
         for event in [one for one in self._events if one.at <= self.elapsed_s]:
             if (aimed := self._aim(event)) is not None:
                 self._events.remove(event)
-                self._busy_until = max(self._busy_until, self.elapsed_s + BUSY_S)
+                self._busy_until = max(self._busy_until, self.elapsed_s + self._shift.busy_s)
                 self._happen(aimed)
 
     def _aim(self, event: Event) -> Event | None:
@@ -194,49 +201,52 @@ class ShiftRun:
 
     def _happen(self, event: Event) -> None:
         team, arguments = self.team, event.arguments
+        names = team.ledger.duty.sites.former_names if team.ledger.duty.sites else {}
         match event.kind:
             case Happening.ORDER:
-                self.order(msgspec.convert(arguments['spec'], TaskSpec))
+                self.order(msgspec.convert(renamed(arguments['spec'], names), TaskSpec))
             case Happening.REQUEST:
-                self._request(event.operation, dict(arguments))
-            case Happening.FAILURE:
-                self._rehearsal.injector.inject(Failure(**arguments))
+                self._request(event.operation, renamed(arguments, names))
             case Happening.SPILL:
                 self.crew.mark_spill(arguments['place'])
-            case Happening.BUILDING_FAULT:
-                self.crew.break_building(arguments['lift'])
+            case Happening.RENAME:
+                self.crew.rename(arguments['place'], arguments['to'])
             case Happening.CRATES:
                 self.crew.leave_crates(*arguments['lane'])
             case Happening.OTHER_LOADS:
-                for place in arguments['places']:
-                    self._rehearsal.put_load(
-                        f'stock at {place}', team.terrain.world.pose_of(place)
-                    )
+                for name in arguments['places']:
+                    self._rehearsal.put_load(f'stock at {name}', team.terrain.world.pose_of(name))
             case Happening.LOAD_MOVED:
                 self.crew.take_load_from(arguments['robot'])
-            case Happening.POWER_CUT:
-                team.note('fault: the power is cut')
-                team.bites['power cuts'] += 1
-                for robot in [one for one in team.robots.values() if one.is_up]:
-                    robot.crash()
-                    team.agenda.after(arguments['seconds'], robot.boot)
-            case Happening.POWER_LOSS:
-                team.note(f'fault: {arguments["robot"]} loses its power')
-                team.robots[arguments['robot']].crash(loses_power=True)
-            case Happening.VEHICLE_FAULT:
-                self._trouble_vehicle(msgspec.convert(arguments, FleetFault))
+            case Happening.POWER_ON:
+                for robot in team.robots.values():
+                    robot.boot()
             case Happening.CARRIED:
                 if arguments['robot'] not in self.crew.in_workshop:
                     self.crew.move_by_hand(arguments['robot'])
+            case _:
+                team.injector.inject(self._fault_of(event))
 
-    def _trouble_vehicle(self, fault: FleetFault) -> None:
-        assert self.team.fleet is not None
-        self.team.note(f'fault: {fault}')
-        end = self.team.fleet.inflict(fault)
-        if isinstance(fault, VehicleTrouble) and not fault.lasts_s:
-            self.crew.vehicle_repairs.append((fault.vehicle, end))
-        else:
-            self.team.agenda.after(fault.lasts_s, end)
+    def _fault_of(self, event: Event) -> AnyFault:
+        """Convert an event for the table of faults. An endless fault waits for the operator."""
+        team, given, world = self.team, event.arguments, self.team.terrain.world
+        match event.kind:
+            case Happening.POWER_CUT:
+                team.bites['power cuts'] += 1
+                running = tuple(name for name, one in team.robots.items() if one.is_up)
+                return Crash(event.at, given['seconds'], running)
+            case Happening.POWER_LOSS:
+                return Failure(given['robot'], 'power_loss')
+            case Happening.BUILDING_FAULT:
+                team.bites['building faults'] += 1
+                if not (lift := given['lift']):
+                    return SilentBuilding(event.at, math.inf)
+                level = world.pose_of(world.lifts[lift].places[0]).level
+                return LiftRecall(event.at, math.inf, lift, level)
+            case Happening.VEHICLE_FAULT:
+                fault: FleetFault = msgspec.convert(given, FleetFault)
+                return msgspec.structs.replace(fault, lasts_s=fault.lasts_s or math.inf)
+        return Failure(**given)
 
     def _request(self, operation: str, arguments: dict[str, Any]) -> None:
         client, tasks = self.crew.client, sorted(self.team.ledger.tasks)
@@ -245,7 +255,7 @@ class ShiftRun:
         if operation in OFF_THE_FLOOR:
             self.crew.take_away(arguments['robot'], WORKSHOP_S)
         if operation not in OPERATIONS:
-            self.crew.ask(operation, lambda _: getattr(client, operation)(arguments['robot']))
+            self.crew.ask(operation, lambda _: getattr(client, operation)(*arguments.values()))
         else:
             perform = partial(client.perform, operation, **arguments)
             self.crew.ask(

@@ -17,7 +17,7 @@ class Happening(str, enum.Enum):
     """The kinds of events, each with the `arguments` that it takes."""
 
     ORDER = 'order'
-    """`spec`, a `TaskSpec` whose times count from the event."""
+    """`spec`, a `TaskSpec` whose times count from the event. `previous` is the task before."""
     REQUEST = 'request'
     """Those of the operation. A `task_id` that is a number picks among the tasks so far."""
     FAILURE = 'failure'
@@ -40,6 +40,10 @@ class Happening(str, enum.Enum):
     """`places`, at each of which somebody leaves a load that no task is about."""
     LOAD_MOVED = 'load_moved'
     """`robot`, whose load somebody takes from its hands and puts down behind it."""
+    RENAME = 'rename'
+    """`place` and `to`. Later events still use the first name."""
+    POWER_ON = 'power_on'
+    """None. Somebody starts all members that are off."""
 
 
 class Moment(str, enum.Enum):
@@ -113,7 +117,7 @@ class Event(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fiel
     kind: Happening
     arguments: dict[str, Any]
     operation: str = ''
-    """Of a request: a row of the table of operations, or `estop`."""
+    """Of a request: a row of the table of operations, or `estop` or `release_estop`."""
     when: Moment | None = None
     """The event waits for a robot that is at this moment, and is then about that robot. If none
     comes to it in time, any robot at work will do."""
@@ -139,6 +143,8 @@ class Shift(
     sensors: dict[str, Any] = {}
     handling: dict[str, Any] = {}
     """Both as in a scenario."""
+    scenario: dict[str, Any] = {}
+    """Further fields of a scenario, such as `machines` and `loads`."""
     switched_off: tuple[str, ...] = ()
     vehicles: dict[str, VehicleSetup] = {}
     """Those that are not as the team file describes them."""
@@ -147,6 +153,8 @@ class Shift(
     backlog: tuple[dict[str, Any], ...] = ()
     """Tasks that are ordered in turn whenever the team is short of work, until a while after the
     last event."""
+    busy_s: float = 30.0
+    """[s] after the last event for which the backlog keeps the team at work."""
     open_tasks: Annotated[int, msgspec.Meta(ge=0)] = 0
     """How many the backlog keeps open; 0 for enough to keep every robot busy."""
     situations: tuple[Situation, ...] = ()

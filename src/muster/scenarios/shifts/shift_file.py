@@ -57,19 +57,19 @@ def read_shift(path: Path) -> Shift:
 def _check(event: Event, world: World, team: Team) -> None:
     given = event.arguments
     is_about_robot = event.kind in (Happening.CARRIED, Happening.POWER_LOSS)
-    if 'robot' in given or is_about_robot or event.operation == 'estop':
+    if 'robot' in given or is_about_robot:
         _require(given['robot'], team.member_names)
     match event.kind:
         case Happening.ORDER:
             msgspec.convert(given['spec'], TaskSpec)
         case Happening.REQUEST:
-            _require(event.operation, (*OPERATIONS, 'estop'))
+            _require(event.operation, (*OPERATIONS, 'estop', 'release_estop'))
         case Happening.FAILURE:
             _require(Failure(**given).failure, FAILURES)
             if given['failure'] in (DEAD_SPOT, ROAMING):
                 for field, why in site_offences(Failure(**given), world):
                     raise ConfigurationError(f'{field} {why}')
-        case Happening.SPILL:
+        case Happening.SPILL | Happening.RENAME:
             _require(given['place'], world.places)
         case Happening.CRATES:
             for place in msgspec.convert(given['lane'], tuple[str, str]):

@@ -1,0 +1,356 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The table of faults: what each one does to a team in virtual time, and what ends it.
+
+Drawn schedules, scenarios, shifts and tests all use it. A `Failure` of a scenario is converted to
+the fault of `muster.simulation.faults` that means the same, if there is one. Failures that need
+physics or sensors are replaced by their worst outcome, whatever their severity.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+import random
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import TypeAlias, TypeVar
+
+from muster.core.ledger.ledger import Ledger
+from muster.core.site.rules import Lane, lane
+from muster.core.types import Pose2D, RobotId, separation
+from muster.runtime.faults.failures import MEND, Failure, severity_of
+from muster.simulation import faults
+from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.coverage import Outage
+from muster.simulation.operators.clock_setter import ClockSetter
+from muster.simulation.operators.foreman import Foreman
+from muster.simulation.operators.late_confirmer import LateConfirmer
+from muster.simulation.operators.locksmith import Locksmith
+from muster.simulation.operators.maintenance import Maintenance
+from muster.simulation.operators.mistakes import Mistakes
+from muster.simulation.operators.repair_shop import RepairShop
+from muster.simulation.operators.turnover import Turnover
+from muster.simulation.radios import Radios
+from muster.simulation.robot import SimulatedRobot, Surroundings
+from muster.simulation.vehicles.faults import VehicleHalt
+from muster.simulation.vehicles.fleet import Fleet
+
+FALLS = frozenset(
+    {'push', 'torque_loss', 'locked_joint', 'payload_shift', 'slippery_floor'}
+    | {'brown_out', 'thermal_throttle'}
+)
+"""The robot falls, and is helped up once the failure is over."""
+STOPS = frozenset(
+    {'fan_failure', 'poisoned_weights', 'model_kill', 'memory_pressure', 'cpu_starvation'}
+    | {'sensor_dropout', 'sensor_freeze', 'sensor_bias', 'sensor_noise', 'sensor_nan'}
+    | {'sensor_drift'}
+)
+"""The robot stands, unfit for work, while the failure lasts."""
+FAULT_MARK = 'fault: '
+"""Begins the line of a trace that tells of an injected fault."""
+HOIST_S = 10.0
+"""[s] until a fallen robot is helped up."""
+COMPANY_M = 3.0
+"""[m] within which a robot stands by a fallen one."""
+AHEAD_M = 1.5
+"""[m] before a robot from which on an obstacle is put on its route."""
+RELEASE_S = 5.0
+"""[s] after which an operator looks whether a released vehicle goes on."""
+
+AnyFault: TypeAlias = faults.Fault | faults.BuildingFault | Failure
+Repair: TypeAlias = Callable[[], None]
+Item = TypeVar('Item')
+
+
+@dataclass
+class FaultInjector:
+    """Begins faults, and ends them after their duration or when somebody repairs them."""
+
+    shared: Surroundings
+    terrain: Terrain
+    newest: Callable[[], Ledger]
+    schedule: Sequence[faults.Fault]
+    """Some faults need preparation before the run begins."""
+    keys: random.Random
+    turnover: Turnover
+    repairs: RepairShop
+    confirmer: LateConfirmer
+    fleet: Fleet | None = None
+    hoist_needs_company: bool = False
+
+    def __post_init__(self) -> None:
+        shared = self.shared
+        self._agenda, self._robots = shared.agenda, shared.robots
+        if any(isinstance(one, faults.Revocation) for one in self.schedule):
+            self._locksmith = Locksmith(shared.robots, self.keys)
+        self.foreman = Foreman(shared.agenda, shared.robots, shared.bites)
+        self.maintenance = Maintenance(shared, self.schedule)
+        self.mistakes = Mistakes(shared)
+        self.clocks = ClockSetter(shared, self.schedule)
+        self.radios = Radios(shared, self.terrain)
+        self._active: dict[object, tuple[AnyFault, Repair]] = {}
+
+    def inject(self, fault: AnyFault) -> None:
+        """Have a fault begin now, whatever its time."""
+        if isinstance(fault, Failure):
+            robots = ', '.join((fault.robot, *fault.companions))
+            lasting = f' for {fault.duration_s:g} s' if fault.duration_s else ''
+            self.shared.note(f'{FAULT_MARK}{fault.failure} of {robots}{lasting}')
+        else:
+            self.shared.note(f'fault {fault}')
+        if (repair := self._begin(_converted(fault, self._agenda.now))) is not None:
+            self._keep(fault, repair)
+
+    def end(self, is_repaired: Callable[[AnyFault], bool]) -> int:
+        """End some of the active faults early, and return their number."""
+        keys = [key for key, (fault, _) in self._active.items() if is_repaired(fault)]
+        for key in keys:
+            self._end(key)
+        return len(keys)
+
+    def stop_vehicle(self, vehicle: RobotId, is_stopped: bool = True) -> None:
+        """Press or release an operator's emergency stop, which every robot hears."""
+        for robot in self._robots.values():
+            robot.stop_vehicle(vehicle, is_stopped)
+
+    def _begin(self, fault: AnyFault) -> Repair | None:
+        """Have a fault take effect. Return what ends it, unless that needs nothing more."""
+        robots, network, building = self._robots, self.shared.network, self.terrain.building
+        match fault:
+            case faults.Crash():
+                self._crash(fault, self._agenda.now + (1.0 if fault.in_mid_write else 0.0))
+            case faults.Stall(robot=name):
+                robots[name].stall()
+                return robots[name].resume
+            case faults.BodyFault(robot=name):
+                self.shared.bites['falls'] += 1
+                robots[name].body.fall()
+                return robots[name].body.stand_up
+            case faults.SlowDisk():
+                self._set_disks(fault.robots, fault.sync_s)
+                return partial(self._set_disks, fault.robots, 0.0)
+            case faults.DiskFailure(robot=name):
+                for disk in robots[name].disks.values():
+                    disk.is_broken = True
+                return partial(_mend_disks, robots[name])
+            case faults.Partition():
+                return _add(network.partitions, fault)
+            case faults.DeafLink():
+                return _add(network.deaf_links, fault)
+            case faults.BadWeather():
+                return _add(network.weather, fault)
+            case faults.ThinNetwork():
+                return _add(network.thin, fault)
+            case faults.Visit():
+                self.turnover.visit(fault)
+            case faults.Replacement():
+                self.turnover.replace(fault)
+            case faults.LostLog():
+                self.maintenance.lose_log(fault)
+            case faults.OldRelease():
+                self.maintenance.upgrade(fault)
+            case faults.LostMajority():
+                self.repairs.lose_majority(fault)
+            case faults.LateConfirmation():
+                self.confirmer.submit(fault)
+            case faults.TeamPause():
+                self.foreman.pause(fault)
+            case faults.HomeStay():
+                self.foreman.send_home(fault)
+            case faults.Pinning():
+                self.foreman.pin(fault)
+            case faults.OtherFiles():
+                return self.mistakes.edit_files(fault)
+            case faults.ReusedId():
+                self.mistakes.reuse_id(fault)
+            case faults.WrongClock():
+                self.clocks.restart(fault)
+            case faults.Revocation(robot=name):
+                self._locksmith.shut_out(name)
+                return partial(self._locksmith.let_in, name)
+            case faults.SilentBuilding():
+                building.is_silent = True
+                return partial(setattr, building, 'is_silent', False)
+            case faults.LiftRecall():
+                building.recall(fault.lift, fault.level)
+                return partial(building.recalled.discard, fault.lift)
+            case VehicleHalt(is_emergency=True):
+                self.stop_vehicle(fault.vehicle)
+                return partial(self._release_vehicle, fault.vehicle)
+            case VehicleHalt():
+                self.foreman.pause_vehicle(fault)
+            case Failure(failure='blocked_aisle' | 'jammed_door'):
+                return self._block(fault)
+            case Failure():
+                return self._hit(robots[fault.robot], fault)
+            case _:
+                assert self.fleet is not None, 'the team has no vehicles'
+                return self.fleet.inflict(fault)
+        return None
+
+    def _hit(self, robot: SimulatedRobot, failure: Failure) -> Repair | None:
+        """The rows for the failures of one robot that no drawn schedule contains."""
+        bites = self.shared.bites
+        match name := failure.failure:
+            case _ if name == MEND:
+                self.end(lambda one: isinstance(one, Failure) and one.robot == robot.name)
+            case _ if name in FALLS:
+                self._begin(faults.BodyFault(self._agenda.now, math.inf, robot.name))
+                if name != 'push':
+                    return partial(self._help_up, robot.name)
+                self._agenda.after(HOIST_S, partial(self._help_up, robot.name))
+            case _ if name in STOPS:
+                bites['robots made unfit'] += 1
+                return _add(robot.body.defects, name.replace('_', ' '))
+            case 'camera_blackout':
+                bites['cameras lost'] += 1
+                return _add(robot.body.lost_capabilities, 'camera')
+            case 'battery_fault':
+                bites['batteries drained'] += 1
+                robot.body.battery.lose(severity_of(failure))
+            case 'process_kill' | 'power_loss':
+                robot.crash(loses_power=name == 'power_loss')
+            case 'dead_spot' | 'roaming':
+                outage = Outage.begin(
+                    failure, self.terrain.world, robot.body.pose, self._agenda.now
+                )
+                self.radios.begin(outage)
+                return partial(self.radios.end, outage)
+            case 'radio_range' | 'occlusion':
+                return _add(
+                    self.shared.network.out_of_reach, partial(self._is_out_of_reach, failure)
+                )
+            case 'fast_clock' | 'slow_clock':
+                bites['clocks changed'] += 1
+                usual, sign = robot.clock.rate, 1 if name == 'fast_clock' else -1
+                self._set_clock(robot, 1.0 + sign * severity_of(failure) / 100)
+                return partial(self._set_clock, robot, usual)
+            case _:
+                raise AssertionError(f'the table of faults has no row for {name}')
+        return None
+
+    def _keep(self, fault: AnyFault, repair: Repair) -> None:
+        self._active[key := object()] = fault, repair
+        lasts_s = (fault.duration_s or math.inf) if isinstance(fault, Failure) else fault.lasts_s
+        if lasts_s < math.inf:
+            self._agenda.after(lasts_s, partial(self._end, key))
+
+    def _end(self, key: object) -> None:
+        if key in self._active:
+            fault, repair = self._active.pop(key)
+            what = f'{fault.failure} of {fault.robot}' if isinstance(fault, Failure) else fault
+            self.shared.note(f'over: {what}')
+            repair()
+
+    def _crash(self, fault: faults.Crash, at_the_latest: float) -> None:
+        doomed = [self._robots[name] for name in fault.robots]
+        is_writing = any(disk.is_writing for one in doomed for disk in one.disks.values())
+        if self._agenda.now < at_the_latest and not is_writing:
+            self._agenda.after(0.001, partial(self._crash, fault, at_the_latest))
+            return
+        for robot in doomed:
+            robot.crash()
+            self._keep(fault, robot.boot)
+
+    def _release_vehicle(self, vehicle: RobotId, is_repeat: bool = False) -> None:
+        """Release a stop, and again whenever the vehicle is found stopped with no stop pressed."""
+        now, record = self._agenda.now, self.newest().vehicles.get(vehicle)
+        assert self.fleet is not None
+        halts = (x for x in self.schedule if isinstance(x, VehicleHalt) and x.vehicle == vehicle)
+        is_pressed = any(one.at <= now < one.at + one.lasts_s - 0.001 for one in halts)
+        is_paused = self.fleet.vehicles[vehicle].is_paused and not (record and record.halt)
+        if not is_repeat:
+            self.shared.bites['emergency stops of vehicles'] += bool(record and record.is_stopped)
+        if not is_pressed and (not is_repeat or is_paused or (record and record.is_stopped)):
+            self.stop_vehicle(vehicle, False)
+        self._agenda.after(RELEASE_S, partial(self._release_vehicle, vehicle, is_repeat=True))
+
+    def _is_out_of_reach(self, failure: Failure, sender: RobotId, recipient: RobotId) -> bool:
+        if failure.robot not in (sender, recipient):
+            return False
+        a, b = (self._robots[name].body.pose for name in (sender, recipient))
+        if failure.failure == 'radio_range':
+            return separation(a, b) > severity_of(failure)
+        return a.level != b.level or not self.terrain.world.is_clear(a, b, 0.0)
+
+    def _help_up(self, robot: RobotId) -> None:
+        failures = (one for one, _ in self._active.values() if isinstance(one, Failure))
+        if any(one.robot == robot and one.failure in FALLS for one in failures):
+            return
+        bodies = (one.body for one in self._robots.values() if not one.config.profile.is_witness)
+        body, upright = self._robots[robot].body, (one for one in bodies if not one.has_fallen)
+        has_company = any(separation(one.pose, body.pose) < COMPANY_M for one in upright)
+        if has_company or not self.hoist_needs_company:
+            self.shared.note(f'{robot} is helped up')
+            body.stand_up()
+        else:
+            self._agenda.after(1.0, partial(self._help_up, robot))
+
+    def _set_disks(self, robots: Sequence[RobotId], sync_s: float) -> None:
+        for disk in (one for name in robots for one in self._robots[name].disks.values()):
+            disk.sync_s = sync_s
+
+    def _set_clock(self, robot: SimulatedRobot, rate: float) -> None:
+        robot.clock = robot.clock.at_rate(rate, self._agenda.now)
+
+    def _block(self, failure: Failure) -> Repair | None:
+        """Put an obstacle across the middle of a lane. Nobody knows of it before meeting it."""
+        ends = lane(*failure.lane) if failure.lane else self._lane_ahead(failure.robot)
+        if ends is None:
+            self.shared.note(f'{failure.failure} has no effect: no lane is near {failure.robot}')
+            return None
+        a, b = map(self.terrain.world.pose_of, ends)
+        obstacle = middle(a, b)
+        self.shared.bites['lanes blocked'] += 1
+        self.terrain.put(obstacle)
+        return partial(self.terrain.remove, obstacle)
+
+    def _lane_ahead(self, name: RobotId) -> Lane | None:
+        """The next lane of a robot's route; the nearest one if it has no route."""
+        robot = self._robots[name]
+        roadmap, here = robot.config.roadmap, robot.body.pose
+        steps = itertools.pairwise((here, *robot.body.path))
+        middles = (middle(a, b) for a, b in steps if 0 < separation(a, b) < math.inf)
+        spot = next((at for at in middles if separation(at, here) > AHEAD_M), here)
+        return next((ends for ends, _ in roadmap.lanes_near(spot, roadmap.access_m)), None)
+
+
+def _converted(given: AnyFault, now: float) -> AnyFault:
+    """Return the fault that a failure stands for, or else what was given."""
+    if not isinstance(given, Failure):
+        return given
+    span, robots = (now, given.duration_s or math.inf), (given.robot, *given.companions)
+    match given.failure:
+        case 'process_pause':
+            return faults.Stall(*span, given.robot)
+        case 'slow_disk':
+            return faults.SlowDisk(*span, robots, 1e-3 * severity_of(given))
+        case 'partition':
+            return faults.Partition(*span, robots)
+        case 'message_loss':
+            return faults.BadWeather(*span, severity_of(given), 0.0, 0.0, robots)
+        case 'message_delay':
+            return faults.BadWeather(*span, 0.0, 0.0, 1e-3 * severity_of(given), robots)
+        case 'low_bandwidth':
+            return faults.ThinNetwork(*span, 2e3 * severity_of(given), robots=robots)
+    return given
+
+
+def _mend_disks(robot: SimulatedRobot) -> None:
+    for disk in robot.disks.values():
+        disk.is_broken = disk.has_refused = False
+    robot.crash()
+    robot.boot()
+
+
+def middle(a: Pose2D, b: Pose2D) -> Pose2D:
+    """Halfway between two poses, facing the second."""
+    return Pose2D((a.x + b.x) / 2, (a.y + b.y) / 2, math.atan2(b.y - a.y, b.x - a.x), a.level)
+
+
+def _add(items: list[Item], item: Item) -> Repair:
+    items.append(item)
+    return partial(items.remove, item)
