@@ -39,7 +39,7 @@ class RefusedError(Exception):
 
 def stages_of(root: Path, commit: str) -> dict[str, str]:
     """Shell scripts by name. The commit chooses the shifts, so a resumed check plays the same."""
-    first = FIRST_FRESH_SEED + int(commit[:6], 16) * SHIFTS
+    first = FIRST_FRESH_SEED + int(commit, 16) % 100_000 * SHIFTS
     scenarios = sorted(file.stem for file in root.glob('config/scenarios/*.yaml'))
     muster = '.venv/bin/muster'
     return {
