@@ -20,7 +20,7 @@ from muster.core.missions import as_asked
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import Step, Stop, TaskSpec
 from muster.runtime.faults.failures import FAILURES, MEND
-from muster.scenarios.shifts.orders import ENDS
+from muster.scenarios.checks.orders import ENDS
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.simulation.referees.referee import InvariantViolationError
 

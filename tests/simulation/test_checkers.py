@@ -74,7 +74,8 @@ def test_only_a_strict_rehearsal_fails(never_walks_back, monkeypatch, strict):
     told = json.loads(result.stdout)
     assert bool(result.exit_code) is strict
     assert 'I20' in str(told['failure']['violation'] if strict else told['warnings'])
-    assert {'I15', 'I16'} <= {one.split()[0] for one in told['unchecked']}
+    unchecked = {one.split()[0] for one in told['unchecked']}
+    assert 'I13' in unchecked and not {'I15', 'I16'} & unchecked
 
 
 def test_work_in_a_running_machine_breaks_i21_whatever_the_ledger_says(tmp_path, monkeypatch):
@@ -89,8 +90,11 @@ def test_work_in_a_running_machine_breaks_i21_whatever_the_ledger_says(tmp_path,
 
 def test_a_task_that_a_free_robot_never_begins_breaks_i15(tmp_path, monkeypatch):
     monkeypatch.setattr('muster.core.coordinator.execution.activities.next_work', lambda *_: None)
-    with breaks('I15'), Plant(tmp_path) as plant:
-        plant.client.submit('go_to', ['slot_1']).wait(200)
+    monkeypatch.delenv('MUSTER_STRICT')
+    with pytest.warns(InvariantWarning) as warned, Plant(tmp_path) as plant:
+        plant.client.submit('go_to', ['slot_1'])
+        plant.run(100)
+    assert {str(one.message).split()[0] for one in warned} == {'I15', 'I16'}
 
 
 def test_a_robot_that_is_down_without_an_alert_breaks_i16(tmp_path, monkeypatch, caplog):

@@ -9,6 +9,7 @@ import pytest
 from msgspec.structs import replace
 from tests.simulation.small_shifts import fall, fall_in_the_door, in_the_rooms, order, request
 
+from muster.core.alerts import Cause, Condition, Facts, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.execution.waiting import Waiting
 from muster.core.coordinator.machine import Coordinator
@@ -21,9 +22,9 @@ from muster.core.progress.monitor import ProgressMonitor
 from muster.core.types import Outcome, Pose2D
 from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import SkillStep
-from muster.scenarios.shifts.checks import finding
-from muster.scenarios.shifts.checks.causes import Causes
-from muster.scenarios.shifts.checks.track import Track
+from muster.scenarios.checks import finding
+from muster.scenarios.checks.causes import Causes
+from muster.scenarios.checks.track import Track
 from muster.scenarios.shifts.run import ShiftRun, run_shift
 from muster.scenarios.shifts.shift import Event, Happening
 from muster.scenarios.shifts.shift_file import read_shift
@@ -72,30 +73,33 @@ def test_only_the_true_cause_of_a_queue_is_accepted(queue, kind):
 
 
 @pytest.mark.parametrize(
-    ('code', 'text'),
+    ('code', 'kind', 'name', 'facts'),
     [
-        ('robot_down', 'r2, near east, has fallen; help it'),
-        ('robot_down', 'r1, near door, is silent; restart it'),
-        ('robot_stuck', 'r1, near door, waits for an obstacle to move; take it away'),
-        ('robot_stuck', 'r2, near west, is stuck; look at it'),
-        ('floor_blocked', 'an obstacle near door blocks the way; take it away'),
-        ('floor_blocked', 'door gate near door blocks the way; check it'),
-        ('floor_blocked', 'lift east near door blocks the way; check it'),
-        ('tasks_blocked', 'tasks wait because the team is paused; resume it'),
-        ('tasks_blocked', 'tasks wait for the closed lane a to door; open it'),
-        ('tasks_blocked', 'tasks wait for the keep-out area spill; remove it'),
-        ('tasks_blocked', 'tasks wait for r2, which is sent home; call it back'),
-        ('task_keeps_failing', 'task_0002 keeps failing on r1'),
-        ('pose_doubted', 'r1: its position is in doubt'),
-        ('no_leader', 'no leader'),
-        ('left_team', 'r1 has left the team'),
-        ('a_new_alert', 'anything'),
+        ('robot_down', 'robot', 'r2', Facts(Condition.FALLEN, near='east')),
+        ('robot_down', 'robot', 'r1', Facts(Condition.SILENT, near='door')),
+        ('robot_stuck', 'robot', 'r1', Facts(Condition.WAITING, Wait(WaitKind.OBSTACLE))),
+        ('robot_stuck', 'robot', 'r2', Facts(Condition.WAITING, near='west')),
+        ('floor_blocked', 'obstacle', 'an obstacle near door', Facts()),
+        ('floor_blocked', 'door', 'gate', Facts()),
+        ('floor_blocked', 'lift', 'east', Facts()),
+        ('tasks_blocked', 'team', 'team', Facts(wait=Wait(WaitKind.PAUSE))),
+        ('tasks_blocked', 'lane', 'a to door', Facts(wait=Wait(WaitKind.ROUTE, 'a~door'))),
+        ('tasks_blocked', 'area', 'spill', Facts(wait=Wait(WaitKind.AREA))),
+        ('tasks_blocked', 'robot', 'r2', Facts(Condition.SENT_HOME)),
+        ('task_keeps_failing', 'task', 'task_0002', Facts()),
+        ('station_blocked', 'station', 'east', Facts()),
+        ('outcome_unknown', 'task', 'task_0002', Facts()),
+        ('dead_spot', 'area', '4,0', Facts(robot='r1')),
+        ('evacuation_incomplete', 'robot', 'r1', Facts(Condition.NOT_EVACUATED)),
+        *((code, 'robot', 'r1', Facts()) for code in ('pose_doubted', 'no_leader', 'left_team')),
+        *((code, 'robot', 'r1', Facts()) for code in ('shut_down', 'a_new_alert')),
     ],
 )
-def test_an_alert_without_a_cause_is_false(queue, code, text):
+def test_an_alert_without_a_cause_is_false(queue, code, kind, name, facts):
+    cause = Cause(Subject(kind, name), 'any words', (), Pose2D(4, 0), facts)
     before = queue.referee.found[finding.FALSE_ALERT]
     for is_active in (True, False):
-        queue.team.shared.on_published('r1', Warn(code, is_active, text))
+        queue.team.shared.on_published('r1', Warn.about(code, [cause] * is_active))
         queue.referee.check()
     assert queue.referee.found[finding.FALSE_ALERT] == before + 1
 
@@ -146,6 +150,7 @@ def test_a_healthy_robot_that_calls_itself_unfit_is_not_believed(monkeypatch):
 
 def test_a_pause_that_nobody_has_ordered_is_no_cause():
     run = ShiftRun(QUEUE)
+    run.team.shared.on_request = lambda request: None
     run.team.agenda.at(3.0, lambda: run.team.operators.ask(OPERATIONS['pause'].build('stray')))
     run.run()
     assert set(run.referee.found) == {finding.FALSE_CAUSE}

@@ -9,9 +9,7 @@ import pytest
 
 from muster.core.types import Pose2D, Stop, Submit, TaskSpec, TaskState
 from muster.execution.safeguards.rule_keeper import RuleKeeper
-from muster.runtime.files.team_file import read_team
 from muster.simulation.clock import NODE_TIME_S
-from muster.simulation.floors.run import watch_rules
 from muster.simulation.referees.referee import InvariantViolationError
 
 from .floors import Site, hall
@@ -50,7 +48,7 @@ def team(folder, world, starts, equipment=(), squads=1):
         for n, at in enumerate(starts)
     ]
     site = Site(folder, world, starts, has_neighbours=False, pose_error_m=0.05, robots=robots)
-    site.referee = watch_rules(site.run, site.world, read_team(folder / 't.yaml')[0])
+    site.referee = site.run.checks.rules
     return site
 
 

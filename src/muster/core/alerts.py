@@ -8,6 +8,7 @@ A robot publishes one message for each code (`Warn`). Its causes become one aler
 
 from __future__ import annotations
 
+import enum
 import re
 import zlib
 from collections.abc import Collection, Iterable
@@ -17,6 +18,7 @@ import msgspec
 from muster.core.catalogue.alerts import TEAM_ALERTS
 from muster.core.remedies import Remedy
 from muster.core.types import Pose2D, RobotId
+from muster.core.waits import Wait
 
 OF_THE_LEADER = frozenset(TEAM_ALERTS)
 """The codes that the team's leader raises, and hands on to the next leader."""
@@ -41,6 +43,35 @@ class Subject(msgspec.Struct, frozen=True):
 TEAM = Subject('team', 'team')
 
 
+class Condition(enum.Enum):
+    """The state that an alert ascribes to a robot. Each `Immobility` has one of the same name."""
+
+    WAITING = enum.auto()
+    SILENT = enum.auto()
+    FALLEN = enum.auto()
+    STOPPED = enum.auto()
+    UNFIT = enum.auto()
+    PAUSED = enum.auto()
+    TEAM_PAUSED = enum.auto()
+    PARKED = enum.auto()
+    STALLED = enum.auto()
+    SENT_HOME = enum.auto()
+    OFF_THE_FLOOR = enum.auto()
+    NOT_EVACUATED = enum.auto()
+
+
+class Facts(msgspec.Struct, frozen=True):
+    """What the text of a cause states, as data that a simulation compares with the truth."""
+
+    condition: Condition | None = None
+    wait: Wait | None = None
+    robot: RobotId = ''
+    """One that is involved, if the subject is something else."""
+    near: str = ''
+    """The place that the text names."""
+    is_jam: bool = False
+
+
 class Cause(msgspec.Struct, frozen=True):
     """What is wrong with one subject, and what to do."""
 
@@ -49,6 +80,8 @@ class Cause(msgspec.Struct, frozen=True):
     remedies: tuple[Remedy, ...] = ()
     where: Pose2D | None = None
     """Of a subject that reports no position itself."""
+    facts: Facts | msgspec.UnsetType = msgspec.UNSET
+    """Only in a `Warn`: they are neither stored nor sent."""
 
 
 _MORE = Cause(TEAM, f'more than {MOST_SUBJECTS} have this alert; the rest appear as those end')

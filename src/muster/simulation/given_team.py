@@ -81,8 +81,8 @@ class GivenTeam:
     vda5050: Vda5050Entry | None = None
     """The section of the team file, if the team has vehicles."""
     has_clients: bool = False
-    """Robots hand their history to `Surroundings.on_published`. No wait counts as too long (I4 and
-    I10), because a client may close the only lane, or stop a robot in a doorway."""
+    """Robots hand their history to `Surroundings.on_published`. I4 and I10 hold only while the run
+    is calm, because a client may close the only lane, or stop a robot in a doorway."""
     start_s: float = NODE_TIME_S
     """[s] since 1970 that the wall clocks show at the start."""
     handling: Handling = field(default_factory=Handling)
@@ -102,6 +102,9 @@ class GivenTeamRun(TeamRun):
         """Of a team with vehicles."""
         self.on_ended: Callable[[StartTask, SkillStep], None] = lambda start, last: None
         """Called with the last step of every attempt."""
+        self.on_located: Callable[[RobotId], None] = lambda robot: None
+        self.worlds: dict[str, World] = {}
+        """The versions of the site that robots have read, by the hash of their file."""
         self.has_crew = False
         """People carry bodies off the floor, so none vanishes when its robot leaves the team."""
         self.is_over: Callable[[], bool] = lambda: False
@@ -118,15 +121,18 @@ class GivenTeamRun(TeamRun):
         self.injector.fleet = self.fleet
         self.radios, self.stop_vehicle = self.injector.radios, self.injector.stop_vehicle
         self._bounds_s = [referee.bound_s for referee in self.progress]
-        self.limit_waits(not team.has_clients)
+        self._limits_waits = not team.has_clients
+        self.follow_calm(False)
         self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)
         self._mission_referee.vehicles = first.vehicles
         self.fairness = FairnessReferee(self.agenda, self.robots, self._newest)
         self.pose_error_m = team.pose_error_m
         self.checks = Checks(self)
-        self.checks.unchecked['I13'] = 'because no models run'
         if team.has_clients:
-            self.checks.unchecked['I4 and I10'] = 'because a client may block the work'
+            self.checks.unchecked['I4 and I10'] = 'while a fault or an order may block the work'
+            self.shared.referee.on_stall = partial(self.checks.report, 'I4', '')
+            if self.traffic.crowd is not None:
+                self.traffic.crowd.on_stall = partial(self.checks.report, 'I10', '')
         self._deliveries.proper_spot = self.proper_spot
         self._deliveries.report_drop = partial(self.checks.report, 'I17')
         self.referee.on_began = self._began
@@ -163,7 +169,13 @@ class GivenTeamRun(TeamRun):
         return self._newest()
 
     def limit_waits(self, is_on: bool) -> None:
-        """Switch the checks of I4 and I10 on or off. Without a crew, stalls are still timed."""
+        """Have I4 and I10 checked all the time, or only while the run is calm."""
+        self._limits_waits = is_on
+        self.follow_calm(False)
+
+    def follow_calm(self, is_calm: bool) -> bool:
+        """Switch the checks of I4 and I10, and return whether they are on."""
+        is_on = is_calm or self._limits_waits
         for referee, bound_s in zip(self.progress, self._bounds_s, strict=True):
             referee.bound_s = bound_s if is_on else math.inf
             referee.is_suspended = self.has_crew and not is_on
@@ -172,6 +184,7 @@ class GivenTeamRun(TeamRun):
         for body in self.terrain.bodies.values():
             if isinstance(body, KinematicBody):
                 body.may_wait_for_ever = not is_on
+        return is_on
 
     def draw_computers(self) -> None:
         """Give some robots a slow computer, on which planning takes several times as long."""

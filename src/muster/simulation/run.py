@@ -266,6 +266,10 @@ class TeamRun:
             violation = str(error)
         except (MusterError, AssertionError) as error:
             violation = f'{type(error).__name__} at {self.agenda.now:.3f} s: {error}'
+        return self.result(violation)
+
+    def result(self, violation: str) -> RunResult:
+        """Return what the run has come to, with a verdict."""
         if violation:
             self._tell(violation)
         ends = self._newest().count_tasks()

@@ -43,7 +43,6 @@ from muster.runtime.files.scenario_file import (
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.scenarios.play.rehearsal import LOOK_S, Rehearsal
-from muster.scenarios.shifts.any_team import ProgressChecker
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.battery import G1_BATTERY
 from muster.simulation.robot import SimulatedRobot
@@ -118,7 +117,6 @@ class VirtualTeam:
         self._stack.callback(self._link.close)
         self.simulation = self._rehearsal.team_run
         """The simulation's internals, which may change in any release."""
-        ProgressChecker(self._rehearsal, stage)
         if strict is not None:
             self.simulation.checks.is_strict = strict
         self.start = self._rehearsal.start_s

@@ -59,9 +59,8 @@ def rehearse(
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
-    from muster.scenarios.play.rehearsal import RehearsalResult
+    from muster.scenarios.play.rehearsal import RehearsalResult, rehearse_stage
     from muster.scenarios.play.rehearsal_fields import ignored_in
-    from muster.scenarios.shifts.any_team import rehearse_with_progress
     from muster.simulation.campaign import sum_up
     from muster.simulation.crew import results_of
     from muster.simulation.injector import FAULT_MARK
@@ -75,7 +74,7 @@ def rehearse(
     if trace or not scheduler:
         prepare_kernels()
     if trace:
-        run = rehearse_with_progress((stage, seeds[0]))
+        run = rehearse_stage((stage, seeds[0]))
         echo('\n'.join(run.trace))
         sys.exit(ExitCode.FAILED if run.violation else ExitCode.OK)
     began = time.monotonic()
@@ -98,7 +97,7 @@ def rehearse(
         return run
 
     result = sum_up(
-        map(note, results_of(rehearse_with_progress, played, processes, scheduler)), shown.after
+        map(note, results_of(rehearse_stage, played, processes, scheduler)), shown.after
     )
     sensed = stage.scenario.sensors.describe()
     shown.close()

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Iterable, Mapping
 
-from muster.core.alerts import Cause, Subject
+from muster.core.alerts import Cause, Condition, Facts, Subject
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.status.explanation import Explanation
@@ -141,6 +141,9 @@ class ProgressService:
                 subject_of(walkers[name]),
                 f'not every robot can evacuate. {line}',
                 tuple(one for one in remedies if one.arguments['robot'] == name),
+                facts=Facts(
+                    Condition.SILENT if walkers[name].is_silent else Condition.NOT_EVACUATED
+                ),
             )
             for line in text.split('. ')[1:]
             if (name := line.partition(' ')[0]) in walkers

@@ -11,9 +11,9 @@ silence from its election.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
-from muster.core.alerts import MOST_NAMED, TEAM, Cause, Subject
+from muster.core.alerts import MOST_NAMED, TEAM, Cause, Condition, Facts, Subject
 from muster.core.floor.coverage import marked_area_of
 from muster.core.floor.messages import FailingTask, Immobility
 from muster.core.floor.walker import Walker
@@ -103,10 +103,13 @@ class Line:
     where: Pose2D | None = None
     parts: tuple[Cause, ...] = ()
     """Of a line that names several subjects."""
+    facts: Facts = field(default_factory=Facts)
 
     @property
     def causes(self) -> tuple[Cause, ...]:
-        return self.parts or (Cause(self.subject, self.text, self.remedies, self.where),)
+        return self.parts or (
+            Cause(self.subject, self.text, self.remedies, self.where, self.facts),
+        )
 
 
 def subject_of(walker: Walker) -> Subject:
@@ -241,7 +244,9 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap) -> Line:
         )
     blocks = ', and blocks others' if finding.is_blocking else ''
     text = f'{robot}, near {place}, {state}{blocks}; {advice}'
-    return Line(code, text, remedies, (robot,), subject_of(finding.walker))
+    condition = Condition[stall.cause.name] if stall.cause else Condition.STALLED
+    facts = Facts(condition, stall.wait, near=place, is_jam=advice == _JAMMED)
+    return Line(code, text, remedies, (robot,), subject_of(finding.walker), facts=facts)
 
 
 def _ends_of(wait: Wait, robot: RobotId, task: TaskId) -> tuple[Remedy, ...]:

@@ -31,11 +31,15 @@ from muster.runtime.files.robots.battery_traits import (
 from muster.runtime.files.scenario_file import Stage, read_scenario, spot_of, stop_of
 from muster.runtime.files.site_entries import seconds_since_1970
 from muster.runtime.files.world_file import Parcel, World
+from muster.scenarios.checks.orders import Orders
+from muster.scenarios.checks.referee import ProgressChecker
+from muster.scenarios.checks.truth import PERIOD_S, Truth
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
 from muster.scenarios.play.rehearsal_fields import runnable_skills
 from muster.scenarios.play.requests import RequestLine, RequestPlayer, cancelled_by
 from muster.scenarios.play.slow_heartbeats import POLL_SCALE, with_slow_heartbeats
 from muster.scenarios.virtual.link import VirtualLink
+from muster.scenarios.virtual.observer import VirtualObserver
 from muster.scenarios.virtual.stand_ins import watch_fallbacks
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.parcels import FETCHING
@@ -165,6 +169,16 @@ class Rehearsal:
         for name in scenario.switched_off:
             self._run.robots[name].is_away = True
         self.link = VirtualLink(self._run, stage) if has_clients else None
+        observer = self.link.observer if self.link else VirtualObserver(self._run)
+        if self.link is None:
+            self._run.shared.on_published = observer.hear
+        self.record = Orders(self._run)
+        own = {
+            k for k, x in team.skills.items() if getattr(x, '__module__', '').startswith('muster.')
+        }
+        truth = Truth(self._run, self.record, team.skills.keys() - own)
+        self.referee = ProgressChecker(truth, observer, 'progress' in stage.team.model_fields_set)
+        self._run.agenda.after(PERIOD_S, self._tick)
         self._director = Director(stage.scenario, RUN, random.Random(f'{seed}/director'))
         self.injector = self._run.injector
         self.injector.hoist_needs_company = scenario.hoist_needs_company
@@ -211,6 +225,7 @@ class Rehearsal:
         self._run.note(f'{FAULT_MARK}{robot} is carried to ({pose.x:g}, {pose.y:g})')
         self._run.bites['robots moved by hand'] += 1
         pose = Pose2D(pose.x, pose.y, pose.yaw, pose.level or body.pose.level)
+        self.record.taken_from[robot] = [*self.record.taken_from.get(robot, ()), body.pose]
         self._run.traffic.appears(robot, pose)
         body.carried_to(pose)
 
@@ -218,6 +233,7 @@ class Rehearsal:
         """Do as a person who brings or moves a load, or takes it off the site (None)."""
         where = 'off the site' if at is None else f'to ({at.x:.1f}, {at.y:.1f})'
         self._run.note(f'a person takes {name} {where}')
+        self.record.moved_loads |= {name} & self._run.terrain.parcels.poses.keys()
         self._run.terrain.parcels.put(name, at)
 
     def play(self) -> RunResult:
@@ -238,15 +254,9 @@ class Rehearsal:
 
         run.is_over = is_over
         result = self.play()
-        when = (
-            '' if is_over() else f' at the time limit of {self._stage.scenario.time_limit_s:g} s'
-        )
-        if not result.violation and (undone := '; '.join(self._undone())):
-            run.note(complaint := f'not done{when}: {undone}')
-            result = msgspec.structs.replace(result, violation=complaint, trace=tuple(run.trace))
-        if not result.violation and (broken := '; '.join(defects(self.fallbacks))):
-            run.note(complaint := f'a plug-in failed: {broken}')
-            result = msgspec.structs.replace(result, violation=complaint, trace=tuple(run.trace))
+        is_over()
+        if not result.violation:
+            result = run.result(next(self._complaints(), ''))
         return RehearsalResult(
             **msgspec.structs.asdict(result),
             requests=tuple(self.requests),
@@ -270,9 +280,7 @@ class Rehearsal:
         run = self._run
         if not (self._is_played and run.leader):
             return False
-        answers = [
-            run.operators.answers.get(f'{RUN}/{one.name}') for one in self._stage.scenario.tasks
-        ]
+        answers = map(run.operators.answers.get, self.asked_at)
         ledger = run.ledger
         return not any(ledger.open_tasks()) and all(
             one is not None
@@ -283,6 +291,14 @@ class Rehearsal:
             )
             for one in answers
         )
+
+    def _complaints(self) -> Iterator[str]:
+        """Yield the reasons for which a run fails although every invariant held."""
+        limit = f' at the time limit of {self._stage.scenario.time_limit_s:g} s'
+        if undone := '; '.join(self._undone()):
+            yield f'not done{"" if self._is_over() else limit}: {undone}'
+        if broken := '; '.join(defects(self.fallbacks)):
+            yield f'a plug-in failed: {broken}'
 
     def _undone(self) -> Iterator[str]:
         if self._ready_at is None:
@@ -314,6 +330,10 @@ class Rehearsal:
             yield f'no robot entered the dead spot at ({at.x:g}, {at.y:g}): put it on a route'
         if not self._is_played:
             yield 'the scenario was not played to its end'
+
+    def _tick(self) -> None:
+        self._run.agenda.after(PERIOD_S, self._tick)
+        self.referee.check()
 
     def _direct(self) -> None:
         run = self._run

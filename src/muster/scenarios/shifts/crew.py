@@ -18,13 +18,12 @@ from muster.runtime.faults.failures import DEAD_SPOT, MEND, Failure
 from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
-from muster.scenarios.shifts.orders import CrewRecord
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.faults import LiftRecall, SilentBuilding
-from muster.simulation.floors.rule_referee import polygon_distance
 from muster.simulation.injector import AnyFault, middle
 from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.referees.rules import polygon_distance
 from muster.simulation.vehicles.faults import VehicleTrouble
 from muster.sites.writing import world_text
 
@@ -43,12 +42,13 @@ SIGHT_M = 8.0
 """[m] from the place or the robot that an alert names within which crates are found."""
 
 
-class Crew(CrewRecord):
+class Crew:
     """The people of one shift."""
 
     def __init__(self, rehearsal: Rehearsal, stage: Stage) -> None:
         assert rehearsal.link is not None
-        super().__init__(rehearsal.team_run)
+        self._run, self.orders, self._site_changes = rehearsal.team_run, rehearsal.record, 0
+        self.in_workshop, self.is_dismissed = self.orders.in_workshop, self.orders.is_dismissed
         self.spills: dict[str, dict[str, Any]] = {}
         """The areas that they have drawn and not yet removed."""
         self._names: dict[str, str] = {}
@@ -67,14 +67,12 @@ class Crew(CrewRecord):
         what: str,
         call: Callable[[str], Awaitable[object]],
         if_refused: Callable[[], object] = lambda: None,
-        arguments: Mapping[str, Any] | None = None,
     ) -> None:
         """Make a request, which gets its id, and count whether it was accepted."""
 
         async def make() -> None:
             try:
                 await call(f'crew_{next(self._numbers)}')
-                self.orders.note(what, arguments or {}, is_accepted=True)
                 self._run.bites[f'requests: {what}'] += 1
                 self._run.note(f'request: {what}: accepted')
             except MusterError as error:
@@ -84,31 +82,17 @@ class Crew(CrewRecord):
             self.busy -= 1
 
         self.busy += 1
-        self.orders.note(what, arguments or {}, is_accepted=False)
         self._link.start(make().__await__()).add_done_callback(lambda done: done.result())
 
     def apply(self, remedy: Remedy, **more: str) -> None:
         """Press the button of an alert."""
         call = partial(self.client.apply_remedy, remedy, **more)
-        self.ask(
-            remedy.operation,
-            lambda request_id: call(request_id=request_id),
-            arguments=remedy.arguments,
-        )
+        self.ask(remedy.operation, lambda request_id: call(request_id=request_id))
 
     def locate(self, robot: RobotId) -> None:
         """Tell a robot where it stands."""
-        at, known = self._run.robots[robot].body.pose, self.taken_from.get(robot)
-
-        def forget() -> None:
-            if self.taken_from.get(robot) is known:
-                self.taken_from.pop(robot, None)
-
-        async def tell(request_id: str) -> None:
-            await self.client.locate(robot, Stop(pose=at))
-            self._run.agenda.after(PATIENCE_S, forget)
-
-        self.ask('locate', tell)
+        stop = Stop(pose=self._run.robots[robot].body.pose)
+        self.ask('locate', lambda _: self.client.locate(robot, stop))
 
     def rejoin(self, robot: RobotId) -> None:
         """Put a robot that has left the team on a start, and start it with `--join`."""
@@ -175,8 +159,11 @@ class Crew(CrewRecord):
             self._run.fleet.vehicles[vehicle].loads = 0
 
     def _is_forbidden(self, at: Pose2D) -> bool:
-        areas = (polygon for level, polygon in self.keep_outs.values() if level == at.level)
-        return any(polygon_distance(complex(at.x, at.y), one) == 0.0 for one in areas)
+        world = self._rehearsal.referee.truth.world
+        areas = (
+            x for x in world.areas.values() if not x.speed and world.level_of(x.level) == at.level
+        )
+        return any(polygon_distance(complex(at.x, at.y), one.polygon) == 0.0 for one in areas)
 
     def tow_home(self, vehicle: RobotId) -> None:
         """Take an idle vehicle to the free place nearest its home, and tell the team."""
@@ -206,7 +193,7 @@ class Crew(CrewRecord):
         one.is_away = True
         self._run.terrain.parcels.release(robot)
         bench = Pose2D(WORKSHOP_M * (1 + list(self._run.robots).index(robot)), WORKSHOP_M)
-        self._move(robot, bench)
+        self._rehearsal.move(robot, Stop(pose=bench))
         self._run.agenda.after(back_after_s, partial(self._bring_back, robot))
 
     def _bring_back(self, robot: RobotId) -> None:
@@ -230,11 +217,6 @@ class Crew(CrewRecord):
             self._run.agenda.after(PATIENCE_S, return_member)
         else:
             self.carry_to_a_start(robot, put_down)
-
-    def _move(self, robot: RobotId, to: Pose2D) -> None:
-        here = self._run.robots[robot].body.pose
-        self.taken_from[robot] = [*self.taken_from.get(robot, ()), here]
-        self._rehearsal.move(robot, Stop(pose=to))
 
     def _count(self, exemption: Exemption) -> None:
         assert self._run.traffic.crowd is not None
@@ -264,7 +246,7 @@ class Crew(CrewRecord):
         for start in starts:
             at = run.robots[robot].config.roadmap.on_level(start)
             if _is_clear(at, others) and not self._is_marked(at):
-                self._move(robot, at)
+                self._rehearsal.move(robot, Stop(pose=at))
                 then()
                 return
         self._count(Exemption.CAREFUL_CREW)
@@ -281,7 +263,6 @@ class Crew(CrewRecord):
 
     def clear_load(self, name: str) -> None:
         """Take a stray load off the site. A beam is too heavy, and is only written off."""
-        self.cleared_loads.add(name)
         if all(one.name != name for one in self._stage.world.parcels):
             self._rehearsal.put_load(name, None)
 
@@ -335,15 +316,6 @@ class Crew(CrewRecord):
         """The names of all areas of the site as it is now."""
         return {*self._stage.world.areas, *self.spills} - self._removed
 
-    @property
-    def keep_outs(self) -> dict[str, tuple[str, list[tuple[float, float]]]]:
-        """The level and the corners of each of those that robots must keep out of."""
-        world = self._stage.world
-        drawn = {k: (x.level, x.polygon) for k, x in world.areas.items() if x.speed is None}
-        drawn |= {k: (x['level'], x['polygon']) for k, x in self.spills.items()}
-        kept = sorted(self.areas & drawn.keys())
-        return {name: (world.level_of(drawn[name][0]), list(drawn[name][1])) for name in kept}
-
     def wipe_up(self, area: str) -> None:
         """Remove the area of a spill, or one that the site has had from the start."""
         if self.spills.pop(area, None) is None:
@@ -358,17 +330,10 @@ class Crew(CrewRecord):
         fields = self._stage.world.model_dump(exclude_defaults=True)
         kept = {k: x for k, x in fields.get('areas', {}).items() if k not in self._removed}
         world = World.model_validate(renamed(fields, self._names) | {'areas': kept | self.spills})
-        change, drawn = self._site_changes, self.keep_outs
-        self.outlines |= drawn
-        self.possible_keep_outs.update(drawn)
-
-        async def apply(request_id: str) -> None:
-            await self.client.apply_site(world_text(world))
-            if change == self._site_changes:
-                self.possible_keep_outs = set(drawn)
-
-        again = partial(self._apply_site, change)
-        self.ask('apply_site', apply, partial(self._run.agenda.after, PATIENCE_S / 4, again))
+        again = partial(
+            self._run.agenda.after, PATIENCE_S / 4, partial(self._apply_site, self._site_changes)
+        )
+        self.ask('apply_site', lambda _: self.client.apply_site(world_text(world)), again)
 
 
 def renamed(value: Any, names: Mapping[str, str]) -> Any:

@@ -13,6 +13,7 @@ from __future__ import annotations
 import math
 import random
 import tempfile
+from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -26,13 +27,12 @@ from muster.runtime.faults.failures import Failure
 from muster.runtime.files.scenario_file import Scenario, Stage
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
-from muster.scenarios.play.rehearsal import Rehearsal
-from muster.scenarios.shifts.checks.endings import has_ended_well
+from muster.scenarios.checks.truth import PERIOD_S
+from muster.scenarios.play.rehearsal import Rehearsal, RehearsalResult
 from muster.scenarios.shifts.crew import Crew, renamed
-from muster.scenarios.shifts.keep_out import KeepOutReferee
+from muster.scenarios.shifts.endings import has_ended_well
 from muster.scenarios.shifts.measuring import MEASURE, Measure
 from muster.scenarios.shifts.operator import WORKSHOP_S, Operator
-from muster.scenarios.shifts.referee import PERIOD_S, ShiftReferee
 from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
 from muster.scenarios.shifts.situations import SituationWatch
 from muster.simulation.clock import NODE_TIME_S
@@ -52,8 +52,8 @@ OFF_THE_FLOOR = ('clear_floor', 'leave')
 """Operations by which an operator states that a robot has been taken away."""
 
 
-class ShiftRun:
-    """One shift, once."""
+class ShiftRun(Rehearsal):
+    """A rehearsal with the events, the crew and the operator of a shift."""
 
     def __init__(self, shift: Shift) -> None:
         self._shift = shift
@@ -73,7 +73,7 @@ class ShiftRun:
             Path(folder, team.world).write_text(world_text(world), encoding='utf-8')
             file = Path(folder, 'team.yaml')
             stage = Stage(scenario, file, team, file, world)
-            self._rehearsal = Rehearsal(
+            super().__init__(
                 stage,
                 shift.seed,
                 supplies_parcels=True,
@@ -82,16 +82,13 @@ class ShiftRun:
                 start_s=NODE_TIME_S,
                 vehicles=shift.vehicles,
             )
-        assert self._rehearsal.link is not None
-        link = self._link = self._rehearsal.link
-        self.team = self._rehearsal.team_run
-        self.team.is_over = self._is_over
+        assert self.link is not None
+        link = self._link = self.link
+        self.team = self.team_run
         self.team.checks.is_strict = True
         self.team.draw_computers()
-        self.crew = Crew(self._rehearsal, stage)
-        self.referee = ShiftReferee(link, self.crew)
+        self.crew = Crew(self, stage)
         self._watch = SituationWatch(self.referee.truth, self.referee.waits)
-        self._keep_out = KeepOutReferee(self.team, self.crew)
         rng = random.Random(f'{shift.seed}/operator')
         self.operator = Operator(link, self.crew, rng, shift.operator_s)
         self._events = list(shift.events)
@@ -103,37 +100,27 @@ class ShiftRun:
         """Tasks that it has submitted."""
         self._alerts: dict[tuple[RobotId, str], str] = {}
 
-    @property
-    def elapsed_s(self) -> float:
-        """[s] since the team became ready."""
-        return self._rehearsal.elapsed_s
-
-    def run(self) -> RunResult:
+    def run(self) -> RehearsalResult:
         """Play until all work has ended, or to the first violation."""
-        team = self.team
-        team.note(f'features: {", ".join(self._shift.features) or "none"}')
-        team.agenda.after(PERIOD_S, self._tick)
-        result = self._rehearsal.play()
-        violation = result.violation
-        truth, reached = self.referee.truth, self._watch.reached
-        undone = (task for task in team.ledger.tasks.values() if not has_ended_well(task, truth))
-        if not violation and (task := next(undone, None)):
-            violation = f'not done at {team.agenda.now:.3f} s: {task.id} is {task.state.name}'
-            team.note(violation := violation + f': {task.detail}' * bool(task.detail))
-        if not (violation or self._is_over()):
-            team.note(violation := f'not over at {team.agenda.now:.3f} s: requests are unanswered')
-        missed = [one.value for one in self._shift.situations if one not in reached]
-        if missed and not violation:
-            team.note(violation := f'not reached at {team.agenda.now:.3f} s: {"; ".join(missed)}')
+        self.team.note(f'features: {", ".join(self._shift.features) or "none"}')
         return msgspec.structs.replace(
-            result,
-            violation=violation,
-            trace=tuple(team.trace),
+            super().run(),
             seconds=self._shift.seconds,
             faults=tuple(sorted((*self._shift.events, *self._fed), key=lambda one: one.at)),
-            exemptions={one.value: count for one, count in truth.exemptions.items() if count},
-            situations=dict.fromkeys(sorted(one.value for one in reached), 1),
+            situations=dict.fromkeys(sorted(one.value for one in self._watch.reached), 1),
         )
+
+    def _complaints(self) -> Iterator[str]:
+        when = f'at {self.team.agenda.now:.3f} s'
+        for task in self.team.ledger.tasks.values():
+            if not has_ended_well(task, self.referee.truth):
+                yield f'not done {when}: {task.id} is {task.state.name}: {task.detail}'.rstrip(
+                    ': '
+                )
+        if not self._is_over():
+            yield f'not over {when}: requests are unanswered'
+        if missed := [x.value for x in self._shift.situations if x not in self._watch.reached]:
+            yield f'not reached {when}: {"; ".join(missed)}'
 
     def order(self, spec: TaskSpec) -> None:
         """Submit a task whose times count from now."""
@@ -146,11 +133,11 @@ class ShiftRun:
         times = ('earliest_start_s', 'deadline_s')
         absolute = {x: self.team.node_time + getattr(spec, x) for x in times if getattr(spec, x)}
         spec = msgspec.structs.replace(spec, **absolute)
+        self.asked_at[f'order_{self.orders}'] = self.team.node_time
         self.team.operators.ask(Submit(f'order_{self.orders}', spec))
 
     def _tick(self) -> None:
         team, observer = self.team, self._link.observer
-        team.agenda.after(PERIOD_S, self._tick)
         if self.elapsed_s > 0:
             self._play_due_events()
             self._feed()
@@ -162,9 +149,8 @@ class ShiftRun:
         for (robot, code), text in sorted(alerts.items() - self._alerts.items()):
             team.note(f'{robot} alert {code}: {text}')
         self._alerts = alerts
-        self.referee.check()
+        super()._tick()
         self._watch.look()
-        self._keep_out.check()
         self.operator.look()
 
     def _play_due_events(self) -> None:
@@ -215,7 +201,7 @@ class ShiftRun:
                 self.crew.leave_crates(*arguments['lane'])
             case Happening.OTHER_LOADS:
                 for name in arguments['places']:
-                    self._rehearsal.put_load(f'stock at {name}', team.terrain.world.pose_of(name))
+                    self.put_load(f'stock at {name}', team.terrain.world.pose_of(name))
             case Happening.LOAD_MOVED:
                 self.crew.take_load_from(arguments['robot'])
             case Happening.POWER_ON:
@@ -258,21 +244,11 @@ class ShiftRun:
             self.crew.ask(operation, lambda _: getattr(client, operation)(*arguments.values()))
         else:
             perform = partial(client.perform, operation, **arguments)
-            self.crew.ask(
-                operation, lambda request_id: perform(request_id=request_id), arguments=arguments
-            )
+            self.crew.ask(operation, lambda request_id: perform(request_id=request_id))
 
-    def _is_over(self) -> bool:
-        team, answers = self.team, self.team.operators.answers
-        is_played = not (self._events or self.crew.busy) and self.elapsed_s > self._shift.seconds
-        if not (is_played and team.leader) or any(team.ledger.open_tasks()):
-            return False
-        known = team.ledger
-        found = (answers.get(f'order_{number + 1}') for number in range(self.orders))
-        return all(
-            x and (not x.accepted or x.task_id in known.tasks or known.has_forgotten(x.task_id))
-            for x in found
-        )
+    @property
+    def _is_played(self) -> bool:
+        return not (self._events or self.crew.busy) and self.elapsed_s > self._shift.seconds
 
 
 def run_shift(shift: Shift) -> RunResult:

@@ -16,13 +16,13 @@ from muster.core.types import RobotId, TaskId, separation
 from muster.core.waits import WaitKind
 from muster.execution.pilot import STANDING
 from muster.runtime.faults.failures import DEAD_SPOT
-from muster.scenarios.shifts.checks.causes import CRATES
-from muster.scenarios.shifts.checks.routes import AROUND_M
-from muster.scenarios.shifts.checks.truth import DOWN, Fact, Truth
-from muster.scenarios.shifts.checks.waits import StatedWaits
+from muster.scenarios.checks.causes import CRATES
+from muster.scenarios.checks.routes import AROUND_M
+from muster.scenarios.checks.truth import DOWN, Fact, Truth
+from muster.scenarios.checks.waits import StatedWaits
 from muster.scenarios.shifts.shift import Moment, Situation
 from muster.simulation.bodies.base import is_charge
-from muster.simulation.floors.rule_referee import IN_CABIN_M
+from muster.simulation.referees.rules import IN_CABIN_M
 
 RETREATED_M = 0.3
 STRUCK = {
@@ -84,7 +84,7 @@ class SituationWatch:
         self._truth, self._waits = truth, waits
         self._workers: dict[TaskId, tuple[RobotId, bool]] = {}
         """The last robot of each open task, and whether it had got past a mission's first step."""
-        self._areas = truth.crew.areas
+        self._areas = set(truth.world.areas)
         self._carriers: dict[TaskId, RobotId] = {}
         self._cut_off_in: dict[RobotId, object] = {}
         """The attempt in which each robot last stood without radio."""
@@ -191,7 +191,7 @@ class SituationWatch:
         awaited = {one for task in truth.tasks for one in self._waits.blockers.get(task, ())}
         if any(truth.holds(one, Fact.KEEP_OUT) for one in awaited):
             yield Situation.TASK_BEHIND_AREA
-        areas, self._areas = self._areas, truth.crew.areas
+        areas, self._areas = self._areas, set(truth.world.areas)
         if areas != self._areas and any(truth.holds(name, *DOWN) for name in truth.bodies):
             yield Situation.SITE_CHANGES
         if all(truth.holds(name, Fact.SILENT) for name in truth.bodies):

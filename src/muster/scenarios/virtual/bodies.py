@@ -120,6 +120,7 @@ def locate(
                 raise rules.CommandRefusedError(f'it is on {body.pose.level}: move it first')
             body.locate(pose)
         report, answer = rules.located(robot, body.trust_pose(), by)
+        link.run.on_located(robot)
         link.publish(robot, report)
         return f'{robot} {answer}'
 

@@ -37,7 +37,8 @@ class VirtualFiles:
         self._run = run
         self._stage = stage
         self._first = self.add(*stage.site_file(), *run.robots)
-        self._worlds = {self._first.sha256: stage.world}
+        self._worlds = run.worlds
+        self._worlds[self._first.sha256] = stage.world
 
     def add(self, name: str, data: bytes, *holders: RobotId) -> ModelFile:
         file = describe_bytes(name, data)[0]

@@ -19,7 +19,7 @@ from muster.client.jobs.runner import TURN_S, WINDOW, step_job, typed_request
 from muster.client.ros.request_desk import RESEND_S
 from muster.client.transport import OnAnswer, whom_to_switch_on
 from muster.core import kernel
-from muster.core.coordinator.base.effects import Effect, Report, Warn
+from muster.core.coordinator.base.effects import Effect
 from muster.core.coordinator.base.views import TeamView
 from muster.core.coordinator.status.expected_ends import ExpectedEnds
 from muster.core.ledger.history import Archive
@@ -98,7 +98,7 @@ class VirtualLink(Link):
         """Take an event, an alert, or records for a robot's archive."""
         if isinstance(effect, Archive):
             self._unwritten.setdefault(robot, []).append(effect)
-        elif isinstance(effect, Report | Warn):
+        else:
             self.observer.hear(robot, effect)
 
     def request_all(

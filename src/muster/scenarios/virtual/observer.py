@@ -12,7 +12,7 @@ from msgspec.structs import asdict
 
 from muster.client.ros.squads import with_crews, with_robots
 from muster.core.alerts import OpenAlert, renewed
-from muster.core.coordinator.base.effects import Report, Warn
+from muster.core.coordinator.base.effects import Effect, Report, Warn
 from muster.core.coordinator.base.views import Board, Controls, RobotView, TeamView
 from muster.core.coordinator.floor_service import OF_THE_FLOOR
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
@@ -39,7 +39,8 @@ class VirtualObserver:
         self.ends = ExpectedEnds()
         self._run = run
         self._raised_by: dict[tuple[RobotId, str], object] = {}
-        self._remedies: dict[tuple[RobotId, str], tuple[Remedy, ...]] = {}
+        self.told: dict[tuple[RobotId, str], Warn] = {}
+        """The message that last raised each alert."""
         self._by_subject: dict[tuple[RobotId, str], tuple[OpenAlert, ...]] = {}
         self._listeners: list[Callable[[Record], None]] = []
 
@@ -58,7 +59,7 @@ class VirtualObserver:
         return sorted(self.hosts)
 
     def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]:
-        return self._remedies.get((robot, code), ())
+        return self.told[robot, code].remedies if (robot, code) in self.told else ()
 
     def by_subject(self, robot: RobotId, code: str) -> tuple[OpenAlert, ...]:
         return self._by_subject[robot, code] if (robot, code) in self.alerts else ()
@@ -66,7 +67,7 @@ class VirtualObserver:
     def hear_records(self, listener: Callable[[Record], None]) -> None:
         self._listeners.append(listener)
 
-    def hear(self, robot: RobotId, told: Report | Warn) -> None:
+    def hear(self, robot: RobotId, told: Effect) -> None:
         """Take an event or an alert."""
         at, steady = self.time_of(robot), self._run.agenda.now
         if isinstance(told, Report):
@@ -74,15 +75,15 @@ class VirtualObserver:
                 self.ends.hear(robot, told.data)
             for listener in self._listeners:
                 listener(Record(at=at, steady=steady, robot=robot, **asdict(told)))
-        elif told.is_active:
+        elif isinstance(told, Warn) and told.is_active:
             key, data = (robot, told.code), {'code': told.code, 'level': told.level}
             self.end_orphaned_alerts()
             self._by_subject[key] = renewed(self.by_subject(*key), told.alerts(robot, at))
             self.alerts[key] = Record(
                 at=at, steady=steady, kind=ALERT_RAISED, detail=told.text, data=data
             )
-            self._raised_by[key], self._remedies[key] = self._source(*key), told.remedies
-        else:
+            self._raised_by[key], self.told[key] = self._source(*key), told
+        elif isinstance(told, Warn):
             self.alerts.pop((robot, told.code), None)
 
     def time_of(self, name: RobotId) -> float:

@@ -18,17 +18,14 @@ from typing import Any
 import msgspec
 
 from muster.core.ledger.task import Task
-from muster.core.types import Pose2D, RobotId, Stop, Submit, TaskSpec, TaskState
+from muster.core.types import RobotId, Stop, Submit, TaskSpec, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
-from muster.runtime.files.world_file import World
 from muster.simulation import faults
 from muster.simulation.campaign import CampaignResult, sum_up
-from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.crew import results_of
 from muster.simulation.floors.generator import Site, draw_site
 from muster.simulation.floors.rule_generator import equipment, with_rules
-from muster.simulation.floors.rule_referee import RuleReferee
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import REAL_SKILLS, RunResult
 from muster.simulation.shrink import promise_of, shrink_schedule
@@ -94,15 +91,13 @@ def run_case(case: Case) -> RunResult:
     """Play a case until its tasks have ended."""
     run = GivenTeamRun(given_team(case), case.seed, case.seconds + DRAIN_S, case.faults)
     run.draw_computers()
-    referee = watch_rules(run, case.site.world, team_file_of(case)) if case.has_rules else None
+    run.checks.is_strict = True
     features = ', '.join(sorted(case.site.features)) or 'open corridors'
     run.note(f'{len(case.robots)} robots and {len(case.tasks)} tasks on a site with {features}')
     for at, submit in case.tasks:
         run.agenda.at(at, partial(run.operators.ask, submit))
     run.is_over = partial(have_ended, run, len(case.tasks))
     result = run.run()
-    if referee is not None:
-        run.note(f'bodies and rules: {dict(+referee.seen)}')
     return judged(run, result, case, lambda task: task.state is TaskState.DONE)
 
 
@@ -126,15 +121,6 @@ def judged(
     return msgspec.structs.replace(
         result, violation=violation, trace=tuple(run.trace), seconds=case.seconds
     )
-
-
-def watch_rules(run: GivenTeamRun, world: World, team: Team) -> RuleReferee:
-    """Have the bodies of a run checked against the rules of its world."""
-
-    def poses() -> dict[RobotId, Pose2D]:
-        return {name: body.pose for name, body in run.terrain.bodies.items() if name in run.robots}
-
-    return RuleReferee(run.agenda, world, team, poses, lambda: NODE_TIME_S + run.agenda.now)
 
 
 def shrink_case(

@@ -12,6 +12,7 @@ from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import Pose2D, Request, RobotId, Stop, TaskId
 from muster.execution.skills import SkillStep
+from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.terrain import Terrain
@@ -31,6 +32,11 @@ class Run(Protocol):
     terrain: Terrain
     links: TrueLinks
     pose_error_m: float
+    worlds: dict[str, World]
+
+    @property
+    def node_time(self) -> float:
+        """[s] the team's time."""
 
     @property
     def ledger(self) -> Ledger:

@@ -21,6 +21,7 @@ from muster.simulation.referees.checker import Checker, Report, Run, bodies_of
 from muster.simulation.referees.machines import MachineChecker
 from muster.simulation.referees.places import PlaceChecker
 from muster.simulation.referees.referee import InvariantViolationError
+from muster.simulation.referees.rules import RuleChecker
 from muster.simulation.referees.stops import StopChecker
 
 STRICT_VARIABLE = 'MUSTER_STRICT'
@@ -29,6 +30,7 @@ CHECKERS: Mapping[str, Callable[[Run, Report], Checker]] = {
     'I19': StopChecker,
     'I20': PlaceChecker,
     'I21': MachineChecker,
+    'rules': RuleChecker,
 }
 
 
@@ -37,7 +39,7 @@ class Checks:
 
     def __init__(self, run: Run) -> None:
         self.is_strict = os.environ.get(STRICT_VARIABLE) == '1'
-        self.unchecked = dict.fromkeys(('I15', 'I16'), 'at all')
+        self.unchecked = {'I13': 'because no models run', 'I15': 'at all', 'I16': 'at all'}
         """By invariant, the part that is not checked. Whoever attaches a checker corrects it."""
         self._run = run
         self._found: dict[tuple[str, str], str] = {}
@@ -45,6 +47,7 @@ class Checks:
             build(run, partial(self.report, name)) for name, build in CHECKERS.items()
         ]
         self.places = next(one for one in self._checkers if isinstance(one, PlaceChecker))
+        self.rules = next(one for one in self._checkers if isinstance(one, RuleChecker))
         run.shared.on_request = self._requested
         for body in bodies_of(run).values():
             body.watch.on_step = partial(self._skill_stepped, body)
@@ -58,7 +61,7 @@ class Checks:
     @property
     def omissions(self) -> tuple[str, ...]:
         """What this run does not check, in words."""
-        return tuple(f'{name} {part}' for name, part in self.unchecked.items())
+        return tuple(f'{name} {part}'.strip() for name, part in self.unchecked.items())
 
     def attach(self, checker: Checker) -> None:
         """Add a checker that needs more than the run has, such as the view of a client."""

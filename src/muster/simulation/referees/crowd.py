@@ -81,6 +81,7 @@ class Crowd:
         """Whether a route must wait for a robot that has lost its radio."""
         self.exemptions: Counter[Exemption] = Counter()
         self.longest_standstill_s = 0.0
+        self.on_stall: Callable[[str], None] = lambda text: self._found('I10', text)
         self.contacts = 0
         self.least_gap_m = math.inf
         """Between the centres of two bodies, once one of them has walked."""
@@ -187,7 +188,7 @@ class Crowd:
         self.longest_standstill_s = max(self.longest_standstill_s, stood_s)
         if stood_s > STANDSTILL_S:
             where = f'({at.x:.1f}, {at.y:.1f})'
-            self._found('I10', f'{robot} has stood or paced at {where} for {stood_s:.0f} s')
+            self.on_stall(f'{robot} has stood or paced at {where} for {stood_s:.0f} s')
 
     def _between(self, one: RobotId, other: RobotId) -> float:
         """[m] between the centres of two robots that would leave the same gap as these bodies."""

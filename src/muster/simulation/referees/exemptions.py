@@ -28,6 +28,7 @@ class Exemption(enum.Enum):
     LOW_BATTERY = 'I15: the free robot had half its charge or less (task s)'
     NOT_FOR_ONE_ROBOT = 'I15: the task needed several robots (task s)'
     TASK_NOT_DUE = 'I15: the task was interrupted, not due, or behind a predecessor (task s)'
+    STATION_AWAITED = 'I15: the task waited for a station, or for the outcome of a step (task s)'
     TASK_QUEUED = 'I15: a robot that was not free had the task (task s)'
     TOOL_TAKEN = 'I15: another robot had a tool that the task needed (task s)'
     BODY_ON_ROUTE = 'I15: a vehicle or a stalled robot was near every route (task s)'

@@ -20,7 +20,6 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskState
-from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 CHECK_S = 0.25
@@ -76,12 +75,9 @@ class ProgressReferee:
                 late_s = now - since - self._longer_wait_s(key, ledger)
                 self.worst_s = max(self.worst_s, late_s)
                 if late_s > self.bound_s:
-                    raise InvariantViolationError(
-                        'I4',
-                        now,
-                        f'{stuck[key]} since {since:.2f} s, though '
-                        f'{", ".join(sorted(able[1]))} could have helped',
-                    )
+                    helpers = f'{", ".join(sorted(able[1]))} could have helped'
+                    text = f'{stuck[key]} since {since:.2f} s, though {helpers}'
+                    self._shared.referee.on_stall(text)
         self._shared.agenda.after(self._period_s, self.check)
 
     def _longer_wait_s(self, key: Hashable, ledger: Ledger) -> float:

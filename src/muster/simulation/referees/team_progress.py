@@ -22,7 +22,6 @@ from muster.core.ledger.task import Task
 from muster.core.raft.membership import Membership
 from muster.core.types import GroupId, RobotId, TaskState
 from muster.simulation.referees.progress import ProgressReferee
-from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 Able = tuple[frozenset[RobotId], frozenset[RobotId]]
@@ -155,9 +154,8 @@ class AdoptionProgress(ProgressReferee):
         for robot, since in self._stranded_since.items():
             squad = self._shared.robots[robot].squad
             if now - since > self.bound_s + self._shared.longer_wait_s(squad, ''):
-                raise InvariantViolationError(
-                    'I4', now, f'{robot} is left alone in {squad} since {since:.2f} s'
-                )
+                text = f'{robot} is left alone in {squad} since {since:.2f} s'
+                self._shared.referee.on_stall(text)
         self._shared.agenda.after(self._period_s, self.check)
 
     def _stranded(self, side: list[SimulatedRobot]) -> list[RobotId]:

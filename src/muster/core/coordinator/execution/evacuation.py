@@ -26,6 +26,7 @@ ALARM_S = 5.0
 """[s] within which a request to evacuate reaches the ledger, or a robot's lease runs out."""
 ANSWER_S = 2.0
 """[s] for which a robot waits for a place from the controller, before it takes the nearest."""
+NONE_MARKED = 'none is marked on its level; give a place there `kind: evacuation`'
 LOOK_S = 2.0
 """[s] between two looks at which places can be reached."""
 HEADWAY_M = 1.0
@@ -174,7 +175,7 @@ class Evacuation:
             return
         detail = 'none can be reached without a closed lane or a lift; open a lane, or mark one'
         if not metres:
-            detail = 'none is marked on its level; give a place there `kind: evacuation`'
+            detail = NONE_MARKED
             if any(at.level == here.level for group in marked for at in group):
                 detail = 'those on its level have no radio; mark one outside the `no_radio` areas'
         self._no_place = Wait(WaitKind.EVACUATION_PLACE, detail=detail)

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace
 
-from muster.core.alerts import Subject
+from muster.core.alerts import Condition, Facts, Subject
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.radio import dead_spots
@@ -63,7 +63,7 @@ class RadioService:
         coverage.take_crossings(duty.crossings, now.work)
         coverage.ready = self.records.ready(duty.crossings, reports)
         coverage.found = {
-            f'the dead spot at {_position(one.at)}': (one.at, dead_spots.is_closed(one, now.node))
+            spot_name(one.at): (one.at, dead_spots.is_closed(one, now.node))
             for one in duty.dead_spots
         }
 
@@ -104,13 +104,15 @@ class RadioService:
     ) -> Iterator[Line]:
         """Yield the lines about dead spots and about tasks that keep starting over."""
         for spot in ledger.duty.dead_spots:
-            yield _about_spot(config, spot.at, f'{spot.robot} has retreated from there', _MEND)
+            what = f'{spot.robot} has retreated from there'
+            yield _about_spot(config, spot.at, Facts(robot=spot.robot), what, _MEND)
         for robot, at in controller.coverage.suspected.items():
             walker = controller.walkers[robot]
             is_due = now - walker.heard_at >= config.recovery.teammate.alert_s
             if is_due and not marked_area_of(walker, config.roadmap.rules.local):
                 what = f'{robot} fell silent while it walked there, so others keep away'
-                yield _about_spot(config, at, what, f'if {robot} still runs, {_MEND}')
+                facts = Facts(Condition.SILENT, robot=robot)
+                yield _about_spot(config, at, facts, what, f'if {robot} still runs, {_MEND}')
         restarts = Counter[TaskId]()
         for report in self._reports.values():
             restarts.update(report.radio.restarts if report.radio else ())
@@ -131,10 +133,17 @@ def _has_left_a_load(robot: RobotId, ledger: Ledger) -> bool:
     return any(one.event in IN_HANDS for one in {x.name: x for x in reports}.values())
 
 
-def _about_spot(config: CoordinatorConfig, at: Pose2D, what: str, advice: str) -> Line:
+def _about_spot(
+    config: CoordinatorConfig, at: Pose2D, facts: Facts, what: str, advice: str
+) -> Line:
     where = f'{_position(at)}, near {config.roadmap.name_near(at)}'
     text = f'there seems to be no radio at {where}: {what}; {advice}'
-    return Line(DEAD_SPOT, text, subject=Subject('area', _position(at)), where=at)
+    return Line(DEAD_SPOT, text, subject=Subject('area', _position(at)), where=at, facts=facts)
+
+
+def spot_name(at: Pose2D) -> str:
+    """Return the name by which waits and obstructions refer to a dead spot."""
+    return f'the dead spot at {_position(at)}'
 
 
 def _position(at: Pose2D) -> str:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.core.alerts import Cause, Subject
+from muster.core.alerts import Cause, Facts, Subject
 from muster.core.coordinator.base.effects import Warn
 from muster.core.ledger.jobs.load_history import IN_HANDS, unattended
 from muster.core.ledger.state import LedgerState
@@ -70,4 +70,7 @@ def _cause(task: Task, report: Cargo) -> Cause:
         'it, or move it and run `muster load found` or `muster load removed`'
     )
     remedy = Remedy(f'I have taken {name} away', 'remove_load', {'name': name})
-    return Cause(Subject('load', name), text, (remedy,) if task.state.is_final else (), report.at)
+    is_unseen = report.event in (*IN_HANDS, LoadEvent.MISSING)
+    facts = Facts(robot=report.robot if is_unseen else '', near=report.place)
+    remedies = (remedy,) if task.state.is_final else ()
+    return Cause(Subject('load', name), text, remedies, report.at, facts)

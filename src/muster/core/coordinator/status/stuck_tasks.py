@@ -15,9 +15,9 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Collection, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from muster.core.alerts import Subject
+from muster.core.alerts import Condition, Facts, Subject
 from muster.core.allocation.capabilities import shortfall
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -127,7 +127,11 @@ class StuckTasks:
             state = robots.hindered.get(task.robot)
             if state in (Immobility.STOPPED, Immobility.PAUSED) and task.robot not in robots.named:
                 found.append((_about_robot(task.robot, state, ledger), alert_s - STALL_S))
-        found += [(x, alert_s) for wait in waits for x in _of_wait(wait, task, config, ledger)]
+        for wait in waits:
+            lines = _of_wait(wait, task, config, ledger)
+            found += [
+                (replace(x, facts=Facts(wait=wait, robot=task.robot)), alert_s) for x in lines
+            ]
         is_unexplained = not (found or any(map(_ends_by_itself, waits)))
         if task.state is TaskState.PENDING and is_unexplained and not _has_timed_area(config, at):
             found = list(_of_robots(task, explanation, config, ledger, robots))
@@ -218,13 +222,17 @@ def _has_timed_area(config: CoordinatorConfig, at: float) -> bool:
 def _about_robot(name: RobotId, cause: Immobility | None, ledger: Ledger) -> Line:
     if cause is not None:
         state, advice, remedies = advice_for(name, cause)
+        condition = Condition[cause.name]
     elif name in ledger.duty.at_home:
         state, advice = 'is sent home', f'run `muster home {name} --release`'
         remedies = (Remedy(f'Call {name} back', 'call_back', {'robot': name}),)
+        condition = Condition.SENT_HOME
     else:
         state, advice, remedies = 'is off the floor', 'start it, or amend its tasks', ()
+        condition = Condition.OFF_THE_FLOOR
     subject = Subject('vehicle' if name in ledger.vehicles else 'robot', name)
-    return Line(CODE, f'tasks wait for {name}, which {state}; {advice}', remedies, subject=subject)
+    text = f'tasks wait for {name}, which {state}; {advice}'
+    return Line(CODE, text, remedies, subject=subject, facts=Facts(condition))
 
 
 def _workers(config: CoordinatorConfig, ledger: Ledger) -> dict[RobotId, RobotProfile]:

@@ -9,15 +9,15 @@ import json
 
 from muster.core.ledger.task import Task
 from muster.core.types import TEAM, TaskState
-from muster.scenarios.shifts.checks.routes import AROUND_M, crosses_area
-from muster.scenarios.shifts.checks.truth import Truth
+from muster.scenarios.checks.routes import AROUND_M, crosses_area
+from muster.scenarios.checks.truth import Truth
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.geometry import to_path
 
 
 def has_ended_well(task: Task, truth: Truth) -> bool:
     """Whether a task is done, or has ended for a reason that is not the team's fault."""
-    orders = truth.crew.orders
+    orders = truth.orders
     if task.state is TaskState.CANCELLED:
         is_given_up = orders.has('cancel', task.id) or task.spec.requester == TEAM
     elif task.state is TaskState.FAILED:
@@ -38,8 +38,9 @@ def _may_not_fit(task: Task, truth: Truth) -> bool:
     world, name = truth.world, json.loads(task.spec.parameters)['parcel']
     half_m = next(one.size[0] for one in world.parcels if one.name == name) / 2
     line = truth.run.terrain.parcels.poses[name], world.pose_of(task.spec.stops[-1].place)
+    areas = (one for one in truth.areas.values() if one.speed is None)
     return (
         not world.is_clear(*line, half_m)
-        or any(crosses_area(*outline, *line) for outline in truth.crew.outlines.values())
+        or any(crosses_area(world.level_of(x.level), x.polygon, *line) for x in areas)
         or any(to_path(at, line) < AROUND_M for at in truth.crates)
     )

@@ -13,11 +13,11 @@ import itertools
 from collections.abc import Callable, Iterator, Sequence
 
 from muster.core.types import Pose2D, RobotId, separation
-from muster.scenarios.shifts.checks.truth import STALE_S, UNSEEN_S, Fact, Truth
-from muster.scenarios.shifts.orders import lane_name
-from muster.simulation.floors.rule_referee import polygon_distance
+from muster.scenarios.checks.orders import lane_name
+from muster.scenarios.checks.truth import STALE_S, UNSEEN_S, Fact, Truth
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.geometry import between, point_of, to_path
+from muster.simulation.referees.rules import admits, polygon_distance
 
 AROUND_M = 2.5
 """[m] from crates, or from a body that cannot move, within which no lane counts as free."""
@@ -98,13 +98,10 @@ class TrueRoutes:
         truth, world = self._truth, self._truth.world
         yield from (self._lane(x) for x in world.lanes if truth.held(lane_name(*x), Fact.CLOSED))
         for name in truth.subjects(Fact.KEEP_OUT):
-            yield functools.partial(crosses_area, *truth.crew.outlines[name])
-        config = truth.run.robots[robot].config
-        radius_m = config.body.radius_m if config.body else BODY_M
-        width_m = config.profile.quantities.get('width_m', 2 * radius_m)
+            area = truth.areas[name]
+            yield functools.partial(crosses_area, world.level_of(area.level), area.polygon)
         for rule in world.restrictions.values():
-            is_too_wide = rule.max_width_m is not None and width_m > rule.max_width_m
-            if is_too_wide or not set(rule.requires) <= set(config.profile.capabilities):
+            if not admits(rule, truth.run.robots[robot].config):
                 yield from map(self._lane, rule.lanes)
                 yield from (self._lane(world.lifts[one].places) for one in rule.lifts)
 

@@ -1,10 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What is really the case in a shift: on the floor, in the network and by the crew's orders.
+"""What is really the case in a run: on the floor, in the network and by people's orders.
 
 The ledger says who has which task or reservation, since that is a decision and no observation. A
-pause, a closure or a dismissal in it counts only if the crew has ordered it.
+pause, a closure or a dismissal in it counts only if somebody has ordered it.
 """
 
 from __future__ import annotations
@@ -12,18 +12,19 @@ from __future__ import annotations
 import enum
 import math
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.task import Task
-from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, TaskId, separation
+from muster.core.stations import OUT_OF_SERVICE
+from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, StepStatus, TaskId, separation
 from muster.execution.skills import SkillStep
-from muster.scenarios.shifts.checks.track import Track
-from muster.scenarios.shifts.orders import CrewRecord, lane_name
+from muster.scenarios.checks.orders import Orders, lane_name
+from muster.scenarios.checks.track import Track
 from muster.simulation.bodies.kinematic import KinematicBody
-from muster.simulation.floors.rule_referee import is_in_force
 from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.referees.rules import is_in_force
 
 PERIOD_S = 1.0
 STALE_S = 20.0
@@ -31,6 +32,7 @@ STALE_S = 20.0
 UNSEEN_S = 240.0
 """The same for crates and for faults of doors and lifts, which nobody sees go away."""
 STALLS_S = 5.0
+MOST_WATCHED = 16
 HANDLING_S = 10.0
 """[s] that work on the spot may take beyond its ordered duration."""
 
@@ -62,10 +64,12 @@ class Fact(enum.Enum):
     """It has work that does not get on."""
     STANDING = enum.auto()
     LOADED = enum.auto()
+    RUN_DOWN = enum.auto()
     TEAM_PAUSED = enum.auto()
     EVACUATING = enum.auto()
     BROKER_DISTURBED = enum.auto()
-    """These three have no subject."""
+    SHUT_DOWN = enum.auto()
+    """These four have no subject."""
     CLOSED = enum.auto()
     """A lane."""
     KEEP_OUT = enum.auto()
@@ -73,22 +77,32 @@ class Fact(enum.Enum):
     BROKEN = enum.auto()
     """A door or a lift."""
     INTERRUPTED = enum.auto()
-    """A task."""
+    NOT_DUE = enum.auto()
+    """Both are about a task."""
     UNCONFIRMED = enum.auto()
     """A mission that is at a step which a person must confirm."""
+    UNREPORTED = enum.auto()
+    """A mission that has begun a command or a `once` step, and has no outcome for it."""
+    UNAVAILABLE = enum.auto()
+    """A station, or a group of them."""
 
 
 DOWN = (Fact.SILENT, Fact.FALLEN, Fact.DEFECTIVE)
 IMMOBILE = (*DOWN, Fact.CUT_OFF, Fact.STOPPED, Fact.DISPLACED, Fact.PAUSED)
-ROUTINE = (Fact.AT_WORK, Fact.STALLED, Fact.STANDING, Fact.LOADED, Fact.UNTRIED)
+ROUTINE = (Fact.AT_WORK, Fact.STALLED, Fact.STANDING, Fact.LOADED, Fact.UNTRIED, Fact.RUN_DOWN)
 
 
 class Truth:
     """Call `update` every `PERIOD_S`."""
 
-    def __init__(self, run: GivenTeamRun, crew: CrewRecord) -> None:
+    def __init__(self, run: GivenTeamRun, orders: Orders, foreign: Container[str]) -> None:
         assert run.traffic.crowd is not None
-        self.run, self.crew, self.world = run, crew, run.terrain.world
+        self.run, self.orders, self.world = run, orders, run.terrain.world
+        """The team's version of the site, which also has the places of earlier versions."""
+        self.version, self.areas = 1, dict(self.world.areas)
+        """All that the site has ever had."""
+        self.foreign = foreign
+        """The kinds of users' skills, whose progress and waits are believed."""
         self.exemptions: Counter[Exemption] = run.traffic.crowd.exemptions
         self.bodies = {k: x for k, x in run.terrain.bodies.items() if isinstance(x, KinematicBody)}
         self.vehicles = run.fleet.vehicles if run.fleet else {}
@@ -96,6 +110,8 @@ class Truth:
         self.now, self.ledger = 0.0, run.ledger
         self.tasks: dict[TaskId, Task] = {}
         """The open ones."""
+        self.watched: list[Task] = []
+        """Those that are judged: the held ones, and the oldest of the rest."""
         self.advanced_at: dict[TaskId, float] = {}
         """When a body last got on with each open task, or else when it was first seen."""
         self.crates: dict[Pose2D, float] = {}
@@ -107,13 +123,19 @@ class Truth:
         self.restarts: Counter[TaskId] = Counter()
         """Those that were stopped while a robot was cut off."""
         self._seen: dict[tuple[Fact, str], float] = {}
-        self._on_ended, run.on_ended = run.on_ended, self._note_end
+        self.has_failed_errand: dict[RobotId, bool] = {}
 
     def update(self) -> None:
         run = self.run
         run.links.update()
         self.now, self.ledger = run.agenda.now, run.ledger
+        self._follow_site()
         self.tasks = {task.id: task for task in self.ledger.open_tasks()}
+        self.watched = [
+            x for n, x in enumerate(self.tasks.values()) if x.is_held or n < MOST_WATCHED
+        ]
+        if len(self.watched) < len(self.tasks):
+            self.omit('I15 and I16', f'for waiting tasks behind the oldest {MOST_WATCHED}')
         self.advanced_at = {one: self.advanced_at.get(one, self.now) for one in self.tasks}
         self.crates |= dict.fromkeys(run.terrain.obstacles, self.now)
         facts = [*self._of_site(), *self._of_orders()]
@@ -157,7 +179,7 @@ class Truth:
 
     def spots_of(self, name: RobotId) -> list[Pose2D]:
         """Where a body is, and where it was taken from without the team being told."""
-        return [self.tracks[name].pose, *self.crew.taken_from.get(name, ())]
+        return [self.tracks[name].pose, *self.orders.taken_from.get(name, ())]
 
     def task_of(self, name: RobotId) -> TaskId:
         """The task or the errand that a body is carrying out; empty for none."""
@@ -178,8 +200,21 @@ class Truth:
         granted = (one for one in self.ledger.reservations.values() if one.is_granted)
         return {one.robot for one in granted if resource in one.names}
 
-    def _note_end(self, start: StartTask, last: SkillStep) -> None:
-        self._on_ended(start, last)
+    def omit(self, invariant: str, part: str) -> None:
+        """Have the summary name something that has occurred, and that cannot be checked."""
+        self.run.checks.unchecked[f'{invariant} {part}'] = ''
+
+    def _follow_site(self) -> None:
+        current = self.ledger.duty.sites.current if self.ledger.duty.sites else None
+        if current is not None and current.number > self.version:
+            world = self.run.worlds[current.file.sha256]
+            self.world = world.model_copy(update={'places': self.world.places | world.places})
+            self.version, self.areas = current.number, self.areas | world.areas
+
+    def note_end(self, robot: RobotId, start: StartTask, last: SkillStep) -> None:
+        """Take the last step of an attempt or an errand."""
+        if start.task_id not in self.tasks and last.outcome is not Outcome.STOPPED:
+            self.has_failed_errand[robot] = last.outcome is not Outcome.SUCCEEDED
         if last.outcome is Outcome.ROBOT_FAILED:
             self.failures[start.task_id] += 1
         elif last.outcome is Outcome.STOPPED and self.subjects(Fact.CUT_OFF):
@@ -200,7 +235,7 @@ class Truth:
             skill = robot.config.skills.get(work.spec.kind)
             ordered_s = work.spec.duration_s or (skill.duration_s if skill else 0.0)
             track.worked_s += PERIOD_S
-            if track.worked_s <= ordered_s + HANDLING_S:
+            if track.worked_s <= ordered_s + HANDLING_S or work.spec.kind in self.foreign:
                 self.exemptions[Exemption.WORK_ON_THE_SPOT] += 1
                 track.advance(self.now)
         track.share, track.battery = max(track.share, body.last.progress), body.battery.level
@@ -213,10 +248,11 @@ class Truth:
             Fact.FALLEN: body.has_fallen,
             Fact.STOPPED: body.is_stopped,
             Fact.DEFECTIVE: bool(body.defects) or not body.battery.level,
-            Fact.DISPLACED: name in self.crew.taken_from and (not check or bool(check.problem)),
-            Fact.OFF_THE_FLOOR: name in self.crew.in_workshop,
+            Fact.DISPLACED: name in self.orders.taken_from and (not check or bool(check.problem)),
+            Fact.OFF_THE_FLOOR: name in self.orders.in_workshop,
             Fact.AT_WORK: work is not None,
             Fact.LOADED: bool(load),
+            Fact.RUN_DOWN: body.battery.level < robot.config.own_motion.charge_below,
         }
 
     def _of_vehicle(self, name: RobotId) -> dict[Fact, bool]:
@@ -243,9 +279,12 @@ class Truth:
         run, building = self.run, self.run.terrain.building
         silent = (*building.automatic, *self.world.lifts) if building.is_silent else ()
         yield from ((Fact.BROKEN, name) for name in (*building.recalled, *silent))
-        for name in self.crew.possible_keep_outs:
-            if name not in self.world.areas or is_in_force(self.world.areas[name], run.node_time):
+        for name, area in self.world.areas.items():
+            if area.kind == 'keep_out' and is_in_force(area, run.node_time) is not False:
                 yield Fact.KEEP_OUT, name
+        for name, one in self.ledger.stations.items():
+            if one.state in OUT_OF_SERVICE or one.misses or one.open_command:
+                yield Fact.UNAVAILABLE, name
         if run.fleet is not None and not run.fleet.broker.is_calm:
             yield Fact.BROKER_DISTURBED, ''
 
@@ -255,13 +294,22 @@ class Truth:
             steps = task.spec.steps[task.progress.step :] if task.progress else ()
             if steps and steps[0].kind == CONFIRM:
                 yield Fact.UNCONFIRMED, task.id
+            if any(one.status == StepStatus.STARTED for one in task.spec.steps):
+                yield Fact.UNREPORTED, task.id
+            if task.spec.earliest_start_s > self.run.node_time:
+                yield Fact.NOT_DUE, task.id
+            if (wait := ledger.job_wait(task.id)) is not None:
+                yield Fact.UNAVAILABLE, wait.blocked_by
         recorded = (
             (Fact.TEAM_PAUSED, 'pause', [''] * bool(duty.pause)),
             (Fact.TEAM_PAUSED, 'hold', [''] * bool(duty.pause)),
+            (Fact.TEAM_PAUSED, 'shutdown', [''] * bool(duty.pause)),
+            (Fact.SHUT_DOWN, 'shutdown', [''] * bool(duty.shutdown)),
+            (Fact.OFF_THE_FLOOR, 'clear_floor', self.subjects(Fact.SILENT) - ledger.floor.keys()),
             (Fact.EVACUATING, 'evacuate', [''] * duty.is_evacuating),
             (Fact.PAUSED, 'pause_robot', duty.paused),
             (Fact.SENT_HOME, 'send_home', duty.at_home),
-            (Fact.DISMISSED, 'leave', [*filter(self.crew.is_dismissed, self.bodies)]),
+            (Fact.DISMISSED, 'leave', [*filter(self.orders.is_dismissed, self.bodies)]),
             (Fact.CLOSED, 'close_lane', [lane_name(*ends) for ends in ledger.closed_lanes]),
             (
                 Fact.INTERRUPTED,
@@ -270,4 +318,7 @@ class Truth:
             ),
         )
         for fact, operation, subjects in recorded:
-            yield from ((fact, one) for one in subjects if self.crew.orders.has(operation, one))
+            yield from ((fact, one) for one in subjects if self.orders.has(operation, one))
+        for ends in ledger.closed_lanes:
+            if not {*ends}.isdisjoint(duty.sites.former_names.values() if duty.sites else ()):
+                yield Fact.CLOSED, lane_name(*ends)  # The order had other names.

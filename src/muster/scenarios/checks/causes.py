@@ -4,31 +4,36 @@
 """Compares a stated wait with what is really there.
 
 The result of a comparison is the set of *blockers*: the robots, tasks and things that the wait is
-truly for. A false wait has none. So has a kind of wait that no shift gives a cause for.
+truly for. A false wait has none.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 
+from muster.core.alerts import Condition
+from muster.core.coordinator.execution.evacuation import NONE_MARKED
+from muster.core.coordinator.radio.crossings import TOO_FEW
+from muster.core.coordinator.radio.service import spot_name
+from muster.core.floor.messages import Immobility, Obstruction
+from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE
+from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.task import Task
-from muster.core.types import LEVEL_MARK, Pose2D, RobotId, separation
+from muster.core.progress.obstructions import wait_for
+from muster.core.stations import OUT_OF_SERVICE, members_of
+from muster.core.types import Pose2D, RobotId, separation
 from muster.core.waits import Wait, WaitKind
 from muster.runtime.files import world_file
 from muster.runtime.routes import roadmap_of
-from muster.scenarios.shifts.checks.truth import STALE_S, UNSEEN_S, Fact, Truth
-from muster.scenarios.shifts.orders import lane_name
+from muster.scenarios.checks.orders import lane_name
+from muster.scenarios.checks.truth import IMMOBILE, STALE_S, UNSEEN_S, Fact, Truth
 from muster.simulation.referees.absences import SPOT_ERROR_M
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.geometry import to_path
 
-TIME, LEADER, PAUSE, EVACUATION, BROKER = (
-    '<time>',
-    '<leader>',
-    '<pause>',
-    '<evacuation>',
-    '<broker>',
-)
+TIME, LEADER, PAUSE = '<time>', '<leader>', '<pause>'
+EVACUATION, BROKER = '<evacuation>', '<broker>'
 """Blockers without a name of their own. A wait for `TIME` ends by itself."""
 CRATES = '<crates>'
 AT_THING_M = 4.0
@@ -41,31 +46,30 @@ BACKS_OFF_M = 8.0
 """[m] that a vehicle may have backed off from the lane that it needs."""
 SENSED_M = 1.5
 """[m] within which a teammate that a robot senses may count as an obstacle."""
+OF_ITS_TASK = {WaitKind.PARTNER, WaitKind.CONFIRMATION, WaitKind.HELP}
+OF_ITS_TASK |= {WaitKind.STATION, WaitKind.OUTCOME}
 STATES = {
-    'is silent': (Fact.SILENT, Fact.CUT_OFF),
-    'has fallen': (Fact.FALLEN,),
-    'is stopped': (Fact.STOPPED,),
-    'is unfit': (Fact.DEFECTIVE, Fact.DISPLACED, Fact.FALLEN, Fact.STOPPED),
-    'is paused': (Fact.PAUSED, Fact.TEAM_PAUSED),
-    'stands while the team is paused': (Fact.TEAM_PAUSED,),
-    'is sent home': (Fact.SENT_HOME,),
-    'is off the floor': (Fact.OFF_THE_FLOOR, Fact.SILENT, Fact.CUT_OFF),
-    'is stuck': (Fact.STALLED, Fact.STANDING),
-    'gets no further': (Fact.STALLED,),
-    'does not get on': (Fact.STALLED, Fact.STANDING),
-    'cannot make room': (Fact.STANDING,),
-    'stands and cannot be asked to make room': (Fact.STANDING,),
+    Condition.SILENT: (Fact.SILENT, Fact.CUT_OFF),
+    Condition.FALLEN: (Fact.FALLEN,),
+    Condition.STOPPED: (Fact.STOPPED,),
+    Condition.UNFIT: (Fact.DEFECTIVE, Fact.DISPLACED, Fact.FALLEN, Fact.STOPPED),
+    Condition.PAUSED: (Fact.PAUSED, Fact.TEAM_PAUSED),
+    Condition.TEAM_PAUSED: (Fact.TEAM_PAUSED,),
+    Condition.SENT_HOME: (Fact.SENT_HOME,),
+    Condition.OFF_THE_FLOOR: (Fact.OFF_THE_FLOOR, Fact.SILENT, Fact.CUT_OFF),
+    Condition.WAITING: (Fact.STALLED, Fact.STANDING),
+    Condition.STALLED: (Fact.STALLED,),
+    Condition.PARKED: (Fact.STANDING,),
+    Condition.NOT_EVACUATED: (*IMMOBILE, Fact.TEAM_PAUSED, Fact.STALLED, Fact.STANDING),
 }
 """What waits and alerts say of a robot, and the facts of which one must then be true."""
-BARRIER = re.compile(r'(an obstacle|door|lift) (?:(.*?) )?near (.+?) blocks')
-DEAD_SPOT = re.compile(rf'(?:dead spot|no radio) at ((-?\d+),(-?\d+)(?:{LEVEL_MARK}([^\s,]+))?)')
 FORGOTTEN_S = 3600.0
 """[s] for which a team remembers a spot that a robot has retreated from."""
 
 
-def words_of(text: str) -> set[str]:
-    """The names that a text may contain."""
-    return set(re.findall(r'\w+', text))
+def named_in(listing: str, names: Iterable[str]) -> set[str]:
+    """Those of some names that a field of a wait lists."""
+    return {x for x in names if x in listing and re.search(rf'\b{re.escape(x)}\b', listing)}
 
 
 def only_if(condition: object, *blockers: str) -> set[str]:
@@ -74,19 +78,21 @@ def only_if(condition: object, *blockers: str) -> set[str]:
 
 
 class Causes:
-    """Judges the waits of one shift."""
+    """Judges the waits of one run."""
 
     def __init__(self, truth: Truth) -> None:
         self._truth = truth
+        self._obstructions: dict[Wait, dict[Immobility, Obstruction]] = {}
 
     def of_robot(self, robot: RobotId, wait: Wait) -> set[str]:
         """The true blockers behind the wait of a robot."""
         truth, by = self._truth, wait.blocked_by
         others, is_cut_off = truth.tracks.keys() - {robot}, truth.held(robot, Fact.CUT_OFF)
         own = [task for task in truth.tasks.values() if robot in truth.crew_of(task)]
+        body = truth.bodies[robot]
         match wait.kind:
-            case WaitKind.FLOOR if DEAD_SPOT.search(by):
-                return self.dead_spot(by)
+            case WaitKind.FLOOR if by and by not in truth.tracks:
+                return self._recorded_dead_spot(by)
             case WaitKind.FLOOR if not wait.detail:
                 named = others & {by} if by else others
                 found = {one for one in named if self.is_in_the_way(one, robot)}
@@ -95,11 +101,11 @@ class Causes:
             case WaitKind.ZONE | WaitKind.DOCK | WaitKind.TOOL:
                 return (self._users(wait) - {robot}) | only_if(is_cut_off, LEADER)
             case WaitKind.DOOR | WaitKind.LIFT:
-                return self._door_or_lift(robot, wait)
+                return self._door_or_lift(robot, by)
             case WaitKind.OBSTACLE:
                 return self._obstacles(robot)
             case WaitKind.EVACUATION_PLACE:
-                return self.lack_of_refuge(robot, wait.detail)
+                return self._lack_of_refuge(robot, wait.detail)
             case WaitKind.LEADER:
                 return only_if(is_cut_off, LEADER)
             case WaitKind.RADIO:
@@ -108,11 +114,12 @@ class Causes:
                 is_faulty = truth.held(robot, Fact.DEFECTIVE, Fact.DISPLACED)
                 return only_if(is_faulty, robot) | only_if(is_cut_off, LEADER)
             case WaitKind.SKILL:
-                work = truth.bodies[robot].work
-                return only_if(work and work.spec.kind == by, robot)
-            case WaitKind.PARTNER | WaitKind.CONFIRMATION | WaitKind.HELP:
+                return only_if(body.work and body.work.spec.kind == by, robot)
+            case WaitKind.OTHER:  # It names the failure of an errand.
+                return only_if(truth.has_failed_errand.get(robot), robot)
+            case kind if kind in OF_ITS_TASK:
                 return {one for task in own for one in self.of_task(task, wait)}
-        return self._of_team(wait)
+        return self.of_team(wait)
 
     def of_vehicle(self, vehicle: RobotId, wait: Wait) -> set[str]:
         """The true blockers behind the wait of a vehicle."""
@@ -136,21 +143,29 @@ class Causes:
     def of_task(self, task: Task, wait: Wait) -> set[str]:
         """The true blockers behind the wait of a task."""
         truth, by, spec = self._truth, wait.blocked_by, task.spec
-        crew = truth.crew_of(task)
+        crew, mates = truth.crew_of(task), {x.id for x in truth.ledger.setting_out_with(task)}
+        mates.update(k for k, x in truth.tasks.items() if task.hand_over and x.hand_over)
+        mates &= truth.tasks.keys() - {task.id}
         match wait.kind:
             case WaitKind.ROBOT:  # I15 checks that none of them is free for it.
                 return {task.id, *(x for x in truth.tracks if spec.robot in ('', x))}
             case WaitKind.QUEUE:
-                ahead = (words_of(wait.detail) & truth.tasks.keys()) - {task.id}
+                ahead = named_in(wait.detail, truth.tasks) - {task.id}
                 return only_if(by in crew and (ahead or truth.held(by, Fact.AT_WORK)), by, *ahead)
             case WaitKind.DOCK:
-                return only_if(words_of(by) <= {*truth.world.docks()}, *crew)
+                return only_if({*by.split(', ')} <= {*truth.world.docks()}, *crew)
             case WaitKind.TOOL:
                 return self._users(wait) - crew
             case WaitKind.PARTNER:
-                return only_if(spec.robots_needed > 1, *crew)
+                return only_if(spec.robots_needed > 1 or mates, *crew, *mates)
             case WaitKind.READINESS | WaitKind.STOP:
-                return crew & {by}
+                return crew.union(*(truth.crew_of(truth.tasks[x]) for x in mates)) & {by}
+            case WaitKind.JOINT_AWARD | WaitKind.MEETING_PLACE:
+                return mates & {by}
+            case WaitKind.STATION:
+                return self._of_station(task, wait)
+            case WaitKind.OUTCOME:
+                return only_if(truth.held(task.id, Fact.UNREPORTED), task.id)
             case WaitKind.CONFIRMATION:
                 return only_if(truth.held(task.id, Fact.UNCONFIRMED), task.id, *crew)
             case WaitKind.HELP:
@@ -163,73 +178,92 @@ class Causes:
                 return only_if(spec.earliest_start_s > truth.run.node_time - STALE_S, TIME)
             case WaitKind.FILES:
                 return truth.subjects(Fact.DISMISSED)
-        return self._of_team(wait)
+        return self.of_team(wait)
 
-    def is_in_state(self, robot: RobotId, words: str) -> bool:
-        """Whether a robot has lately been in the state with which some words begin."""
-        facts = next((x for state, x in STATES.items() if words.startswith(state)), ())
-        return robot in self._truth.tracks and any(
-            self._truth.held(x, *facts) for x in (robot, '')
-        )
+    def is_in_state(self, robot: RobotId, condition: Condition) -> bool:
+        """Whether a robot has lately been in some condition."""
+        return any(self._truth.held(x, *STATES[condition]) for x in (robot, ''))
 
-    def barrier(self, text: str) -> set[str]:
-        """The crates, the door or the lift that a text says are blocking a route."""
-        truth, world, named = self._truth, self._truth.world, BARRIER.match(text)
-        if named is None:
-            return set()
-        kind, name, place = named.groups()
-        if kind != 'an obstacle':
-            found = only_if(truth.held(name, Fact.BROKEN, within_s=UNSEEN_S), name)
-            is_there = truth.held(name, Fact.BROKEN)
-        elif place in world.places:
-            crates = truth.crates_near(world.pose_of(place), AT_PLACE_M, UNSEEN_S)
-            found = set(map(_crates_name, crates))
-            is_there = bool(truth.crates_near(world.pose_of(place), AT_PLACE_M))
-        else:
-            return set()
-        truth.exemptions[Exemption.UNSEEN_REPAIR] += bool(found) and not is_there
-        return found
+    def barrier(self, at: Pose2D) -> set[str]:
+        """The crates, doors and lifts that may be blocking a route at some spot."""
+        truth, found = self._truth, []
+        for within_s in (STALE_S, UNSEEN_S):
+            broken = truth.subjects(Fact.BROKEN, within_s=within_s)
+            crates = map(_crates_name, truth.crates_near(at, AT_PLACE_M, within_s))
+            found.append({*crates, *(x for x in broken if self._is_at(x, at, AT_PLACE_M))})
+        truth.exemptions[Exemption.UNSEEN_REPAIR] += bool(found[1] and not found[0])
+        return found[1]
 
-    def dead_spot(self, text: str) -> set[str]:
-        """The spot that a text names, if a robot was truly cut off there as the text says."""
-        truth, absences, named = self._truth, self._truth.run.absences, DEAD_SPOT.search(text)
-        if named is None:
-            return set()
-        spot = Pose2D(float(named[2]), float(named[3]), 0.0, named[4] or '')
-        robots, is_silent = words_of(text) & truth.bodies.keys(), 'fell silent' in text
-        is_true = any(
-            separation(at, spot) < SPOT_ERROR_M
+    def dead_spot(self, spot: Pose2D, robot: RobotId = '', is_silent: bool = False) -> set[str]:
+        """A spot, if a robot has truly fallen silent there, or else has retreated from it."""
+        truth, absences = self._truth, self._truth.run.absences
+        return {
+            f'<dead spot> of {one.robot}'
             for one in absences.recent
-            if robots <= {one.robot} and (is_silent or absences.may_have_retreated(one))
+            if robot in ('', one.robot) and (is_silent or absences.may_have_retreated(one))
             if truth.now - one.seen_s < STALE_S + (0.0 if is_silent else FORGOTTEN_S)
-            for at in one.spots
-        )
-        return only_if(is_true, f'<dead spot> at {named[1]}', *(robots if is_silent else ()))
+            if any(separation(at, spot) < SPOT_ERROR_M for at in one.spots)
+        }
+
+    def note_obstructions(self) -> None:
+        """Remember the data from which robots derive their waits for whatever blocks the floor."""
+        machines = filter(None, (one.coordinator for one in self._truth.run.robots.values()))
+        for one in (x for machine in machines for x in machine.obstructions.all):
+            self._obstructions.setdefault(wait_for(one), {})[one.cause] = one
+
+    def _behind(self, one: Obstruction) -> set[str]:
+        if one.barrier is not None:
+            return self.barrier(one.barrier.at)
+        if one.floor:
+            return only_if(self.is_in_state(one.robot, Condition[one.cause.name]), one.robot)
+        return self._recorded_dead_spot(one.robot)
+
+    def _recorded_dead_spot(self, name: str) -> set[str]:
+        spots = (x.at for x in self._truth.ledger.duty.dead_spots if spot_name(x.at) == name)
+        return {blocker for at in spots for blocker in self.dead_spot(at)}
+
+    def _of_station(self, task: Task, wait: Wait) -> set[str]:
+        """The stock of a station is what was reported and counted."""
+        truth, ledger, found = self._truth, self._truth.ledger, set[str]()
+        truth.omit('I16', 'for the stock of stations')
+        for name in members_of(wait.blocked_by, ledger.station_configs()):
+            station, names = ledger.stations[name], {name, wait.blocked_by}
+            amounts = {
+                key: sum(x.amount for x in job.visits if x.wanted in (name, station.config.group))
+                for key, job in ledger.job_records.items()
+            }
+            if wait.detail not in (IN_USE, RUNNING):
+                is_short = min(station.available, station.room) < amounts.get(task.id, 1)
+                is_out = station.state in OUT_OF_SERVICE or wait.detail == NOT_THERE
+                found |= only_if(is_short or is_out, *names)
+            elif (command := station.open_command) is not None:
+                found |= {name, command.task_id} | only_if(command.state == 'sent', TIME)
+            if wait.detail == IN_USE:
+                found |= {key for key, amount in amounts.items() if amount} - {task.id}
+        return found
 
     def _no_crossing(self, robot: RobotId, wait: Wait) -> set[str]:
         """The absent members, or the shared load, for which a robot may not enter a mark."""
         truth, terrain = self._truth, self._truth.run.terrain
         if all(one.name != wait.blocked_by for one in terrain.marks):
             return set()
-        if 'majority' in wait.detail:
+        if wait.detail == TOO_FEW:
             return truth.subjects(Fact.CUT_OFF) - {robot}
         return only_if(terrain.parcels.carriers_of(robot), robot)
 
-    def lack_of_refuge(self, robot: RobotId, text: str) -> set[str]:
-        """The blockers of a robot that is said to have no evacuation place."""
+    def _lack_of_refuge(self, robot: RobotId, detail: str) -> set[str]:
         truth, world = self._truth, self._truth.world
         marked = (name for name, one in world.places.items() if one.kind == world_file.EVACUATION)
         has_one = truth.tracks[robot].pose.level in {world.pose_of(x).level for x in marked}
-        is_true = not ('none is marked' in text and has_one) and truth.held('', Fact.EVACUATING)
+        is_true = not (detail == NONE_MARKED and has_one) and truth.held('', Fact.EVACUATING)
         return only_if(is_true, robot, EVACUATION)
 
-    def rules(self, text: str) -> set[str]:
-        """The areas in force, and the restrictions, that a text names."""
-        truth, names = self._truth, words_of(text)
-        areas = names & truth.subjects(Fact.KEEP_OUT)
-        drawn = (truth.world.areas[name] for name in areas & truth.world.areas.keys())
-        timed = only_if(any(one.until or one.cron for one in drawn), TIME)
-        return areas | timed | (names & truth.world.restrictions.keys())
+    def rules(self, listing: str) -> set[str]:
+        """The areas in force, and the restrictions, that a wait lists."""
+        truth = self._truth
+        areas = named_in(listing, truth.subjects(Fact.KEEP_OUT))
+        timed = only_if(any(truth.areas[x].until or truth.areas[x].cron for x in areas), TIME)
+        return areas | timed | named_in(listing, truth.world.restrictions)
 
     def is_in_the_way(self, other: RobotId, robot: RobotId, *lanes: list[Pose2D]) -> bool:
         """Whether a body, its floor or the route that it is walking comes near a robot's route."""
@@ -255,28 +289,25 @@ class Causes:
         ahead = truth.bodies[name].path if name in truth.bodies else truth.vehicles[name].route
         return [truth.tracks[name].pose, *ahead]
 
-    def _of_team(self, wait: Wait) -> set[str]:
+    def of_team(self, wait: Wait) -> set[str]:
         """The kinds that mean the same for a robot and for a task."""
         truth, by = self._truth, wait.blocked_by
         match wait.kind:
-            case WaitKind.FLOOR:
-                return only_if(self.is_in_state(by, wait.detail.removeprefix('it ')), by)
             case WaitKind.TURN:
                 return only_if(by in truth.world.places, *truth.subjects(Fact.AT_WORK))
             case WaitKind.AREA:
                 return self.rules(by)
             case WaitKind.ROUTE if '~' in by:
                 return truth.subjects(Fact.CLOSED) & {lane_name(*by.split('~', 1))}
-            case WaitKind.ROUTE:
-                return self.barrier(wait.detail) or self.dead_spot(wait.detail)
+            case WaitKind.FLOOR | WaitKind.ROUTE:
+                known = self._obstructions.get(wait.after(None, 0.0), {})
+                return {blocker for one in known.values() for blocker in self._behind(one)}
             case WaitKind.PAUSE:
                 return only_if(truth.held(by, Fact.PAUSED, Fact.TEAM_PAUSED), by or PAUSE)
             case WaitKind.EVACUATION:
                 return only_if(truth.held('', Fact.EVACUATING), EVACUATION)
             case WaitKind.SITE:
-                return only_if(
-                    truth.crew.has_changed_site and truth.subjects(Fact.CUT_OFF), LEADER
-                )
+                return only_if(truth.version > 1 and truth.subjects(Fact.CUT_OFF), LEADER)
         return set()
 
     def _users(self, wait: Wait) -> set[RobotId]:
@@ -290,18 +321,18 @@ class Causes:
         busy = {x for x in holders if truth.held(x, Fact.AT_WORK) or truth.is_immobile(x, STALE_S)}
         return busy | inside if wait.blocked_by else set()
 
-    def _door_or_lift(self, robot: RobotId, wait: Wait) -> set[str]:
-        truth, world, name = self._truth, self._truth.world, wait.blocked_by
-        here, building = truth.tracks[robot].pose, truth.run.terrain.building
-        if wait.kind is WaitKind.LIFT:
-            spots = [*map(world.pose_of, world.lifts[name].places)] if name in world.lifts else []
-            is_coming = name in building.moving_lifts
-        else:
-            spots = [world.door_pose(door) for door in world.doors if door.name == name]
-            is_coming = name in building.opening_doors
-        if all(separation(here, at) > AT_THING_M for at in spots):
+    def _door_or_lift(self, robot: RobotId, name: str) -> set[str]:
+        truth, building = self._truth, self._truth.run.terrain.building
+        if not self._is_at(name, truth.tracks[robot].pose, AT_THING_M):
             return set()
+        is_coming = name in (*building.moving_lifts, *building.opening_doors)
         return only_if(truth.held(name, Fact.BROKEN), name) | only_if(is_coming, TIME)
+
+    def _is_at(self, name: str, here: Pose2D, metres: float) -> bool:
+        world = self._truth.world
+        spots = [world.door_pose(door) for door in world.doors if door.name == name]
+        spots += map(world.pose_of, world.lifts[name].places if name in world.lifts else ())
+        return any(separation(here, at) <= metres for at in spots)
 
     def _obstacles(self, robot: RobotId) -> set[str]:
         """Crates nearby, a wall that has stopped the body, or a teammate that it senses."""

@@ -4,5 +4,5 @@
 """The checks of I15 and I16. Each compares what the team says with the simulated truth.
 
 They share no code with the router, the traffic controller or the monitor of progress. May import
-the crew of `scenarios.shifts`, and `simulation`.
+`scenarios.virtual` and `simulation`.
 """

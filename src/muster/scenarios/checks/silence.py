@@ -9,14 +9,14 @@ at a set time, or be named by a true alert. Any other alert excuses nothing.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterator
+from collections.abc import Iterator
 
 from muster.core.types import RobotId, TaskId
-from muster.scenarios.shifts.checks.alerts import Alerts
-from muster.scenarios.shifts.checks.causes import TIME
-from muster.scenarios.shifts.checks.finding import JAM, SILENT_STALL, Finding
-from muster.scenarios.shifts.checks.truth import DOWN, STALLS_S, Fact, Truth
-from muster.scenarios.shifts.checks.waits import CAUSE_S, StatedWaits
+from muster.scenarios.checks.alerts import Alerts
+from muster.scenarios.checks.causes import TIME
+from muster.scenarios.checks.finding import JAM, SILENT_STALL, Finding
+from muster.scenarios.checks.truth import DOWN, STALLS_S, Fact, Truth
+from muster.scenarios.checks.waits import CAUSE_S, StatedWaits
 from muster.simulation.referees.exemptions import Exemption
 
 ALERT_S = 50.0
@@ -25,39 +25,12 @@ SILENCE_S = 150.0
 """[s] for which a task may stand without an excuse."""
 
 
-class RobotsDown:
-    """Finds the robots that are down without an alert."""
-
-    def __init__(self, truth: Truth, is_shown: Callable[[RobotId], bool]) -> None:
-        self._truth, self._is_shown = truth, is_shown
-        self._down_since: dict[RobotId, float] = {}
-
-    def check(self, excused: Container[RobotId]) -> Iterator[Finding]:
-        truth, now = self._truth, self._truth.now
-        on_floor = (name for name in truth.bodies if not truth.holds(name, Fact.OFF_THE_FLOOR))
-        self._down_since = {
-            x: self._down_since.get(x, now)
-            for x in on_floor
-            if truth.holds(x, *DOWN, Fact.NO_RADIO)
-        }
-        settled_s = max(map(truth.run.links.linked_s, truth.run.robots))
-        for name, since in self._down_since.items():
-            if now - since <= ALERT_S or name in excused:
-                continue
-            if settled_s <= ALERT_S:
-                truth.exemptions[Exemption.TEAM_UNSETTLED] += 1
-            elif truth.held(name, Fact.CROSSING):
-                truth.exemptions[Exemption.MAY_BE_CROSSING] += 1
-            elif not self._is_shown(name):
-                yield Finding(SILENT_STALL, name, f'{name} is down, and no alert names it')
-
-
 class Silence:
-    """Watches one shift."""
+    """Watches one run."""
 
     def __init__(self, truth: Truth, waits: StatedWaits, alerts: Alerts) -> None:
         self._truth, self._waits, self._alerts = truth, waits, alerts
-        self._robots_down = RobotsDown(truth, alerts.is_shown)
+        self._down_since: dict[RobotId, float] = {}
         self._excused_at: dict[TaskId, float] = {}
 
     def check(self) -> Iterator[Finding]:
@@ -65,17 +38,37 @@ class Silence:
         if all(one.is_stalled or not (one.is_up and one.has_radio) for one in robots):
             self._truth.exemptions[Exemption.TEAM_SILENT] += 1
             self._excused_at.clear()
-        yield from self._robots_down.check(self._alerts.named)
+        yield from self._robots()
         yield from self._tasks()
         yield from self._jams()
 
+    def _robots(self) -> Iterator[Finding]:
+        truth, now = self._truth, self._truth.now
+        on_floor = (name for name in truth.bodies if not truth.holds(name, Fact.OFF_THE_FLOOR))
+        self._down_since = {
+            x: self._down_since.get(x, now)
+            for x in on_floor
+            if truth.holds(x, *DOWN, Fact.NO_RADIO) and not truth.holds(x, Fact.DISMISSED)
+            if not (truth.holds('', Fact.SHUT_DOWN) and truth.holds(x, Fact.SILENT))
+        }
+        settled_s = max(map(truth.run.links.linked_s, truth.run.robots))
+        for name, since in self._down_since.items():
+            if now - since <= ALERT_S or name in self._alerts.named:
+                continue
+            if settled_s <= ALERT_S:
+                truth.exemptions[Exemption.TEAM_UNSETTLED] += 1
+            elif truth.held(name, Fact.CROSSING):
+                truth.exemptions[Exemption.MAY_BE_CROSSING] += 1
+            elif not self._alerts.is_shown(name):
+                yield Finding(SILENT_STALL, name, f'{name} is down, and no alert names it')
+
     def _tasks(self) -> Iterator[Finding]:
         truth, now = self._truth, self._truth.now
-        standing = {k: at for k, at in truth.advanced_at.items() if now - at > CAUSE_S}
+        standing = [x.id for x in truth.watched if now - truth.advanced_at[x.id] > CAUSE_S]
         self._excused_at = {one: self._excused_at.get(one, now - CAUSE_S) for one in standing}
         for task_id in standing:
             chain = self._chain(task_id)
-            if TIME in chain or any(map(self._gets_on, chain)):
+            if TIME in chain or truth.holds('', Fact.SHUT_DOWN) or any(map(self._gets_on, chain)):
                 truth.exemptions[Exemption.BEHIND_PROGRESS] += 1
             elif chain & self._alerts.named:
                 truth.exemptions[Exemption.BEHIND_ALERT] += 1

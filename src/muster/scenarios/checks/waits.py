@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskState, separation
 from muster.core.waits import Wait
-from muster.scenarios.shifts.checks.causes import (
+from muster.scenarios.checks.causes import (
     BROKER,
     EVACUATION,
     LEADER,
@@ -19,8 +19,8 @@ from muster.scenarios.shifts.checks.causes import (
     Causes,
     only_if,
 )
-from muster.scenarios.shifts.checks.finding import FALSE_CAUSE, SILENT_STALL, Finding
-from muster.scenarios.shifts.checks.truth import PERIOD_S, STALE_S, Fact, Truth
+from muster.scenarios.checks.finding import FALSE_CAUSE, SILENT_STALL, Finding
+from muster.scenarios.checks.truth import PERIOD_S, STALE_S, Fact, Truth
 from muster.simulation.referees.exemptions import Exemption
 
 CAUSE_S = 30.0
@@ -42,8 +42,8 @@ class StatedWaits:
         """What each robot, vehicle and task truly waits for."""
         self.stated: dict[RobotId, Wait] = {}
         """The waits of robots that are true now."""
-        self.true_at: dict[tuple[RobotId, str], float] = {}
-        """When each robot last had a true wait in these words."""
+        self.true_at: dict[tuple[RobotId, Wait], float] = {}
+        """When each robot last had each true wait."""
         self._truth, self._causes = truth, causes
         self._since: dict[tuple[str, str], float] = {}
 
@@ -52,11 +52,12 @@ class StatedWaits:
         self.blockers = {k: x for k, x in self.blockers.items() if k in truth.tasks}
         self.true_at = {k: at for k, at in self.true_at.items() if now - at <= STALE_S}
         self.stated = {}
+        self._causes.note_obstructions()
         found = [one for name in truth.bodies for one in self._ask_robot(name)]
         self.blockers |= {name: self._of_vehicle(name) for name in truth.vehicles}
         found += self._ask_vehicles()
         doubted = {subject for _, subject in self._since}
-        for task in truth.tasks.values():
+        for task in truth.watched:
             is_due = now % ASKS_S < PERIOD_S or task.id in doubted
             if is_due and now - truth.advanced_at[task.id] > CAUSE_S:
                 found += self._ask_task(task)
@@ -72,13 +73,15 @@ class StatedWaits:
         self.blockers[name] |= only_if(truth.holds(name, Fact.CROSSING), TIME)
         if robot.host is None or robot.is_stalled:
             return
+        body = truth.bodies[name]
+        is_own_wait = body.work and body.work.spec.kind in truth.foreign and body.last.wait
         wait = robot.host.robot_view(robot.now()).wait
         if wait is None:
             if self._needs_cause(name):
                 yield Finding(SILENT_STALL, name, f'{name} makes no progress, and states no cause')
-        elif blockers := self._causes.of_robot(name, wait):
+        elif blockers := self._causes.of_robot(name, wait) or only_if(is_own_wait, name):
             self.blockers[name] |= blockers
-            self.stated[name], self.true_at[name, wait.words] = wait, truth.now
+            self.stated[name], self.true_at[name, wait.after(None, 0.0)] = wait, truth.now
         elif is_cut_off:
             truth.exemptions[Exemption.OLD_NEWS] += 1
         else:

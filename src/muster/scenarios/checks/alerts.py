@@ -1,0 +1,187 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Compares the facts that each alert states with the truth (I16).
+
+A true statement names blockers, and excuses only the work that waits for those. An alert without
+a rule in this module is false, so a new alert needs one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from muster.client.jobs.alerts import active_alerts
+from muster.core.alerts import MOST_NAMED, Cause, Condition, Facts, Subject
+from muster.core.loads import TRAIL_M
+from muster.core.types import Pose2D, RobotId, separation
+from muster.core.waits import Wait, WaitKind
+from muster.scenarios.checks.causes import (
+    AT_PLACE_M,
+    BROKER,
+    CRATES,
+    LEADER,
+    Causes,
+    named_in,
+    only_if,
+)
+from muster.scenarios.checks.finding import FALSE_ALERT, JAM, Finding
+from muster.scenarios.checks.neglect import Neglect
+from muster.scenarios.checks.truth import IMMOBILE, STALE_S, Fact, Truth
+from muster.scenarios.checks.waits import StatedWaits
+from muster.scenarios.virtual.observer import VirtualObserver
+from muster.simulation.referees.exemptions import Exemption
+
+UNVERIFIED = {'cost_failed', 'allocator_failed', 'webhook_stalled', 'vehicle_message_dropped'}
+UNVERIFIED |= {'vehicle_size_unknown', 'site_file_unused', 'planner_not_ready', 'storage_failed'}
+"""These alerts are believed, and a run that has one says so."""
+SLOW_DISK_S = 30.0
+"""[s] for which that alert outlasts the last slow write."""
+ABOUT_THE_SUBJECT = {
+    'pose_doubted': (Fact.DISPLACED,),
+    'member_unheard': (Fact.SILENT, Fact.CUT_OFF),
+    'vehicle_unfit': (*IMMOBILE, Fact.STALLED, Fact.UNTRIED),
+    'vehicle_not_stopped': IMMOBILE,
+    'vehicle_loaded': (Fact.LOADED,),
+    'station_blocked': (Fact.UNAVAILABLE,),
+    'outcome_unknown': (Fact.UNREPORTED,),
+    'left_team': (Fact.DISMISSED,),
+    'not_admitted': (Fact.CUT_OFF,),
+    'site_outdated': (Fact.CUT_OFF,),
+    'off_roadmap': (Fact.DISPLACED, Fact.OFF_THE_FLOOR),
+}
+"""One of these facts must be true of the subject of each alert."""
+
+
+class Alerts:
+    """Judges the alerts of one run."""
+
+    def __init__(
+        self,
+        observer: VirtualObserver,
+        truth: Truth,
+        causes: Causes,
+        waits: StatedWaits,
+        neglect: Neglect,
+    ) -> None:
+        self.named: set[str] = set()
+        """The subjects of the true statements that operators can see now."""
+        self._observer, self._truth, self._causes = observer, truth, causes
+        self._waits, self._neglect = waits, neglect
+        self._stated: dict[tuple[str, str], Cause] = {}
+
+    def check(self) -> Iterator[Finding]:
+        self.named = set()
+        self._observer.end_orphaned_alerts()
+        for sender, code in self._observer.alerts:
+            if (robot := self._truth.run.robots[sender]).is_stalled or not robot.has_radio:
+                continue  # Clients end the alerts of a robot that is silent.
+            told = self._observer.told[sender, code]
+            # A message is renewed only when its text changes, so further causes may be old.
+            self.named.update(one.subject.name for one in told.causes[MOST_NAMED:])
+            for cause in told.causes[:MOST_NAMED] or [Cause(Subject('robot', sender), told.text)]:
+                self._stated[code, cause.subject.name] = cause
+                self.named |= (subjects := self._subjects(code, cause))
+                if not subjects:
+                    yield Finding(FALSE_ALERT, cause.text, f'{code} is false: {cause.text}')
+                elif code == 'robot_stuck' and cause.facts and cause.facts.is_jam:
+                    yield Finding(JAM, min(subjects), f'the team reports a jam: {cause.text}')
+
+    def is_shown(self, robot: RobotId) -> bool:
+        """Whether clients list a true alert about a robot. One that a new leader has inherited
+        is in that list, although no message repeats it."""
+        self._observer.look()
+        listed = self._stated.keys() & {(x.code, x.subject) for x in active_alerts(self._observer)}
+        return any(robot in self._subjects(key[0], self._stated[key]) for key in listed)
+
+    def _subjects(self, code: str, cause: Cause) -> set[str]:
+        """What a cause is about; nothing if it is false."""
+        truth, name, facts = self._truth, cause.subject.name, cause.facts or Facts()
+        match code:
+            case _ if code in ABOUT_THE_SUBJECT and cause.subject.kind != 'schedule':
+                is_repaired = truth.holds(name, Fact.UNTRIED) and not truth.held(name, *IMMOBILE)
+                truth.exemptions[Exemption.UNSEEN_REPAIR] += is_repaired
+                return only_if(truth.held(name, *ABOUT_THE_SUBJECT[code]), name)
+            case _ if code in UNVERIFIED or cause.subject.kind == 'schedule':
+                truth.omit('I16', f'for the alert {code}')
+                return {code, name}
+            case 'dead_spot' if cause.where is not None:
+                found = self._causes.dead_spot(cause.where, facts.robot, bool(facts.condition))
+                return found | only_if(found and facts.condition, facts.robot)
+            case 'evacuation_incomplete' if not truth.held('', Fact.EVACUATING):
+                return set()
+            case _ if facts.condition is not None and name in truth.tracks:
+                is_true = self._is_in(name, facts.condition, facts.wait)
+                return only_if(is_true and self._is_near(name, facts.near), name)
+            case 'floor_blocked' if cause.where is not None:
+                found, is_obstacle = (
+                    self._causes.barrier(cause.where),
+                    cause.subject.kind == 'obstacle',
+                )
+                return {x for x in found if x == name or (is_obstacle and x.startswith(CRATES))}
+            case 'tasks_blocked':
+                return self._task_blocker(name, facts)
+            case 'battery_low':  # It explains only why its robot waits for a working dock.
+                found = {code} | only_if(truth.has_failed_errand.get(name), name)
+                return only_if(truth.held(name, Fact.RUN_DOWN), *found)
+            case 'shut_down' if not truth.orders.has('shutdown'):
+                return set()
+            case 'no_leader' | 'shut_down':
+                missing = named_in(cause.text, truth.subjects(Fact.SILENT))
+                return only_if(truth.held(name, Fact.CUT_OFF), LEADER, *missing)
+            case 'broker_unreachable' | 'broker_disconnected':
+                return only_if(truth.held('', Fact.BROKER_DISTURBED), BROKER)
+            case 'unknown_work':
+                return only_if(truth.subjects(Fact.DISMISSED), code, name)
+            case 'task_keeps_failing':
+                return only_if(truth.failures[name] > 1, name)
+            case 'task_keeps_restarting':
+                return only_if(truth.restarts[name] > 2, name)
+            case 'stray_load':  # It explains no wait.
+                return only_if(self._is_astray(name, cause.where, facts), code)
+            case 'slow_disk':
+                is_slow = truth.held(name, Fact.SLOW_DISK, within_s=SLOW_DISK_S + STALE_S)
+                return only_if(is_slow, code, LEADER)
+            case 'clock_differs':
+                return only_if(truth.orders.has('set_time'), code)
+        return set()
+
+    def _is_astray(self, name: str, said: Pose2D | None, facts: Facts) -> bool:
+        """Return whether a load is where an alert says, or was until somebody moved it. A robot
+        may have walked on with it since its last report."""
+        truth, at = self._truth, self._truth.run.terrain.parcels.poses.get(name)
+        said = truth.world.pose_of(facts.near) if facts.near in truth.world.places else said
+        is_there = at and (facts.robot or (said and separation(at, said) < TRAIL_M))
+        return bool(is_there) or name in truth.orders.moved_loads
+
+    def _is_near(self, robot: RobotId, place: str) -> bool:
+        truth, world = self._truth, self._truth.world
+        drives_unheard = robot in truth.vehicles and truth.held(robot, Fact.SILENT)
+        if place not in world.places or drives_unheard or not truth.holds(robot, Fact.STANDING):
+            return True
+        places, spots = list(map(world.pose_of, world.places)), truth.spots_of(robot)
+        for lift in world.lifts.values() if truth.held(robot, Fact.CUT_OFF) else ():
+            cabins = list(map(world.pose_of, lift.places))  # It may have ridden on unheard.
+            spots += cabins * any(separation(spots[0], at) < lift.width / 2 for at in cabins)
+        nearest_m = {at: min(separation(at, x) for x in places) for at in spots}
+        return any(separation(x, world.pose_of(place)) <= nearest_m[x] + AT_PLACE_M for x in spots)
+
+    def _is_in(self, robot: RobotId, condition: Condition, wait: Wait | None) -> bool:
+        true = {one for name, one in self._waits.true_at if name == robot}
+        if condition is Condition.WAITING and wait and robot in self._truth.bodies:
+            return wait.after(None, 0.0) in true
+        is_late = condition is Condition.NOT_EVACUATED and bool(true)
+        return is_late or self._causes.is_in_state(robot, condition)
+
+    def _task_blocker(self, name: str, facts: Facts) -> set[str]:
+        match facts.wait:
+            case None:  # No robot takes the task.
+                return only_if(name not in self._neglect.doable, name)
+            case Wait(kind=WaitKind.RESUMPTION):
+                return only_if(self._truth.held(name, Fact.INTERRUPTED), name)
+            case Wait(kind=WaitKind.CONFIRMATION):
+                return only_if(self._truth.held(name, Fact.UNCONFIRMED), name, facts.robot)
+            case Wait(kind=WaitKind.AREA):
+                return self._causes.rules(name)
+            case wait:
+                return self._causes.of_team(wait)

@@ -1,0 +1,190 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Checks the true poses of bodies against the areas and restrictions of their world file.
+
+It shares no code with what enforces the rules: it reads the file's entries, and has its own
+geometry and its own calendar, for the daily schedules in UTC that generated sites have.
+"""
+
+from __future__ import annotations
+
+import cmath
+import itertools
+import math
+import re
+from collections import Counter
+from collections.abc import Sequence
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.types import Pose2D, Request, RobotId, SetTime, separation
+from muster.runtime.files.site_entries import Area, Restriction, seconds_since_1970
+from muster.simulation.referees.checker import Checker, Report, Run
+from muster.simulation.referees.geometry import to_segment
+
+LOOK_S = 0.2
+GRACE_S = 3.0
+"""[s] after the beginning of an area in which a body may still be braking, and before its end in
+which clocks may differ."""
+NEWS_S = 10.0
+"""[s] that a new version of the site may take to reach all robots and plans."""
+JUMP_M, CLEAR_M = 0.8, 0.6
+"""[m] between two looks if a body was carried, and from an area that a vehicle has left."""
+SPEED_TOLERANCE = 1.15
+ON_LANE_M, FROM_ENDS_M = 0.3, 0.6
+"""[m] from a lane within which a body is on it, unless it is that near to one of its ends."""
+BESIDE_M = 2.5
+IN_CABIN_M = 0.6
+DAY_S = 86400.0
+
+
+class RuleChecker(Checker):
+    """Finds bodies that enter floor which is forbidden to them, or are too fast in a slow area."""
+
+    def __init__(self, run: Run, report: Report) -> None:
+        super().__init__(run, report)
+        self.seen: Counter[str] = Counter()
+        """How often a body was `caught` by an area, has `left` one, or has walked `slowly`."""
+        self._world = run.terrain.world
+        self._before: dict[RobotId, Pose2D] = {}
+        self._caught: set[tuple[RobotId, str]] = set()
+        self._changed_at, self._is_time_set = -math.inf, False
+        run.agenda.after(0.0, self._look)
+
+    def requested(self, request: Request) -> None:
+        self._is_time_set |= isinstance(request, SetTime)
+
+    def _look(self) -> None:
+        run = self._run
+        run.agenda.after(LOOK_S, self._look)
+        sites = run.ledger.duty.sites if len(run.worlds) > 1 else None
+        if sites and (world := run.worlds[sites.current.file.sha256]) is not self._world:
+            self._world, self._changed_at = world, run.agenda.now
+        if not (self._world.areas or self._world.restrictions):
+            return
+        for robot, body in run.terrain.bodies.items():
+            at, machine = body.pose, run.robots[robot].coordinator if robot in run.robots else None
+            is_behind = sites and machine and machine.ledger.duty.sites != sites
+            is_moved = separation(self._before.get(robot, at), at) > JUMP_M
+            if is_moved or is_behind or run.agenda.now < self._changed_at + NEWS_S:
+                self._before.pop(robot, None)
+            for name, area in self._world.areas.items():
+                self._judge_area(robot, at, name, area)
+            for name, rule in self._world.restrictions.items() if robot in self._bodies else ():
+                if not admits(rule, run.robots[robot].config):
+                    self._judge_restriction(robot, at, name)
+            self._before[robot] = at
+
+    def _judge_area(self, robot: RobotId, at: Pose2D, name: str, area: Area) -> None:
+        """A body may be on a keep-out area only if it has been at it, or has held floor there,
+        ever since the area began or since a lift or a person has set it down."""
+        run, key, is_robot = self._run, (robot, name), robot in self._bodies
+        is_binding = robot in self._before
+        if area.until or area.cron:
+            is_binding &= all(is_in_force(area, run.node_time + x) for x in (-GRACE_S, GRACE_S))
+            is_binding &= is_robot and not self._is_time_set
+        is_on_level = at.level == self._world.level_of(area.level)
+        metres = polygon_distance(complex(at.x, at.y), area.polygon) if is_on_level else math.inf
+        size = run.robots[robot].config.body if is_robot else None
+        if area.kind != 'keep_out':
+            if area.kind == 'slow' and area.speed and is_robot and is_binding and not metres:
+                self._judge_speed(robot, at, name, area.speed)
+        elif not is_binding or key in self._caught:
+            is_at = metres <= (2 * size.radius_m if size else CLEAR_M)
+            is_at = is_at or (not is_robot and self._holds_floor(robot, area))
+            (self._caught.add if is_at else self._caught.discard)(key)
+            self.seen['caught'] += is_binding and not metres
+            self.seen['left'] += is_binding and not is_at
+        elif not metres or (
+            size and metres < size.radius_m - max(size.pose_error_m, run.pose_error_m)
+        ):
+            self._fail(robot, at, f'walks into the keep-out area {name}')
+
+    def _holds_floor(self, vehicle: RobotId, area: Area) -> bool:
+        hold = self._run.ledger.floor.get(vehicle)
+        edges = (x for one in (hold.strips if hold else ()) for x in itertools.pairwise(one.line))
+        points = (a + (b - a) * step / 10 for a, b in edges for step in range(11))
+        return any(polygon_distance(at, area.polygon) <= CLEAR_M for at in points)
+
+    def _judge_restriction(self, robot: RobotId, at: Pose2D, name: str) -> None:
+        """A body that starts on or beside what it may not use may walk along that to leave."""
+        key, restriction = (robot, name), self._world.restrictions[name]
+        if robot not in self._before or key in self._caught:
+            is_beside = self._uses(restriction, at, is_loose=True)
+            (self._caught.add if is_beside else self._caught.discard)(key)
+        elif self._uses(restriction, at, is_loose=False):
+            self._fail(robot, at, f'uses {name}, which does not admit it')
+
+    def _judge_speed(self, robot: RobotId, at: Pose2D, name: str, limit: float) -> None:
+        before = self._before.get(robot, at)
+        speed = math.hypot(at.x - before.x, at.y - before.y) / LOOK_S
+        # A pose changes once in each step of its executor, so one look may see a step more.
+        if speed > 1.5 * SPEED_TOLERANCE * limit:
+            self._fail(robot, at, f'walks at {speed:.2f} m/s in the slow area {name}')
+        self.seen['slowly'] += speed > limit / 2
+
+    def _uses(self, restriction: Restriction, at: Pose2D, is_loose: bool) -> bool:
+        world, here = self._world, complex(at.x, at.y)
+        for a, b in (map(world.pose_of, ends) for ends in restriction.lanes):
+            lane = complex(b.x - a.x, b.y - a.y)
+            local = (here - complex(a.x, a.y)) / lane * abs(lane)
+            is_along = FROM_ENDS_M < local.real < abs(lane) - FROM_ENDS_M
+            if is_loose and a.level == at.level and is_along and abs(local.imag) < BESIDE_M:
+                return True
+            is_on_lane = a.level == at.level and is_along and abs(local.imag) < ON_LANE_M
+            if is_on_lane and self._is_nearest(here, at.level, abs(local.imag), restriction):
+                return True
+        cabins = (world.pose_of(x) for lift in restriction.lifts for x in world.lifts[lift].places)
+        if any(x.level == at.level and abs(here - complex(x.x, x.y)) < IN_CABIN_M for x in cabins):
+            return True
+        for stairs in (one for one in world.stairs if one.name in restriction.stairs):
+            local = (here - complex(*stairs.center)) * cmath.rect(1.0, -stairs.yaw)
+            is_within = (
+                abs(local.real) < stairs.size[0] / 2 and abs(local.imag) < stairs.size[1] / 2
+            )
+            if is_within and world.level_of(stairs.level) == at.level:
+                return True
+        return False
+
+    def _is_nearest(self, here: complex, level: str, metres: float, rule: Restriction) -> bool:
+        """Whether no lane that the restriction leaves open is about as near."""
+        named = set(map(frozenset, rule.lanes))
+        others = (
+            map(self._world.pose_of, x) for x in self._world.lanes if frozenset(x) not in named
+        )
+        lines = (((a.x, a.y), (b.x, b.y)) for a, b in others if a.level == level)
+        return all(polygon_distance(here, line) > metres + FROM_ENDS_M for line in lines)
+
+    def _fail(self, robot: RobotId, at: Pose2D, text: str) -> None:
+        self._report(robot, f'{robot} {text} at ({at.x:.2f}, {at.y:.2f})')
+
+
+def admits(rule: Restriction, config: CoordinatorConfig) -> bool:
+    """Whether a robot may use what a restriction names."""
+    width_m = config.profile.quantities.get(
+        'width_m', 2 * config.body.radius_m if config.body else 0.5
+    )
+    is_too_wide = rule.max_width_m is not None and width_m > rule.max_width_m
+    return set(rule.requires) <= set(config.profile.capabilities) and not is_too_wide
+
+
+def is_in_force(area: Area, now: float) -> bool | None:
+    """Whether an area applies at a team time [s]; None for a schedule that is not daily in UTC."""
+    if area.until and now >= seconds_since_1970(area.until):
+        return False
+    if area.duration_s is None:
+        return True
+    daily = re.fullmatch(r'(\d+) (\d+) \* \* \*', area.cron)
+    if daily is None or area.time_zone not in ('', 'UTC'):
+        return None
+    minute, hour = map(int, daily.groups())
+    return (now - 3600 * hour - 60 * minute) % DAY_S < area.duration_s
+
+
+def polygon_distance(point: complex, polygon: Sequence[tuple[float, float]]) -> float:
+    """[m] from a polygon; 0 if it winds around the point."""
+    corners = [complex(*corner) - point for corner in polygon]
+    sides = list(itertools.pairwise((*corners, corners[0])))
+    if abs(sum(cmath.phase(b * a.conjugate()) for a, b in sides)) > 1.5 * math.pi:
+        return 0.0
+    return min(to_segment(0j, a, b) for a, b in sides)
