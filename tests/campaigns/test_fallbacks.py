@@ -118,7 +118,8 @@ def test_a_campaign_has_no_figures_under_the_name_of_a_cost_that_failed(tmp_path
     resumed = muster('campaign study.yaml --out out')
     assert resumed.exit_code == 1
     assert '1 ok, 1 plugin_failed' in resumed.stdout
-    assert TYPO in resumed.stdout
+    assert f'{TYPO} (own_plug_ins.py, line 10)' in resumed.stdout
+    assert 'I13' in resumed.stdout and 'I16' not in resumed.stdout  # What was not checked.
     sound, raises = csv.DictReader((tmp_path / 'out/results.csv').read_text().splitlines())
     assert (bool(sound['tasks_per_hour']), sound['fallbacks']) == (True, '')
     assert not raises['tasks_per_hour']
@@ -247,3 +248,9 @@ def test_a_rung_that_does_not_load_and_a_missing_provider_become_events(tmp_path
     assert (torn.is_defect, echo.is_defect) == (True, False)
     assert "rung 'torn' cannot be used" in torn.cause
     assert 'Tensorrt is not installed' in echo.cause
+
+
+def test_a_campaign_shows_the_line_at_which_a_skill_failed(tmp_path):
+    write_team(tmp_path)
+    outcome = run_job(Job(read_campaign(write_study(tmp_path, 'flaky')), {}, 0))
+    assert 'own_plug_ins.py, line 21' in outcome.detail

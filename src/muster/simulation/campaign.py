@@ -11,6 +11,7 @@ from __future__ import annotations
 import random
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
+from typing import Any
 
 import msgspec
 
@@ -51,6 +52,8 @@ class CampaignResult(msgspec.Struct, frozen=True, kw_only=True):
     bites: dict[str, int]
     worst_wait_s: float
     passages: int = 0
+    unchecked: tuple[str, ...] = ()
+    """The invariants that some run did not check, or only in part."""
     exemptions: dict[str, int] = {}
     """How often a referee left each kind of case unjudged."""
     situations: dict[str, int] = {}
@@ -114,42 +117,22 @@ def sum_up(
     on_progress: Callable[[int, RunResult], None] = lambda done, result: None,
 ) -> CampaignResult:
     """What runs have come to, up to the first that failed."""
-    total: Counter[str] = Counter()
-    tasks: Counter[str] = Counter()
-    bites: Counter[str] = Counter()
-    exemptions: Counter[str] = Counter()
-    situations: Counter[str] = Counter()
-    worst = 0.0
-    failure: RunResult | None = None
-    done = 0
-    for result in results:
-        done += 1
-        for name in COUNTED:
-            total[name] += getattr(result, name)
-        tasks.update(result.tasks)
-        bites.update(result.bites)
-        exemptions.update(result.exemptions)
-        situations.update(result.situations)
+    totals: dict[str, Any] = dict.fromkeys(COUNTED, 0)
+    counts: dict[str, Any] = {x: Counter() for x in ('tasks', 'bites', 'exemptions', 'situations')}
+    done, worst, failure, unchecked = 0, 0.0, None, dict[str, None]()
+    for done, result in enumerate(results, start=1):
+        totals = {name: total + getattr(result, name) for name, total in totals.items()}
+        for name, counter in counts.items():
+            counter.update(getattr(result, name))
         worst = max(worst, result.worst_wait_s)
+        unchecked |= dict.fromkeys(result.unchecked)
         on_progress(done, result)
         if result.violation:
             failure = result
             break
+    totals |= {name: dict(counter) for name, counter in counts.items()}
     return CampaignResult(
-        runs=done,
-        failure=failure,
-        events=total['events'],
-        executions=total['executions'],
-        handovers=total['handovers'],
-        elections=total['elections'],
-        charges=total['charges'],
-        dock_waits=total['dock_waits'],
-        tasks=dict(tasks),
-        bites=dict(bites),
-        worst_wait_s=worst,
-        passages=total['passages'],
-        exemptions=dict(exemptions),
-        situations=dict(situations),
+        runs=done, failure=failure, worst_wait_s=worst, unchecked=(*unchecked,), **totals
     )
 
 

@@ -196,6 +196,9 @@ class GivenTeamRun(TeamRun):
         """Add a line to the trace."""
         self._tell(text)
 
+    def _omissions(self) -> tuple[str, ...]:
+        return self.checks.omissions
+
     def _is_there(self, name: RobotId) -> bool:
         return self.has_crew or name not in self.robots or super()._is_there(name)
 

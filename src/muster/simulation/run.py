@@ -167,6 +167,8 @@ class RunResult(msgspec.Struct, frozen=True, kw_only=True):
     """How often each `Exemption` applied."""
     situations: dict[str, int] = {}
     """Of a shift: 1 for each `Situation` that it reached."""
+    unchecked: tuple[str, ...] = ()
+    """The invariants that the run did not check, or only in part."""
 
 
 class TeamRun:
@@ -295,8 +297,12 @@ class TeamRun:
             worst_wait_s=round(max(one.worst_s for one in self.progress), 3),
             passages=self.traffic.passages,
             has_jobs=self._jobs is not None,
+            unchecked=self._omissions(),
             exemptions={one.value: count for one, count in exemptions.items() if count},
         )
+
+    def _omissions(self) -> tuple[str, ...]:
+        return 'I7', 'I9 and I10 in runs whose bodies take up no room', 'I14 to I21'
 
     def _run(self) -> None:
         self.begin()

@@ -166,7 +166,7 @@ def campaign(
         size, told = runs_in_all(plan, store), list(caveats(plan, answers))
         if not answers:
             told += itertools.islice(warnings(plan, rows(plan, store)), SHOWN)
-        fallbacks = store.fallbacks()
+        fallbacks, checks = store.fallbacks(), list(store.check_notes())
         told += fallback_notes(fallbacks)
         found = (row for row in rows(plan, store) if row.runs)
         findings = [_document(plan, one) for one in itertools.islice(found, MOST_ROWS * as_json)]
@@ -183,6 +183,7 @@ def campaign(
                     x._asdict() | {'difference': asdict(x.difference)} for x in compared
                 ],
                 'warnings': told,
+                'checks': checks,
                 'fallbacks': [one._asdict() for one in fallbacks],
                 'problems': [dict(zip(fields, one, strict=True)) for one in problems],
                 'report': folder / 'report.html',
@@ -195,7 +196,7 @@ def campaign(
             lines = ['\n    '.join((verdict(x), *reasons(plan, x))) for x in answers[:SHOWN]]
             more = ['and more in the report'] if len(answers) > SHOWN else []
             echo('\n  '.join(('Smallest team:', *lines, *more)))
-        for text in told:
+        for text in (*told, *checks):
             echo(text)
         for status, detail, command in problems:
             echo(f'{status}: {detail}\n  {command}', err=True)

@@ -85,13 +85,11 @@ def rehearse(
     requests: Counter[str] = Counter()
     fallbacks: Counter[str] = Counter()
     warned: dict[int, tuple[str, ...]] = {}
-    unchecked: set[str] = set()
 
     def note(run: RehearsalResult) -> RehearsalResult:
         missed.update(run.missed_deadlines)
         requests.update(list(dict.fromkeys(map(str, run.requests))))
         fallbacks.update(one.cause for one in run.fallbacks)
-        unchecked.update(run.unchecked)
         if run.warnings:
             warned[run.seed] = run.warnings
         return run
@@ -108,7 +106,7 @@ def rehearse(
 
         told = {'ok': failure is None, 'scenario': scenario, 'took_s': round(took_s, 2)}
         told |= {'sensed': sensed, 'requests': requests, 'missed_deadlines': missed}
-        told |= {'fallbacks': fallbacks, 'warnings': warned, 'unchecked': sorted(unchecked)}
+        told |= {'fallbacks': fallbacks, 'warnings': warned}
         echo(json.dumps(msgspec.to_builtins(result) | told | {'ignored': ignored}))
     else:
         held = 'but see the WARNINGS' if warned else 'all invariants held'
@@ -122,7 +120,6 @@ def rehearse(
             echo(f'  {name} MISSED its hard deadline ({count} of {runs})')
         for cause, count in fallbacks.items():
             echo(f'  Fallback in {count} of {runs}: {cause}')
-        echo(f'  Not checked: {"; ".join(sorted(unchecked))}')
         for seed, texts in warned.items():
             echo(f'  WARNING, seed {seed}: {"; ".join(texts)}')
         if warned:

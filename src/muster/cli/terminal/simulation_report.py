@@ -24,6 +24,7 @@ def team_summary(result: CampaignResult) -> str:
         f'{result.passages} passages through zones\n'
         f'{_wrapped("tasks", result.tasks)}\n'
         f'{_wrapped("faults", result.bites)}\n'
+        f'  Not checked: {"; ".join(result.unchecked)}\n'
         f'  longest stall of work that the team could have done: {result.worst_wait_s} s'
         f'{_listed("cases that the referees left unjudged", result.exemptions)}'
         f'{_listed("runs that reached each situation", result.situations)}'

@@ -22,6 +22,7 @@ from typing import Protocol, TypeAlias, runtime_checkable
 
 import numpy as np
 
+from muster.core.own_line import own_line
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import RobotId, RobotReport, TaskId, TaskSpec
 
@@ -105,11 +106,14 @@ class CustomCosts:
         """
         terms: dict[str, float] = {}
         for name, cost in tuple(self._costs.items()):
+            has_returned = False
             try:
-                found = _checked(cost.cost(task, robot, context))
+                given, has_returned = cost.cost(task, robot, context), True
+                found = _checked(given)
             except Exception as error:  # whatever users' code may raise
                 del self._costs[name]
-                self._failed(CostFailed(name, f'{type(error).__name__}: {error}'))
+                where = '' if has_returned else f' ({own_line(error)})'
+                self._failed(CostFailed(name, f'{type(error).__name__}: {error}{where}'))
                 continue
             terms.update({f'{name}.{term}': seconds for term, seconds in found.items()})
         return terms

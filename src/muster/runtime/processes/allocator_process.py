@@ -11,11 +11,9 @@ from __future__ import annotations
 
 import os
 import sys
-import traceback
 import weakref
 from functools import cache
 from multiprocessing.connection import Connection
-from pathlib import Path
 from typing import Any
 
 from muster.core import kernel
@@ -23,6 +21,7 @@ from muster.core.allocation.plugins.job import InvalidAssignmentError
 from muster.core.allocation.search.warm import warm
 from muster.core.coordinator.base.effects import Allocate
 from muster.core.coordinator.base.events import SearchEnded
+from muster.core.own_line import own_line
 from muster.core.types import ConfigurationError, MusterError
 from muster.runtime.allocators import METHODS, find_allocator
 from muster.runtime.processes.child_process import ChildProcess, run_child
@@ -103,25 +102,7 @@ def serve(connection: Connection) -> None:
     except InvalidAssignmentError as error:
         connection.send((str(error), None))
     except Exception as error:  # whatever users' code may raise
-        connection.send((f'{type(error).__name__} in {_own_line(error)}: {error}', None))
-
-
-def _own_line(error: Exception) -> str:
-    """Return the innermost line of the plug-in's package, and not that of a library it called."""
-    frames = [
-        (frame.f_globals.get('__name__', '').partition('.')[0], frame.f_code.co_filename, line)
-        for frame, line in traceback.walk_tb(error.__traceback__)
-    ]
-    callers = (
-        'muster',
-        '__main__',
-        'importlib',
-        '_frozen_importlib',
-        '_frozen_importlib_external',
-    )
-    own = next((package for package, _, _ in frames if package not in callers), frames[-1][0])
-    _, file, line = next(one for one in reversed(frames) if one[0] == own)
-    return f'{Path(file).name}, line {line}'
+        connection.send((f'{type(error).__name__} in {own_line(error)}: {error}', None))
 
 
 if __name__ == '__main__':

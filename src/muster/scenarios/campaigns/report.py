@@ -140,7 +140,9 @@ def _page(plan: Plan, store: Store, notes: Sequence[str]) -> Iterator[str]:
     yield '<!doctype html>\n<html lang="en">\n<meta charset="utf-8">'
     yield '<meta name="viewport" content="width=device-width">'
     yield f'<title>{title}</title>\n<style>\n{style}{STYLE}</style>\n<h1>{title}</h1>'
-    yield from (f'<p>{escape(one)}</p>' for one in _summary(plan, store, notes))
+    yield from (
+        f'<p>{escape(one)}</p>' for one in (*_summary(plan, store, notes), *store.check_notes())
+    )
     if fallbacks := store.fallbacks():
         yield f'<h2>Fallbacks</h2>\n{_list(fallback_notes(fallbacks))}'
     yield from _answers(plan, store)

@@ -64,6 +64,9 @@ class Outcome:
     """Without those that are undefined, such as energy per task where none was done."""
     details: Details | None = None
     fallbacks: tuple[Fallback, ...] = ()
+    unchecked: tuple[str, ...] = ()
+    warning: str = ''
+    """The first violation that would have failed a strict run."""
 
 
 @dataclass(frozen=True)
@@ -145,7 +148,8 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     end = run.agenda.now, spent_j, result.violation
     outcome = _measured(job, stage, times, *end, whole if is_hopeless else warm, is_hopeless)
     fallbacks = (*rehearsal.fallbacks, *unused_models(stage.team))
-    return _with_fallbacks(outcome, fallbacks), result.trace
+    outcome, warning = _with_fallbacks(outcome, fallbacks), ''.join(run.checks.warnings[:1])
+    return replace(outcome, unchecked=result.unchecked, warning=warning), result.trace
 
 
 def _with_fallbacks(outcome: Outcome, fallbacks: tuple[Fallback, ...]) -> Outcome:
@@ -198,7 +202,7 @@ def _in_pybullet(job: Job, stage: Stage, folder: Path) -> Outcome:
     broken = [one for one in judged.verdicts if not one.holds]
     violation = '; '.join(f'{one.invariant}: {one.offences[0].text}' for one in broken)
     outcome = _measured(job, stage, times, history[-1].at, spent_j, violation)
-    return _with_fallbacks(outcome, judged.fallbacks)
+    return replace(_with_fallbacks(outcome, judged.fallbacks), unchecked=judged.unchecked)
 
 
 def _measured(

@@ -79,6 +79,8 @@ class Store:
             'PRIMARY KEY (key, seed, kind, name, is_defect)); '
             f'CREATE TABLE IF NOT EXISTS order_times (key, seed, {ORDER_TIME}, '
             'PRIMARY KEY (key, seed)); '
+            'CREATE TABLE IF NOT EXISTS checks (key, seed, unchecked, warning, '
+            'PRIMARY KEY (key, seed)); '
             'CREATE TEMP TABLE wanted (key PRIMARY KEY); '
             'CREATE TEMP TABLE cells (axis, value, key, PRIMARY KEY (axis, value, key));'
         )
@@ -98,6 +100,7 @@ class Store:
             'runs': (*run, *texts, *map(outcome.metrics.get, FIRST_METRICS)),
             'details': (*run, *map(outcome.metrics.get, LATER_METRICS), details),
             'order_times': (*run, outcome.metrics.get(ORDER_TIME)),
+            'checks': (*run, '\n'.join(outcome.unchecked), outcome.warning),
         }
         with self._database:
             for table, row in rows.items():
@@ -135,6 +138,17 @@ class Store:
         """Status, detail and command of runs that are not ok."""
         query = f"SELECT status, detail, command FROM {_OURS} AND status != '{OK}' LIMIT {most}"
         return self._database.execute(query, self._seeds).fetchall()
+
+    def check_notes(self) -> Iterator[str]:
+        """Say what the runs did not check, and how many had a warning."""
+        ours = 'checks JOIN runs USING (key, seed) WHERE key IN wanted AND seed < :seeds'
+        found = self._database.execute(f'SELECT DISTINCT unchecked FROM {ours}', self._seeds)
+        if parts := dict.fromkeys(part for (text,) in found for part in text.splitlines()):
+            yield f'Not checked: {"; ".join(parts)}.'
+        query = f"SELECT count(*), min(warning), command FROM {ours} AND warning != ''"
+        runs, warning, command = self._database.execute(query, self._seeds).fetchone()
+        if runs:
+            yield f'WARNING in {runs} of the runs, such as `{command}`: {warning}'
 
     def fallbacks(self, key: str = '') -> list[CountedFallback]:
         """Those of all runs, or of one configuration. Defects come first."""

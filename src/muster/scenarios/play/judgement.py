@@ -44,4 +44,4 @@ def judge_folder(folder: Path) -> RunSummary:
 def plain(summary: RunSummary) -> dict[str, Any]:
     """A summary as it is written: the verdict first."""
     fields: dict[str, Any] = msgspec.to_builtins(summary)
-    return {'passed': summary.passed, **fields}
+    return {'passed': summary.passed, **fields, 'unchecked': list(summary.unchecked)}

@@ -66,7 +66,6 @@ class RehearsalResult(RunResult, frozen=True, kw_only=True):
     fallbacks: tuple[Fallback, ...] = ()
     warnings: tuple[str, ...] = ()
     """The violations that would have failed a strict run."""
-    unchecked: tuple[str, ...] = ()
 
 
 def rehearse_stage(job: tuple[Stage, int]) -> RehearsalResult:
@@ -263,7 +262,6 @@ class Rehearsal:
             missed_deadlines=tuple(missed.values()),
             fallbacks=self.fallbacks,
             warnings=run.checks.warnings,
-            unchecked=run.checks.omissions,
         )
 
     @property

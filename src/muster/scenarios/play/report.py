@@ -39,6 +39,7 @@ def report(summary: RunSummary) -> Iterable[RenderableType]:
         yield _apart(summary.apart)
     yield _verdicts(summary.verdicts)
     yield from _offences(summary.verdicts)
+    yield Text(f'Not checked: {", ".join(summary.unchecked)}')
     for fallback in summary.fallbacks:
         if not fallback.is_defect:  # defects are among the shortcomings
             yield Text(f'Fallback: {fallback}', style='yellow')

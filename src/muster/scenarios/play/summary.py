@@ -39,6 +39,7 @@ from muster.runtime.files.team_file import Coordination
 from muster.scenarios.play.requests import RequestLine, cancelled_by
 from muster.simulation.vehicles.vehicle import TOUCHED
 
+INVARIANTS = tuple(f'I{number}' for number in range(1, 22))
 NEWS_S = 1.0
 """[s] for commits, messages and the recorder's own turn on a busy machine."""
 
@@ -143,6 +144,12 @@ class RunSummary(msgspec.Struct, frozen=True, kw_only=True):
     sensed: str = Sensors(pose_error_m=0.01).describe()
     """As in the physics simulation."""
     fallbacks: tuple[Fallback, ...] = ()
+
+    @property
+    def unchecked(self) -> tuple[str, ...]:
+        """The invariants for which the record lacks the facts."""
+        judged = {one.invariant for one in self.verdicts}
+        return tuple(name for name in INVARIANTS if name not in judged)
 
     @property
     def passed(self) -> bool:

@@ -7,12 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from msgspec.structs import replace
+
 from muster.core.coordinator.base.effects import Report, StartTask
 from muster.core.types import RobotId
 from muster.dashboard.fallbacks import STAND_IN, Fallback, FallbackLog, of_attempt
 from muster.execution.skills import SkillStep
 from muster.runtime.files.team_file import SkillEntry, Team
 from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.referees.checker import bodies_of
 
 
 def watch_fallbacks(run: GivenTeamRun, team: Team, runnable: Collection[str]) -> FallbackLog:
@@ -28,6 +31,9 @@ def watch_fallbacks(run: GivenTeamRun, team: Team, runnable: Collection[str]) ->
         if kind in team.skills and kind not in runnable:
             log.add(_stand_in(kind, team.skills[kind]))
         if fallback := of_attempt(last.trouble, last.detail):
+            for watch in (x.watch for x in bodies_of(run).values() if x.watch.failed_at):
+                fallback = replace(fallback, cause=f'{fallback.cause} ({watch.failed_at})')
+                watch.failed_at = ''
             log.add(fallback)
         on_ended(start, last)
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from muster.core.own_line import own_line
 from muster.core.types import TaskSpec
 from muster.execution.skills import (
     BackgroundSkill,
@@ -28,19 +29,27 @@ class SkillWatch:
         self.on_end: Callable[[SkillStep], None] = lambda last: None
         self.has_walked = False
         """The newest skill has commanded a walk."""
+        self.failed_at = ''
+        """The line at which the skill of the newest work has raised an exception."""
         self._newest: _Watched | None = None
         self._return_walk: _Watched | None = None
 
     def begin(self) -> None:
         """Expect the skill of new work. Any further one walks the body back after a retreat."""
         self._newest = self._return_walk = None
+        self.failed_at = ''
 
     def build(self, factory: SkillFactory, spec: TaskSpec, world: World) -> Skill:
+        try:
+            skill = _Watched(factory(spec, world), self)
+        except Exception as error:
+            self.failed_at = own_line(error)
+            raise
         if self._newest is not None:
-            self._return_walk = _Watched(factory(spec, world))
-            return self._return_walk
-        self._newest, self.has_walked = _Watched(factory(spec, world)), False
-        return self._newest
+            self._return_walk = skill
+        else:
+            self._newest, self.has_walked = skill, False
+        return skill
 
     def has_worked(self) -> bool:
         """Whether the newest skill was stepped since the last call, or has something running."""
@@ -61,15 +70,19 @@ class SkillWatch:
 
 
 class _Watched(BackgroundSkill):
-    def __init__(self, skill: Skill) -> None:
+    def __init__(self, skill: Skill, watch: SkillWatch) -> None:
         self.was_stepped = False
         self.last: SkillStep | None = None
-        self._skill = skill
+        self._skill, self._watch = skill, watch
         self._background = skill if isinstance(skill, BackgroundSkill) else None
 
     def step(self, body: BodyView) -> SkillStep:
         self.was_stepped = True
-        self.last = self._skill.step(body)
+        try:
+            self.last = self._skill.step(body)
+        except Exception as error:
+            self._watch.failed_at = own_line(error)
+            raise
         return self.last
 
     def cancel(self) -> None:

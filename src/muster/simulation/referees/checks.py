@@ -39,7 +39,7 @@ class Checks:
 
     def __init__(self, run: Run) -> None:
         self.is_strict = os.environ.get(STRICT_VARIABLE) == '1'
-        self.unchecked = {'I13': 'because no models run', 'I15': 'at all', 'I16': 'at all'}
+        self.unchecked = dict.fromkeys(('I7', 'I12', 'I13', 'I15', 'I16'), '')
         """By invariant, the part that is not checked. Whoever attaches a checker corrects it."""
         self._run = run
         self._found: dict[tuple[str, str], str] = {}
