@@ -28,7 +28,7 @@ from muster.execution.held_floor import HeldFloor
 from muster.execution.itinerary import Itinerary, ItineraryReader
 from muster.execution.pilot import STANDING
 from muster.execution.route_follower import steer
-from muster.execution.route_obstacles import RouteObstacles
+from muster.execution.route_obstacles import PASSED_M, RouteObstacles, things_ahead
 from muster.execution.safeguards.implied_stops import ImpliedStops
 from muster.execution.safeguards.obstacle_stop import LEAST_SPEED, OBSTACLE
 from muster.execution.safeguards.pair_role import PairRole
@@ -336,6 +336,8 @@ class FloorGuard:
             self.cause = Wait(WaitKind.ZONE, zone)
         elif self._obstacles.is_at_one(view.pose):
             self.cause = OBSTACLE
+        elif not self.is_led and things_ahead(view, path, PASSED_M):
+            self.cause = OBSTACLE  # Its skill steers off the granted floor to avoid that.
         if self.load.is_waiting and self.holds_skill:
             step = replace(step, wait=None)
         if step.wait is not None:

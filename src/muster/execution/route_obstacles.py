@@ -114,13 +114,15 @@ class RouteObstacles:
         return Strip.of(level, points) if points else None
 
 
-def things_ahead(view: BodyView, line: Sequence[complex]) -> list[complex]:
+def things_ahead(
+    view: BodyView, line: Sequence[complex], metres: float = AHEAD_M
+) -> list[complex]:
     """Return what the body senses on the next part of a route."""
-    ahead = geometry.prefix(line, AHEAD_M)
+    ahead = geometry.prefix(line, metres)
     return [
         at
         for at in (_sensed(view) if len(line) > 1 else ())
-        if abs(at - ahead[0]) < AHEAD_M + BESIDE_M
+        if abs(at - ahead[0]) < metres + BESIDE_M
         if geometry.to_line(at, ahead) < min(BESIDE_M, abs(at - ahead[0]) - 0.01)
     ]
 
