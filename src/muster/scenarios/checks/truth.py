@@ -217,6 +217,7 @@ class Truth:
             self.has_failed_errand[robot] = last.outcome is not Outcome.SUCCEEDED
         if last.outcome is Outcome.ROBOT_FAILED:
             self.failures[start.task_id] += 1
+            self.disturbed_at = self.now  # The robot rests before it bids again.
         elif last.outcome is Outcome.STOPPED and self.subjects(Fact.CUT_OFF):
             self.restarts[start.task_id] += 1
 
