@@ -186,12 +186,14 @@ class Hands:
         }
 
     def _close(self, robot: int, target: str) -> str:
-        near = self._in_reach(robot)
+        inside, reached = self.stock.inside, self._in_reach(robot)
+        near = {name: one for name, one in reached.items() if one not in inside or name == target}
         poses = {name: self.stock.pose(parcel) for name, parcel in near.items()}
         if name := self.mishaps.caught(self._stance(robot), poses, target):
             self._vehicles.unload(self.stock.bodies[near[name]])
             if self._held(robot) or len(near) > 1:  # Otherwise one on top of it would ride along.
                 self.stock.let_overlap(near[name])
+            inside.pop(near[name], None)
             self._grips[near[name]] = self._attach(robot, near[name])
         return name
 
@@ -201,6 +203,8 @@ class Hands:
         if is_told and self._vehicles.load(body, half_height, self._stance(grip.robot)):
             self._let_go(parcel)
             return
+        if self._container_for(parcel) is not None:
+            self.stock.let_overlap(parcel)
         height = self._pose(parcel)[0][2] - half_height - self._robots.ground[grip.robot]
         grip.phase, grip.elapsed_s = _Phase.LOWERING, 0.0
         grip.start, grip.start_turn = grip.offset, grip.turn
@@ -236,6 +240,19 @@ class Hands:
                 grip.phase = _Phase.HOLDING
             elif share >= 1.0:
                 self._let_go(parcel)
+                if (box := self._container_for(parcel)) is not None:
+                    self.stock.let_overlap(parcel)
+                    self.stock.inside[parcel] = box
+        self.stock.move_contents()
+
+    def _container_for(self, parcel: int) -> int | None:
+        stock, handling = self.stock, self.mishaps.handling
+        lying = {
+            stock.parcels[x].name: stock.pose(x) for x in self._single if x not in self._grips
+        }
+        return stock.number_of(
+            handling.container_for(stock.parcels[parcel].name, stock.pose(parcel), lying)
+        )
 
     def _attach(self, robot: int, parcel: int) -> _Grip:
         """A constraint that holds the parcel just where it is, as seen from the torso."""

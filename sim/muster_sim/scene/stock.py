@@ -26,6 +26,8 @@ class Stock:
         self.parcels = list(world.parcels)
         self.bodies = [build_parcel(client, one, world.places[one.place]) for one in self.parcels]
         self.absent: set[int] = set()
+        self.inside: dict[int, int] = {}
+        """The container of each parcel that is in one."""
         self._listed = len(self.parcels)
 
     def number_of(self, name: str) -> int | None:
@@ -44,6 +46,9 @@ class Stock:
 
     def put(self, number: int, at: Pose2D | None, ground_m: float = 0.0) -> None:
         """Set a parcel down at rest, or take it off the site."""
+        self.inside.pop(number, None)
+        for part in [x for x, box in self.inside.items() if box == number and at is None]:
+            self.put(part, None)
         (self.absent.add if at is None else self.absent.discard)(number)
         at = at or Pose2D(self._corner[0] + number, self._corner[1] - AWAY_M)
         body, client = self.bodies[number], self._client
@@ -52,6 +57,15 @@ class Stock:
         turn = rotations.upright(at.yaw).tolist()
         pybullet.resetBasePositionAndOrientation(body, position, turn, physicsClientId=client)
         pybullet.resetBaseVelocity(body, (0, 0, 0), (0, 0, 0), physicsClientId=client)
+
+    def move_contents(self) -> None:
+        """Keep parcels in their containers, to whose weight they add nothing."""
+        client = self._client
+        for part, box in self.inside.items():
+            at = pybullet.getBasePositionAndOrientation(self.bodies[box], physicsClientId=client)
+            pybullet.resetBasePositionAndOrientation(
+                self.bodies[part], *at, physicsClientId=client
+            )
 
     def let_overlap(self, number: int) -> None:
         """Let a parcel pass through others, so that several fit on one spot or in one grip."""

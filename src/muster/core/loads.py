@@ -31,6 +31,8 @@ UNNAMED = 'unnamed load'
 """As `SkillStep.carries`, a load that the robot cannot recognise. It is named after its task."""
 LAST_SEEN = 'parcel_last_seen'
 """The parameter in which the ledger gives a skill a `LastSeen`."""
+TRANSFERS = TO_ROBOT, FROM_ROBOT = 'to_robot', 'from_robot'
+"""The values of `Step.transfer` with which a robot must stand at the machine."""
 _NOT_PERFORMED = ('skipped', 'failed')
 
 
@@ -48,6 +50,13 @@ class LoadEvent:
     """A person or another skill has emptied the hands at a stop."""
     FOUND, REMOVED = 'found', 'removed'
     """An operator says that it lies at a place, or has left the site."""
+    REPORTED = 'reported'
+    """No robot has moved it, but a station, a vehicle or a mission has named it."""
+
+
+IN_HANDS = (LoadEvent.PICKED, LoadEvent.CARRIED)
+UNDER_WAY = (*IN_HANDS, LoadEvent.LOST, LoadEvent.LEFT, LoadEvent.MISSING)
+"""The events after which a load has yet to be delivered."""
 
 
 class LastSeen(msgspec.Struct, frozen=True):
@@ -107,7 +116,18 @@ def named_load(parameters: str) -> str:
 
 
 def open_picks(steps: Sequence[Step], index: int) -> tuple[int, ...]:
-    """Return the steps whose loads the robot holds when `steps[index]` begins, oldest first.
+    """Return the steps whose loads the robot holds when `steps[index]` begins, oldest first."""
+    return tuple(pick for pick in _undropped(steps, index) if not steps[pick].is_handed_over)
+
+
+def is_needless_drop(steps: Sequence[Step], index: int) -> bool:
+    """Return whether receivers have already taken all that a step was to set down."""
+    picks = set(_undropped(steps, index)) - set(_undropped(steps, index + 1))
+    return bool(picks) and all(steps[pick].is_handed_over for pick in picks)
+
+
+def _undropped(steps: Sequence[Step], index: int) -> tuple[int, ...]:
+    """Return the picks before a step that no drop has closed.
 
     A drop sets everything down unless it names a load. It then closes the pick of that name, or
     else the newest pick without a name.
@@ -131,6 +151,30 @@ def delivered_by(steps: Sequence[Step], index: int) -> list[int]:
     if steps[index].kind in (CARRY, CARRY_TOGETHER):
         return [] if steps[index].status in _NOT_PERFORMED else [index]
     return sorted(set(open_picks(steps, index)) - set(open_picks(steps, index + 1)))
+
+
+def delivery_of(steps: Sequence[Step], pick: int) -> int | None:
+    """Return the step that sets down the load of an earlier one, if any does."""
+    ends = (index for index in range(pick, len(steps)) if steps[index].kind in HANDLING)
+    return next((index for index in ends if pick in delivered_by(steps, index)), None)
+
+
+def with_default_transfers(spec: TaskSpec) -> TaskSpec:
+    """Read `dispense` and `ingest` as Open-RMF does, unless the mission picks the load itself."""
+    steps, place, is_loaded = list(spec.steps), '', False
+    for index, step in enumerate(spec.steps):
+        place = (step.stops[-1].group or step.stops[-1].place) if step.stops else place
+        if step.command == 'dispense' and place and not step.transfer:
+            later = (
+                one for one in steps[index:] if one.kind in HANDLING or one.command == 'ingest'
+            )
+            following = next(later, None)
+            if following.command if following else place == step.station:
+                steps[index] = msgspec.structs.replace(step, transfer=TO_ROBOT)
+        elif step.command == 'ingest' and is_loaded and not step.transfer:
+            steps[index] = msgspec.structs.replace(step, transfer=FROM_ROBOT)
+        is_loaded |= steps[index].transfer == TO_ROBOT
+    return msgspec.structs.replace(spec, steps=tuple(steps)) if is_loaded else spec
 
 
 def most_held(steps: Sequence[Step]) -> int:

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 import msgspec
 from msgspec.structs import replace
 
-from muster.core.loads import CARRY, open_picks
+from muster.core.loads import CARRY, TRANSFERS, open_picks
 from muster.core.loads import DROP as DROP
 from muster.core.loads import PICK as PICK
 from muster.core.loads import open_pick as open_pick
@@ -24,7 +24,20 @@ CUT_SHORT = 'was interrupted, and a step marked once is not repeated'
 """In the detail of a skill's failure, this says that its outcome is unknown."""
 STEP_ERROR = 'step_error'
 """The value that says why a step has failed."""
-RULES = ('name', 'once', 'optional', 'retries', 'when', 'inputs', 'station', 'command', 'task')
+LOAD_RULES = ('into', 'transfer')
+"""The fields of a step that need `Feature.LOAD_TABLE`."""
+RULES = (
+    'name',
+    'once',
+    'optional',
+    'retries',
+    'when',
+    'inputs',
+    'station',
+    'command',
+    'task',
+    *LOAD_RULES,
+)
 """The fields of a step that need `Feature.JOBS`."""
 
 
@@ -45,16 +58,24 @@ def restart_point(steps: Sequence[Step], index: int) -> int:
 def with_deliveries_done(steps: Sequence[Step], index: int) -> tuple[Step, ...]:
     """Mark what a takeover at `steps[index]` must not repeat, because its load was delivered."""
     if steps[index].restart_from:
-        return tuple(steps)
+        first = restart_point(steps, index)
+        redone = (
+            replace(x, is_handed_over=False, status='') if x.is_handed_over else x
+            for x in steps[first:]
+        )
+        return (*steps[:first], *redone)
     held, again = open_picks(steps, index), range(restart_point(steps, index), index)
     moves = [n for n in again if steps[n].kind in (PICK, DROP, CARRY) and n not in held]
     made = (n for n in moves if steps[n].status in ('', StepStatus.DONE))
     last = max((n for n in made if not open_picks(steps, n + 1)), default=-1)
-    if (steps[index].command or steps[index].task) and not held:
+    needs_robot = held or steps[index].transfer in TRANSFERS
+    if (steps[index].command or steps[index].task) and not needs_robot:
         last = index  # The ledger performs it, so nobody need stand where the last robot waited.
     done = {*moves, *range(again.start, last)}
     return tuple(
-        replace(one, status=one.status or StepStatus.DONE) if n in done else one
+        replace(one, status=one.status or StepStatus.DONE)
+        if n in done or one.is_handed_over
+        else one
         for n, one in enumerate(steps)
     )
 
@@ -66,7 +87,8 @@ def replayed_step(steps: Sequence[Step], index: int) -> Step:
     for later in steps[index + 1 :] if step.stops and step.status == StepStatus.DONE else ():
         if later.stops and later.status != StepStatus.SKIPPED:
             break
-        if later.status not in StepStatus.FINAL and (later.is_skill or later.kind == CONFIRM):
+        needs_robot = later.is_skill or later.kind == CONFIRM or later.transfer in TRANSFERS
+        if later.status not in StepStatus.FINAL and needs_robot:
             return Step(kind=GO_TO, stops=step.stops[-1:])
     return Step(kind=step.kind, status=step.status)
 
@@ -86,9 +108,17 @@ def has_rules(spec: TaskSpec) -> bool:
     )
 
 
+def has_load_rules(spec: TaskSpec) -> bool:
+    """Whether a mission, or a task that it creates, needs the table of loads."""
+    return any(
+        any(getattr(step, x) for x in LOAD_RULES) or (step.task and has_load_rules(step.task))
+        for step in (*spec.steps, *spec.on_cancel, *spec.on_failure)
+    )
+
+
 def as_asked(step: Step) -> Step:
     """Return a step without what the ledger has added to it."""
-    return replace(step, status='', stops=asked_stops(step.stops))
+    return replace(step, status='', is_handed_over=False, stops=asked_stops(step.stops))
 
 
 def asked_stops(stops: Sequence[Stop]) -> tuple[Stop, ...]:

@@ -81,7 +81,9 @@ def _as_asked(spec: TaskSpec) -> TaskSpec:
 def _canonical(work: TaskSpec | Step) -> dict[str, Any]:
     fields = msgspec.structs.asdict(work)
     # Revisions are in stored logs, so a field that release 0.4 lacks counts only if it is set.
-    for name in (*RULES, 'status') if isinstance(work, Step) else ('once', 'keeps_load'):
+    for name in (
+        (*RULES, 'status', 'is_handed_over') if isinstance(work, Step) else ('once', 'keeps_load')
+    ):
         if not fields[name]:
             del fields[name]
     if 'task' in fields:

@@ -11,7 +11,7 @@ from typing import Any, Literal
 import msgspec
 from msgspec.structs import replace
 
-from muster.core.loads import CARRY, DROP, PICK, named_load, open_picks
+from muster.core.loads import CARRY, DROP, PICK, is_needless_drop, named_load, open_picks
 from muster.core.types import StationState, Step, TaskId, TaskSpec
 
 LINK = '_link'
@@ -146,6 +146,8 @@ class Visit(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     is_counted: bool = False
     """The station's stock includes this move."""
     is_over: bool = False
+    turn: int = 0
+    """If set, its task began without this claim, and gets it before tasks with a later turn."""
 
     @property
     def is_retrieval(self) -> bool:
@@ -177,16 +179,20 @@ def visits_of(spec: TaskSpec, stations: Mapping[str, StationConfig]) -> Iterator
             yield Visit(step=index, action='use', wanted=step.station)
         for position, stop in enumerate(step.stops):
             action, wanted = _action_at(step, position), stop.group or stop.place
-            if not members_of(wanted, stations) or (action == 'use' and not stop.group):
+            if not members_of(wanted, stations) or (
+                action == 'use' and not (stop.group or step.into)
+            ):
                 continue
             name = named_load(step.parameters)
-            drops_all = step.kind == DROP and not name
+            amount = max(len(open_picks(steps, index)), 1) if step.kind == DROP and not name else 1
+            if step.kind == DROP and is_needless_drop(steps, index):
+                amount = 0
             yield Visit(
                 step=index,
                 action=action,
                 wanted=wanted,
                 stop=position,
-                amount=max(len(open_picks(steps, index)), 1) if drops_all else 1,
+                amount=amount,
                 loads=(name,) if name else (),
             )
 
@@ -194,4 +200,5 @@ def visits_of(spec: TaskSpec, stations: Mapping[str, StationConfig]) -> Iterator
 def _action_at(step: Step, position: int) -> Action:
     if step.kind in (PICK, CARRY) and position == 0:
         return 'take'
-    return 'put' if step.kind in (DROP, CARRY) and position == len(step.stops) - 1 else 'use'
+    is_drop = step.kind in (DROP, CARRY) and position == len(step.stops) - 1
+    return 'put' if is_drop and not step.into else 'use'

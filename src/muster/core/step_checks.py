@@ -7,11 +7,21 @@ from __future__ import annotations
 
 import math
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from muster.core.conditions import COMPARISONS, comparisons_of, find_step
-from muster.core.loads import CARRY, DROP, PICK
-from muster.core.types import COMMAND, FOLLOW_UP, WAITS, Step, StepCondition, StepStatus, TaskSpec
+from muster.core.loads import CARRY, DROP, PICK, TRANSFERS, delivered_by, named_load
+from muster.core.types import (
+    COMMAND,
+    FOLLOW_UP,
+    WAITS,
+    Step,
+    StepCondition,
+    StepStatus,
+    Stop,
+    TaskSpec,
+)
 
 NESTED_FOLLOW_UPS = 'task: a follow-up cannot have follow-ups; move them into this mission'
 _NAME = re.compile(r'(?!step_\d+$)[A-Za-z_][A-Za-z0-9_-]{0,31}')
@@ -24,11 +34,43 @@ def rule_flaws(steps: Sequence[Step], field: str = 'steps') -> Iterator[str]:
         yield from (f'{field}[{index}].{flaw}' for flaw in flaws)
 
 
+def load_warnings(steps: Sequence[Step]) -> Iterator[str]:
+    """Name the steps that move other loads than their author probably means. A user's own skills
+    may give them another meaning, so these are not refused."""
+    lying: Counter[Stop] = Counter()
+    takes: dict[Stop, int] = {}
+    dropped = 0
+    for index, step in enumerate(steps):
+        if step.command or step.when:  # A machine may join loads, and conditions may part them.
+            lying.clear()
+            dropped = 0
+        elif step.kind == DROP and step.stops:
+            count = len(delivered_by(steps, index))
+            if dropped > 1 and not count:
+                yield (
+                    f'steps[{index}]: the drop before it sets all {dropped} loads down; name each '
+                    'load with the parameter `parcel`'
+                )
+            lying[step.stops[0]] += 0 if step.into else count
+            dropped = count
+        elif step.kind in (PICK, CARRY) and step.stops and lying[step.stops[0]]:
+            lying[step.stops[0]] -= 1
+            if not named_load(step.parameters):
+                takes[step.stops[0]] = index
+    for index in (index for stop, index in takes.items() if lying[stop]):
+        yield (
+            f'steps[{index}]: it takes only one of the loads that the mission leaves there; to '
+            'move a kit, drop its parts `into` a container'
+        )
+
+
 def _reference_flaws(step: Step, earlier: Sequence[Step]) -> Iterator[str]:
     if step.name and not _NAME.fullmatch(step.name):
         yield 'name: use up to 32 letters, digits, "_" and "-", a letter first, and not step_N'
     elif step.name and find_step(earlier, step.name) is not None:
         yield f'name: an earlier step is called {step.name!r} too; choose another'
+    if step.transfer in TRANSFERS and not any(one.stops for one in earlier):
+        yield f'transfer: the robot must stand at {step.station}; put a go_to before this step'
     for condition in step.when:
         if find_step(earlier, condition.step) is None:
             yield f'when: {_no_such_step(condition.step, earlier)}'
@@ -71,6 +113,12 @@ def _combination_flaws(step: Step) -> Iterator[str]:
         yield f'once: a takeover must be able to finish a {step.kind}; remove it'
     if step.optional and step.kind in (DROP, CARRY):
         yield 'optional: a load must reach its destination; make only the pick optional'
+    if step.into and not (step.kind in (DROP, CARRY) and step.stops):
+        yield f'into: only a {DROP} or {CARRY} with a stop fills a container; put it on that step'
+    if step.transfer not in ('', *TRANSFERS, 'none'):
+        yield f'transfer: {step.transfer[:32]!r}; use to_robot, from_robot or none'
+    elif step.transfer and not step.command:
+        yield f'transfer: only a {COMMAND} step has one; put it on that step'
     if step.command and step.kind != COMMAND:
         yield f'command: only a step of the kind {COMMAND} has one; put such a step before this'
     if step.kind == COMMAND and bool(step.command) != bool(step.station):

@@ -282,6 +282,12 @@ class Step(_Sparse, frozen=True, kw_only=True):
     command: str = ''
     task: TaskSpec | None = None
     """The task that a `FOLLOW_UP` step creates. Its times count from then."""
+    into: str = ''
+    """The container into which it sets its loads: a load, or the step that picked that."""
+    transfer: str = ''
+    """`to_robot` or `from_robot` if its command moves a load on the waiting robot; or `none`."""
+    is_handed_over: bool = False
+    """Set by the ledger on a pick whose receiver has taken the load from the hands."""
 
     def __hash__(self) -> int:
         """Steps are keys of caches, although `inputs` and `task` cannot be hashed."""

@@ -435,6 +435,7 @@ class SkillExecutor:
             piloting=self._piloting,
             shut_doors=self._access.shut(here.level) if self._access else frozenset(),
             top_speed=min(view.top_speed, self._max_speed),
+            handed_over=self._loads.tracker.handed_over(execution),
             loads=self._loads.tracker.owed_by(execution, view),
             radius_m=self._body.radius_m,
             patience_s=self._authority.recovery.obstacle.fail_s,

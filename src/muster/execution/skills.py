@@ -198,6 +198,8 @@ class BodyView:
     """The number of the mission's step, from 1. A task without steps has 1."""
     last_seen: LastSeen | None = None
     """Where the team last knew the task's load to be, unless that is its first stop."""
+    handed_over: tuple[str, ...] = ()
+    """In a drop: its loads that a receiver has already taken from the hands at its stop."""
 
 
 @dataclass(frozen=True)

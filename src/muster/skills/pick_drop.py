@@ -154,6 +154,8 @@ class Drop(CarryParcel):
     def _without_parcel(self, body: BodyView) -> SkillStep:
         if self._is_here and not self._parcel:
             return self._done('holds nothing')
+        if body.handed_over and not self._reach_m:
+            return self._done(f'handed over: {", ".join(body.handed_over)}')
         if self._reach_m and self._is_loaded(body):
             return self._done('the parcel lies on the vehicle already')
         if self._parcel in body.objects and self._goal.has(body.objects[self._parcel]):

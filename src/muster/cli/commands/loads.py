@@ -16,7 +16,7 @@ from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 @url_option
 @json_option
 def loads(name: str | None, as_json: bool) -> None:
-    """List the loads that robots have moved recently, or show the history of the load NAME."""
+    """List where the loads are, or show the history of the load NAME."""
     from rich.table import Table
     from rich.text import Text
 
@@ -33,10 +33,12 @@ def loads(name: str | None, as_json: bool) -> None:
     if not records:
         echo('no robot has moved a load recently')
         return
-    table = Table('load', 'event', 'where', 'by', 'task', 'ago', box=None, pad_edge=False)
+    table = Table('load', 'event', 'where', 'by', 'task', 'ago', 'now', box=None, pad_edge=False)
     for load in records:
         for one in load.history if name else load.history[-1:]:
             event, ago = one.event + ' (assumed)' * one.is_assumed, duration_text(now - one.time)
-            cells = load.name, event, one.where, one.robot or 'operator', one.task_id, ago
+            by = one.robot or ('' if one.event == 'reported' else 'operator')
+            now_at = load.whereabouts if one is load.history[-1] else ''
+            cells = load.name, event, one.where, by, one.task_id, ago, now_at
             table.add_row(*map(Text, cells))
     print_rich(table)

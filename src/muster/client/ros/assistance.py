@@ -17,7 +17,7 @@ from muster.client.errors import NoTeamError, NotFoundError, RefusedError
 from muster.client.identity import account
 from muster.client.ros.team_link import FIND_S, Job, TeamLink, until
 from muster.client.transport import CameraPicture, DriveCommand, DriveState
-from muster.core.ledger.controls import no_request_for_help
+from muster.core.ledger.help_requests import no_request_for_help
 from muster.core.types import RobotId
 from muster.ros.base.conversions import text_to_msg
 from muster.runtime.access.signers import UNSIGNED

@@ -17,19 +17,26 @@ LEDGER_EVENTS = {
         'leader',
         '`subject` was awarded the attempt; `detail` says why',
         data='`cost`; `from`: the previous robot; `crew`: the coalition',
+        reach='squad',
     ),
-    'task_started': EventKind('leader', 'The ledger records that `subject` has started'),
+    'task_started': EventKind(
+        'leader', 'The ledger records that `subject` has started', reach='squad'
+    ),
     'task_released': EventKind(
         'leader',
         'The attempt ended without success and the task is pending again; `detail` says why',
         severity='warning',
+        reach='squad',
     ),
     'task_kept': EventKind(
         'leader',
         'A lost robot [keeps this task](docs/radio.md#a-gap-suspends-work) for the time in '
         '`detail`',
+        reach='squad',
     ),
-    'task_done': EventKind('leader', 'The task is done', data='`outcome`; `result` if it has one'),
+    'task_done': EventKind(
+        'leader', 'The task is done', data='`outcome`; `result` if it has one', reach='squad'
+    ),
     'task_failed': EventKind(
         'leader',
         'The task failed permanently; `detail` says why',
@@ -40,17 +47,31 @@ LEDGER_EVENTS = {
         'leader',
         'The attempt cannot continue; its other robots must stop first',
         severity='warning',
+        reach='squad',
     ),
     'parcel_left': EventKind(
         'leader',
         'A delivery was interrupted; `detail` says where `subject` left the parcel',
         data='`parcel`, `where`',
         severity='warning',
+        reach='squad',
     ),
     'load_located': EventKind(
         'leader',
         'An operator has said where a load is; `where` is empty if it has left the site',
         data='`parcel`, `where`',
+        reach='squad',
+    ),
+    'load_handed_over': EventKind(
+        'leader',
+        'A person or a machine has taken its load from the robot',
+        data='`parcel`, `where`',
+    ),
+    'loads_archived': EventKind(
+        'leader',
+        'Loads have left the [table](docs/loads.md), and stay in the archive in this event',
+        data='`loads`, each with `name`, `location`, `holder` and `history`',
+        severity='debug',
     ),
     'task_cancelled': EventKind('leader', 'An operator cancelled the task'),
     'task_amended': EventKind('leader', 'An operator changed the task; its robots stop first'),
@@ -81,7 +102,7 @@ LEDGER_EVENTS = {
         data='`step`, `status`',
     ),
     'outcome_unknown': EventKind(
-        'leader', 'A `once` step was cut short, and somebody must decide it', severity='WARNING'
+        'leader', 'A `once` step was cut short, and somebody must decide it', severity='warning'
     ),
     'task_blocked': EventKind('leader', 'The task waits for a station'),
     'claims_freed': EventKind(
@@ -112,9 +133,11 @@ LEDGER_EVENTS = {
         'leader', 'Occurrences were more than 60 s late', data='`schedule`', severity='warning'
     ),
     'job_saved': EventKind(
-        'leader', 'The [job](docs/dashboard.md#saved-jobs) in `detail` was saved or replaced'
+        'leader',
+        'The [job](docs/dashboard.md#saved-jobs) in `detail` was saved or replaced',
+        reach='squad',
     ),
-    'job_removed': EventKind('leader', 'That job was removed'),
+    'job_removed': EventKind('leader', 'That job was removed', reach='squad'),
     'model_learned': EventKind(
         'leader',
         'The team took a new version of what it [learns](docs/learning.md)',
@@ -144,12 +167,14 @@ LEDGER_EVENTS = {
         'leader',
         'A trade committed; a `task_awarded` for each task precedes this',
         data='`trade`, `tasks`',
+        reach='squad',
     ),
     'trade_void': EventKind(
         'leader',
         'An agreed trade no longer applied when it committed; nothing changed',
         data='`trade`, `tasks`',
         severity='debug',
+        reach='squad',
     ),
     'lane_closed': EventKind(
         'leader', 'The lane named in `detail` was closed', severity='warning'
@@ -169,9 +194,10 @@ LEDGER_EVENTS = {
         'leader',
         'The ledger has recorded an emergency stop of the [vehicle](docs/vehicles.md) `subject`',
         severity='info',
+        reach='squad',
     ),
     'vehicle_released': EventKind(
-        'leader', 'The ledger has recorded its release', severity='info'
+        'leader', 'The ledger has recorded its release', severity='info', reach='squad'
     ),
     'floor_cleared': EventKind(
         'leader',
@@ -198,47 +224,62 @@ LEDGER_EVENTS = {
         'leader',
         'An operator paused the team or shut it down; `detail` says what happens to running tasks',
         severity='warning',
+        reach='duty',
     ),
-    'team_resumed': EventKind('leader', 'The team resumed'),
+    'team_resumed': EventKind('leader', 'The team resumed', reach='duty'),
     'robot_paused': EventKind(
         'leader',
         'An operator [paused](docs/operations.md#stop-or-pause) `subject`, which keeps its tasks',
         severity='warning',
+        reach='duty',
     ),
-    'robot_resumed': EventKind('leader', '`subject` goes on'),
+    'robot_resumed': EventKind('leader', '`subject` goes on', reach='duty'),
     'evacuation_started': EventKind(
         'leader',
         'Somebody, or a fire alarm, started an [evacuation](docs/operations.md#evacuate-the-site)',
         severity='warning',
+        reach='duty',
     ),
-    'evacuation_ended': EventKind('leader', 'An operator ended it'),
+    'evacuation_ended': EventKind('leader', 'An operator ended it', reach='duty'),
     'site_changed': EventKind(
-        'leader', 'The team has another version of its site', data='`version`, `sha256`, `renames`'
+        'leader',
+        'The team has another version of its site',
+        data='`version`, `sha256`, `renames`',
+        reach='duty',
     ),
     'help_requested': EventKind(
         'leader',
         '`subject` [asks for a person](docs/operations.md#help-a-robot); `detail` says why',
         data='`id`, `cause`, `step`',
         severity='warning',
+        reach='duty',
     ),
     'help_taken': EventKind(
-        'leader', 'A person has taken the request, or taken it over', data='`id`, `cause`'
+        'leader',
+        'A person has taken the request, or taken it over',
+        data='`id`, `cause`',
+        reach='duty',
     ),
     'help_released': EventKind(
-        'leader', 'That person has left it to others', data='`id`, `cause`'
+        'leader', 'That person has left it to others', data='`id`, `cause`', reach='duty'
     ),
     'help_driven': EventKind(
         'leader',
         'The robot was driven another half metre',
         data='`id`, `cause`, `by`, `x`, `y`, `driven_m`',
+        reach='duty',
     ),
     'help_answered': EventKind(
         'leader',
         'A person has said how the task goes on',
         data='`id`, `cause`, `action`, `waited_s`',
+        reach='duty',
     ),
     'help_ended': EventKind(
-        'leader', 'The attempt ended before anybody answered', data='`id`, `cause`, `waited_s`'
+        'leader',
+        'The attempt ended before anybody answered',
+        data='`id`, `cause`, `waited_s`',
+        reach='duty',
     ),
     'alert_acknowledged': EventKind(
         'leader',
@@ -248,68 +289,91 @@ LEDGER_EVENTS = {
     'webhook_skipped': EventKind(
         'leader',
         'An operator had the webhook in `detail` go on without what its receiver did not take',
+        reach='squad',
     ),
-    'robot_sent_home': EventKind('leader', '`subject` finishes its task and goes home'),
-    'robot_called_back': EventKind('leader', '`subject` takes work again'),
+    'robot_sent_home': EventKind(
+        'leader', '`subject` finishes its task and goes home', reach='duty'
+    ),
+    'robot_called_back': EventKind('leader', '`subject` takes work again', reach='duty'),
     'resources_assigned': EventKind(
         'leader',
         '`subject` now holds the dock, tool or zone named in `detail`',
         data='`kind`, `names`, `number` of the reservation',
         severity='debug',
+        reach='squad',
     ),
     'circle_broken': EventKind(
         'leader',
         'A cycle of waits was found; the wait of `subject` was cancelled and its task withdrawn',
         severity='warning',
+        reach='squad',
     ),
     'group_founded': EventKind(
         'leader',
         "The ledger was initialised with the robots of the leader's team file",
         data='`robots`',
+        reach='squad',
     ),
     'features_enabled': EventKind(
         'leader', 'Every robot has the ledger features in `detail`, and the team now uses them'
     ),
-    'robot_described': EventKind('leader', 'The capabilities or quantities of `subject` changed'),
+    'robot_described': EventKind(
+        'leader', 'The capabilities or quantities of `subject` changed', reach='squad'
+    ),
     'squad_dissolved': EventKind(
         'parent-group leader',
         'The squad `subject` was dissolved: its last robot has moved or left, or it lacked a '
         'majority for `dissolve_after_s`',
         data='`group`',
         severity='warning',
+        reach='squad',
     ),
     'squad_merges': EventKind(
         'parent-group leader',
         'The squad `subject` is too small and merges into another',
         data='`group`',
+        reach='squad',
     ),
     'squad_splits': EventKind(
         'parent-group leader',
         'The squad `subject` is too large; the robots in `detail` form a new one',
         data='`group`',
+        reach='squad',
     ),
     'robot_admitted': EventKind(
-        'leader', '`subject` is now a member, and participates once it is heard'
+        'leader', '`subject` is now a member, and participates once it is heard', reach='squad'
     ),
     'robot_leaving': EventKind(
-        'leader', '`subject` is leaving: it takes no work and returns unstarted tasks'
+        'leader',
+        '`subject` is leaving: it takes no work and returns unstarted tasks',
+        reach='duty',
     ),
     'robot_left': EventKind(
-        'leader', '`subject` is no longer a member, and its name is free', data='`incarnation`'
+        'leader',
+        '`subject` is no longer a member, and its name is free',
+        data='`incarnation`',
+        reach='duty',
     ),
     'robot_joined': EventKind(
-        'leader', '`subject` started participating, or returned', data='`incarnation`'
+        'leader',
+        '`subject` started participating, or returned',
+        data='`incarnation`',
+        reach='squad',
     ),
-    'robot_switched_off': EventKind('leader', 'In place of `robot_lost` during a shutdown'),
+    'robot_switched_off': EventKind(
+        'leader', 'In place of `robot_lost` during a shutdown', reach='squad'
+    ),
     'robot_lost': EventKind(
         'leader',
         'The lease of the silent robot `subject` has expired; its work is released',
         severity='warning',
+        reach='squad',
     ),
     'team_restored': EventKind(
         'leader',
         'The team was restored from a backup. Only the API, the client and webhooks give it',
         data='`last_index`, `made_at`, `at`',
+        reach='squad',
     ),
     'team_recovered': EventKind(
         'leader',

@@ -18,3 +18,6 @@ class EventKind(NamedTuple):
     data: str = ''
     """The keys of the event's `data`."""
     severity: str = 'info'
+    reach: Literal['squad', 'team', 'duty'] = 'team'
+    """For a change of the team's ledger, with several squads. The team's leader publishes it,
+    unless it is the `squad`'s and no person has caused it. Squads hear of `duty` at once."""

@@ -67,6 +67,7 @@ from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, describe_loss
 from muster.core.coordinator.radio.own_crossing import motion_bounds
 from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.loads import shown_loads
 from muster.core.coordinator.status.occurrences import schedule_statuses
 from muster.core.coordinator.status.outlook import FloorUse, draw_floor
 from muster.core.coordinator.status.portrait import draw_group
@@ -838,6 +839,7 @@ def _board(
         log_index=replica.applied_index,
         schedules=schedule_statuses(replica.ledger, config),
         jobs=replica.ledger.jobs,
+        loads=() if group else shown_loads(replica.ledger),
         controls=Controls(
             stations=station_statuses(replica.ledger),
             is_evacuating=replica.ledger.duty.is_evacuating,

@@ -13,18 +13,14 @@ from collections.abc import Collection
 
 from msgspec.structs import replace
 
-from muster.core.floor.messages import UNKNOWN_LEVEL, Hold, Strip
+from muster.core.ledger.commands import EnableFeatures
 from muster.core.ledger.features import SUPPORTED
 from muster.core.ledger.jobs.review import with_jobs
-from muster.core.ledger.ledger import Ledger
-from muster.core.ledger.robots import TURNS_APART
+from muster.core.ledger.ledger import FIELDS, Ledger
+from muster.core.ledger.robots import TURNS_APART, enable_features
+from muster.core.ledger.section import DUTY, KEPT, SHARED, Backup, Restore
 from muster.core.ledger.state import Applied
-from muster.core.ledger.task import RESTORED
-from muster.core.ledger.work import release
-from muster.core.time_steps import EARLIEST_DATE
-from muster.core.types import TEAM, RobotId, TaskState
-
-ANYWHERE = Hold(0, (Strip(UNKNOWN_LEVEL, (0, 0)),))
+from muster.core.types import Duty, RobotId
 
 
 def restored_ledger(saved: Ledger, walkers: Collection[RobotId], now: float) -> Ledger:
@@ -35,57 +31,28 @@ def restored_ledger(saved: Ledger, walkers: Collection[RobotId], now: float) -> 
     walkers : the robots of the team file that have a body.
     now : [s] since 1970.
     """
-    ledger = Ledger()
-    ledger.become(replace(ledger_beneath(saved).contents(), tasks=tuple(saved.tasks.values())))
-    ledger.requests, ledger.work_digests = saved.requests, saved.work_digests
-    ledger.receipts, ledger.outcomes = saved.receipts, saved.outcomes
-    ledger.forgotten, ledger.stated = saved.forgotten, dict(saved.stated)
-    ledger.awards_made, ledger.deliveries = saved.awards_made, saved.deliveries
-    ledger.jobs, ledger.job_records = saved.jobs, dict(saved.job_records)
-    for name, station in saved.stations.items():
-        if station.command is not None and station.command.is_open:
-            station = replace(station, command=replace(station.command, state='unknown'))
-        ledger.stations[name] = replace(station, state='unknown', reason='the team was restored')
-    ledger.learned = replace(saved.learned, own={})  # the weights are not in a backup
-    for task in ledger.open_tasks():
-        if task.spec.requester == TEAM:  # the team asks again if the need is still there
-            detail = 'the team was restored from a backup'
-            ledger.move(task, TaskState.CANCELLED, detail=detail, ended_at=saved.last_stamp)
-        else:
-            held = ledger.move(task, task.state, is_interrupted=True, backup='')
-            release(ledger, held, RESTORED)
-    ledger.changed_jobs.update(dict.fromkeys(saved.stopping))
+    ledger = _with_fields(saved, KEPT, SHARED)
+    for section in ledger.sections:
+        if section.restored is not None:
+            section.restored(ledger, Backup(saved, walkers, now))
     with_jobs(ledger, Applied())
-    for name, entry in saved.schedules.items():  # occurrences since the backup may have been done
-        is_dated = entry.after >= EARLIEST_DATE
-        ledger.schedules[name] = replace(entry, after=max(entry.after, now)) if is_dated else entry
-    ledger.vehicles = {
-        name: replace(one, epoch=int(now * 1000) % 2**32, order=None, work=None)
-        for name, one in saved.vehicles.items()
-    }
-    ledger.floor = {
-        name: saved.floor[name] if name in saved.vehicles else ANYWHERE
-        for name in (*walkers, *saved.floor)
-    }
     return ledger
 
 
 def ledger_beneath(saved: Ledger) -> Ledger:
-    """Return what every ledger of a restored team begins with, that of a squad too."""
-    ledger = Ledger()
-    ledger.enabled = saved.enabled | SUPPORTED
-    ledger.turns_taken = saved.turns_taken + TURNS_APART
-    ledger.closed_lanes = saved.closed_lanes
-    ledger.duty = replace(
-        saved.duty,
-        help=(),
-        holds={},
-        crossings={},
-        leaving={},
-        left={},
-        heirs={},
-        shutdown=None,
-        number=saved.duty.number + TURNS_APART,
-    )
-    ledger.time_steps, ledger.last_stamp = saved.time_steps, saved.last_stamp
+    """Return what the ledger of a restored team's squad begins with."""
+    return _with_fields(saved, SHARED)
+
+
+def _with_fields(saved: Ledger, *kinds: Restore) -> Ledger:
+    ledger, contents = Ledger(), saved.contents()
+    names = [one.name for one in FIELDS if one.restore in kinds]
+    of_duty = [name.removeprefix(DUTY) for name in names if name.startswith(DUTY)]
+    kept = {name: getattr(contents, name) for name in names if not name.startswith(DUTY)}
+    duty = Duty(**{name: getattr(saved.duty, name) for name in of_duty})
+    ledger.become(replace(ledger.contents(), duty=duty, **kept))
+    enable_features(ledger, EnableFeatures(SUPPORTED, ledger.last_stamp))
+    # The team has used later numbers since the backup.
+    ledger.turns_taken += TURNS_APART
+    ledger.adjust_duty(number=duty.number + TURNS_APART)
     return ledger

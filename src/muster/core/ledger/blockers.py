@@ -5,8 +5,11 @@
 
 from __future__ import annotations
 
-from muster.core.ledger.commands import SetBlockers
+from muster.core.ledger import orders, requests
+from muster.core.ledger.commands import FollowLanes, SetBlockers, SetLane
+from muster.core.ledger.section import LOST, SHARED, Names, Scope, Section, fields, set_field
 from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.site.renames import renamed_blocker, renamed_lane
 from muster.core.types import Blocker
 
 CAUSES = {
@@ -44,3 +47,33 @@ def _change(kind: str, blocker: Blocker) -> Change:
         'level': at.level,
     }
     return Change(kind, detail=detail, data=data)
+
+
+def _rename_blockers(state: LedgerState, names: Names) -> None:
+    state.blockers = tuple(renamed_blocker(one, names) for one in state.blockers)
+
+
+def _rename_lanes(state: LedgerState, names: Names) -> None:
+    state.closed_lanes = frozenset(renamed_lane(ends, names) for ends in state.closed_lanes)
+
+
+SECTION = Section(
+    'blockers',
+    Scope.COPIED,
+    fields=fields(LOST, 'blockers', 'crowding'),
+    rules={SetBlockers: set_blockers},
+    renamed=_rename_blockers,
+    time_stepped=None,
+    restored=None,
+)
+
+
+LANES = Section(
+    'lanes',
+    Scope.COPIED,
+    fields=(set_field('closed_lanes', SHARED),),
+    rules={SetLane: requests.set_lane, FollowLanes: orders.follow_lanes},
+    renamed=_rename_lanes,
+    time_stepped=None,
+    restored=None,
+)

@@ -17,10 +17,20 @@ from typing import Any
 import msgspec
 
 from muster.core.ledger.commands import NoteCargo
-from muster.core.ledger.jobs import load_history
+from muster.core.ledger.loads import history as load_history
+from muster.core.ledger.loads.table import Location
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import CARRY, LAST_SEEN, PARCEL, LastSeen, LoadEvent, named_load, open_picks
+from muster.core.loads import (
+    CARRY,
+    LAST_SEEN,
+    PARCEL,
+    UNDER_WAY,
+    LastSeen,
+    LoadEvent,
+    named_load,
+    open_picks,
+)
 from muster.core.missions import PICK, step_spec
 from muster.core.types import Cargo, Step, Stop, TaskId, TaskSpec, TaskState
 
@@ -80,7 +90,7 @@ def note(state: LedgerState, command: NoteCargo) -> Applied:
         return Applied()
     is_told = task.cargo is not None and task.cargo.name == cargo.name
     if load_history.is_unrecorded(task, cargo):
-        task = state.move(task, task.state, loads=load_history.with_report(task, cargo))
+        task = load_history.add_report(state, task, cargo)
     if _is_newest(task, cargo):
         state.move(task, task.state, cargo=without_event(cargo), detail=task.detail)
     elif is_told:
@@ -104,10 +114,16 @@ def spec_for_attempt(state: LedgerState, task: Task) -> TaskSpec:
 
 def _with_last_seen(state: LedgerState, spec: TaskSpec) -> TaskSpec:
     name = named_load(spec.parameters) if spec.kind in SEARCHERS and spec.stops else ''
-    known = load_history.last_known(state.tasks.values()).get(name) if name else None
+    known = load_history.table_of(state).outermost(name) if name else None
     if known is None:
         return spec
-    given, report = json.loads(spec.parameters), known[1]
+    given, report = json.loads(spec.parameters), known.report
+    if known.location == Location.STATION and (
+        known.holder != report.place or not known.was_moved
+    ):
+        report = msgspec.structs.replace(
+            report, event=LoadEvent.DELIVERED, place=known.holder, at=None
+        )
     if _time_of(given.pop(LAST_SEEN, None)) >= report.time:  # The group above knows better.
         return spec
     is_in_place = report.event == LoadEvent.DELIVERED and spec.stops[0] == Stop(report.place)
@@ -160,13 +176,14 @@ def _taken_in(task: Task, index: int) -> Cargo | None:
     return None if taken and taken.event == LoadEvent.DELIVERED and is_repeated else taken
 
 
-def last_taken(task: Task) -> Cargo | None:
+def last_taken(state: LedgerState, task: Task) -> Cargo | None:
     """Return the parcel that a clean-up is to fetch, even if its mission has set that down."""
     reports = list(load_history.newest_of(task).values())
     if task.cargo is not None or not reports:
         return task.cargo
-    last = max(reports, key=lambda one: (one.event in load_history.UNDER_WAY, one.step))
-    return Cargo(last.name, last.robot, last.attempt, last.source)
+    last = max(reports, key=lambda one: (one.event in UNDER_WAY, one.step))
+    whole = state.loads.outermost(last.name) or last  # It may be part of a kit by now.
+    return Cargo(whole.name, last.robot, last.attempt, last.source)
 
 
 def recent_notes(state: LedgerState, now: float) -> tuple[tuple[TaskId, Cargo], ...]:
@@ -194,9 +211,14 @@ def _parcels_of_others(state: LedgerState, task: Task) -> Iterator[str]:
     carriers = [one for one in state.tasks.values() if one.cargo is not None]
     carriers.sort(key=lambda one: (not one.state.is_final, one.ended_at))
     last = {one.cargo.name: (one, one.cargo) for one in carriers if one.cargo is not None}
-    last |= load_history.last_known(state.tasks.values())
+    table, tasks = load_history.table_of(state), state.tasks
+    for name, row in table.rows.items():
+        if row.task_id in tasks:
+            last[name] = tasks[row.task_id], row.report
+    for box in table.held_by(*load_history.location_at(state, task.spec.stops[0].place)):
+        yield from (part.name for part in table.contents_of(box.name))
     for name, (other, cargo) in last.items():
-        is_settled = cargo.event not in ('', *load_history.UNDER_WAY)
+        is_settled = cargo.event not in ('', *UNDER_WAY)
         if is_settled and (other.state.is_final or cargo.event == LoadEvent.DELIVERED):
             continue
         is_free = other.state is TaskState.DONE or (

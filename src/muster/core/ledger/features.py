@@ -45,7 +45,7 @@ class Feature(enum.IntFlag):
     OLDER_VERSIONS = enum.auto()
     """`Rollout.can_go_further`: the running version is rolled back after a rejected one."""
     CONTROLS = enum.auto()
-    """The commands of `muster.core.ledger.controls`, and `Schedule.skips_if_open`."""
+    """Paused robots, evacuations, acknowledgements, help, and `Schedule.skips_if_open`."""
     VEHICLES = enum.auto()
     """The command `SetVehicle`, and hand-overs."""
     KEPT_WAITS = enum.auto()
@@ -72,6 +72,11 @@ class Feature(enum.IntFlag):
     """The command `SetStops`, and `JoinRobot.follows_crash`."""
     KEPT_CLAIMS = enum.auto()
     """Interrupted work keeps its claims until its body has certainly stopped."""
+    SECTIONS = enum.auto()
+    """Renames and corrections of the clock reach every section of the ledger. A person decides
+    the `once` steps of a restored mission."""
+    LOAD_TABLE = enum.auto()
+    """The table of loads, `Step.into`, `Step.transfer`, and missions that queue at machines."""
 
 
 _ALL = sum(Feature)

@@ -7,12 +7,27 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from muster.core.floor.messages import UNKNOWN_LEVEL, Hold, Strip
 from muster.core.ledger.commands import ClearFloor, SetFloor, SetRadio, SetVehicle
 from muster.core.ledger.features import Feature
+from muster.core.ledger.loads.holders import follow_vehicle, note_unloaded
 from muster.core.ledger.requests import accept, reject
+from muster.core.ledger.section import (
+    KEPT,
+    LOST,
+    SHARED,
+    Backup,
+    Correction,
+    Field,
+    Names,
+    Scope,
+    Section,
+    fields,
+)
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.work import release_all
 
+ANYWHERE = Hold(0, (Strip(UNKNOWN_LEVEL, (0, 0)),))
 MOST_LISTED = 32
 """Robots that a refusal names. The ledger keeps its text."""
 
@@ -57,6 +72,7 @@ def set_vehicle(state: LedgerState, command: SetVehicle) -> Applied:
         if work is None or not is_held or state.tasks[work.task_id].trouble:
             return Applied()
     state.vehicles[name] = record
+    follow_vehicle(state, name, known.load if known else None, record.load)
     if known is None or known.is_stopped == record.is_stopped:
         return Applied()
     change = Change('vehicle_stopped' if record.is_stopped else 'vehicle_released', robot=name)
@@ -80,6 +96,7 @@ def clear_floor(state: LedgerState, command: ClearFloor) -> Applied:
         state.vehicles[command.robot] = record
         reason = f'an operator has taken {command.robot} off the floor'
         released = list(release_all(state, command.robot, reason, command.at))
+        note_unloaded(state, command.robot)
     accepted = accept(state, command.request_id, '', cleared)
     return replace(accepted, changes=(*accepted.changes, *released))
 
@@ -90,3 +107,66 @@ def _holds_no_floor(state: LedgerState, robot: str) -> str:
     names = ', '.join(sorted(state.floor)[:MOST_LISTED])
     more = f' and {len(state.floor) - MOST_LISTED} more' if len(state.floor) > MOST_LISTED else ''
     return f'robot: {robot!r} holds no floor; those that do are {names}{more}'
+
+
+def _forget_positions(state: LedgerState, backup: Backup) -> None:
+    state.floor = {
+        name: state.floor[name] if name in state.vehicles else ANYWHERE
+        for name in (*backup.walkers, *state.floor)
+    }
+
+
+def _keep_radio_waits(state: LedgerState, correction: Correction) -> None:
+    duty, moved = state.duty, correction.shift
+    state.adjust_duty(
+        crossings={name: replace(x, due_at=moved(x.due_at)) for name, x in duty.crossings.items()},
+        dead_spots=tuple(replace(x, found_at=moved(x.found_at)) for x in duty.dead_spots),
+    )
+
+
+def _rename_legs(state: LedgerState, names: Names) -> None:
+    """A vehicle would otherwise fetch its load again. Its order stays as it was sent."""
+    for name, record in state.vehicles.items() if state.all_have(Feature.SECTIONS) else ():
+        if (load := record.load) is not None:
+            parts = (leg.partition(' ') for leg in load.legs)
+            legs = tuple(f'{kind} {names.get(place, place)}' for kind, _, place in parts)
+            state.vehicles[name] = replace(record, load=replace(load, legs=legs))
+
+
+def _forget_orders(state: LedgerState, backup: Backup) -> None:
+    epoch = int(backup.now * 1000) % 2**32
+    for name, record in state.vehicles.items():
+        state.vehicles[name] = replace(record, epoch=epoch, order=None, work=None)
+
+
+SECTION = Section(
+    'floor',
+    Scope.TEAM,
+    fields=fields(KEPT, 'floor'),
+    rules={SetFloor: set_floor, ClearFloor: clear_floor},
+    renamed=None,
+    time_stepped=None,
+    restored=_forget_positions,
+)
+
+
+RADIO = Section(
+    'radio',
+    Scope.TEAM,
+    fields=(Field('duty.crossings', LOST), Field('duty.dead_spots', SHARED)),
+    rules={SetRadio: set_radio},
+    renamed=None,
+    time_stepped=_keep_radio_waits,
+    restored=None,
+)
+
+
+VEHICLES = Section(
+    'vehicles',
+    Scope.TEAM,
+    fields=fields(KEPT, 'vehicles'),
+    rules={SetVehicle: set_vehicle},
+    renamed=_rename_legs,
+    time_stepped=None,
+    restored=_forget_orders,
+)

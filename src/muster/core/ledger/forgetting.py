@@ -11,9 +11,13 @@ from __future__ import annotations
 
 from itertools import islice
 
-from muster.core.ledger.commands import ForgetTasks
-from muster.core.ledger.jobs.load_history import unattended
-from muster.core.ledger.receipts import task_number
+from muster.core.ledger import requests
+from muster.core.ledger.commands import ApplyRequest, ForgetTasks, RefuseRequest
+from muster.core.ledger.features import Feature
+from muster.core.ledger.loads.history import unattended
+from muster.core.ledger.loads.retention import MOST_STRAYS, archive_loads
+from muster.core.ledger.receipts import Receipts, task_number
+from muster.core.ledger.section import KEPT, Field, Scope, Section, fields, keyed_field
 from muster.core.ledger.state import Applied, LedgerState, Outcomes
 from muster.core.ledger.task import Task
 from muster.core.time_steps import time_ago
@@ -44,7 +48,7 @@ def forget(state: LedgerState, command: ForgetTasks) -> Applied:
             state.receipts.add(answer, work, command.at)
     if keeps_receipts:
         state.receipts.expire(time_ago(command.at, command.remember_s, state.time_steps))
-    return Applied()
+    return Applied(tuple(archive_loads(state, old)))
 
 
 def _with_outcomes(state: LedgerState, old: list[Task]) -> Outcomes:
@@ -75,7 +79,8 @@ def long_over(state: LedgerState, keep: int, before: float) -> list[Task]:
     )
     needed.update(state.stopping)
     if len(state.tasks) > keep:
-        needed.update(task.id for task, _ in unattended(state) if not task.order)
+        strays = [task.id for task, _ in unattended(state) if not task.order]
+        needed.update(strays[-MOST_STRAYS:] if state.all_have(Feature.LOAD_TABLE) else strays)
     ended = [task for task in state.tasks.values() if task.state.is_final]
     return [
         task
@@ -84,3 +89,22 @@ def long_over(state: LedgerState, keep: int, before: float) -> list[Task]:
         and task.id not in needed
         and not (task.group and state.setting_out_with(task))
     ]
+
+
+SECTION = Section(
+    'requests',
+    Scope.EACH,
+    fields=(
+        keyed_field('requests', KEPT, lambda answer: answer.request_id),
+        Field('receipts', KEPT, Receipts.pack, Receipts),
+        *fields(KEPT, 'work_digests', 'outcomes', 'forgotten'),
+    ),
+    rules={
+        ForgetTasks: forget,
+        RefuseRequest: requests.refuse,
+        ApplyRequest: lambda state, one: requests.rule(one.request, state, one.at),
+    },
+    renamed=None,
+    time_stepped=None,  # `time_ago` allows for corrections.
+    restored=None,
+)

@@ -12,7 +12,17 @@ from __future__ import annotations
 
 import msgspec
 
-from muster.core.ledger.commands import FollowHomes, FollowPins, LetGo, MergeUnit, SplitUnit
+from muster.core.ledger import orders, requests
+from muster.core.ledger.commands import (
+    FollowHomes,
+    FollowPins,
+    FollowSeats,
+    LetGo,
+    MergeUnit,
+    PinMembership,
+    SplitUnit,
+)
+from muster.core.ledger.section import LOST, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, Homes, LedgerState, Parting
 from muster.core.types import GroupId
 
@@ -102,3 +112,22 @@ def _merging(homes: Homes) -> set[GroupId]:
 
 def _without(homes: dict[str, GroupId], unit: GroupId) -> dict[str, GroupId]:
     return {one: home for one, home in homes.items() if home != unit}
+
+
+SECTION = Section(
+    'squads',
+    Scope.COPIED,
+    fields=fields(LOST, 'homes', 'moving', 'seats_above'),
+    rules={
+        FollowPins: follow_pins,
+        FollowHomes: follow_homes,
+        LetGo: let_go,
+        MergeUnit: merge,
+        SplitUnit: split,
+        PinMembership: requests.pin,
+        FollowSeats: orders.follow_seats,
+    },
+    renamed=None,
+    time_stepped=None,
+    restored=None,
+)

@@ -8,8 +8,9 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from muster.core.learning.model import TeamModel
-from muster.core.ledger.commands import NoteDemand, SetIdleOrders, SetModel, SteerLearning
+from muster.core.ledger.commands import SetModel, SteerLearning
 from muster.core.ledger.requests import accept
+from muster.core.ledger.section import KEPT, Backup, Correction, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
 
 
@@ -25,19 +26,6 @@ def set_model(state: LedgerState, command: SetModel) -> Applied:
     return Applied((Change('model_learned', detail=detail, data={'version': model.version}),))
 
 
-def note_demand(state: LedgerState, command: NoteDemand) -> Applied:
-    """Record the orders of a minute."""
-    state.demand = state.demand.after(command.minute, command.ahead, command.origins)
-    return Applied()
-
-
-def set_idle_orders(state: LedgerState, command: SetIdleOrders) -> Applied:
-    """Record what follows from the forecast. The groups below follow the duty."""
-    if command.orders != state.duty.idle_orders:
-        state.change_duty(idle_orders=command.orders)
-    return Applied()
-
-
 def steer(state: LedgerState, command: SteerLearning) -> Applied:
     """Freeze, thaw or reset. A frozen model stays frozen when it is reset."""
     model, action = state.learned, command.action
@@ -50,3 +38,25 @@ def steer(state: LedgerState, command: SteerLearning) -> Applied:
     state.learned = replace(model, number=state.learned.number + 1)
     change = Change('learning_steered', detail=action, data={'action': action})
     return accept(state, command.request_id, '', change)
+
+
+def _keep_rounds(state: LedgerState, correction: Correction) -> None:
+    if before := state.learned.own:
+        own = {k: replace(x, begins_at=correction.shift(x.begins_at)) for k, x in before.items()}
+        state.learned = replace(state.learned, own=own)
+
+
+def _drop_own_models(state: LedgerState, backup: Backup) -> None:
+    """Their weights are not in a backup."""
+    state.learned = replace(state.learned, own={})
+
+
+SECTION = Section(
+    'learning',
+    Scope.COPIED,
+    fields=fields(KEPT, 'learned'),
+    rules={SetModel: set_model, SteerLearning: steer},
+    renamed=None,
+    time_stepped=_keep_rounds,
+    restored=_drop_own_models,
+)

@@ -18,6 +18,7 @@ from muster.core.conditions import result_key
 from muster.core.ledger.cargo import is_handed_over, last_taken
 from muster.core.ledger.commands import ClearStep, FollowSteps, NoteStep
 from muster.core.ledger.features import Feature
+from muster.core.ledger.loads.hand_overs import handed_over, note_hand_overs
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.missions import (
@@ -103,6 +104,9 @@ def note_step(state: LedgerState, command: NoteStep) -> Applied:
     if task.progress is not None and task.progress.attempt == progress.attempt:
         changes += finish_step(state, task, progress.result, command.at)
     task = state.move(state.tasks[task.id], task.state, progress=progress, result=result)
+    if task.loads and is_top:
+        changes += note_hand_overs(state, task)
+        task = state.tasks[task.id]
     if task.cargo is not None and is_handed_over(task, task.cargo):
         state.move(task, task.state, cargo=None)
     if is_plain:
@@ -197,6 +201,7 @@ def needs_team_ledger(state: LedgerState, task: Task) -> bool:
     if progress is None or not state.all_have(Feature.JOBS):
         return False
     is_decided = progress.action is not None or has_rules(task.spec)
+    is_decided |= bool(handed_over(state, task))
     return is_decided or with_deliveries_done(steps, progress.step) != steps
 
 
@@ -283,7 +288,7 @@ def _clean_up(state: LedgerState, task: Task) -> Change | None:
     )
     cleanup = state.make_task(f'cleanup:{task.id}', spec, task.ended_at)
     picks = [index for index, step in enumerate(steps) if step.kind == PICK]
-    if picks and (taken := last_taken(task)) is not None:
+    if picks and (taken := last_taken(state, task)) is not None:
         source = steps[picks[0]].stops[0] if steps[picks[0]].stops else taken.source
         cargo = msgspec.structs.replace(taken, attempt=0, step=picks[0], source=source)
         state.move(cleanup, cleanup.state, cargo=cargo)

@@ -116,6 +116,8 @@ def amend(state: LedgerState, command: AmendTask) -> Applied:
         spec = patched(old, spec, command.fields, command.keeps_labels)
     if reason := reason_if_stale(task.id, old, command.if_match) or _forgotten(state, spec):
         return reject(state, command.request_id, reason, task.id)
+    if any(step.transfer for step in old.steps) or task.progress is None:
+        spec = state.with_defaults(spec)
     if reason := _reason_to_keep_steps(task, spec):
         return reject(state, command.request_id, reason, task.id)
     goes_on = state.all_have(Feature.PATCHES) and _goes_on(task, spec)
@@ -244,10 +246,22 @@ def _resume_restored(state: LedgerState, request_id: RequestId, task: Task) -> A
     changes = []
     for task_id in (task.id, *mates, *(task.hand_over.parts if task.hand_over else ())):
         if (one := state.tasks.get(task_id)) is not None and one.may_have_been_done:
-            state.move(one, one.state, is_interrupted=False, detail='')
+            spec = _in_doubt(one.spec) if state.all_have(Feature.SECTIONS) else one.spec
+            state.move(one, one.state, is_interrupted=False, detail='', spec=spec)
             changes.append(Change('task_resumed', one.id, one.attempt, one.robot))
     accepted = accept(state, request_id, task.id, changes[0])
     return Applied((*accepted.changes, *changes[1:]), accepted.response)
+
+
+def _in_doubt(spec: TaskSpec) -> TaskSpec:
+    """Mark the steps that must not run twice as started, so that a person decides each (I18)."""
+    steps = (
+        msgspec.structs.replace(x, status=x.status or StepStatus.STARTED)
+        if x.once or x.command
+        else x
+        for x in spec.steps
+    )
+    return msgspec.structs.replace(spec, steps=tuple(steps))
 
 
 def set_lane(state: LedgerState, command: SetLane) -> Applied:

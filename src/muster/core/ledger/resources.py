@@ -23,6 +23,7 @@ import msgspec
 from muster.core.ledger import aisles
 from muster.core.ledger.commands import FollowTurns, FreeResources, ReserveResources
 from muster.core.ledger.features import Feature
+from muster.core.ledger.section import LOST, SHARED, Field, Scope, Section, fields, keyed_field
 from muster.core.ledger.state import (
     AISLE,
     DOCK,
@@ -249,3 +250,18 @@ def _break(state: LedgerState, wait: Reservation) -> Iterator[Change]:
         if not task.trouble:
             state.move(task, task.state, trouble=reason)
             yield Change('task_troubled', task.id, task.attempt, task.robot, reason)
+
+
+SECTION = Section(
+    'reservations',
+    Scope.EACH,
+    fields=(
+        keyed_field('reservations', LOST, lambda one: one.number),
+        *fields(LOST, 'overtaken', 'turns_above', 'docks_above'),
+        Field('turns_taken', SHARED),
+    ),
+    rules={FollowTurns: follow_turns, ReserveResources: reserve, FreeResources: free},
+    renamed=None,  # A robot frees what it holds under the name by which it has asked.
+    time_stepped=None,
+    restored=None,
+)

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import msgspec
 
+from muster.core.ledger import requests
 from muster.core.ledger.commands import (
     AdmitRobot,
     DescribeRobot,
+    DismissRobot,
     DissolveUnit,
     EnableFeatures,
     ForgetRobot,
@@ -24,15 +26,19 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.controls import note_loss
 from muster.core.ledger.features import Feature, names
 from muster.core.ledger.homes import forget_squad
+from muster.core.ledger.loads.holders import begin_table
 from muster.core.ledger.resources import free_all
-from muster.core.ledger.state import (
-    AFTERLIFE,
-    Applied,
-    Change,
-    KeptWork,
-    LedgerState,
-    RosterEntry,
+from muster.core.ledger.section import (
+    LOST,
+    SHARED,
+    Correction,
+    Field,
+    Scope,
+    Section,
+    fields,
+    set_field,
 )
+from muster.core.ledger.state import AFTERLIFE, Applied, Change, KeptWork, LedgerState, RosterEntry
 from muster.core.ledger.work import release_all
 from muster.core.types import Crossing, RobotId, TaskId
 
@@ -167,6 +173,8 @@ def enable_features(state: LedgerState, command: EnableFeatures) -> Applied:
     """Use more features from now on. None is ever disabled."""
     added = command.features & ~state.enabled
     state.enabled |= added
+    if added & Feature.LOAD_TABLE:
+        begin_table(state)
     return Applied((Change('features_enabled', detail=names(added)),) if added else ())
 
 
@@ -287,3 +295,40 @@ def recover(state: LedgerState, command: RecoverTeam) -> Applied:
         },
     )
     return Applied((change,))
+
+
+def _keep_waits(state: LedgerState, correction: Correction) -> None:
+    for name, kept in state.kept_work.items():
+        if kept.lost_at is not None:
+            state.kept_work[name] = KeptWork(kept.waits, correction.shift(kept.lost_at))
+
+
+SECTION = Section(
+    'members',
+    Scope.EACH,
+    fields=(
+        *fields(LOST, 'members', 'roster', 'tickets', 'logs', 'kept_work', 'recoveries'),
+        *fields(LOST, 'duty.leaving', 'duty.left', 'duty.heirs'),
+        *(Field(name, LOST, lambda x: dict(sorted(x.items()))) for name in ('features', 'files')),
+        set_field('leaving', LOST),
+        Field('enabled', SHARED),
+    ),
+    rules={
+        FoundGroup: found,
+        DescribeRobot: describe,
+        AdmitRobot: admit,
+        NoteDepartures: note_departures,
+        ForgetRobot: forget,
+        JoinRobot: join,
+        EnableFeatures: enable_features,
+        RecordLog: record_log,
+        LoseRobot: lose,
+        KeepWork: keep_work,
+        DissolveUnit: dissolve,
+        RecoverTeam: recover,
+        DismissRobot: requests.dismiss,
+    },
+    renamed=None,
+    time_stepped=_keep_waits,
+    restored=None,
+)

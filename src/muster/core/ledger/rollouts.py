@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import msgspec
+from msgspec.structs import replace
 
 from muster.core.ledger.commands import AdvanceRollout, FollowRollouts, StartRollout, SteerRollout
 from muster.core.ledger.features import Feature
 from muster.core.ledger.requests import accept, reject
+from muster.core.ledger.section import LOST, Correction, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.model_versions import Rollout, Rollouts, Stage
 from muster.core.types import asked_by
@@ -128,3 +130,25 @@ def _store(state: LedgerState, rollout: Rollout) -> dict[str, str]:
 
 def _name(rollout: Rollout) -> str:
     return f'{rollout.plan.ladder} {rollout.plan.version.id}'
+
+
+def _keep_stages(state: LedgerState, correction: Correction) -> None:
+    before = state.rollouts.by_ladder
+    moved = {name: replace(x, since=correction.shift(x.since)) for name, x in before.items()}
+    state.rollouts = replace(state.rollouts, by_ladder=moved)
+
+
+SECTION = Section(
+    'rollouts',
+    Scope.COPIED,
+    fields=fields(LOST, 'rollouts'),
+    rules={
+        StartRollout: start,
+        SteerRollout: steer,
+        AdvanceRollout: advance,
+        FollowRollouts: follow,
+    },
+    renamed=None,
+    time_stepped=_keep_stages,
+    restored=None,
+)

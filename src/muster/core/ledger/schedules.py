@@ -10,12 +10,25 @@ last one that it has, so each makes one task, whichever leaders propose it.
 from __future__ import annotations
 
 import msgspec
+from msgspec.structs import replace
 
 from muster.core.ledger.commands import FireSchedule, RemoveSchedule, SetSchedule
+from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import make_tasks
 from muster.core.ledger.requests import accept, reject, rule
+from muster.core.ledger.section import (
+    KEPT,
+    Backup,
+    Correction,
+    Field,
+    Names,
+    Scope,
+    Section,
+    keyed_field,
+)
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
-from muster.core.time_steps import MOMENTS, Stated
+from muster.core.site.renames import renamed_spec
+from muster.core.time_steps import DAY_S, EARLIEST_DATE, MOMENTS, Stated, TimeStep
 from muster.core.types import RemoveJob, SavedJob, SaveJob
 
 MOST_SCHEDULES = 1000
@@ -118,3 +131,47 @@ def remove_job(request: RemoveJob, state: LedgerState, at: float) -> Applied:
         return reject(state, request.request_id, f'there is no saved job {request.name[:64]!r}')
     state.jobs = others
     return accept(state, request.request_id, '', Change('job_removed', detail=request.name))
+
+
+def _rename(state: LedgerState, names: Names) -> None:
+    for name, entry in state.schedules.items():
+        schedule = replace(entry.schedule, spec=renamed_spec(entry.schedule.spec, names))
+        state.schedules[name] = replace(entry, schedule=schedule)
+    state.jobs = tuple(replace(one, spec=renamed_spec(one.spec, names)) for one in state.jobs)
+
+
+def _keep_intervals(state: LedgerState, correction: Correction) -> None:
+    for name, entry in state.schedules.items() if correction.by_s else ():
+        state.schedules[name] = _rescheduled(state, entry, correction.step, correction.wrong_since)
+
+
+def _rescheduled(
+    state: LedgerState, entry: ScheduleEntry, step: TimeStep, wrong_since: float
+) -> ScheduleEntry:
+    by_s = step.after - step.before
+    if state.all_have(Feature.KEPT_WAITS):
+        if entry.schedule.every_s and (not wrong_since or entry.since > wrong_since):
+            return replace(entry, since=entry.since + by_s, after=entry.after + by_s)
+        if step.before < EARLIEST_DATE <= step.after:  # it has not missed the years since 1970
+            return replace(entry, since=entry.since + by_s, after=step.after)
+    if entry.after > step.after + DAY_S:  # after a shorter step, no occurrence is repeated
+        return replace(entry, since=entry.since + by_s, after=step.after)
+    return entry
+
+
+def _skip_past(state: LedgerState, backup: Backup) -> None:
+    """Occurrences since the backup may have been done."""
+    for name, entry in state.schedules.items():
+        if entry.after >= EARLIEST_DATE:
+            state.schedules[name] = replace(entry, after=max(entry.after, backup.now))
+
+
+SECTION = Section(
+    'schedules',
+    Scope.TEAM,
+    fields=(keyed_field('schedules', KEPT, lambda one: one.schedule.name), Field('jobs', KEPT)),
+    rules={SetSchedule: set_schedule, RemoveSchedule: remove_schedule, FireSchedule: fire},
+    renamed=_rename,
+    time_stepped=_keep_intervals,
+    restored=_skip_past,
+)

@@ -10,12 +10,10 @@ is being recorded, the leader holds other requests back, so none is judged by th
 
 from __future__ import annotations
 
-from msgspec.structs import replace
-
 from muster.core.ledger.commands import SetSite
 from muster.core.ledger.requests import accept, reject
+from muster.core.ledger.section import SHARED, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
-from muster.core.site.renames import renamed_blocker, renamed_lane, renamed_spec, renamed_stop
 from muster.core.site_versions import SiteHistory, SiteVersion
 from muster.core.types import asked_by
 
@@ -43,19 +41,19 @@ def changed_meanwhile(base: int, number: int) -> str:
 
 
 def carry_renames_over(state: LedgerState) -> None:
-    """Replace former names of places in open tasks, schedules, jobs, closures and blockers."""
+    """Replace former names of places in every section."""
     names = state.duty.sites.former_names if state.duty.sites is not None else {}
-    if not names:
-        return
-    for task in state.open_tasks():
-        spec, cargo = renamed_spec(task.spec, names), task.cargo
-        amended = task.amended and renamed_spec(task.amended, names)
-        if spec is not task.spec or amended is not task.amended:
-            cargo = cargo and replace(cargo, source=renamed_stop(cargo.source, names))
-            state.move(task, task.state, spec=spec, amended=amended, cargo=cargo)
-    for name, entry in state.schedules.items():
-        schedule = replace(entry.schedule, spec=renamed_spec(entry.schedule.spec, names))
-        state.schedules[name] = replace(entry, schedule=schedule)
-    state.jobs = tuple(replace(one, spec=renamed_spec(one.spec, names)) for one in state.jobs)
-    state.closed_lanes = frozenset(renamed_lane(ends, names) for ends in state.closed_lanes)
-    state.blockers = tuple(renamed_blocker(one, names) for one in state.blockers)
+    for section in state.sections if names else ():
+        if section.renamed is not None:
+            section.renamed(state, names)
+
+
+SECTION = Section(
+    'site',
+    Scope.TEAM,
+    fields=fields(SHARED, 'duty.sites'),
+    rules={SetSite: set_site},
+    renamed=None,
+    time_stepped=None,
+    restored=None,
+)

@@ -13,7 +13,7 @@ import enum
 from collections import Counter
 from collections.abc import Collection, Iterator, KeysView, Mapping
 from operator import attrgetter
-from typing import Any
+from typing import Any, ClassVar
 
 import msgspec
 
@@ -24,9 +24,12 @@ from muster.core.formats import SNAPSHOT
 from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import Command, RecoverTeam
 from muster.core.ledger.features import Feature
+from muster.core.ledger.loads.table import LoadRow, LoadTable
 from muster.core.ledger.ranking.inheritance import inherited_urgencies
 from muster.core.ledger.receipts import Receipts, task_name, task_number
+from muster.core.ledger.section import Section
 from muster.core.ledger.task import LIFE, Task, with_cargo
+from muster.core.loads import with_default_transfers
 from muster.core.missions import from_step
 from muster.core.model_versions import Rollouts
 from muster.core.queues import MOST_OVERTAKEN as MOST_OVERTAKEN  # released under this name
@@ -214,6 +217,10 @@ class JobRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     overtaken: int = 0
     is_queued: bool = False
     """It waits for its first claim, so only a change of a station or of a claim concerns it."""
+    aboard: dict[int, str] = {}
+    """The loads that machines have put on its robot, by step."""
+    is_pinned: bool = False
+    """The ledger has set `spec.robot`, because of those loads."""
 
 
 class LedgerContents(msgspec.Struct, frozen=True):
@@ -269,6 +276,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     job_records: dict[TaskId, JobRecord] | msgspec.UnsetType = msgspec.UNSET
     demand: History | msgspec.UnsetType = msgspec.UNSET
     stopping: dict[TaskId, tuple[RobotId, ...]] | msgspec.UnsetType = msgspec.UNSET
+    loads: tuple[LoadRow, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -279,6 +287,8 @@ class LedgerState:
     is_of_units : the roster is one of squads, or of groups of squads: tasks that set out together
         go to one of them, which sees to it.
     """
+
+    sections: ClassVar[tuple[Section, ...]] = ()
 
     def __init__(self, is_of_units: bool = False) -> None:
         self.is_of_units = is_of_units
@@ -348,6 +358,8 @@ class LedgerState:
         self.changed_jobs: dict[TaskId, None] = {}
         """With `needs_job_review`, what `jobs.review` has yet to see within one command."""
         self.needs_job_review = False
+        self.loads = LoadTable()
+        """Read it through `loads.history.table_of`, which also serves earlier releases."""
         self.rollouts = Rollouts()
         self.learned = TeamModel()
         self.demand = History()
@@ -374,114 +386,14 @@ class LedgerState:
         """What `held_by` last said, by robot, with the path from which it followed."""
         self._groups: dict[TaskId, tuple[TaskId, ...]] = {}
 
-    def contents(self) -> LedgerContents:
-        digests = tuple(self.work_digests.get(one, 0) for one in self.requests)
-        return LedgerContents(
-            tuple(self.tasks.values()),
-            tuple(self.requests.values()),
-            dict(self.roster),
-            dict(self.paths),
-            dict(self.docks_above),
-            tuple(sorted(self.closed_lanes)),
-            self.awards_made,
-            self.turns_taken,
-            dict(self.members),
-            dict(self.tickets),
-            tuple(sorted(self.leaving)),
-            self.recoveries,
-            self.seats_above,
-            tuple(self.reservations.values()) or msgspec.UNSET,
-            self.turns_above if any(self.turns_above) else msgspec.UNSET,
-            self.homes if self.homes != Homes() else msgspec.UNSET,
-            dict(self.moving) or msgspec.UNSET,
-            self.duty if self.duty != Duty() else msgspec.UNSET,
-            dict(self.overtaken) or msgspec.UNSET,
-            self.forgotten if self.forgotten.newest else msgspec.UNSET,
-            self.blockers or msgspec.UNSET,
-            dict(sorted(self.features.items())) or msgspec.UNSET,
-            self.enabled or msgspec.UNSET,
-            dict(self.logs) or msgspec.UNSET,
-            files=dict(sorted(self.files.items())) or msgspec.UNSET,
-            work_digests=digests if any(digests) else msgspec.UNSET,
-            receipts=self.receipts.pack() or msgspec.UNSET,
-            outcomes=self.outcomes or msgspec.UNSET,
-            crowding=self.crowding or msgspec.UNSET,
-            schedules=tuple(self.schedules.values()) or msgspec.UNSET,
-            rollouts=self.rollouts if self.rollouts.number else msgspec.UNSET,
-            learned=self.learned if self.learned.number else msgspec.UNSET,
-            floor=dict(self.floor) or msgspec.UNSET,
-            time_steps=self.time_steps or msgspec.UNSET,
-            last_stamp=self.last_stamp or msgspec.UNSET,
-            alerts=self.alerts or msgspec.UNSET,
-            acknowledgements=self.acknowledgements or msgspec.UNSET,
-            deliveries=self.deliveries or msgspec.UNSET,
-            vehicles=dict(self.vehicles) or msgspec.UNSET,
-            stated=dict(self.stated) or msgspec.UNSET,
-            restarted=dict(self.restarted) or msgspec.UNSET,
-            kept_work=dict(self.kept_work) or msgspec.UNSET,
-            jobs=self.jobs or msgspec.UNSET,
-            demand=self.demand if self.demand.minutes else msgspec.UNSET,
-            stations=dict(self.stations) or msgspec.UNSET,
-            job_records=dict(self.job_records) or msgspec.UNSET,
-            stopping=dict(self.stopping) or msgspec.UNSET,
-        )
-
-    def become(self, contents: LedgerContents) -> None:
-        """Replace everything, in place."""
-        self.tasks = {}
-        self.requests = {answer.request_id: answer for answer in contents.requests}
-        self.work_digests = dict(zip(self.requests, contents.work_digests or (), strict=False))
-        self.receipts = Receipts(contents.receipts or b'')
-        self.outcomes = contents.outcomes or None
-        self.files = dict(contents.files or {})
-        self.roster = dict(contents.roster)
-        self.restarted = dict(contents.restarted or {})
-        self.kept_work = dict(contents.kept_work or {})
-        self.features = dict(contents.features or {})
-        self.enabled = contents.enabled or 0
-        self.logs = dict(contents.logs or {})
-        self.paths = dict(contents.paths)
-        self.docks_above = dict(contents.docks_above)
-        self.closed_lanes = frozenset(contents.closed_lanes)
-        self.blockers = contents.blockers or ()
-        self.floor = dict(contents.floor or {})
-        self.vehicles = dict(contents.vehicles or {})
-        self.time_steps = contents.time_steps or ()
-        self.stated = dict(contents.stated or {})
-        self.last_stamp = contents.last_stamp or 0.0
-        self.crowding = contents.crowding or 0.0
-        self.schedules = {one.schedule.name: one for one in contents.schedules or ()}
-        self.jobs = contents.jobs or ()
-        self.stations = dict(contents.stations or {})
-        self.job_records = dict(contents.job_records or {})
-        self.stopping = dict(contents.stopping or {})
-        self.rollouts = contents.rollouts or Rollouts()
-        self.learned = contents.learned or TeamModel()
-        self.demand = contents.demand or History()
-        self.awards_made = contents.awards_made
-        self.turns_taken = contents.turns_taken
-        self.members = dict(contents.members)
-        self.tickets = dict(contents.tickets)
-        self.leaving = frozenset(contents.leaving)
-        self.recoveries = contents.recoveries
-        self.seats_above = contents.seats_above
-        reservations = contents.reservations or ()
-        self.reservations = {one.number: one for one in reservations}
-        self.turns_above = contents.turns_above or (0, 0)
-        self.homes = contents.homes or Homes()
-        self.moving = dict(contents.moving or {})
-        self.duty = contents.duty or Duty()
-        self.alerts = contents.alerts or ()
-        self.acknowledgements = contents.acknowledgements or ()
-        self.deliveries = contents.deliveries or ()
-        self.overtaken = dict(contents.overtaken or {})
-        self.forgotten = contents.forgotten or Forgotten()
+    def rebuild_indexes(self) -> None:
+        """Derive all that is not stored, after the stored fields were replaced."""
         for tasks in (self._open, self._waiting, self._special):
             tasks.clear()
         for index in (self._held, self._schedules, self._groups):
             index.clear()
         self._inherited = None
-        for task in contents.tasks:
+        for task in list(self.tasks.values()):
             if task.is_held and not task.crew:
                 task = msgspec.structs.replace(task, crew=(task.robot,))
             self.enter(task)
@@ -731,6 +643,10 @@ class LedgerState:
         number = self.duty.number + 1
         self.duty = msgspec.structs.replace(self.duty, number=number, **fields)
 
+    def adjust_duty(self, **fields: Any) -> None:
+        """Make a change that every squad makes by itself, and so needs no new version."""
+        self.duty = msgspec.structs.replace(self.duty, **fields)
+
     def set_job_wait(self, task_id: TaskId, wait: Wait | None) -> None:
         """Withhold a task from auctions, or offer it again."""
         job = self.job_records[task_id]
@@ -740,9 +656,14 @@ class LedgerState:
         self._waiting.pop(task_id, None)
         self._index(self.tasks[task_id])
 
+    def with_defaults(self, spec: TaskSpec) -> TaskSpec:
+        """Return a requested task as the ledger holds it."""
+        is_open = spec.steps and self.all_have(Feature.LOAD_TABLE)
+        return with_default_transfers(spec) if is_open else spec
+
     def make_task(self, request_id: RequestId, spec: TaskSpec, at: float) -> Task:
         """Enter a new task under the next number."""
-        task_id = task_name(self.tasks_made + 1)
+        task_id, spec = task_name(self.tasks_made + 1), self.with_defaults(spec)
         task = Task(id=task_id, request_id=request_id, spec=from_step(spec, 0), submitted_at=at)
         self.enter(task)
         return task

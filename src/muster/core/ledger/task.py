@@ -137,7 +137,7 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     found_empty: str | msgspec.UnsetType = msgspec.UNSET
     """`EndTask.found_empty`, until the team's ledger has taken note of it."""
     waits_since: float | msgspec.UnsetType = msgspec.UNSET
-    """In a squad: the team time from which it ages, so that a move does not make it young."""
+    """The team time from which it ages, after a move to a squad or a correction of the clock."""
     loads: tuple[Cargo, ...] | msgspec.UnsetType = msgspec.UNSET
     """The events of the loads that it has moved, oldest first; see `Client.loads`."""
 

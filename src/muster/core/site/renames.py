@@ -11,7 +11,7 @@ from typing import TypeVar
 from msgspec.structs import replace
 
 from muster.core.site.rules import Lane, lane
-from muster.core.types import Blocker, Pose2D, Step, Stop, TaskSpec, separation
+from muster.core.types import Blocker, Cargo, Pose2D, Step, Stop, TaskSpec, separation
 
 SAME_PLACE_M = 0.01
 _Work = TypeVar('_Work', TaskSpec, Step)
@@ -76,6 +76,17 @@ def renamed_blocker(blocker: Blocker, names: Mapping[str, str]) -> Blocker:
 def renamed_stop(stop: Stop, names: Mapping[str, str]) -> Stop:
     """Return a stop with the present name of its place."""
     return replace(stop, place=names[stop.place]) if stop.place in names else stop
+
+
+def renamed_cargo(report: Cargo, names: Mapping[str, str]) -> Cargo:
+    """Return a report of a load with the present names of its places."""
+    place = names.get(report.place, report.place)
+    return replace(report, source=renamed_stop(report.source, names), place=place)
+
+
+def renamed_step(step: Step, names: Mapping[str, str]) -> Step:
+    """Return a step with the present names of its places."""
+    return _renamed(step, names)
 
 
 def renamed_spec(spec: TaskSpec, names: Mapping[str, str]) -> TaskSpec:

@@ -13,8 +13,8 @@ import msgspec
 from muster.core.allocation.mission_profile import kinds_of
 from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.cargo import FETCHERS
-from muster.core.ledger.jobs.load_history import UNDER_WAY
 from muster.core.ledger.task import Task
+from muster.core.loads import UNDER_WAY
 from muster.core.types import LEVEL_MARK, Pose2D, separation
 from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.rows import point_of
@@ -55,7 +55,11 @@ class Parcels:
             return
         known, self._loads = set(self._loads), loads
         self.histories = {
-            f'#{one.name}': {'name': one.name, 'history': msgspec.to_builtins(list(one.history))}
+            f'#{one.name}': {
+                'name': one.name,
+                'history': msgspec.to_builtins(list(one.history)),
+                'now': one.whereabouts,
+            }
             for one in loads
         }
         wanted = self._listed | {one.name for one in loads if one.history[-1].event in UNDER_WAY}

@@ -24,6 +24,8 @@ from muster.core.coordinator.base.views import (
 )
 from muster.core.ledger.missions import awaits_confirmation, steps_done
 from muster.core.ledger.task import Task
+from muster.core.loads import DROP, HANDLING, PICK, named_load
+from muster.core.stations import steps_of
 from muster.core.types import (
     Pose2D,
     SavedJob,
@@ -215,6 +217,7 @@ def task_row(task: Task) -> Document:
         'changes': task.amended is not None,
         'labels': [f'{name}={value}' for name, value in spec.labels.items()],
         'for_robot': spec.robot,
+        'delivery': _delivery(task),
         'steps': [*map(_step, spec.steps)],
         'step': steps_done(task),
         'awaits_confirmation': awaits_confirmation(task),
@@ -231,6 +234,15 @@ def task_row(task: Task) -> Document:
         'submitted': round(task.submitted_at, 1),
         **{name: value for name, value in told.items() if value},
     }
+
+
+def _delivery(task: Task) -> Document:
+    """The loads that a task names, and its first source and last destination."""
+    moves = [one for one in steps_of(task.spec) if one.kind in HANDLING and one.stops]
+    if not moves or moves[0].kind == DROP or moves[-1].kind == PICK:
+        return {}
+    names = dict.fromkeys(filter(None, (named_load(one.parameters) for one in moves)))
+    return {'loads': [*names], 'stops': [_stop(moves[0].stops[0]), _stop(moves[-1].stops[-1])]}
 
 
 def schedule_row(status: ScheduleStatus) -> Document:

@@ -4,7 +4,7 @@
 """Follows each load from the step that takes it up until it is delivered or left.
 
 The tracker outlives the steps of a mission, so it tells later skills what the robot should be
-holding. Its reports become the loads' history in the ledger (`ledger.jobs.load_history`).
+holding. Its reports become the loads' history in the ledger (`ledger.loads.history`).
 """
 
 from __future__ import annotations
@@ -63,6 +63,8 @@ class _Tracked:
     stayed_at: Pose2D | None = None
     """Where it was last seen, if that was out of reach. Some perception does not follow a held
     load, so this counts only once the load is out of sight."""
+    taken_at: Pose2D | None = None
+    """Where the robot stood at a stop when somebody took the load from its hands."""
 
 
 @dataclass
@@ -81,6 +83,7 @@ class LoadTracker:
     def __init__(self, world: World) -> None:
         self.reports: tuple[tuple[TaskId, Cargo], ...] = ()
         self._loads: dict[str, _Tracked] = {}
+        self._handed_over: list[_Tracked] = []
         self._taken_by: Execution | None = None
         self._grasp: _Grasp | None = None
         self._counted: tuple[tuple[TaskId, int], int] = ('', 0), 0
@@ -94,6 +97,29 @@ class LoadTracker:
     def is_holding(self) -> bool:
         """A load was taken up, and nothing has shown that it left the hands."""
         return any(one.lies_at is None for one in self._loads.values())
+
+    def handed_over(self, execution: Execution) -> tuple[str, ...]:
+        """Return `BodyView.handed_over`. From now on, the robot no longer owes these loads."""
+        spec = execution.spec
+        if spec.kind != DROP or not (self._handed_over or self._loads):
+            return ()
+        goals = [self._places.get(stop.place, stop.pose) for stop in spec.stops]
+
+        def is_received(load: _Tracked) -> bool:
+            at = load.taken_at
+            if at is None or named_load(spec.parameters) not in ('', load.cargo.name):
+                return False
+            return _belongs(load, execution) and all(separation(at, x) <= LIES_AT_M for x in goals)
+
+        for load in list(filter(is_received, self._loads.values())):
+            self._hand_over(load)
+        return tuple(load.cargo.name for load in filter(is_received, self._handed_over))
+
+    def _hand_over(self, load: _Tracked) -> None:
+        assert load.lies_at is not None and load.taken_at is not None
+        metres, place = _nearest(load.taken_at, self._places)
+        self._report(load, LoadEvent.RELEASED, load.lies_at, place if metres < LIES_AT_M else '')
+        self._handed_over.append(self._loads.pop(load.cargo.name))
 
     def owed_by(self, execution: Execution, view: BodyView) -> dict[str, Pose2D | None]:
         """Return `BodyView.loads`. A drop also takes on what another task has picked."""
@@ -227,7 +253,8 @@ class LoadTracker:
         ):
             return
         load = self._loads[name]
-        load.lies_at, load.is_released = None, False
+        load.lies_at, load.taken_at, load.is_released = None, None, False
+        self._handed_over = []
         self._report(load, LoadEvent.PICKED, self._position(name, view))
 
     def _note_gone(self, load: _Tracked, view: BodyView, execution: Execution | None) -> None:
@@ -243,8 +270,10 @@ class LoadTracker:
         is_handled = execution is not None and (execution.cargo or execution.spec.kind == DROP)
         if is_walking or view.is_fallen or separation(view.pose, goal) > LIES_AT_M:
             self._report(load, LoadEvent.LOST, load.lies_at)
-        elif view.most_loads == 1 and not (is_handled or view.is_holding):
-            self._report(self._loads.pop(load.cargo.name), LoadEvent.RELEASED, load.lies_at)
+        elif not is_handled and (view.most_loads > 1 or not view.is_holding):
+            load.taken_at = view.pose
+            if view.most_loads == 1:
+                self._hand_over(load)
 
     def _leave(self, load: _Tracked, view: BodyView, places: Mapping[str, Pose2D]) -> None:
         name = load.cargo.name

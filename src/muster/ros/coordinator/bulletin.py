@@ -24,7 +24,7 @@ from std_msgs.msg import Header, String
 
 from muster.core.coordinator.base.views import Board, Controls, DiskView
 from muster.core.coordinator.radio.own_crossing import motion_bounds
-from muster.core.coordinator.status.loads import LoadRecord, load_records
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.coordinator.status.outlook import Outlook, TaskWaits
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
@@ -109,7 +109,6 @@ class Bulletin:
         self._level = ''
         self._bounds: dict[str, MotionBound] = {}
         self._schedules: tuple[int, tuple[ScheduleStatus, ...], tuple[SavedJob, ...]] | None = None
-        self._load_reports: object = None
         self._loads: tuple[int, tuple[LoadRecord, ...]] | None = None
         self._controls: tuple[int, Controls] | None = None
         self._status_due = -math.inf
@@ -252,10 +251,7 @@ class Bulletin:
             self._write_on()
 
     def _show_loads(self, board: Board) -> None:
-        reports = board.view.term, [task.loads for task in board.tasks if task.loads]
-        if reports == self._load_reports:
-            return
-        self._load_reports, loads = reports, (board.view.term, load_records(board.tasks))
+        loads = board.view.term, board.loads
         if loads != self._loads:
             self._loads = loads
             self._tell_json(names.TEAM_LOADS, board, loads=loads[1])

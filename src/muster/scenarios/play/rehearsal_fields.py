@@ -63,7 +63,7 @@ HONOURED: Mapping[str, str] = {
     'OccupancyMap': 'level resolution origin png',
     'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '
     'sensors switched_off date handling loads machines strict',
-    'Handling': 'sight_m recognises_loads grasp_s release_s failed_grasps wrong_grasps '
+    'Handling': 'containers sight_m recognises_loads grasp_s release_s failed_grasps wrong_grasps '
     'slips_per_m',
     'MachineEntry': 'cycle_s values',
     'LoadMove': 'at name to',
@@ -75,7 +75,7 @@ HONOURED: Mapping[str, str] = {
     'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
     'again_after_s steps after robot parameters',
     'StepEntry': 'kind stops duration_s parameters timeout_s answer_after_s name once optional '
-    'retries when inputs station command',
+    'retries when inputs station command into transfer',
     'ConditionModel': 'step status value equals not_equals above below at_least at_most one_of '
     'exists',
     'RoleEntry': 'name capabilities quantities',

@@ -23,6 +23,7 @@ from muster.core.ledger.commands import EnableFeatures
 from muster.core.ledger.features import SUPPORTED
 from muster.core.ledger.ledger import Ledger
 from muster.core.operations.table import OPERATIONS
+from muster.core.step_checks import load_warnings
 from muster.core.types import ConfigurationError, SetSchedule, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config
 from muster.runtime.equipment_file import equipment_path, read_equipment
@@ -144,6 +145,7 @@ def scenario_flaws(stage: Stage) -> list[str]:
     changes = [one.at for one in scenario.requests if one.operation == 'apply_site']
     with suppress(ConfigurationError):  # The check of the team's own files reports that.
         for index, task in enumerate(scenario.tasks):
+            flaws += (f'tasks[{index}].{one}' for one in load_warnings(task.spec(0.0).steps))
             if any(step.command for step in task.steps):
                 flaws += (f'tasks[{index}].{one}' for one in checker.task_flaws(task.spec(0.0)))
         for index, request in enumerate(scenario.requests):
@@ -179,4 +181,5 @@ def _check_mission(path: Path, teams: Sequence[Path]) -> FileReport:
         return FileReport(str(path), 'mission', tuple(findings_of(path, error)))
     hint = 'only its form was checked; name a valid team file too, for its stations and skills'
     findings = () if teams else (Finding(Severity.WARNING, 'no_team', hint, str(path)),)
-    return FileReport(str(path), 'mission', findings)
+    doubts = (Finding(Severity.WARNING, 'loads', x, str(path)) for x in load_warnings(spec.steps))
+    return FileReport(str(path), 'mission', (*findings, *doubts))

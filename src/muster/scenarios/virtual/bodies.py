@@ -17,7 +17,7 @@ from muster.client.jobs.link import FIND_S, Job, Result
 from muster.client.transport import CameraPicture, DriveCommand, DriveState, StopReport
 from muster.client.unconfirmed import unconfirmed_text
 from muster.core.coordinator.radio.own_crossing import motion_bounds
-from muster.core.ledger.controls import no_request_for_help
+from muster.core.ledger.help_requests import no_request_for_help
 from muster.core.stops.requests import COMMIT_S, FOR_ALL
 from muster.core.types import RobotId, Stop, person_of
 from muster.execution.executor import SkillExecutor

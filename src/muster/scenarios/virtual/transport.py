@@ -23,7 +23,7 @@ from muster.client.transport import (
     Survey,
 )
 from muster.core.coordinator.status.explanation import Explanation, explain_ended
-from muster.core.coordinator.status.loads import LoadRecord, load_records
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.rollout.status import Models, RobotModels, merged, summaries_of
 from muster.core.types import Request, Response, RobotId, SavedJob, ScheduleStatus, Stop, TaskId
 from muster.runtime.storage.archive import Query
@@ -84,7 +84,7 @@ class VirtualTransport(JobTransport[VirtualLink]):
 
     async def loads(self) -> list[LoadRecord]:
         await self.run(VirtualLink.found)
-        return list(load_records(self._link.observer.boards[''].tasks))
+        return list(self._link.observer.boards[''].loads)
 
     async def jobs(self) -> list[SavedJob]:
         await self.run(VirtualLink.found)

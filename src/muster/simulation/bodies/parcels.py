@@ -80,11 +80,21 @@ class Parcels:
         self._vehicles: dict[RobotId, Pose2D] = {}
         self.riding: dict[str, RobotId] = {}
         """The vehicle that carries each parcel on a deck."""
+        self.inside: dict[str, str] = {}
+        """The container of each parcel that is in one."""
 
     def drive(self, vehicle: RobotId, at: Pose2D) -> None:
         """Move a vehicle's deck, with what lies on it."""
         self._vehicles[vehicle] = at
         self.poses.update((name, at) for name, one in self.riding.items() if one == vehicle)
+        self._move_contents()
+
+    def _move_contents(self) -> None:
+        for name, box in list(self.inside.items()):
+            if box in self.poses:
+                self.poses[name] = self.poses[box]
+            else:
+                del self.poses[name], self.inside[name]
 
     def equip(self, mishaps: Mishaps, capacities: Mapping[RobotId, int]) -> None:
         """Set the flaws of all hands, and how many parcels each robot can hold."""
@@ -99,10 +109,12 @@ class Parcels:
         self.on_taken('', name)
         self._free(name)
         self.riding.pop(name, None)
+        self.inside.pop(name, None)
         if at is None:
             self.poses.pop(name, None)
         else:
             self.poses[name] = at
+        self._move_contents()
 
     def seen_from(self, here: Pose2D) -> dict[str, Pose2D]:
         """Return the parcels that a robot recognises from where it stands."""
@@ -185,7 +197,9 @@ class Parcels:
         self._put_down.pop(robot, None)
         handles = (
             (separation(here, self._handle(name, side)), name, side)
-            for name in set(self.poses).difference(*self._held.values())
+            for name in set(self.poses).difference(
+                *self._held.values(), self.inside.keys() - {aim}
+            )
             for side in ((1, -1) if name in self._ends_m else (0,))
         )
         near = [one for one in handles if one[0] <= REACH_M or self._is_on_deck(one[1], here)]
@@ -202,6 +216,7 @@ class Parcels:
             self.on_taken(robot, name)
             self._held[robot], self._holders[robot] = [*held, name], here
             self.riding.pop(name, None)
+            self.inside.pop(name, None)
             self.follow(robot, here)
         return True
 
@@ -233,6 +248,10 @@ class Parcels:
                 self.riding[name], self.poses[name] = vehicle, at
                 return
         self._put_down.setdefault(robot, []).append(name)
+        if is_told and (handling := self.mishaps.handling).containers:
+            lying = {one: at for one, at in self.poses.items() if not self.holders_of(one)}
+            if box := handling.container_for(name, self.poses[name], lying):
+                self.inside[name], self.poses[name] = box, lying[box]
 
     def _free(self, name: str) -> None:
         for robot in self.holders_of(name):
@@ -251,6 +270,8 @@ class Parcels:
                 x, y = here.x + HELD_M * math.cos(here.yaw), here.y + HELD_M * math.sin(here.yaw)
                 self.poses[name] = Pose2D(x, y, here.yaw, here.level)
         self._holders[robot] = here
+        if self.inside:
+            self._move_contents()
 
     def _follow_pair(self, robot: RobotId, here: Pose2D, name: str) -> None:
         side = self._ends[robot][0]

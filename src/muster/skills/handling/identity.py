@@ -84,7 +84,10 @@ def caught_load(
     names = sorted(moved, key=lambda name: name != wanted)
     at_hands = (x for x in names if x == wanted or separation(near[x], body.pose) < IN_HANDS_M)
     if stirred := [name for name in at_hands if moved[name] > STIRRED_M]:
-        return max(stirred, key=moved.__getitem__)
+        most = max(stirred, key=moved.__getitem__)
+        # The contents of a container move with it.
+        is_beside = wanted in stirred and separation(near[wanted], near[most]) < SAME_M
+        return wanted if is_beside and moved[most] - moved[wanted] < STIRRED_M else most
     if wanted in before and wanted not in seen:
         return wanted
     return min(names, key=lambda name: separation(near[name], body.pose), default='')

@@ -213,7 +213,7 @@ class _Drop(_Checked):
             self._names = [name for name in held if name and self._name in ('', name)]
             if self._is_managed:
                 if not (self._names or (body.is_holding and not body.loads)):
-                    return self._without_load()
+                    return self._without_load(body)
                 self._name = self._names[0] if len(self._names) == 1 else self._name
                 stops = self._spec.stops or (Stop(pose=body.pose),)
                 self._inner = self._hands.skill(self._for_user(stops), self._world)
@@ -224,8 +224,8 @@ class _Drop(_Checked):
             return step
         return self._judge_delivery(step, body, self._names)
 
-    def _without_load(self) -> SkillStep:
-        if self._spec.stops or self._name:
+    def _without_load(self, body: BodyView) -> SkillStep:
+        if (self._spec.stops or self._name) and not body.handed_over:
             return failed(f'the robot holds no load {self._name}'.strip(), Trouble.NOT_TAKEN, 0.0)
         return SkillStep(outcome=Outcome.SUCCEEDED, progress=1.0, detail='holds nothing')
 

@@ -12,6 +12,7 @@ import msgspec
 
 from muster.core.alerts import OpenAlert
 from muster.core.demand.history import DemandView
+from muster.core.ledger.loads.table import LoadRecord
 from muster.core.ledger.task import Task
 from muster.core.radio import MotionBound
 from muster.core.site_versions import SiteHistory
@@ -268,3 +269,4 @@ class Board(msgspec.Struct, frozen=True, kw_only=True):
     schedules: tuple[ScheduleStatus, ...] = ()
     controls: Controls = Controls()
     jobs: tuple[SavedJob, ...] = ()
+    loads: tuple[LoadRecord, ...] = ()

@@ -20,9 +20,8 @@ from muster.core.coordinator.base.running import Errand, Running, walk
 from muster.core.ledger.cargo import without_event
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
-from muster.core.ledger.jobs.load_history import IN_HANDS
 from muster.core.ledger.ledger import Ledger
-from muster.core.loads import HANDLING, LIES_AT_M, PICK, LoadEvent, open_picks
+from muster.core.loads import HANDLING, IN_HANDS, LIES_AT_M, PICK, LoadEvent, open_picks
 from muster.core.missions import DROP
 from muster.core.stations import steps_of
 from muster.core.types import (

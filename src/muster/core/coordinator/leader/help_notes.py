@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from muster.core.ledger.commands import NoteHelp
-from muster.core.ledger.controls import is_waited_on
+from muster.core.ledger.help_requests import is_waited_on
 from muster.core.ledger.state import LedgerState
 from muster.core.types import HelpRequest
 

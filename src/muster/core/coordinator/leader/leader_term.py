@@ -17,6 +17,7 @@ from typing import Any, ClassVar
 
 from msgspec.structs import replace
 
+from muster.core.catalogue.ledger_events import LEDGER_EVENTS
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
@@ -44,8 +45,9 @@ from muster.core.ledger.commands import (
     SetIdleOrders,
     SetModel,
 )
-from muster.core.ledger.controls import START_UP_S, Restarts, count_restarts, is_help_news
+from muster.core.ledger.controls import START_UP_S, Restarts, count_restarts
 from muster.core.ledger.features import Feature
+from muster.core.ledger.help_requests import is_help_news
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.model_versions import ModelReport
 from muster.core.rollout.stages import StagePlanner
@@ -55,30 +57,8 @@ MAX_DETAIL_LENGTH = 500
 """Of what a skill says about an attempt: the ledger keeps it."""
 REVIEW_S = 0.25
 """Between looks at who should lead and vote."""
-SEVERITIES = {
-    'task_failed': Severity.ERROR,
-    'task_released': Severity.WARNING,
-    'parcel_left': Severity.WARNING,
-    'task_troubled': Severity.WARNING,
-    'schedule_missed': Severity.WARNING,
-    'rollout_rolled_back': Severity.WARNING,
-    'outcome_unknown': Severity.WARNING,
-    'steps_followed': Severity.DEBUG,
-    'trade_void': Severity.DEBUG,
-    'resources_assigned': Severity.DEBUG,
-    'circle_broken': Severity.WARNING,
-    'lane_closed': Severity.WARNING,
-    'lane_blocked': Severity.WARNING,
-    'floor_cleared': Severity.WARNING,
-    'time_stepped': Severity.WARNING,
-    'team_paused': Severity.WARNING,
-    'robot_paused': Severity.WARNING,
-    'help_requested': Severity.WARNING,
-    'evacuation_started': Severity.WARNING,
-    'request_refused': Severity.WARNING,
-    'robot_lost': Severity.WARNING,
-    'squad_dissolved': Severity.WARNING,
-    'team_recovered': Severity.WARNING,
+SEVERITIES = {kind: Severity[row.severity.upper()] for kind, row in LEDGER_EVENTS.items()} | {
+    'steps_followed': Severity.DEBUG
 }
 """By kind of ledger change; all others are INFO."""
 

@@ -21,8 +21,8 @@ from muster.core.floor.coverage import marked_area_of
 from muster.core.floor.messages import FloorGrant, FloorReport
 from muster.core.ledger.commands import SetRadio
 from muster.core.ledger.features import Feature
-from muster.core.ledger.jobs.load_history import IN_HANDS
 from muster.core.ledger.ledger import Ledger
+from muster.core.loads import IN_HANDS
 from muster.core.progress.alerts import DEAD_SPOT, KEEPS_RESTARTING, Line
 from muster.core.remedies import Remedy
 from muster.core.types import LEVEL_MARK, Instant, Pose2D, RobotId, TaskId

@@ -19,9 +19,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.sites import SiteLibrary, is_behind
 from muster.core.coordinator.requests.amendment import as_amendment, needs_review, patch_flaws
 from muster.core.coordinator.requests.intake import flaw_in_form
-from muster.core.coordinator.requests.job_checks import (
-    NOT_UPGRADED,
-)
+from muster.core.coordinator.requests.job_checks import NOT_UPGRADED
 from muster.core.coordinator.requests.site_change import NAMING_PLACES, review, with_present_names
 from muster.core.cron_forms import plain_cron
 from muster.core.ledger import commands
@@ -35,6 +33,7 @@ from muster.core.ledger.commands import (
 )
 from muster.core.ledger.features import Feature, names
 from muster.core.ledger.receipts import file_digest, refusal_of_reuse, work_digest
+from muster.core.missions import has_load_rules
 from muster.core.operations.table import operation_of
 from muster.core.stations import visits_of
 from muster.core.types import (
@@ -316,6 +315,8 @@ class Reception:
         stations = self._site[0].stations if self._site else {}
         if spec is not None and stations and any(visits_of(spec, stations)):
             feature = Feature.JOBS
+        if spec is not None and has_load_rules(spec):
+            feature = Feature.LOAD_TABLE
         if not feature or self._replica.ledger.all_have(feature):
             return ''
         return _LACKING.get(feature) or NOT_ALL_UPGRADED.format(names(feature))

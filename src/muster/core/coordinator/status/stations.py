@@ -159,7 +159,7 @@ def _about_outcome(task: Task) -> Line:
     steps = task.spec.steps
     index = [one.status for one in steps].index(StepStatus.STARTED)
     text = (
-        f'{step_in_words(steps, index)} of {task.id} was started, and its outcome is unknown; '
+        f'{step_in_words(steps, index)} of {task.id} may have run, and its outcome is unknown; '
         f'find out, and run `muster confirm {task.id} --step {index + 1} --outcome done`, '
         '`repeat` or `failed`'
     )

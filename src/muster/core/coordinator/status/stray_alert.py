@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from muster.core.alerts import Cause, Facts, Subject
 from muster.core.coordinator.base.effects import Warn
-from muster.core.ledger.jobs.load_history import IN_HANDS, unattended
+from muster.core.ledger.loads.history import unattended
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import HANDLING, PICK, LoadEvent, in_words
+from muster.core.loads import HANDLING, IN_HANDS, PICK, LoadEvent, in_words
 from muster.core.remedies import Remedy
 from muster.core.stations import steps_of
 from muster.core.types import Cargo, TaskState

@@ -26,6 +26,7 @@ from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.wire import HelpReport
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.peers.clock_reporter import ClockReporter
+from muster.core.hierarchy.base import copies
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.base.unit import Unit
 from muster.core.hierarchy.child.wishes import Wishes
@@ -35,17 +36,11 @@ from muster.core.ledger.commands import (
     AmendTask,
     ClearStep,
     EnableFeatures,
-    FollowDuty,
     FollowHomes,
-    FollowLanes,
-    FollowPins,
-    FollowRollouts,
     FollowSeats,
     FollowSteps,
     Order,
     ReturnTask,
-    SetBlockers,
-    SetModel,
     StepTime,
     TakeOrders,
 )
@@ -55,7 +50,6 @@ from muster.core.ledger.state import Parting
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER, Task, first_attempt
 from muster.core.membership.units import (
     AskThere,
-    LearningGrant,
     LearningReport,
     News,
     OrderGiven,
@@ -63,7 +57,6 @@ from muster.core.membership.units import (
     UnitGrant,
     UnitReport,
     fingerprint,
-    fingerprint_of_blockers,
     fingerprint_of_crews,
 )
 from muster.core.time_steps import TimeStep
@@ -164,39 +157,21 @@ class Agent:
         self._crews_known = grant.crews
         if grant.lease_s and not self._lacks_stop(grant):
             self._grants.append((grant.orders_total, grant.heard_at + grant.lease_s))
-        if grant.lanes is not None:
-            lanes = FollowLanes(grant.lanes, now.node)
-            self.unit.replica.propose(f'lanes {fingerprint(grant.lanes)}', lanes)
         ledger = self.unit.replica.ledger
         # `Directorate.requested` may enable this feature without a lost member.
         offered = self.unit.common_features(now) | int(Feature.SQUADS)
         if added := grant.features & offered & ~ledger.enabled:
             self.unit.replica.propose('features', EnableFeatures(added, now.node))
-        if grant.blockers is not None and ledger.all_have(Feature.BLOCKERS):
-            blockers = SetBlockers(
-                grant.blockers, now.node, is_from_above=True, crowding=grant.crowding
-            )
-            self.unit.replica.propose('blockers', blockers)
         for task_id, order in grant.asked_back:
             self._trade_away(task_id, order, now)
-        if grant.duty is not None:
-            duty = FollowDuty(grant.duty, now.node)
-            self.unit.replica.propose(f'duty {grant.duty.number}', duty)
-        if grant.rollouts is not None and ledger.all_have(Feature.ROLLOUTS):
-            rollouts = FollowRollouts(grant.rollouts, now.node)
-            self.unit.replica.propose(f'rollouts {grant.rollouts.number}', rollouts)
-        if isinstance(grant, LearningGrant) and ledger.all_have(Feature.LEARNING):
-            learned = SetModel(grant.learned, now.node, is_from_above=True)
-            self.unit.replica.propose(f'learned {grant.learned.number}', learned)
+        for subject, command in copies.proposals(ledger, grant, now.node):
+            self.unit.replica.propose(subject, command)
         if grant.seats:
             seats = FollowSeats(grant.seats, now.node)
             self.unit.replica.propose(f'seats {fingerprint(grant.seats)}', seats)
         if grant.elsewhere is not None:
             homes = FollowHomes(grant.elsewhere, now.node)
             self.unit.replica.propose(f'homes {fingerprint(grant.elsewhere)}', homes)
-        if grant.pins is not None:
-            pins = FollowPins(grant.pins, now.node)
-            self.unit.replica.propose(f'pins {fingerprint(tuple(grant.pins.items()))}', pins)
         for task_id, progress in grant.cleared:
             key = f'clear {task_id} {progress.attempt} {progress.step}'
             task = ledger.tasks.get(task_id)
@@ -329,14 +304,16 @@ class Agent:
         summary = msgspec.structs.replace(summary, waits=dict([*waits.items()][:MOST_NEWS]))
         moving = ledger.moving.items()
         keepers = (one for one in raft.membership.voters if raft.is_up_to_date(one, now.steady))
+        versions = copies.versions(ledger)
+        learned = versions.pop('learned')
         report = UnitReport(
+            **versions,
             unit=self.unit.name,
             term=raft.term,
             sent_at=now.steady,
             summary=summary,
             orders_term=self._term_above,
             orders_seen=self._seen,
-            lanes=fingerprint(ledger.closed_lanes),
             news=news,
             seats=fingerprint(self.seats),
             keepers=tuple(keepers),
@@ -346,32 +323,28 @@ class Agent:
             crews=None if fingerprint_of_crews(crews) == self._crews_known else crews,
             headcount=self.unit.headcount(now),
             elsewhere=fingerprint([(one, step is Parting.ARRIVED) for one, step in moving]),
-            pins=fingerprint(ledger.homes.pinned.items()),
             fallen=self.unit.fallen(now),
             silent=self.unit.silent(now),
-            duty=ledger.duty.number,
             blockers=self.unit.blockers(now),
-            blockers_known=fingerprint_of_blockers(ledger.blockers, ledger.crowding),
             cargo=recent_notes(ledger, now.node)[:MOST_NEWS],
             features=self.unit.common_features(now),
             steps=self._uncleared(),
-            rollouts=ledger.rollouts.number,
             models=self.unit.model_reports(now),
             restarts=self.unit.restarts(now) if ledger.duty.is_shut_down else None,
         )
         if ledger.all_have(Feature.LEARNING):
-            report = self._with_learning(report, now)
+            report = self._with_learning(report, learned, now)
         self._outbox.send(self.contact, report)
         if notes := self.unit.help_notes(now):
             self._outbox.send(self.contact, HelpReport(notes))
         self._clocks.tick(self.contact, ledger, self.unit.clock_readings)
 
-    def _with_learning(self, report: UnitReport, now: Instant) -> LearningReport:
+    def _with_learning(self, report: UnitReport, learned: int, now: Instant) -> LearningReport:
         """The unit's average goes up once in a round, after its robots' updates have come."""
         before, self._round = self._round, int(now.node / ROUND_S + 0.25)
         return LearningReport(
             **msgspec.structs.asdict(report),
-            learned=self.unit.replica.ledger.learned.number,
+            learned=learned,
             update=self.unit.mean_update(now) if before != self._round else None,
         )
 

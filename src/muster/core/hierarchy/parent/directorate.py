@@ -17,6 +17,7 @@ from typing import Any
 import msgspec
 
 from muster.core.allocation.messages import Lot, Prices
+from muster.core.catalogue.ledger_events import LEDGER_EVENTS
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
@@ -30,13 +31,11 @@ from muster.core.coordinator.leader.leader_term import (
     SEVERITIES,
     LeaderTerm,
 )
-from muster.core.coordinator.planning.idle.workers import (
-    Worker,
-    workers_in_summary,
-)
+from muster.core.coordinator.planning.idle.workers import Worker, workers_in_summary
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.requests.team_view import CheckedTeam
 from muster.core.coordinator.requests.together import Crews, task_that_needs
+from muster.core.hierarchy.base import copies
 from muster.core.hierarchy.base.homes import Elsewhere, crews_to_be, elsewhere
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.base.summary import guess, merge
@@ -74,7 +73,6 @@ from muster.core.membership.units import (
     UnitGrant,
     UnitReport,
     fingerprint,
-    fingerprint_of_blockers,
     fingerprint_of_crews,
 )
 from muster.core.missions import is_same_step
@@ -104,36 +102,10 @@ TOLD = {
     'task_released': Change('task_given_back'),
 }
 """What becomes of units and their work, and what it is called."""
-OF_HELP = (
-    *('help_requested', 'help_taken', 'help_released', 'help_driven', 'help_answered'),
-    'help_ended',
-)
-TOLD_AT_THE_TOP = frozenset(
-    {
-        *('task_submitted', 'task_failed', 'task_cancelled', 'task_amended', 'task_taken_back'),
-        *('request_refused', 'lane_closed', 'lane_opened', 'lane_blocked', 'lane_cleared'),
-        *('membership_pinned', 'membership_unpinned', 'robot_sent_home', 'robot_called_back'),
-        *('team_paused', 'team_resumed', 'team_recovered', 'features_enabled'),
-        *('step_started', 'confirmation_needed', 'task_confirmed', 'task_interrupted'),
-        *('task_resumed', 'schedule_set', 'schedule_removed', 'schedule_missed'),
-        *('rollout_started', 'rollout_steered', 'rollout_advanced', 'rollout_rolled_back'),
-        *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended'),
-        *('alert_acknowledged', 'schedule_skipped', 'site_changed', 'meeting_ended'),
-        *('robot_leaving', 'robot_left'),
-        *OF_HELP,
-        *('model_learned', 'learning_steered', 'floor_cleared', 'time_stepped'),
-        *('crossing_granted', 'crossing_ended'),
-        *('station_reported', 'command_issued', 'command_reported', 'step_ended'),
-        *('task_blocked', 'task_unblocked', 'outcome_unknown', 'claims_freed'),
-    }
-)
+OF_HELP = {kind for kind in LEDGER_EVENTS if kind.startswith('help_')}
+TOLD_AT_THE_TOP = {kind for kind, row in LEDGER_EVENTS.items() if row.reach != 'squad'}
 """What concerns operators. That a task is done, its squad has told, unless a person did it."""
-OF_DUTY = (
-    *('team_paused', 'team_resumed', 'robot_sent_home', 'robot_called_back', 'duty_followed'),
-    *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended', 'site_changed'),
-    *('robot_leaving', 'robot_left'),
-    *OF_HELP,
-)
+OF_DUTY = {'duty_followed', *(kind for kind, row in LEDGER_EVENTS.items() if row.reach == 'duty')}
 """Changes that all units are to hear of."""
 
 
@@ -477,16 +449,11 @@ class Directorate(LeaderTerm):
         cleared = self._cleared(report)
         if not (orders or turns or cleared or is_answer or not knows_duty):
             return
-        lanes, seats = self._ledger.closed_lanes, self._replica.raft.membership.voters
-        knows_lanes = report.lanes == fingerprint(lanes)
-        pins, homes = self._ledger.homes.pinned, self._elsewhere(report)
-        blockers = self._ledger.blockers
-        knows_blockers = report.blockers_known == fingerprint_of_blockers(
-            blockers, self._ledger.crowding
-        )
+        seats, homes = self._replica.raft.membership.voters, self._elsewhere(report)
         knows_seats = report.seats in (0, fingerprint(seats))
-        rollouts = self._ledger.rollouts
-        grant = UnitGrant(
+        sections = copies.outdated(self._ledger, report)
+        grant = (LearningGrant if 'learned' in sections else UnitGrant)(
+            **sections,
             term=self._replica.raft.term,
             unit_term=report.term,
             heard_at=report.sent_at,
@@ -495,24 +462,17 @@ class Directorate(LeaderTerm):
             orders_total=book.total,
             first=first,
             orders=orders,
-            lanes=None if knows_lanes else tuple(sorted(lanes)),
             seats=None if knows_seats else seats,
             turns_at=turns_at,
             standings=turns.standings if turns else None,
             docks=turns.docks if turns else {},
             crews=fingerprint_of_crews(self._crews.get(unit, {})),
             elsewhere=None if report.elsewhere == fingerprint(homes) else homes,
-            pins=None if report.pins == fingerprint(pins.items()) else pins,
-            duty=None if knows_duty else duty,
-            blockers=None if knows_blockers else blockers,
             crowding=self._ledger.crowding,
             features=self._ledger.enabled,
             cleared=cleared,
             asked_back=self._plan.asked_back(unit, now),
-            rollouts=rollouts if report.rollouts < rollouts.number else None,
         )
-        if isinstance(report, LearningReport) and report.learned < self._ledger.learned.number:
-            grant = LearningGrant(**msgspec.structs.asdict(grant), learned=self._ledger.learned)
         self._outbox.send(self.attendance.contacts[unit], grant)
 
     def _cleared(self, report: UnitReport) -> tuple[tuple[TaskId, Progress], ...]:

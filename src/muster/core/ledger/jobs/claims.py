@@ -7,6 +7,10 @@ A task claims a load at each source, room at each destination and the use of eac
 once and before it is auctioned. A task that waits for its first claim holds nothing, so claims
 cannot form a cycle.
 
+A mission with several machines may begin while the later ones are still in use. It takes a turn
+for those, and gets each before every task that began later. So it waits only for tasks that began
+before it, and there is still no cycle. It lifts no load before it has claimed the next machine.
+
 - A load that a mission puts into a machine is kept for that mission's next pick there.
 - A mission that names a group several times stays with one station, until it repeats a pick or a
   drop.
@@ -24,10 +28,12 @@ from collections.abc import Collection, Iterable, Sequence
 
 from msgspec.structs import replace
 
+from muster.core.ledger.features import Feature
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
+from muster.core.loads import TRANSFERS, open_picks
 from muster.core.stations import OUT_OF_SERVICE, Visit, members_of, steps_of
-from muster.core.types import TaskId
+from muster.core.types import Step, StepStatus, TaskId
 from muster.core.waits import Wait, WaitKind
 
 IN_USE = 'in use'
@@ -42,6 +48,8 @@ class ClaimTable:
         self._state = state
         self._configs = state.station_configs()
         self._visits: dict[str, dict[TaskId, list[Visit]]] = defaultdict(dict)
+        self._turns: dict[TaskId, list[Visit]] = {}
+        """The visits that wait for their turn."""
         for task_id, job in state.job_records.items():
             if not job.is_queued:
                 self._add(task_id, job.visits)
@@ -50,7 +58,7 @@ class ClaimTable:
         """Return the tasks that have a claim on a station."""
         return tuple(self._visits[station])
 
-    def record(self, task_id: TaskId, visits: Iterable[Visit]) -> None:
+    def record(self, task_id: TaskId, visits: Sequence[Visit]) -> None:
         """Replace the claims of one task."""
         for claims in self._visits.values():
             claims.pop(task_id, None)
@@ -70,10 +78,68 @@ class ClaimTable:
         step : claim only for this step, which a robot is about to begin.
         reserved : stations that are kept for a task which has been overtaken too often.
         """
+        if not task.spec.steps or not _has_several_machines(self._state, task):
+            return self._bind(task, visits, step, reserved, (), ())
+        first = task.spec.first_step if step is None else step
+        end = _next_cycle(task.spec.steps, first)
+        needed = {one.wanted for one in visits if one.step <= end and not one.is_over}
+        waiting = {one.wanted for one in visits if _awaits_turn(one)}
+        is_new = not any(one.station or one.turn for one in visits)
+        later: set[str] = set()
+        while isinstance(
+            bound := self._bind(task, visits, step, reserved, later, waiting & needed), Wait
+        ):
+            name = bound.blocked_by
+            may_queue = is_new and bound.detail == IN_USE and self._may_queue(visits, reserved)
+            if name in needed or not (name in waiting or may_queue):
+                return bound
+            later.add(name)
+        turn = 1 + max((one[0].turn for one in self._turns.values()), default=0)
+        return tuple(replace(x, turn=turn) if is_new and x.wanted in later else x for x in bound)
+
+    def _may_queue(self, visits: Sequence[Visit], reserved: Collection[str]) -> bool:
+        """Return False if a task that has begun may yet ask for one of these stations: for an
+        optional step, or for one that a takeover repeats after the station was left."""
+        barred = set(reserved)
+        for task_id in {one for claims in self._visits.values() for one in claims}:
+            steps = steps_of(self._state.tasks[task_id].spec)
+            for one in self._state.job_records[task_id].visits:
+                is_repeated = one.action == 'use' and open_picks(steps, one.step)
+                step = steps[one.step]
+                if (step.optional and not one.is_over) or (is_repeated and not step.command):
+                    barred.update(members_of(one.wanted, self._configs))
+        return all(barred.isdisjoint(members_of(one.wanted, self._configs)) for one in visits)
+
+    def _is_promised(self, task_id: TaskId, name: str, visit: Visit) -> bool:
+        """Return whether an earlier task awaits its turn here. Anybody may empty a full one."""
+        if task_id in self._visits[name]:
+            return False
+        is_full = not self._state.stations[name].room
+        ahead = (
+            one
+            for other, visits in self._turns.items()
+            for one in visits
+            if other != task_id and not 0 < visit.turn < one.turn
+        )
+        first = next((one for one in ahead if name in members_of(one.wanted, self._configs)), None)
+        if first is None or (first.action, visit.action) == ('take', 'put'):
+            return False
+        return not (first.action == 'put' and is_full)
+
+    def _bind(
+        self,
+        task: Task,
+        visits: Sequence[Visit],
+        step: int | None,
+        reserved: Collection[str],
+        left_out: Collection[str],
+        included: Collection[str],
+    ) -> tuple[Visit, ...] | Wait:
         steps, bound = steps_of(task.spec), list(visits)
         for position, visit in enumerate(visits):
             is_due = not steps[visit.step].optional if step is None else visit.step == step
-            if visit.is_over or not is_due:
+            is_due |= visit.wanted in included and not steps[visit.step].optional
+            if visit.is_over or not is_due or visit.wanted in left_out:
                 continue
             earlier = bound[:position]
             if visit.action == 'take':  # A command may be what produces the load.
@@ -85,6 +151,8 @@ class ClaimTable:
             obstacles = []
             for name in self._candidates(visit, earlier):
                 obstacle = self.obstacle(task.id, name, visit, earlier, ignores_stock)
+                if not obstacle and self._turns and self._is_promised(task.id, name, visit):
+                    obstacle = IN_USE
                 if not obstacle and (name not in reserved or name == visit.station):
                     bound[position] = _at(visit, name)
                     break
@@ -140,10 +208,30 @@ class ClaimTable:
         members = members_of(visit.wanted, self._configs)
         return sorted(members, key=lambda name: (name != visit.station, len(self._visits[name])))
 
-    def _add(self, task_id: TaskId, visits: Iterable[Visit]) -> None:
+    def _add(self, task_id: TaskId, visits: Sequence[Visit]) -> None:
+        self._turns.pop(task_id, None)
+        if waiting := [one for one in visits if _awaits_turn(one)]:
+            self._turns[task_id] = waiting
         visits = [one for one in visits if one.station]
         for name in dict.fromkeys(one.station for one in visits if not one.is_over):
             self._visits[name][task_id] = [one for one in visits if one.station == name]
+
+
+def _has_several_machines(state: LedgerState, task: Task) -> bool:
+    machines = {step.station for step in task.spec.steps if step.command}
+    is_loaded = any(step.transfer in TRANSFERS for step in task.spec.steps)
+    return len(machines) > 1 and not is_loaded and state.all_have(Feature.LOAD_TABLE)
+
+
+def _next_cycle(steps: Sequence[Step], first: int) -> int:
+    """Return the next command during which the robot has no load, and so can leave."""
+    ahead = (n for n in range(first, len(steps)) if steps[n].command and not steps[n].optional)
+    cycles = (n for n in ahead if steps[n].status not in StepStatus.FINAL)
+    return next((n for n in cycles if not open_picks(steps, n)), len(steps))
+
+
+def _awaits_turn(visit: Visit) -> bool:
+    return bool(visit.turn) and not (visit.station or visit.is_over)
 
 
 def _at(visit: Visit, station: str) -> Visit:

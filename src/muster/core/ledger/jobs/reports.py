@@ -12,16 +12,33 @@ from msgspec.structs import replace
 
 from muster.core.conditions import find_step
 from muster.core.ledger import requests
+from muster.core.ledger.cargo import is_handed_over
 from muster.core.ledger.commands import ConfirmTask, ReviewStations
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.steps import wait_for_outcome
 from muster.core.ledger.jobs.stock import MOST_NAMES, attribute_change
-from muster.core.ledger.missions import awaits_confirmation, end_step, set_step_status
+from muster.core.ledger.loads.holders import follow_station
+from muster.core.ledger.missions import (
+    awaits_confirmation,
+    end_step,
+    next_attempt,
+    set_step_status,
+)
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.ledger.task import Task
+from muster.core.loads import TRANSFERS
 from muster.core.missions import step_in_words
 from muster.core.stations import OUT_OF_SERVICE, Station, StationConfig
-from muster.core.types import CommandOutcome, Pause, ReportCommand, ReportStation, StepStatus
+from muster.core.types import (
+    CommandOutcome,
+    Pause,
+    Progress,
+    ReportCommand,
+    ReportStation,
+    StepStatus,
+    TaskState,
+)
 from muster.core.waits import WaitKind
 
 
@@ -54,6 +71,7 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
     )
     if old.config.is_reported and new.count is not None:
         attribute_change(state, request.name, available - old.available or old.room - room)
+    follow_station(state, request.name, old.loads)
     state.needs_job_review = True
     accepted = accept(state, request.request_id, '', _station_change(request.name, new))
     is_renewal = (old.state, old.count, old.reason) == (new.state, new.count, new.reason)
@@ -120,7 +138,13 @@ def set_outcome(
     task, index = state.tasks.get(command.task_id), command.step - 1
     if task is None or task.state.is_final or command.is_open or command.is_abandoned:
         return changes
-    if task.spec.steps[index].status == StepStatus.STARTED:
+    step, is_attended = (
+        task.spec.steps[index],
+        task.state is TaskState.EXECUTING and not task.trouble,
+    )
+    if step.transfer in TRANSFERS and command.state == 'done' and not is_attended:
+        return changes  # The robot may have left, so a person must say where the load has gone.
+    if step.status == StepStatus.STARTED:
         changes += end_step(state, task, index, command.state, at, values, text)
     return changes
 
@@ -161,7 +185,7 @@ def confirm(state: LedgerState, command: ConfirmTask) -> Applied:
             task, task.state, progress=task.progress and replace(task.progress, action=None)
         )
     else:
-        detail = f'an operator reports it as {outcome}'
+        detail, task = f'an operator reports it as {outcome}', _advance_to(state, task, index)
         changes += end_step(state, task, index, outcome, command.at, command.values, detail)
     for name, station in state.stations.items():
         if (issued := station.open_command) is None or issued.task_id != task.id:
@@ -176,6 +200,18 @@ def confirm(state: LedgerState, command: ConfirmTask) -> Applied:
     confirmed = Change('task_confirmed', task.id, task.attempt, task.robot, words, data)
     accepted = accept(state, command.request_id, task.id, confirmed)
     return replace(accepted, changes=(*accepted.changes, *changes))
+
+
+def _advance_to(state: LedgerState, task: Task, index: int) -> Task:
+    """A step that has run since a backup shows that the steps before it have run too."""
+    is_reached = task.is_held or (task.progress is not None and task.progress.step >= index)
+    if is_reached or not state.all_have(Feature.SECTIONS):
+        return task
+    robot = task.progress.robot if task.progress is not None else ''
+    reached = replace(task, progress=Progress(step=index, attempt=task.attempt, robot=robot))
+    spec, progress = next_attempt(reached, None, state)
+    cargo = None if task.cargo and is_handed_over(reached, task.cargo) else task.cargo
+    return state.move(task, task.state, spec=spec, progress=progress, cargo=cargo)
 
 
 def review_stations(state: LedgerState, command: ReviewStations) -> Applied:

@@ -15,10 +15,12 @@ from muster.core.ledger.jobs.exclusion import wait_for_access
 from muster.core.ledger.jobs.reports import abandon_command, set_outcome
 from muster.core.ledger.jobs.steps import apply_conditions, begin_step, pass_step, wait_for_outcome
 from muster.core.ledger.jobs.stock import follow_visits
-from muster.core.ledger.missions import end_step, step_change
+from muster.core.ledger.loads.transfers import follow_transfers
+from muster.core.ledger.missions import end_step, set_step_status, step_change
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.state import Applied, Change, JobRecord, LedgerState
 from muster.core.ledger.task import Task
+from muster.core.loads import TRANSFERS
 from muster.core.missions import CLEANUP_OF, from_step, has_rules
 from muster.core.queues import MOST_OVERTAKEN, Rank, rank
 from muster.core.stations import OUT_OF_SERVICE, Visit, members_of, steps_of
@@ -32,11 +34,28 @@ def with_jobs(state: LedgerState, result: Applied) -> Applied:
     while state.changed_jobs or state.needs_job_review:
         changed, state.changed_jobs = state.changed_jobs, {}
         for task_id in changed:
+            changes += _follow_transfers(state, state.tasks[task_id])
             changes += _follow_task(state, state.tasks[task_id])
         is_whole, state.needs_job_review = state.needs_job_review, False
         if state.job_records or state.duty.holds:
             changes += _Review(state, is_whole).run(changed)
     return replace(result, changes=(*result.changes, *changes)) if changes else result
+
+
+def _follow_transfers(state: LedgerState, task: Task) -> list[Change]:
+    steps, job = task.spec.steps, state.job_records.get(task.id)
+    if job is None or not any(step.transfer in TRANSFERS for step in steps):
+        return []
+    changes = follow_transfers(state, task, job)
+    for name, station in state.stations.items() if task.state is TaskState.PENDING else ():
+        command = station.command
+        is_unsent = command and (command.task_id, command.state) == (task.id, 'pending')
+        if command and is_unsent and steps[command.step - 1].transfer in TRANSFERS:
+            set_step_status(state, state.tasks[task.id], command.step - 1, '')
+            changes += set_outcome(
+                state, name, 'failed', state.last_stamp, detail='its robot left'
+            )
+    return changes
 
 
 def _follow_task(state: LedgerState, task: Task) -> list[Change]:
@@ -49,7 +68,7 @@ def _follow_task(state: LedgerState, task: Task) -> list[Change]:
             state.job_records[task.id] = replace(job or JobRecord(), visits=visits)
         return []
     if task.id in state.stopping:
-        state.job_records[task.id] = JobRecord(visits)
+        state.job_records[task.id] = JobRecord(visits, aboard=job.aboard if job else {})
     else:
         state.job_records.pop(task.id, None)
     if (task.spec.on_cancel or task.spec.on_failure) and state.all_have(Feature.KEPT_CLAIMS):
@@ -140,7 +159,9 @@ class _Review:
         if bound.kind is WaitKind.STATION:
             self._refused[key] = bound
         if not (has_begun or is_new):
-            self._claim(task, tuple(replace(x, station='', is_begun=False) for x in job.visits))
+            self._claim(
+                task, tuple(replace(x, station='', is_begun=False, turn=0) for x in job.visits)
+            )
         if bound.detail == IN_USE and job.overtaken >= MOST_OVERTAKEN:
             configs = self._state.station_configs()
             self._reserved.update(x for one in job.visits for x in members_of(one.wanted, configs))
@@ -243,6 +264,7 @@ class _Review:
             state.needs_job_review |= bool(
                 {x.station for x in before} - {'', *(x.station for x in visits)}
             )
+            state.needs_job_review |= any(one.turn and not one.station for one in before)
             state.job_records[task.id] = replace(state.job_records[task.id], visits=visits)
             self._table.record(task.id, visits)
         steps = list(steps_of(task.spec))

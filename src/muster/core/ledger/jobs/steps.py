@@ -18,10 +18,21 @@ from msgspec.structs import replace
 from muster.core.conditions import MissingValueError, holds, value_of, with_parameters
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.hand_over.meetings import make_tasks
+from muster.core.ledger.loads.history import container_of
+from muster.core.ledger.loads.table import Location
 from muster.core.ledger.missions import end_step, set_step_status
 from muster.core.ledger.state import Change, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import DROP, PARCEL, PICK, named_load, open_picks
+from muster.core.loads import (
+    CARRY,
+    DROP,
+    PARCEL,
+    PICK,
+    LoadEvent,
+    is_needless_drop,
+    named_load,
+    open_picks,
+)
 from muster.core.missions import replayed_step, step_in_words
 from muster.core.stations import StationCommand, Visit
 from muster.core.types import WAITS, Step, StepStatus, TaskState
@@ -52,11 +63,15 @@ def apply_conditions(state: LedgerState, task: Task, index: int, at: float) -> l
     steps, step = task.spec.steps, task.spec.steps[index]
     held = open_picks(steps, index)
     lacks_load = not held and any(one.kind == PICK and one.status for one in steps[:index])
+    lacks_load |= is_needless_drop(steps, index) and any(
+        x.is_handed_over and x.status for x in steps
+    )
     try:
         is_needless = step.kind == DROP and lacks_load
         if not is_needless and all(holds(one, steps, task.result) for one in step.when):
             _inputs(task, step)
-            return []
+            flaw = _container_flaw(state, task, step)
+            return end_step(state, task, index, StepStatus.FAILED, at, detail=flaw) if flaw else []
     except MissingValueError as error:
         return end_step(state, task, index, StepStatus.FAILED, at, detail=str(error))
     if step.kind == DROP and held and not any(one.kind == DROP for one in steps[index + 1 :]):
@@ -74,7 +89,7 @@ def begin_step(
     if step.task is not None:
         changes.append(_follow_up(state, task, index, inputs, at))
         return changes + end_step(state, task, index, StepStatus.DONE, at)
-    if not named_load(step.parameters) and (load := _own_load(visits, index)):
+    if not named_load(step.parameters) and (load := _own_load(state, task, visits, index)):
         inputs.setdefault(PARCEL, load)
     step = replace(step, parameters=with_parameters(step.parameters, inputs))
     steps = (*task.spec.steps[:index], step, *task.spec.steps[index + 1 :])
@@ -108,13 +123,38 @@ def _inputs(task: Task, step: Step) -> dict[str, Any]:
     return {key: value_of(one, task.spec.steps, task.result) for key, one in step.inputs.items()}
 
 
-def _own_load(visits: Sequence[Visit], index: int) -> str:
-    """Return the load that the mission has put on the station from which this step takes one."""
+def _own_load(state: LedgerState, task: Task, visits: Sequence[Visit], index: int) -> str:
+    """Return what the mission has left where this step takes a load: its own load, the container
+    that it has filled, or what a machine has made of it."""
+    steps = task.spec.steps
+    source = steps[index].stops[:1] if steps[index].kind in (PICK, CARRY) else ()
     station = next((x.station for x in visits if x.step == index and x.action == 'take'), '')
-    earlier = [one for one in visits if one.station == station and one.step < index]
+    earlier = [one for one in visits if station and one.station == station and one.step < index]
     taken = {name for one in earlier if one.action == 'take' for name in one.loads}
-    put = (name for one in earlier if one.action == 'put' for name in one.loads)
-    return next((name for name in put if station and name not in taken), '')
+    put = [name for one in earlier if one.action == 'put' for name in one.loads]
+    filled = [container_of(task, x) for x in steps[:index] if x.into and x.stops[-1:] == source]
+    for name in (*filled, *(one for one in put if one not in taken)):
+        if (row := state.loads.outermost(name)) is None:
+            return name
+        is_replaced = row.location == Location.GONE and bool(
+            station and state.stations[station].loads
+        )
+        is_delivered = (
+            row.report.event == LoadEvent.DELIVERED
+            and source
+            and source[0].place not in ('', row.holder)
+        )
+        if not (is_replaced or (is_delivered and row.task_id == task.id)):
+            return row.name
+    return ''
+
+
+def _container_flaw(state: LedgerState, task: Task, step: Step) -> str:
+    """People move loads at ordinary places without saying so, so only a station is believed."""
+    box = state.loads.rows.get(container_of(task, step)) if step.into else None
+    if box is None or box.location != Location.STATION or box.holder == step.stops[-1].place:
+        return ''
+    return f'{box.name} is in {box.holder}; fetch it first, or run `muster load found`'
 
 
 def _issue(state: LedgerState, name: str, task: Task, index: int, step: Step, at: float) -> Change:

@@ -11,11 +11,12 @@ from msgspec.structs import replace
 from muster.core.ledger.cargo import note
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
-from muster.core.ledger.jobs.load_history import IN_HANDS, last_known, newest_of
+from muster.core.ledger.loads.history import newest_of, table_of
+from muster.core.ledger.loads.table import Location
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.state import Applied, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import UNNAMED, LoadEvent, open_picks
+from muster.core.loads import IN_HANDS, UNNAMED, LoadEvent, in_words, open_picks
 from muster.core.stations import Action, Visit, steps_of, visits_of
 from muster.core.types import Cargo, StepStatus, TaskState
 
@@ -34,7 +35,7 @@ def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> t
     for planned in sorted(plan, key=lambda one: one.step):
         visit, status = by_key.get(planned.key, planned), steps[planned.step].status
         if visit.station not in state.stations:
-            visit = planned
+            visit = replace(planned, turn=visit.turn)
         if visit.action == 'use':  # A takeover may repeat its step.
             is_over = status in StepStatus.FINAL or visit.step < steps_done(task)
             station = '' if visit.is_over and not is_over else visit.station
@@ -42,7 +43,7 @@ def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> t
         elif status in (StepStatus.SKIPPED, StepStatus.FAILED):
             visit = replace(visit, is_over=True)
         elif not visit.is_over:
-            visit = _with_load(replace(visit, amount=planned.amount), task)
+            visit = _with_load(replace(visit, amount=_amount(state, visit, planned)), task)
             has_lifted = task.cargo is not None and task.cargo.step == visit.step
             has_lifted &= not (visit.is_retrieval and _inherited_load(task))
             places = (one.place for one in newest_of(task).values() if one.name in visit.loads)
@@ -59,6 +60,15 @@ def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> t
     return tuple(visits)
 
 
+def _amount(state: LedgerState, visit: Visit, planned: Visit) -> int:
+    """A part that is taken out of a container leaves the station as full as it was."""
+    if visit.action != 'take' or not planned.loads:
+        return planned.amount
+    row = state.loads.rows.get(planned.loads[0])
+    is_packed = row is not None and row.location == Location.LOAD
+    return 0 if is_packed or (visit.is_begun and not visit.amount) else planned.amount
+
+
 def _inherited_load(task: Task) -> Cargo | None:
     """Return the load of a clean-up's mission, until the clean-up has taken it up."""
     return task.cargo if task.cargo is not None and not task.cargo.attempt else None
@@ -70,7 +80,8 @@ def _retrievals(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> lis
     cargo = _inherited_load(task) if state.all_have(Feature.KEPT_CLAIMS) else None
     if cargo is None or cargo.step >= len(task.spec.steps) or any(x.is_begun for x in planned):
         return planned
-    _, report = last_known(state.tasks.values()).get(cargo.name, (task, cargo))
+    row = table_of(state).rows.get(cargo.name)
+    report = row.report if row is not None else cargo
     if report.event in IN_HANDS or report.place not in state.stations:
         return []
     return [Visit(step=cargo.step, action='take', wanted=report.place, loads=(cargo.name,))]
@@ -93,11 +104,17 @@ def note_cargo(state: LedgerState, command: NoteCargo) -> Applied:
 
 def _count_unplanned_move(state: LedgerState, report: Cargo) -> None:
     """Count a load that an ended task has left on a station, or that an operator has moved."""
-    if report.event not in UNPLANNED or report != last_known(state.tasks.values())[report.name][1]:
-        return
+    row = table_of(state).rows.get(report.name) if report.event in UNPLANNED else None
+    if row is not None and row.report == report and row.holder == in_words(report):
+        count_move(state, report)
+
+
+def count_move(state: LedgerState, report: Cargo, source: str = '') -> None:
+    """Count a load at the place of its report, and nowhere else. The station `source` has had it,
+    even if that does not know the names of all its loads."""
     for name, station in list(state.stations.items()):
-        is_there = name == report.place
-        if is_there != (report.name in station.loads):
+        is_there, is_unnamed = name == report.place, len(station.loads) < station.available
+        if is_there != (report.name in station.loads or (name == source and is_unnamed)):
             action: Action = 'put' if is_there else 'take'
             move = Visit(step=0, action=action, wanted=name, station=name, loads=(report.name,))
             _finish(state, move)
@@ -127,7 +144,7 @@ def _with_load(visit: Visit, task: Task) -> Visit:
 
 
 def _finish(state: LedgerState, visit: Visit) -> Visit:
-    if station := state.stations.get(visit.station):
+    if visit.amount and (station := state.stations.get(visit.station)):
         others = tuple(one for one in station.loads if one not in visit.loads)
         change = 0 if visit.is_counted else visit.amount
         if visit.action == 'take':

@@ -45,6 +45,7 @@
  * @typedef {object} Task
  * @property {string} kind
  * @property {Stop[]} stops
+ * @property {{loads: string[], stops: Stop[]}} [delivery] its first source and last destination
  * @property {State} state
  * @property {number} priority
  * @property {number} submitted seconds of the team's clock, as the other moments
@@ -281,7 +282,7 @@
  * @property {Record<string, Schedule>} schedules by # and name
  * @property {Record<string, Station>} stations by # and name
  * @property {Record<string, Job>} jobs likewise
- * @property {Record<string, {name: string, history: LoadEntry[]}>} loads likewise
+ * @property {Record<string, {name: string, history: LoadEntry[], now: string}>} loads likewise
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Alert>} alerts by id

@@ -81,6 +81,12 @@ class StepRules(BaseModel):
     """A station or group that the step has to itself."""
     command: Word = ''
     """For the kind `command`: what that station is to do."""
+    into: Word = ''
+    """For a drop: the container at its stop into which the loads go. Give the container's name, or
+    the `name` of the step that picked it."""
+    transfer: Literal['', 'to_robot', 'from_robot', 'none'] = ''
+    """For a command: whether the machine puts a load on the waiting robot, or takes one off it.
+    The commands `dispense` and `ingest` do by default."""
 
     def rules(self) -> dict[str, Any]:
         """Return these fields as `Step` takes them."""

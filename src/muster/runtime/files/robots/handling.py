@@ -9,6 +9,7 @@ import math
 import random
 from collections import Counter
 from collections.abc import Mapping
+from fnmatch import fnmatchcase
 
 import numpy as np
 from pydantic import ConfigDict, Field, ValidationError
@@ -23,6 +24,7 @@ STACK_M = 0.3
 TOUCH_M = 0.8
 """[m] within which no wall hides a load. One that was set down at a shelf may overlap it."""
 FAILED_GRASPS, WRONG_GRASPS, SLIPS = 'failed grasps', 'wrong grasps', 'slipped loads'
+INTO_M = 0.8
 
 
 class Handling(Strict):
@@ -45,6 +47,16 @@ class Handling(Strict):
     """The share of grasps that catch another load, if one is within reach."""
     slips_per_m: float = Field(default=0.0, ge=0, le=1)
     """[1/m] How often a carried load slips."""
+    containers: list[str] = []
+    """The loads that hold others, by name or as in `box_*`. A load that is set down within 0.8 m
+    of one goes into it, moves with it, and is grasped only by name."""
+
+    def container_for(self, load: str, at: Pose2D, lying: Mapping[str, Pose2D]) -> str:
+        """Return the one of some loads into which another goes when it is set down, or ''."""
+        boxes = [x for x in (load, *lying) if any(fnmatchcase(x, one) for one in self.containers)]
+        near = () if load in boxes else ((separation(at, lying[name]), name) for name in boxes)
+        metres, name = min(near, default=(math.inf, ''))
+        return name if metres <= INTO_M else ''
 
     def sees(self, world: World, robot: Pose2D, load: Pose2D, half_m: float = 0.0) -> bool:
         """Return whether a robot recognises a load whose ends are `half_m` from its middle."""

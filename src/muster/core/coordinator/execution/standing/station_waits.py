@@ -11,8 +11,9 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import BodySensed, SkillEnded
 from muster.core.coordinator.base.running import Running
 from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.ledger import Ledger
-from muster.core.loads import CARRY, LIES_AT_M, PICK, named_load
+from muster.core.loads import CARRY, LIES_AT_M, PICK, TRANSFERS, named_load
 from muster.core.stations import steps_of
 from muster.core.types import TaskHold, separation
 from muster.core.waits import Wait
@@ -40,7 +41,8 @@ class StationWaits:
         self.wait, self._since = hold.wait, min(self._since, now)
         self.is_overdue = now - self._since > self._config.recovery.station.give_back_s
         current = steps_of(running.spec)[hold.step]
-        must_finish = current.once and current.is_skill and current.status
+        is_loading = current.transfer in TRANSFERS and hold.wait.detail == RUNNING
+        must_finish = is_loading or (current.once and current.is_skill and current.status)
         may_leave = (hold.frees_robot or not body.is_holding) and not must_finish
         self.reason_to_stop = f'it waits for {hold.wait.words}' * (self.is_overdue and may_leave)
 

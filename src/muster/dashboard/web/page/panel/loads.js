@@ -1,7 +1,7 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
-/** The loads that robots have moved: where each was last known to be, and its history. */
+/** The loads that the team knows: where each was last known to be, and its history. */
 
 import { element, say } from '../parts/elements.js';
 import { clock } from '../parts/words.js';
@@ -22,7 +22,7 @@ export function loadsView(team, choose) {
   /** @param {LoadEntry} entry */
   function line(entry) {
     const onclick = () => choose({ kind: 'task', id: entry.task_id });
-    const task = element('button.chip', { type: 'button', onclick }, entry.task_id);
+    const task = entry.task_id && element('button.chip', { type: 'button', onclick }, entry.task_id);
     return element('li', {}, element('span.quiet', {}, clock(entry.time)), ` ${describe(entry)} `, task);
   }
 
@@ -36,8 +36,8 @@ export function loadsView(team, choose) {
       rows.delete(key);
     }
     const wanted = input.value.trim().toLowerCase();
-    for (const [key, { name, history }] of Object.entries(loads).reverse()) {
-      const last = describe(history[history.length - 1]);
+    for (const [key, { name, history, now }] of Object.entries(loads).reverse()) {
+      const last = now || describe(history[history.length - 1]);
       const node = rows.get(key) ?? element('details.load');
       if (!rows.has(key)) list.prepend(node);
       if (!rows.has(key) || !patch || key in patch.loads) {
@@ -65,5 +65,6 @@ export function loadsView(team, choose) {
 
 /** @param {LoadEntry} entry */
 function describe({ event, where, robot, is_assumed }) {
-  return `${event}${where ? ` at ${where}` : ''} by ${robot || 'an operator'}${is_assumed ? ' (assumed)' : ''}`;
+  const by = event === 'reported' ? '' : ` by ${robot || 'an operator'}`;
+  return `${event}${where ? ` at ${where}` : ''}${by}${is_assumed ? ' (assumed)' : ''}`;
 }

@@ -9,7 +9,7 @@ import { filter, fits } from '../parts/filter.js';
 import { expectedEnd, waitsFor } from '../parts/outlook.js';
 import { Rows } from '../parts/rows.js';
 import { colourOf } from '../parts/squads.js';
-import { age, isOpen, percent, plain, progress, short, stateOf, stops } from '../parts/words.js';
+import { age, isOpen, percent, place, plain, progress, short, stateOf, stops } from '../parts/words.js';
 
 /** @typedef {import('../types.js').Task} Task */
 
@@ -45,6 +45,14 @@ export function tasksView(team, choose) {
     change: list,
   });
 
+  /** The loads that each task has moved. @type {Map<string, string[]>} */
+  let moved = new Map();
+
+  /** @param {string} id @param {Task} task */
+  function loadsOf(id, task) {
+    return task.delivery ? [...new Set([...task.delivery.loads, ...(moved.get(id) ?? [])])].join(', ') : '';
+  }
+
   const rows = new Rows({
     label: 'Tasks',
     height: 46,
@@ -73,9 +81,11 @@ export function tasksView(team, choose) {
       const crew = task.state === 'PENDING' ? [] : (task.crew ?? []);
       show(parts.sign, signOf(task));
       say(parts.id, short(id));
-      say(parts.kind, plain(task.kind));
+      const loads = loadsOf(id, task);
+      say(parts.kind, loads ? `${loads}:` : plain(task.kind));
       const count = task.steps?.length ?? 0;
-      say(parts.step, count ? ` ${Math.min((task.step ?? 0) + 1, count)}/${count}` : '');
+      const route = loads && ` ${task.delivery?.stops.map(place).join(' to ')}`;
+      say(parts.step, route + (count ? ` ${Math.min((task.step ?? 0) + 1, count)}/${count}` : ''));
       // The time of an occurrence is for programs.
       say(parts.labels, (task.labels ?? []).filter((one) => !one.startsWith('occurrence=')).join(' '));
       const share = isOpen(task) ? progress(id, team.now) : 0;
@@ -84,7 +94,7 @@ export function tasksView(team, choose) {
         parts.bar.ariaValueNow = String(Math.round(100 * share));
         parts.share.style.transform = `scaleX(${share})`;
       }
-      say(parts.stops, stops(task));
+      say(parts.stops, loads ? '' : stops(task));
       say(parts.crew, crew.length > 1 ? `${crew[0]} +${crew.length - 1}` : (crew[0] ?? ''));
       const robot = team.now.robots[crew[0]];
       dress(parts.crew, robot ? `robot-name squad-${colourOf(robot.squad)}` : '');
@@ -110,7 +120,7 @@ export function tasksView(team, choose) {
     for (const [id, task] of Object.entries(team.now.tasks)) {
       for (const kind of Object.keys(counts)) if (KINDS[kind](task)) counts[kind]++;
       if (!belongs(task)) continue;
-      if (words.length && !fits(words, `${id} ${task.kind} ${stops(task)} ${task.crew ?? ''} ${task.labels ?? ''} ${task.requester ?? ''}`)) continue;
+      if (words.length && !fits(words, `${id} ${task.kind} ${loadsOf(id, task)} ${stops(task)} ${task.crew ?? ''} ${task.labels ?? ''} ${task.requester ?? ''}`)) continue;
       ids.push(id);
     }
     search.count(counts);
@@ -133,10 +143,22 @@ export function tasksView(team, choose) {
     filterBy: (kind) => search.choose(kind),
     /** @param {import('../live/team.js').Patch | null} patch */
     update(patch) {
-      if (!patch || patch.tasks) list();
+      if (!patch || patch.loads) moved = loadsByTask(team.now.loads ?? {});
+      if (!patch || patch.tasks || patch.loads) list();
       else rows.refresh();
     },
     /** @param {import('../types.js').Choice | null} choice */
     mark: (choice) => rows.mark(choice?.kind === 'task' ? choice.id : ''),
   };
+}
+
+/** @param {Record<string, {name: string, history: import('../types.js').LoadEntry[]}>} loads */
+function loadsByTask(loads) {
+  /** @type {Map<string, string[]>} */
+  const names = new Map();
+  for (const { name, history } of Object.values(loads)) {
+    if (name.startsWith('unnamed load')) continue;
+    for (const { task_id } of history) names.set(task_id, [...(names.get(task_id) ?? []), name]);
+  }
+  return names;
 }

@@ -1,0 +1,149 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Applies robots' requests for help, and the answers of people."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from msgspec.structs import replace
+
+from muster.core.ledger.commands import AnswerHelp, NoteHelp
+from muster.core.ledger.requests import accept, reject
+from muster.core.ledger.section import LOST, Correction, Scope, Section, fields
+from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.ledger.task import ATTEMPTS_PER_ORDER
+from muster.core.types import HelpRequest, Outcome, TaskState, person_of
+
+
+def no_request_for_help(robot: str) -> str:
+    """The reason for which nobody can help a robot that does not ask."""
+    return f'there is no request for help from {robot[:64]!r}; `muster assist list` shows them'
+
+
+def is_waited_on(state: LedgerState, request: HelpRequest) -> bool:
+    """Whether the attempt of a request goes on, as far as this ledger can tell."""
+    if not state.is_of_units:
+        return state.holds(request.robot, request.task_id, request.attempt)
+    task, order = state.tasks.get(request.task_id), request.attempt
+    while task is not None and order > task.attempt:
+        order //= ATTEMPTS_PER_ORDER
+    return task is not None and task.is_held and order == task.attempt
+
+
+def is_help_news(state: LedgerState, note: NoteHelp) -> bool:
+    """Whether the ledger would record this."""
+    new, known = note.request, state.duty.help_for(note.request.robot)
+    if known is not None and known.id == new.id:
+        return note.is_over or (new.driven_m > known.driven_m and not known.answer)
+    if note.is_over or not is_waited_on(state, new):
+        return False
+    if known is None or known.task_id != new.task_id:
+        return True
+    return (new.attempt, new.number) > (known.attempt, known.number)
+
+
+def note_help(state: LedgerState, command: NoteHelp) -> Applied:
+    """Open, update or remove a robot's request."""
+    if not is_help_news(state, command):
+        return Applied()
+    new, known = command.request, state.duty.help_for(command.request.robot)
+    if known is not None and known.id == new.id and not command.is_over:
+        _update(state, replace(known, pose=new.pose, driven_m=new.driven_m))
+        where = {'x': new.pose.x, 'y': new.pose.y, 'driven_m': new.driven_m}
+        return Applied((_about(known, 'help_driven', '', by=new.helper, **where),))
+    changes = []
+    if known is not None and not known.answer:
+        changes.append(_about(known, 'help_ended', waited_s=_waited_s(known, command.at)))
+    kept = tuple(one for one in state.duty.help if one is not known)
+    if not command.is_over:
+        kept += (replace(new, asked_at=command.at, helper='', answer=''),)
+        changes.append(_about(new, 'help_requested', new.reason, step=new.step))
+    state.change_duty(help=kept)
+    return Applied(tuple(changes))
+
+
+def answer_help(state: LedgerState, command: AnswerHelp) -> Applied:
+    """Take, release or answer a request.
+
+    `done` and `give_up` end the task here, so that they hold even if the robot is lost now.
+    """
+    request, action = state.duty.help_for(command.robot), command.action
+    if request is None or request.answer or not is_waited_on(state, request):
+        reason = no_request_for_help(command.robot)
+        return reject(state, command.request_id, reason)
+    person, task_id = person_of(command.request_id), request.task_id
+    if reason := _reason_not_to_answer(request, command, person):
+        return reject(state, command.request_id, reason, task_id)
+    if action in ('take', 'take_over', 'release'):
+        is_taken = action != 'release'
+        _update(state, replace(request, helper=person if is_taken else ''))
+        change = _about(request, 'help_taken' if is_taken else 'help_released', by=person)
+        return accept(state, command.request_id, task_id, change)
+    _update(state, replace(request, helper=person, answer=action))
+    data = {'by': person, 'action': action, 'waited_s': _waited_s(request, command.at)}
+    change = _about(request, 'help_answered', action, **data)
+    accepted = accept(state, command.request_id, task_id, change)
+    if action in ('retry', 'skip'):
+        return accepted
+    end = _end_task(state, request, action == 'done', person, command.at)
+    return Applied((*accepted.changes, end), accepted.response)
+
+
+def _reason_not_to_answer(request: HelpRequest, command: AnswerHelp, person: str) -> str:
+    robot = request.robot
+    if command.help_id not in ('', request.id):
+        return f'{robot} has made a newer request, {request.id}; read that first'
+    if request.helper not in ('', person) and command.action != 'take_over':
+        return f'{request.helper} is helping {robot}; ask them, or take the request over'
+    if command.action == 'skip' and not request.step:
+        return f'{request.task_id} is no mission, so it has no step to skip; mark it done instead'
+    if command.action == 'release' and not request.helper:
+        return f'nobody has taken the request of {robot}'
+    return ''
+
+
+def _end_task(
+    state: LedgerState, request: HelpRequest, is_done: bool, person: str, at: float
+) -> Change:
+    task = state.tasks[request.task_id]
+    if is_done:
+        end, kind, outcome = TaskState.DONE, 'task_done', Outcome.SUCCEEDED
+        detail = f'{person} marked it done'
+    else:
+        end, kind, outcome = TaskState.FAILED, 'task_failed', Outcome.TASK_FAILED
+        detail = f'{person} gave up: {request.reason}'
+    state.move(task, end, detail=detail, ended_at=at, failures=task.failures + (not is_done))
+    data = {'outcome': outcome.name, 'by': person}
+    return Change(kind, task.id, task.attempt, task.robot, detail, data)
+
+
+def _update(state: LedgerState, request: HelpRequest) -> None:
+    now = (request if one.robot == request.robot else one for one in state.duty.help)
+    state.change_duty(help=tuple(now))
+
+
+def _waited_s(request: HelpRequest, at: float) -> float:
+    return round(max(at - request.asked_at, 0.0), 1)
+
+
+def _about(request: HelpRequest, kind: str, detail: str = '', **data: Any) -> Change:
+    data = {'id': request.id, 'cause': request.cause, **data}
+    return Change(kind, request.task_id, request.attempt, request.robot, detail, data)
+
+
+def _keep_waits(state: LedgerState, correction: Correction) -> None:
+    moved = (replace(one, asked_at=correction.shift(one.asked_at)) for one in state.duty.help)
+    state.adjust_duty(help=tuple(moved))
+
+
+SECTION = Section(
+    'help',
+    Scope.EACH,
+    fields=fields(LOST, 'duty.help'),
+    rules={NoteHelp: note_help, AnswerHelp: answer_help},
+    renamed=None,
+    time_stepped=_keep_waits,
+    restored=None,
+)

@@ -1,0 +1,138 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The section of loads, with the reports of robots and the requests of operators."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from muster.core.ledger.commands import NoteCargo
+from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs import stock
+from muster.core.ledger.loads.hand_overs import note_hand_overs
+from muster.core.ledger.loads.history import (
+    add_report,
+    location_at,
+    newest_of,
+    table_of,
+    with_entry,
+)
+from muster.core.ledger.loads.table import LoadRow, LoadTable, Location
+from muster.core.ledger.requests import accept, reject, rule
+from muster.core.ledger.section import KEPT, Backup, Correction, Field, Names, Scope, Section
+from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.loads import HANDLING, IN_HANDS, LoadEvent
+from muster.core.missions import GO_TO
+from muster.core.site.renames import renamed_cargo
+from muster.core.types import Cargo, FindLoad, RemoveLoad, TaskState
+
+_CARRIERS = (Location.ROBOT, Location.VEHICLE, Location.LOAD)
+"""The locations whose holder is no place."""
+
+
+def note_cargo(state: LedgerState, command: NoteCargo) -> Applied:
+    """Record a robot's report of a load."""
+    result, task = stock.note_cargo(state, command), state.tasks.get(command.task_id)
+    if (
+        command.cargo.event != LoadEvent.RELEASED
+        or task is None
+        or task.order
+        or not task.progress
+    ):
+        return result
+    step = task.spec.steps[task.progress.step]
+    if step.is_skill and step.kind not in (GO_TO, *HANDLING):
+        return result  # If a user's skill is repeated, it needs its load again.
+    return Applied((*result.changes, *note_hand_overs(state, task)))
+
+
+@rule.register(FindLoad)
+@rule.register(RemoveLoad)
+def place_load(request: FindLoad | RemoveLoad, state: LedgerState, at: float) -> Applied:
+    """Take an operator's word on where a load is."""
+    name, row = request.name, table_of(state).rows.get(request.name)
+    if row is None:
+        reason = f'no robot has moved a load {name[:64]!r} recently; see `muster loads`'
+        return reject(state, request.request_id, reason)
+    task, last = state.tasks.get(row.task_id), row.report
+    if (
+        task
+        and task.state is TaskState.EXECUTING
+        and task.includes(last.attempt)
+        and last.event in IN_HANDS
+    ):
+        reason = f'{last.robot} is carrying {name}; cancel {task.id} first'
+        return reject(state, request.request_id, reason)
+    place = request.place if isinstance(request, FindLoad) else ''
+    report = Cargo(
+        name=name,
+        robot='',
+        attempt=last.attempt,
+        source=last.source,
+        step=last.step,
+        event=LoadEvent.FOUND if place else LoadEvent.REMOVED,
+        number=last.number + 1,
+        time=max(at, last.time),
+        place=place,
+    )
+    detail = f'{name} is at {place}' if place else f'{name} has left the site'
+    if task is not None and name in newest_of(task):
+        cargo = task.cargo
+        if cargo is not None and cargo.name == name:  # An area around its old spot delays nothing.
+            cargo = replace(cargo, at=None)
+        is_searching = bool(place) and task.is_held and last.event == LoadEvent.MISSING
+        trouble = task.trouble or (detail if is_searching else '')  # The next attempt goes there.
+        add_report(state, task, report, cargo=cargo, trouble=trouble)
+    else:
+        where = location_at(state, place) if place else (Location.GONE, '')
+        state.loads.put(with_entry(row, row.task_id, report, where))
+        state.changed_jobs.update({task.id: None} if task else {})
+    if (task is None or task.state.is_final) and state.all_have(Feature.LOAD_TABLE):
+        stock.count_move(state, report, row.holder if row.location == Location.STATION else '')
+        state.needs_job_review = True
+    change = Change('load_located', detail=detail, data={'parcel': name, 'where': place})
+    return accept(state, request.request_id, '', change)
+
+
+def _rename(state: LedgerState, names: Names) -> None:
+    def renamed(row: LoadRow) -> LoadRow:
+        places = row.holder, row.report.place, row.report.source.place
+        if names.keys().isdisjoint((*places, *(one.where for one in row.history))):
+            return row
+        return replace(
+            row,
+            holder=row.holder if row.location in _CARRIERS else names.get(row.holder, row.holder),
+            report=renamed_cargo(row.report, names),
+            history=tuple(replace(x, where=names.get(x.where, x.where)) for x in row.history),
+        )
+
+    if (rows := tuple(map(renamed, state.loads.stored()))) != state.loads.stored():
+        state.loads = LoadTable(rows)
+
+
+def _keep_order(state: LedgerState, correction: Correction) -> None:
+    """Move back what would otherwise outrank all later reports, as `follow_clock` does."""
+    before, after = correction.step.before, correction.step.after
+    for row in state.loads.stored() if correction.by_s < 0 else ():
+        report = replace(row.report, time=row.report.time + after - before)
+        history = tuple(replace(one, time=one.time + after - before) for one in row.history)
+        state.loads.put(replace(row, report=report, history=history))
+
+
+def _doubt_hands(state: LedgerState, backup: Backup) -> None:
+    """A robot has set down what it held. A load that a machine put on it may still be there."""
+    for row in list(state.loads.under_way.values()):
+        if row.location == Location.ROBOT and row.report.at is not None:
+            state.loads.locate(row.name, Location.UNKNOWN, '', state.last_stamp)
+
+
+SECTION = Section(
+    'loads',
+    Scope.EACH,
+    fields=(Field('loads', KEPT, LoadTable.stored, LoadTable),),
+    rules={NoteCargo: note_cargo},
+    renamed=_rename,
+    time_stepped=_keep_order,
+    restored=_doubt_hands,
+)
