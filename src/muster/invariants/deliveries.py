@@ -12,8 +12,8 @@ from dataclasses import dataclass
 import msgspec
 
 from muster.core.ledger.task import Task
-from muster.core.loads import LIES_AT_M, delivered_by, named_load
-from muster.core.missions import CLEANUP_OF
+from muster.core.loads import LIES_AT_M, delivered_by, is_needless_drop, named_load
+from muster.core.missions import CLEANUP_OF, as_asked
 from muster.core.types import Pose2D, RobotId, Step, TaskState, separation
 from muster.invariants.verdict import Offence, Verdict
 
@@ -57,10 +57,15 @@ class DeliveryLog:
     def __init__(self) -> None:
         self._rests: list[_Rest] = []
         self._open: dict[str, _Rest] = {}
+        self._carried: dict[str, LoadState] = {}
 
     def add(self, frame: LoadFrame) -> None:
         """Take the next frame."""
         lying = {name: one for name, one in frame.loads.items() if not one.carriers}
+        for name in sorted(self._carried.keys() - (frame.loads.keys() - lying.keys())):
+            # A person may have taken it from the hands.
+            self._rests.append(_Rest(name, self._carried[name], frame.time_s, frame.time_s))
+        self._carried = {name: one for name, one in frame.loads.items() if one.carriers}
         for name, rest in list(self._open.items()):
             if name not in lying or separation(lying[name].pose, rest.load.pose) > STILL_M:
                 self._open.pop(name).until = frame.time_s
@@ -117,7 +122,8 @@ def _deliveries(
     for index, stops in enumerate(poses):
         if not stops or (goal := stops[-1]) is None:
             continue
-        for pick in delivered_by(steps, index):
+        asked = [as_asked(one) if one.is_handed_over else one for one in steps]
+        for pick in delivered_by(asked if is_needless_drop(steps, index) else steps, index):
             name = named_load(steps[pick].parameters)
             source = None if CLEANUP_OF in spec.labels else next(iter(poses[pick]), None)
             yield '' if name.startswith('$') else name, source, goal

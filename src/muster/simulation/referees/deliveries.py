@@ -13,18 +13,12 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
+from msgspec.structs import replace
+
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
-from muster.core.loads import (
-    CARRY,
-    DROP,
-    HANDLING,
-    LIES_AT_M,
-    PICK,
-    delivered_by,
-    named_load,
-)
+from muster.core.loads import CARRY, DROP, HANDLING, LIES_AT_M, PICK, delivered_by, named_load
 from muster.core.missions import CLEANUP_OF
 from muster.core.types import Outcome, Pose2D, RobotId, Step, TaskId, TaskState, separation
 from muster.execution.skills import SkillStep
@@ -78,11 +72,16 @@ class DeliveryReferee:
         self._near_m = LIES_AT_M + pose_error_m
         self._tasks: defaultdict[TaskId, _Seen] = defaultdict(_Seen)
         self._moved_by: dict[str, TaskId] = {}
+        self._received_at: dict[str, Pose2D] = {}
+        """Where a person has taken each load from a robot's hands."""
 
     def taken(self, work: StartTask | None, name: str) -> None:
         """A robot is about to lift a load for its work, or a person is."""
         self._moved_by[name] = work.task_id if work is not None else ''
+        if work is None and self._terrain.parcels.holders_of(name):
+            self._received_at[name] = self._terrain.parcels.poses[name]
         if work is not None:
+            self._received_at.pop(name, None)
             self._tasks[work.task_id].origins.setdefault(name, self._terrain.parcels.poses[name])
 
     def ended(self, work: StartTask, last: SkillStep, world: World, robot: RobotId = '') -> None:
@@ -125,8 +124,10 @@ class DeliveryReferee:
     def _faults(self, task: Task, index: int, goal: Pose2D) -> Iterator[str]:
         parcels, seen, spec = self._terrain.parcels, self._tasks[task.id], task.spec
         steps = spec.steps or (Step(kind=spec.kind, parameters=spec.parameters),)
-        picks = delivered_by(steps, index)
+        picks = delivered_by([replace(one, is_handed_over=False) for one in steps], index)
         there = {name for name in parcels.poses if parcels.lies_within(name, goal, self._near_m)}
+        received = ((x, self._received_at[x]) for x in seen.origins if x in self._received_at)
+        there.update(name for name, at in received if separation(at, goal) <= self._near_m)
         # A body that cannot recognise loads promises only that it brings one from the source.
         knows_names = parcels.mishaps.handling.recognises_loads
         for pick in (one for one in picks if one in seen.sources):
@@ -152,7 +153,7 @@ class DeliveryReferee:
         """Return the loads that may be the one of a step which names none."""
         seen, poses = self._tasks[task.id], self._terrain.parcels.poses
         is_inherited = bool(task.hand_over) or CLEANUP_OF in task.spec.labels
-        origins = {name: poses[name] for name in there} | seen.origins
+        origins = {name: poses[name] for name in there if name in poses} | seen.origins
         return seen.delivered | {
             name
             for name, at in origins.items()
