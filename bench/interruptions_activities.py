@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
+from functools import partial
 from importlib.metadata import entry_points
 from typing import Any
 
@@ -108,6 +109,16 @@ def holds_load(plant: Plant) -> bool:
 def is_cycling(plant: Plant) -> bool:
     station = plant.simulation.ledger.stations.get('slot')
     return bool(station and station.command and station.command.is_open)
+
+
+def has_recorded(location: str, holder: str, plant: Plant) -> bool:
+    row = plant.simulation.ledger.loads.rows.get('tote')
+    return bool(plant.cancelled or (row and (row.location, row.holder) == (location, holder)))
+
+
+def is_kit_whole(plant: Plant) -> bool:
+    is_packed = plant.simulation.terrain.parcels.inside == {'tote': 'box'}
+    return bool(plant.cancelled) or (is_packed and has_recorded('load', 'box', plant))
 
 
 def is_docked(plant: Plant) -> bool:
@@ -264,6 +275,40 @@ ACTIVITIES = (
         mission(PICK, step('go_to', 'west'), step(CONFIRM), step('drop')),
         lambda plant: plant.at_step(CONFIRM),
         TOTE,
+    ),
+    Activity(
+        'handed_to_person',
+        (),
+        then(
+            mission(PICK, step('go_to', 'west'), step(CONFIRM), step('drop', 'west')),
+            lambda plant: plant.at_step(CONFIRM) and not plant.is_walking,
+            lambda plant: plant.remove_load('tote'),
+        ),
+        lambda plant: plant.at_step(CONFIRM),
+        TOTE,
+        partial(has_recorded, 'handed_over', 'west'),
+    ),
+    Activity(
+        'kitting',
+        ('into',),
+        mission(
+            PICK, step('drop', 'west', into='box'), step('pick', 'west'), step('drop', 'source')
+        ),
+        lambda plant: plant.kind == 'drop' and plant.metres_to('west') < 0.4,
+        Setup(loads={'tote': 'source', 'box': 'west'}),
+        is_kit_whole,
+    ),
+    Activity(
+        'dispensing',
+        ('transfer',),
+        mission(
+            step('go_to', 'slot'),
+            step('command', station='slot', command='dispense', parameters={'parcel': 'tote'}),
+            step('go_to', 'middle'),
+        ),
+        is_cycling,
+        Setup(starts=('middle', 'out_2', 'out_3'), team=MACHINE.team, coordination=RETREATS),
+        partial(has_recorded, 'handed_over', 'middle'),
     ),
     Activity(
         'clean_up',

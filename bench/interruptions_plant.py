@@ -124,7 +124,7 @@ class Plant(VirtualTeam):
             'team': './team.yaml',
             'time_limit_s': 9000,
             'sensors': {'only_odometry': not setup.senses_others},
-            'handling': {'grasp_s': 3, 'release_s': 2},
+            'handling': {'grasp_s': 3, 'release_s': 2, 'containers': ['box']},
             'machines': {name: {'cycle_s': 12} for name in setup.team.get('stations', ())},
             'tasks': [{'name': 'never', 'at': 8000, 'kind': 'go_to', 'stops': ['west']}],
         }

@@ -18,6 +18,7 @@ from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.steps import wait_for_outcome
 from muster.core.ledger.jobs.stock import MOST_NAMES, attribute_change
 from muster.core.ledger.loads.holders import follow_station
+from muster.core.ledger.loads.transfers import note_late_transfer
 from muster.core.ledger.missions import (
     awaits_confirmation,
     end_step,
@@ -136,6 +137,8 @@ def set_outcome(
     data = {'station': name, 'number': command.number, 'step': command.step, 'outcome': outcome}
     changes = [Change('command_reported', command.task_id, detail=text, data=data)]
     task, index = state.tasks.get(command.task_id), command.step - 1
+    if task is not None and task.state.is_final and command.state == 'done':
+        note_late_transfer(state, task, index)
     if task is None or task.state.is_final or command.is_open or command.is_abandoned:
         return changes
     step, is_attended = (

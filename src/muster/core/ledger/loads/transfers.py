@@ -82,6 +82,12 @@ def follow_transfers(state: LedgerState, task: Task, job: JobRecord) -> list[Cha
     return changes
 
 
+def note_late_transfer(state: LedgerState, task: Task, index: int) -> None:
+    """A command has outlasted its mission. A load that it has handed out is now a stray one."""
+    if task.spec.steps[index].transfer == TO_ROBOT:
+        _record(state, task, _name_of(task, index), index, LoadEvent.PICKED)
+
+
 def _name_of(task: Task, index: int) -> str:
     step = task.spec.steps[index]
     values = (task.result.values if task.result else {}).get(result_key(step, index), {})

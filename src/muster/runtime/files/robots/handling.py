@@ -47,7 +47,7 @@ class Handling(Strict):
     """The share of grasps that catch another load, if one is within reach."""
     slips_per_m: float = Field(default=0.0, ge=0, le=1)
     """[1/m] How often a carried load slips."""
-    containers: list[str] = []
+    containers: list[str] = Field(default=[])
     """The loads that hold others, by name or as in `box_*`. A load that is set down within 0.8 m
     of one goes into it, moves with it, and is grasped only by name."""
 
