@@ -222,7 +222,8 @@ class Plant(VirtualTeam):
         self._waited_s = self._waited_s % WORK_S + 1.0 if waiting else 0.0
         if self._waited_s == WORK_S:
             self.crew.apply(Remedy('', 'confirm', {'task_id': waiting[0].id}))
-        if 'left_team' in self.alerts:
+        ledger = self.simulation.ledger
+        if 'left_team' in self.alerts or (ledger.floor and not ledger.may_hold_floor(ROBOT)):
             self.crew.take_away(ROBOT, math.inf)
         if self.answers_alerts:
             self._operator.look()
