@@ -150,7 +150,9 @@ def amend(plant: Plant) -> None:
 
 
 def leave(plant: Plant) -> None:
-    plant.cancelled.update(one.id for one in plant.open_tasks if one.spec.robot == ROBOT)
+    for task in plant.open_tasks:  # Nobody else can deliver what a machine has put on the robot.
+        if task.spec.robot == ROBOT or any(step.transfer for step in task.spec.steps):
+            plant.cancelled.add(task.id)
     request(plant, 'leave', ROBOT)
     plant.answers_alerts = True
     if not plant.wait(lambda: ROBOT in plant.crew.in_workshop, 2 * PATIENCE_S):

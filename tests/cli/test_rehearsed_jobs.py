@@ -44,6 +44,11 @@ def test_each_part_is_pressed(tmp_path):
     assert places == ['tray_1', 'tray_2']
 
 
+def test_a_person_gets_the_box_with_all_its_parts(tmp_path):
+    (task,), _, left_behind = rehearse(tmp_path, 'kitting', 1)
+    assert (left_behind, task.spec.steps[4].is_handed_over) == ([], True)
+
+
 def test_a_finding_of_the_round_creates_a_task(tmp_path):
     tasks, values, _ = rehearse(tmp_path, 'round', 2)
     assert (values[0]['exit']['seen'], tasks[1].spec.labels['finding']) == (

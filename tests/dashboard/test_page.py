@@ -684,6 +684,21 @@ def test_a_load_shows_its_history_and_its_name_stays_text(page: Any, stage: Page
     expect(page.locator('.load')).to_be_hidden()
 
 
+def test_a_delivery_shows_its_load_its_source_and_its_destination(
+    page: Any, stage: PageStage
+) -> None:
+    show, spec = (
+        Show(stage),
+        TaskSpec(kind='carry_parcel', stops=(Stop('conveyor'), Stop('slot_2'))),
+    )
+    show.team.put(Task(id='task_9000', request_id='r', spec=spec))
+    picked = LoadEntry('picked', 1.0, 'task_9000', 'g1_1', 'conveyor')
+    show.document.hear_loads((LoadRecord('tote_17', (picked,)),))
+    show.go_on()
+    page.click('#tab-tasks')
+    expect(page.get_by_text('tote_17: conveyor to slot_2')).to_be_visible()
+
+
 def test_the_header_fits_a_phone_and_any_wider_screen(page: Any, stage: PageStage) -> None:
     show = Show(stage)
     show.team.put(unconfirmed_mission())

@@ -208,3 +208,22 @@ def test_a_load_that_is_lost_in_the_last_turn_is_fetched_again(tmp_path, is_miss
         team.move_load('a', (1.5, 0))
         assert done(team, task).attempt == 1
         assert abs(team.locate_load('a').pose.x) < 1
+
+
+@pytest.mark.parametrize('squads', [1, 2])
+def test_a_receiver_takes_one_of_two_loads_and_the_other_is_delivered(squads, tmp_path):
+    loads, more = dict.fromkeys('ab', 'conveyor'), {'starts': ['s0', 'n2'], 'squads': squads}
+    with plant(tmp_path, loads, holds=[2], **more) as team:
+        picks = [step('pick', 'conveyor', parcel=name) for name in loads]
+        ward = step('go_to', 's0'), step('confirm'), step('drop', 's0', parcel='a')
+        task = team.client.submit_mission([*picks, *ward, step('drop', 'cart')])
+        team.run_until(lambda: any('confirmation_needed' in line for line in team.trace[-9:]))
+        team.run(2)
+        team.remove_load('a')
+        team.run(1)
+        task.confirm()
+        assert done(team, task).failures == 0 and places(team) == {'b': 'cart'}
+        assert {x.name: x.location for x in team.client.loads()} == {
+            'a': 'handed_over',
+            'b': 'place',
+        }

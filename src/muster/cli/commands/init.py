@@ -20,7 +20,7 @@ from muster.core.types import ConfigurationError
 NAME = re.compile('[a-z][a-z0-9_]{0,39}')
 TAKEN = {'muster', 'muster_sim', 'muster_msgs', 'launch', 'resource', 'rclpy', 'setup', 'build'}
 """A package with one of these names would hide a module or a folder that the project needs."""
-JOBS = ('totes', 'machine', 'round')
+JOBS = ('totes', 'machine', 'round', 'kitting')
 
 
 @click.command()
