@@ -34,7 +34,7 @@ from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
-from muster.simulation.floors.site_changes import run_site_changes
+from muster.scenarios.shifts.site_changes import SiteChanges
 from muster.sites.derivation import derive_roadmap
 from muster_sim.worlds.warehouse import warehouse
 
@@ -116,14 +116,15 @@ def main() -> None:
 
 def site_change_figures(changes: int) -> dict[str, float]:
     """What a team loses while its site changes and its robots are killed."""
-    run = run_site_changes(SITE_SEED, SITE_ROBOTS, changes)
+    run = SiteChanges(SITE_SEED, SITE_ROBOTS, changes)
+    result = run.run()
     return {
-        'site_change_lost_tasks': run.lost_tasks,
-        'site_change_violations': float(bool(run.violation)),
-        'site_change_failed_attempts': run.failed_attempts,
+        'site_change_lost_tasks': run.orders - result.tasks.get('DONE', 0),
+        'site_change_violations': float(bool(result.violation)),
+        'site_change_failed_attempts': sum(x.failures for x in run.team.ledger.tasks.values()),
         'site_change_changes': run.changes,
-        'site_change_tasks': run.tasks,
-        'site_change_kills': run.counts['crashes'],
+        'site_change_tasks': run.orders,
+        'site_change_kills': run.team.bites['crashes'],
     }
 
 

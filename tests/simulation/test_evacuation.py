@@ -9,6 +9,7 @@ import random
 from dataclasses import replace
 
 import pytest
+from tests.simulation.generated_teams import given_team
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.types import (
@@ -27,8 +28,8 @@ from muster.core.waits import WaitKind
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
+from muster.scenarios.shifts.cases import draw_case
 from muster.simulation.faults import Crash
-from muster.simulation.floors.run import draw_case, given_team
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import REAL_SKILLS
 

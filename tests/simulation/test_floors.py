@@ -13,9 +13,9 @@ from click.testing import CliRunner
 from muster.cli.commands.simulate import simulate
 from muster.core.types import Pose2D, Stop, Submit, TaskSpec, separation
 from muster.execution.floor_guard import FloorGuard
+from muster.scenarios.shifts.cases import draw_case, run_case, shrink_case
 from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.faults import Stall
-from muster.simulation.floors.run import draw_case, run_case, shrink_case
 from muster.sites.world_checks import check_world
 from muster.skills.avoidance import Avoidance
 

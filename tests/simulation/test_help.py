@@ -13,6 +13,7 @@ from functools import partial
 from typing import get_args
 
 import pytest
+from tests.simulation.generated_teams import given_team
 
 from muster.core.coordinator.base.config import HelpRules
 from muster.core.ledger.ledger import Ledger
@@ -37,8 +38,8 @@ from muster.execution.skills import SkillStep, Trouble, Twist2D, ask_for_help
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
+from muster.scenarios.shifts.cases import draw_case
 from muster.simulation.faults import BodyFault, Crash, Partition
-from muster.simulation.floors.run import draw_case, given_team
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import REAL_SKILLS
 from muster.skills.pick_drop import Drop, Pick

@@ -26,8 +26,8 @@ from muster.core.types import (
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
+from muster.scenarios.shifts.site_changes import SiteChanges
 from muster.simulation.faults import Crash
-from muster.simulation.floors.site_changes import run_site_changes
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import REAL_SKILLS
 from muster.sites.versions import prepare_version
@@ -218,8 +218,10 @@ def test_a_task_that_races_with_a_change_is_done_or_refused(ms):
 @pytest.mark.slow
 @pytest.mark.parametrize('seed', [0, 3, 5])
 def test_a_generated_site_changes_twenty_times_under_load_and_kills(seed):
-    run = run_site_changes(seed, robots=3)
-    assert (run.violation, run.changes, run.lost_tasks, run.failed_attempts) == ('', 20, 0, 0)
-    assert run.counts['crashes'] > 0
-    assert run.counts['sites that a robot had to catch up with'] > 0
-    assert run.counts['attempts stopped by a change'] > 0
+    run = SiteChanges(seed, robots=3)
+    result = run.run()
+    assert (result.violation, run.changes, result.tasks) == ('', 20, {'DONE': run.orders})
+    assert not any(task.failures for task in run.team.ledger.tasks.values())
+    assert result.bites['crashes'] > 0
+    assert result.bites['sites that a robot had to catch up with'] > 0
+    assert result.bites['attempts stopped by a change'] > 0

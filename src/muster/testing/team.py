@@ -105,6 +105,8 @@ class VirtualTeam:
         strict: bool | None = None,
     ) -> None:
         stage = _with_handling(_read_stage(team, world, scenario), handling or {})
+        if stage.scenario.shift:
+            raise ConfigurationError(f'{stage.scenario_file} has a shift: use `muster rehearse`')
         if unknown := ', '.join(sorted({*(skills or ())} - stage.team.skills.keys())):
             raise ConfigurationError(f'{stage.team_file}: add {unknown} to its `skills`')
         start_s = start.timestamp() if isinstance(start, datetime) else start

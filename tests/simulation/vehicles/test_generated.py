@@ -14,9 +14,8 @@ from click.testing import CliRunner
 
 from muster.cli.commands.simulate import simulate
 from muster.core.types import Stop, Submit, TaskSpec, separation
-from muster.simulation.floors.run import shrink_case
+from muster.scenarios.shifts.cases import draw_mixed_case, draw_plain_case, run_case, shrink_case
 from muster.simulation.vehicles import faults
-from muster.simulation.vehicles.run import draw_case, draw_plain_case, run_case
 from muster.sites.world_checks import check_world
 
 from .yard import Yard
@@ -39,7 +38,7 @@ EFFECTS = {
 def test_generated_sites_have_room_for_their_vehicles_and_every_kind_of_fault(breadth):
     sizes, kinds = set(), set()
     for seed in range(breadth(15, soak=500)):
-        case = draw_case(seed, None, 120.0)
+        case = draw_mixed_case(seed, None, 120.0)
         world = case.site.world
         assert list(check_world(world)) == [], seed
         homes = [world.pose_of(f'{name}_home') for name in case.vehicles]
@@ -76,7 +75,7 @@ def test_a_watched_vehicle_is_driven_by_another_fleet_control():
 
 
 def test_a_vehicle_charges_on_request_on_a_site_with_docks_for_robots():
-    case = draw_case(0, 1, 120.0)
+    case = draw_mixed_case(0, 1, 120.0)
     charge = Submit(
         'charge', TaskSpec(kind='charge', stops=(Stop(place='cart_1_home'),), robot='cart_1')
     )
@@ -86,11 +85,11 @@ def test_a_vehicle_charges_on_request_on_a_site_with_docks_for_robots():
 
 
 def test_a_task_that_is_refused_is_a_failure_which_is_shrunk(monkeypatch):
-    monkeypatch.setattr('muster.simulation.floors.run.DRAIN_S', -110.0)
+    monkeypatch.setattr('muster.scenarios.shifts.shift_file.DRAIN_S', 8.0)
     lost = Submit('lost', TaskSpec(kind='go_to', stops=(Stop(place='nowhere'),)))
     schedule = (faults.BrokerOutage(2.0, 1.0),)
-    case = replace(draw_case(0, 1, 120.0), tasks=((2.0, lost),), faults=schedule)
-    shrunk = shrink_case(case, run_case(case), run_case)
+    case = replace(draw_mixed_case(0, 1, 120.0), tasks=((2.0, lost),), faults=schedule)
+    shrunk = shrink_case(case, run_case(case))
     assert shrunk.violation.startswith('not accepted') and shrunk.faults == ()
 
 

@@ -9,8 +9,8 @@ import pytest
 from tests.simulation.vehicles.test_generated import EFFECTS
 from tests.simulation.vehicles.test_hand_over import HandOverYard
 
+from muster.scenarios.shifts.cases import NEMESIS
 from muster.simulation.faults import draw_schedule
-from muster.simulation.floors.run import NEMESIS, have_ended
 from muster.simulation.vehicles.generator import draw_faults
 
 ROBOTS = ('robot_1', 'robot_2', 'robot_3')
@@ -55,3 +55,8 @@ def test_a_vehicle_that_was_about_to_make_room_stays_at_its_meeting():
 @pytest.mark.parametrize('seed', range(150))
 def test_the_parcel_arrives_under_random_faults(seed):
     assert_delivers(seed)
+
+
+def have_ended(run, tasks):
+    ended = sum(n for state, n in run.ledger.count_tasks().items() if state.is_final)
+    return ended >= tasks and bool(run.leader)

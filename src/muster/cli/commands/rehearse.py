@@ -59,8 +59,9 @@ def rehearse(
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
-    from muster.scenarios.play.rehearsal import RehearsalResult, rehearse_stage
+    from muster.scenarios.play.rehearsal import RehearsalResult
     from muster.scenarios.play.rehearsal_fields import ignored_in
+    from muster.scenarios.shifts.run import rehearse_stage
     from muster.simulation.campaign import sum_up
     from muster.simulation.crew import results_of
     from muster.simulation.injector import FAULT_MARK

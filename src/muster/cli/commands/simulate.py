@@ -9,6 +9,7 @@ import itertools
 import json
 import os
 import random
+import shlex
 import sys
 import time
 from collections.abc import Iterable, Iterator
@@ -36,6 +37,8 @@ from muster.runtime.preparation import prepare_kernels
 from muster.runtime.processes.stop_signals import StopSignals
 
 if TYPE_CHECKING:
+    from muster.scenarios.shifts.cases import Case
+    from muster.scenarios.shifts.shift import Shift
     from muster.simulation.campaign import CampaignResult
     from muster.simulation.consensus.campaign import GroupCampaignResult
     from muster.simulation.consensus.run import GroupResult
@@ -60,6 +63,21 @@ class _Runs:
     seconds: float
     has_neighbours: bool
     has_rules: bool = False
+
+    def case(self, seed: int) -> Case:
+        from muster.scenarios.shifts.cases import draw_case, draw_mixed_case
+
+        if self.group == 'vehicles':
+            return draw_mixed_case(seed, self.robots, self.seconds)
+        return draw_case(seed, self.robots, self.seconds, self.has_neighbours, self.has_rules)
+
+    def shift(self, seed: int) -> Shift:
+        from muster.scenarios.shifts.cases import shift_of
+        from muster.scenarios.shifts.generator import draw_shift
+
+        if self.group == 'shifts':
+            return draw_shift(seed, self.robots, self.seconds)
+        return shift_of(self.case(seed))
 
 
 @click.command()
@@ -129,6 +147,12 @@ class _Runs:
     type=click.Path(dir_okay=False, path_type=Path),
     help='For --group shifts: play a saved shift instead of seeds.',
 )
+@click.option(
+    '--scenario',
+    type=click.Path(file_okay=False, path_type=Path),
+    help='For floors, vehicles and shifts: write one seed, or the shift of --replay, into this '
+    'new folder as a scenario for `muster rehearse`.',
+)
 @scheduler_option
 @click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
 @json_option
@@ -147,6 +171,7 @@ def simulate(
     rules: bool = False,
     save: Path | None = None,
     replay: Path | None = None,
+    scenario: Path | None = None,
 ) -> None:
     """Test coordinators or Raft groups under random faults, in virtual time.
 
@@ -188,7 +213,11 @@ def simulate(
         raise click.UsageError(
             'a saved shift is complete: leave out --seeds, --forever, --robots and --seconds'
         )
-    if replay:
+    if scenario and (group not in ON_SITES or not (replay or len(seeds or ()) == 1)):
+        raise click.UsageError(
+            f'--scenario needs one seed, and a --group of {", ".join(ON_SITES)}'
+        )
+    if replay and not scenario:
         sys.exit(_replay(replay, trace, as_json))
     if trace and (forever or len(seeds or DEFAULT_SEEDS) > 1):
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
@@ -203,9 +232,14 @@ def simulate(
         if robots < squads:
             raise click.UsageError(f'{robots} robots do not make {squads} squads')
     seconds = seconds or SECONDS.get(group, TEAM_SECONDS)
+    runs = _Runs(group, robots, squads, seconds, neighbours, rules)
+    if scenario:
+        from muster.scenarios.shifts.shift_file import read_shift
+
+        _write(scenario, read_shift(replay) if replay else runs.shift((seeds or DEFAULT_SEEDS)[0]))
+        return
     if is_team and (trace or not scheduler):
         prepare_kernels()
-    runs = _Runs(group, robots, squads, seconds, neighbours, rules)
     if trace:
         assert seeds is not None
         sys.exit(_trace(runs, seeds[0]))
@@ -249,6 +283,19 @@ def _save(file: Path, failure: RunResult | GroupResult, runs: _Runs) -> None:
     echo(f'repeat the shrunk run: muster simulate --group shifts --replay {file}', err=True)
 
 
+def _write(folder: Path, shift: Shift) -> None:
+    from muster.scenarios.shifts.shift_file import write_scenario
+
+    try:
+        folder.mkdir(parents=True)
+        file = write_scenario(shift, folder)
+    except OSError as error:
+        raise click.UsageError(
+            f'--scenario {folder}: {error.strerror}; name a new folder'
+        ) from None
+    echo(f'muster rehearse {shlex.quote(str(file))} --seeds {shift.seed}')
+
+
 def _replay(file: Path, trace: bool, as_json: bool) -> ExitCode:
     from muster.scenarios.shifts.run import run_shift
     from muster.scenarios.shifts.shift_file import read_shift
@@ -274,22 +321,13 @@ def _endless(seeds: range | None, stop: StopSignals) -> Iterator[int]:
 
 
 def _trace(runs: _Runs, seed: int) -> ExitCode:
-    from muster.scenarios.shifts.generator import draw_shift
     from muster.scenarios.shifts.run import run_shift
     from muster.simulation.campaign import run_of
     from muster.simulation.consensus.run import GroupRun
-    from muster.simulation.floors.run import draw_case, run_case
-    from muster.simulation.vehicles import run as vehicles
 
     run: RunResult | GroupResult
-    if runs.group == 'floors':
-        run = run_case(
-            draw_case(seed, runs.robots, runs.seconds, runs.has_neighbours, runs.has_rules)
-        )
-    elif runs.group == 'vehicles':
-        run = vehicles.run_case(vehicles.draw_case(seed, runs.robots, runs.seconds))
-    elif runs.group == 'shifts':
-        run = run_shift(draw_shift(seed, runs.robots, runs.seconds))
+    if runs.group in ON_SITES:
+        run = run_shift(runs.shift(seed))
     elif runs.group != 'consensus' and runs.robots is not None:
         run = run_of(seed, runs.robots, runs.seconds, squads=runs.squads).run()
     else:
@@ -301,28 +339,17 @@ def _trace(runs: _Runs, seed: int) -> ExitCode:
 def _search(
     runs: _Runs, seeds: Iterable[int], jobs: int | None, shown: RunProgress, scheduler: str
 ) -> CampaignResult | GroupCampaignResult:
+    from muster.scenarios.shifts.cases import run_cases
     from muster.scenarios.shifts.sweep import run_shifts
     from muster.simulation.campaign import run_campaign
     from muster.simulation.consensus.campaign import run_group_campaign
-    from muster.simulation.floors.run import run_floors
-    from muster.simulation.vehicles.run import run_vehicles
 
     robots, seconds = runs.robots, runs.seconds
     jobs = jobs or len(os.sched_getaffinity(0))
-    if runs.group == 'floors':
-        return run_floors(
-            seeds,
-            robots,
-            seconds,
-            runs.has_neighbours,
-            jobs,
-            shown.after,
-            scheduler,
-            runs.has_rules,
-        )
-    if runs.group in ('vehicles', 'shifts'):
-        run_all = run_vehicles if runs.group == 'vehicles' else run_shifts
-        return run_all(seeds, robots, seconds, jobs, shown.after, scheduler)
+    if runs.group == 'shifts':
+        return run_shifts(seeds, robots, seconds, jobs, shown.after, scheduler)
+    if runs.group in ON_SITES:
+        return run_cases(runs.case, seeds, jobs, shown.after, scheduler)
     if runs.group != 'consensus' and robots is not None:
         return run_campaign(seeds, robots, seconds, jobs, shown.after, runs.squads, scheduler)
     return run_group_campaign(seeds, robots, seconds, jobs, shown.after, scheduler)

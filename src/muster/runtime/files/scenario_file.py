@@ -386,6 +386,9 @@ class Scenario(Strict):
     strict: bool = False
     """Rehearsals only: a run fails for the [invariants](docs/testing.md#invariants) about which it
     would otherwise warn."""
+    shift: dict[str, Any] = Field(default_factory=dict)
+    """The events, backlog and operator of a seed, as `muster simulate --scenario` writes them.
+    Only `muster rehearse` plays them."""
 
     @field_validator('date')
     @classmethod
@@ -406,7 +409,7 @@ class Scenario(Strict):
 
     @model_validator(mode='after')
     def _names_are_unique(self) -> Scenario:
-        if not (self.tasks or self.requests):
+        if not (self.tasks or self.requests or self.shift):
             raise ValueError('tasks: there are none, and no requests; give at least one')
         counts = Counter(task.name for task in self.tasks)
         twice = sorted(name for name, count in counts.items() if count > 1)
@@ -427,10 +430,11 @@ class Stage:
 
     def for_processes(self) -> Scenario:
         """The scenario, for robots in real time. ConfigurationError if it needs a rehearsal."""
+        usual = Scenario.model_construct(title='', team='', time_limit_s=0.0)
         if mistakes := [
             f'{name} works only in virtual time: use `muster rehearse`, or leave it out'
-            for name in ('sensors', 'switched_off', 'moves', 'date')
-            if getattr(self.scenario, name) != Scenario.model_fields[name].default
+            for name in ('sensors', 'switched_off', 'moves', 'date', 'shift')
+            if getattr(self.scenario, name) != getattr(usual, name)
         ]:
             raise file_error(self.scenario_file, mistakes)
         return self.scenario

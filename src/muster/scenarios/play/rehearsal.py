@@ -11,7 +11,7 @@ from __future__ import annotations
 import contextlib
 import random
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -44,6 +44,7 @@ from muster.scenarios.virtual.stand_ins import watch_fallbacks
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.clock import NODE_TIME_S
+from muster.simulation.faults import Fault
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.injector import FAULT_MARK
 from muster.simulation.run import RunResult
@@ -68,11 +69,6 @@ class RehearsalResult(RunResult, frozen=True, kw_only=True):
     """The violations that would have failed a strict run."""
 
 
-def rehearse_stage(job: tuple[Stage, int]) -> RehearsalResult:
-    """A scenario that has been read, with a seed."""
-    return Rehearsal(*job).run()
-
-
 def rehearse_one(job: tuple[Path, int]) -> RunResult:
     """A scenario file, with a seed."""
     file, seed = job
@@ -91,6 +87,7 @@ class Rehearsal:
     skills : in addition to the installed ones.
     start_s : [s] since 1970, in place of the scenario's `date`.
     vehicles : those that are not as the team file describes them.
+    faults : a drawn schedule, in addition to the scenario's failures.
     """
 
     def __init__(
@@ -103,6 +100,7 @@ class Rehearsal:
         skills: Mapping[str, SkillFactory] | None = None,
         start_s: float | None = None,
         vehicles: Mapping[str, VehicleSetup] | None = None,
+        faults: Sequence[Fault] = (),
     ) -> None:
         if slows_heartbeats:
             stage = replace(stage, team=with_slow_heartbeats(stage.team))
@@ -155,7 +153,7 @@ class Rehearsal:
                 pose_error_m=scenario.sensors.pose_error_m,
                 pose_lag_s=scenario.sensors.pose_lag_s,
             )
-        self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s)
+        self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s, faults)
         self._run.is_over = self._is_over
         self._run.checks.is_strict |= scenario.strict
         if scenario.loads:

@@ -62,7 +62,7 @@ HONOURED: Mapping[str, str] = {
     'Restriction': 'lanes lifts stairs requires max_width_m',
     'OccupancyMap': 'level resolution origin png',
     'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '
-    'sensors switched_off date handling loads machines strict',
+    'sensors switched_off date handling loads machines strict shift',
     'Handling': 'containers sight_m recognises_loads grasp_s release_s failed_grasps wrong_grasps '
     'slips_per_m',
     'MachineEntry': 'cycle_s values',

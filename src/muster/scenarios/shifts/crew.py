@@ -158,6 +158,17 @@ class Crew:
             self._run.bites['vehicles unloaded by hand'] += 1
             self._run.fleet.vehicles[vehicle].loads = 0
 
+    def unload_vehicles(self) -> None:
+        """Take off the loads that no task will drop, without waiting for an alert."""
+        ledger = self._run.ledger
+        for name, record in ledger.vehicles.items():
+            task = ledger.tasks.get(record.load.task_id) if record.load else None
+            is_left = task is None or task.state.is_final or task.robot not in ('', name)
+            if record.work is None and is_left and (record.load or record.is_full):
+                self.see_to(name, unloads=True)
+                if record.load and name not in ledger.duty.paused:
+                    self.apply(Remedy('', 'resume_robot', {'robot': name}))
+
     def _is_forbidden(self, at: Pose2D) -> bool:
         world = self._rehearsal.referee.truth.world
         areas = (

@@ -13,6 +13,7 @@ from muster.scenarios.checks.routes import AROUND_M, crosses_area
 from muster.scenarios.checks.truth import Truth
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.geometry import to_path
+from muster.simulation.vehicles.faults import FORGETTING, VehicleTrouble
 
 
 def has_ended_well(task: Task, truth: Truth) -> bool:
@@ -22,6 +23,9 @@ def has_ended_well(task: Task, truth: Truth) -> bool:
         is_given_up = orders.has('cancel', task.id) or task.spec.requester == TEAM
     elif task.state is TaskState.FAILED:
         is_given_up = any(orders.has('help_give_up', x) for x in (task.robot, *task.crew))
+        troubles = (one for one in truth.run.faults if isinstance(one, VehicleTrouble))
+        if any(one.vehicle == task.robot and one.kind in FORGETTING for one in troubles):
+            return True  # The vehicle may have done its action, so nobody repeats the task.
         if not is_given_up and _may_not_fit(task, truth):
             truth.exemptions[Exemption.NO_ROUTE_FOR_LOAD] += 1
             return True

@@ -19,14 +19,11 @@ from pathlib import Path
 from typing import Any
 
 import msgspec
-from pydantic import TypeAdapter
 
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import RemoveSchedule, RobotId, Submit, TaskSpec
 from muster.runtime.faults.failures import Failure
-from muster.runtime.files.scenario_file import Scenario, Stage
-from muster.runtime.files.team_file import Team
-from muster.runtime.files.world_file import World
+from muster.runtime.files.scenario_file import Stage
 from muster.scenarios.checks.truth import PERIOD_S
 from muster.scenarios.play.rehearsal import Rehearsal, RehearsalResult
 from muster.scenarios.shifts.crew import Crew, renamed
@@ -34,16 +31,15 @@ from muster.scenarios.shifts.endings import has_ended_well
 from muster.scenarios.shifts.measuring import MEASURE, Measure
 from muster.scenarios.shifts.operator import WORKSHOP_S, Operator
 from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
+from muster.scenarios.shifts.shift_file import shift_in, stage_of
 from muster.scenarios.shifts.situations import SituationWatch
 from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.faults import Crash, LiftRecall, SilentBuilding
 from muster.simulation.injector import AnyFault
 from muster.simulation.run import RunResult
 from muster.simulation.vehicles.faults import FleetFault
-from muster.sites.writing import world_text
 
-DRAIN_S = 1200.0
-"""[s] after the last event within which all tasks must have ended."""
+UNLOADS_S = 5.0
 MOMENT_S = 45.0
 """[s] for which an event waits for its moment."""
 SPARE_TASKS = 1
@@ -55,24 +51,10 @@ OFF_THE_FLOOR = ('clear_floor', 'leave')
 class ShiftRun(Rehearsal):
     """A rehearsal with the events, the crew and the operator of a shift."""
 
-    def __init__(self, shift: Shift) -> None:
+    def __init__(self, shift: Shift, stage: Stage | None = None) -> None:
         self._shift = shift
-        world, team = World.model_validate(shift.world), Team.model_validate(shift.team)
-        fields = {name: getattr(shift, name) for name in ('sensors', 'handling', 'switched_off')}
-        scenario = Scenario.model_construct(
-            title='',
-            team='',
-            time_limit_s=shift.seconds + DRAIN_S,
-            **{
-                name: TypeAdapter(Scenario.model_fields[name].annotation).validate_python(value)
-                for name, value in (fields | shift.scenario).items()
-            },
-        )
         with tempfile.TemporaryDirectory() as folder:
-            team = team.model_copy(update={'world': 'world.yaml'})
-            Path(folder, team.world).write_text(world_text(world), encoding='utf-8')
-            file = Path(folder, 'team.yaml')
-            stage = Stage(scenario, file, team, file, world)
+            stage = stage or stage_of(shift, Path(folder))
             super().__init__(
                 stage,
                 shift.seed,
@@ -81,11 +63,13 @@ class ShiftRun(Rehearsal):
                 skills={MEASURE: Measure},
                 start_s=NODE_TIME_S,
                 vehicles=shift.vehicles,
+                faults=shift.faults,
             )
         assert self.link is not None
         link = self._link = self.link
         self.team = self.team_run
         self.team.checks.is_strict = True
+        self.team.limit_waits(not shift.operator_s)
         self.team.draw_computers()
         self.crew = Crew(self, stage)
         self._watch = SituationWatch(self.referee.truth, self.referee.waits)
@@ -112,6 +96,9 @@ class ShiftRun(Rehearsal):
 
     def _complaints(self) -> Iterator[str]:
         when = f'at {self.team.agenda.now:.3f} s'
+        for answer in map(self.team.operators.answers.get, self.asked_at):
+            if answer and not (answer.accepted or self._shift.operator_s):
+                yield f'not accepted {when}: {answer}'
         for task in self.team.ledger.tasks.values():
             if not has_ended_well(task, self.referee.truth):
                 yield f'not done {when}: {task.id} is {task.state.name}: {task.detail}'.rstrip(
@@ -151,7 +138,13 @@ class ShiftRun(Rehearsal):
         self._alerts = alerts
         super()._tick()
         self._watch.look()
-        self.operator.look()
+        if self._shift.operator_s:
+            self.operator.look()
+        elif team.agenda.now % UNLOADS_S < PERIOD_S:
+            self.crew.unload_vehicles()
+
+    def _is_ready(self) -> bool:
+        return bool(self._shift.faults) or super()._is_ready()  # Those wait for nobody.
 
     def _play_due_events(self) -> None:
         for event in [one for one in self._events if one.at <= self.elapsed_s]:
@@ -162,6 +155,9 @@ class ShiftRun(Rehearsal):
 
     def _aim(self, event: Event) -> Event | None:
         """An event with the robot that it is to strike; None while it waits for its moment."""
+        if number := event.arguments.get('order'):
+            answer = self.team.operators.answers.get(f'order_{number}')
+            return answer and msgspec.structs.replace(event, arguments={'task_id': answer.task_id})
         if event.when is None:
             return event
         is_late, drawn = self.elapsed_s > event.at + MOMENT_S, event.arguments.get('robot')
@@ -248,9 +244,18 @@ class ShiftRun(Rehearsal):
 
     @property
     def _is_played(self) -> bool:
-        return not (self._events or self.crew.busy) and self.elapsed_s > self._shift.seconds
+        is_due = self.elapsed_s > self._shift.seconds and super()._is_played
+        return is_due and not (self._events or self.crew.busy)
 
 
 def run_shift(shift: Shift) -> RunResult:
     """Play one shift."""
     return ShiftRun(shift).run()
+
+
+def rehearse_stage(job: tuple[Stage, int]) -> RehearsalResult:
+    """Play a scenario with a seed, and with its shift if it has one."""
+    stage, seed = job
+    return (
+        ShiftRun(shift_in(stage, seed), stage) if stage.scenario.shift else Rehearsal(*job)
+    ).run()

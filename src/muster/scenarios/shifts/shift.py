@@ -10,6 +10,7 @@ from typing import Annotated, Any
 
 import msgspec
 
+from muster.simulation.faults import Fault
 from muster.simulation.vehicles.fleet import VehicleSetup
 
 
@@ -19,7 +20,8 @@ class Happening(str, enum.Enum):
     ORDER = 'order'
     """`spec`, a `TaskSpec` whose times count from the event. `previous` is the task before."""
     REQUEST = 'request'
-    """Those of the operation. A `task_id` that is a number picks among the tasks so far."""
+    """Those of the operation. A `task_id` that is a number picks among the tasks so far, and
+    `order` names the task of an order, counted from 1."""
     FAILURE = 'failure'
     """The fields of a `Failure`. Without a duration it lasts until somebody repairs the robot."""
     SPILL = 'spill'
@@ -139,6 +141,8 @@ class Shift(
     team: dict[str, Any]
     """The contents of the two files."""
     events: tuple[Event, ...]
+    faults: tuple[Fault, ...] = ()
+    """A schedule whose times count from the start of the run."""
     features: tuple[str, ...] = ()
     sensors: dict[str, Any] = {}
     handling: dict[str, Any] = {}
@@ -148,8 +152,9 @@ class Shift(
     switched_off: tuple[str, ...] = ()
     vehicles: dict[str, VehicleSetup] = {}
     """Those that are not as the team file describes them."""
-    operator_s: Annotated[tuple[float, ...], msgspec.Meta(min_length=1)] = (10.0,)
-    """[s] that the operator takes to come after an alert; each visit draws one of these."""
+    operator_s: tuple[float, ...] = (10.0,)
+    """[s] that the operator takes to come after an alert; each visit draws one of these.
+    Without any, nobody comes, and no fault or order may block the work for good."""
     backlog: tuple[dict[str, Any], ...] = ()
     """Tasks that are ordered in turn whenever the team is short of work, until a while after the
     last event."""

@@ -1,25 +1,32 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Stores a shift as JSON. Unlike a seed, the file means the same after the generator changes."""
+"""Stores a shift as JSON or as a scenario. Unlike a seed, a file outlasts its generator."""
 
 from __future__ import annotations
 
-from collections.abc import Collection
+import contextlib
+import json
+from collections.abc import Collection, Iterator
 from pathlib import Path
+from typing import Any
 
 import msgspec
+import yaml
 
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import ConfigurationError, TaskSpec
 from muster.runtime.faults.failures import DEAD_SPOT, FAILURES, ROAMING, Failure
-from muster.runtime.files.scenario_file import Sensors, site_offences
+from muster.runtime.files.scenario_file import Scenario, Stage, site_offences
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.files.world_file import World
 from muster.scenarios.shifts.shift import Event, Happening, Shift
 from muster.simulation.vehicles.faults import FleetFault
+from muster.sites.writing import world_text
 
+DRAIN_S = 1200.0
+"""[s] after the last event within which all tasks must have ended."""
 REMEDY = 'correct it, or write the file again with `muster simulate --group shifts --save`'
 
 
@@ -32,25 +39,71 @@ def shift_text(shift: Shift) -> str:
     return '{\n' + ',\n'.join(f' "{name}": {fields[name]}' for name in names) + '\n}\n'
 
 
+def write_scenario(shift: Shift, folder: Path) -> Path:
+    """Write a scenario for `muster rehearse`, with its team and its world. Return its file."""
+    stage, team = stage_of(shift, folder), shift.team | {'world': './world.yaml'}
+    for file, fields in ((stage.team_file, team), (stage.scenario_file, _scenario(shift))):
+        plain = json.loads(json.dumps(fields))  # no tuples, and no aliases
+        file.write_text(yaml.safe_dump(plain, sort_keys=False, default_flow_style=None), 'utf-8')
+    return stage.scenario_file
+
+
+def stage_of(shift: Shift, folder: Path) -> Stage:
+    """Return the scenario of a shift. Its world file, which robots keep, is put in a folder."""
+    team = Team.model_validate(shift.team | {'world': './world.yaml'})
+    world, scenario = World.model_validate(shift.world), Scenario(**_scenario(shift))
+    (folder / team.world).write_text(world_text(world), encoding='utf-8')
+    return Stage(scenario, folder / 'scenario.yaml', team, folder / 'team.yaml', world)
+
+
+def _scenario(shift: Shift) -> dict[str, Any]:
+    shared = {name: getattr(shift, name) for name in ('sensors', 'handling', 'switched_off')}
+    elsewhere = {*shared, 'seed', 'world', 'team', 'scenario'}
+    own = {k: x for k, x in msgspec.to_builtins(shift).items() if k not in elsewhere}
+    head = {
+        'title': f'Seed {shift.seed}',
+        'team': './team.yaml',
+        'time_limit_s': shift.seconds + DRAIN_S,
+    }
+    return head | shared | shift.scenario | {'shift': own}
+
+
+def shift_in(stage: Stage, seed: int) -> Shift:
+    """Return the section `shift` of a scenario, or raise a `ConfigurationError`."""
+    with _reading(f'{stage.scenario_file}: shift'):
+        given = stage.scenario.shift | {'seed': seed, 'world': {}, 'team': {}}
+        return _checked(msgspec.convert(given, Shift), stage.world, stage.team)
+
+
 def read_shift(path: Path) -> Shift:
     """Read a stored shift, or raise a `ConfigurationError` that names the mistake."""
-    where = ''
-    try:
+    with _reading(str(path)):
         shift = msgspec.json.decode(decode(read_bytes(path), str(path)), type=Shift)
-        world, team = World.model_validate(shift.world), Team.model_validate(shift.team)
-        Sensors.model_validate(shift.sensors)
-        msgspec.convert(shift.backlog, tuple[TaskSpec, ...])
-        for name in shift.switched_off:
-            _require(name, team.member_names)
-        for number, event in enumerate(shift.events):
-            where = f'events[{number}]: '
-            _check(event, world, team)
+        Scenario(**_scenario(shift))
+        return _checked(shift, World.model_validate(shift.world), Team.model_validate(shift.team))
+
+
+@contextlib.contextmanager
+def _reading(where: str) -> Iterator[None]:
+    try:
+        yield
     except ConfigurationError as error:
-        raise ConfigurationError(f'{path}: {where}{error}') from None
+        raise ConfigurationError(f'{where}: {error}') from None
     except KeyError as error:
-        raise ConfigurationError(f'{path}: {where}lacks the argument {error}; {REMEDY}') from None
+        raise ConfigurationError(f'{where}: lacks the argument {error}; {REMEDY}') from None
     except (msgspec.DecodeError, ValueError, TypeError, RecursionError) as error:
-        raise ConfigurationError(f'{path}: {where}{error}; {REMEDY}') from None
+        raise ConfigurationError(f'{where}: {error}; {REMEDY}') from None
+
+
+def _checked(shift: Shift, world: World, team: Team) -> Shift:
+    msgspec.convert(shift.backlog, tuple[TaskSpec, ...])
+    struck = [x.robot for x in shift.faults if hasattr(x, 'robot')]
+    struck += (name for one in shift.faults for name in getattr(one, 'robots', ()))
+    for name in (*shift.switched_off, *struck):
+        _require(name, team.member_names)
+    for number, event in enumerate(shift.events):
+        with _reading(f'events[{number}]'):
+            _check(event, world, team)
     return shift
 
 

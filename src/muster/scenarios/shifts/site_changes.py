@@ -10,7 +10,6 @@ that no body walks a lane that was removed, barred or closed, whatever its place
 from __future__ import annotations
 
 import random
-from collections import Counter
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -19,22 +18,12 @@ from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.model_versions import ModelFile
 from muster.core.site.rules import Lane, RouteConditions, lane
 from muster.core.transfer.messages import describe_bytes
-from muster.core.types import (
-    ApplySite,
-    Outcome,
-    RobotId,
-    SetLane,
-    Stop,
-    Submit,
-    TaskSpec,
-    TaskState,
-    separation,
-)
+from muster.core.types import ApplySite, Outcome, RobotId, SetLane, Stop, TaskSpec, separation
 from muster.execution.skills import SkillStep
 from muster.runtime.files.world_file import DOCK, World
+from muster.scenarios.shifts.cases import draw_case, shift_of
+from muster.scenarios.shifts.run import ShiftRun
 from muster.simulation import faults
-from muster.simulation.floors.run import DRAIN_S, draw_case, given_team, team_file_of
-from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.referees.route_referee import RouteReferee
 from muster.simulation.robot import SimulatedRobot
@@ -104,47 +93,28 @@ def _keep_out(world: World, ends: Lane) -> dict[str, Any]:
     return {'kind': 'keep_out', 'polygon': corners, 'level': a.level}
 
 
-@dataclass(frozen=True)
-class ChangesResult:
-    """What came of one run."""
+class SiteChanges(ShiftRun):
+    """A shift that lasts until its team has taken so many versions of its site. Each version is
+    drawn from the last one that was accepted."""
 
-    violation: str
-    """Empty if no invariant was broken. A contact is a violation."""
-    changes: int
-    tasks: int
-    lost_tasks: int
-    """Those that were not done, or were refused."""
-    failed_attempts: int
-    counts: Counter[str]
-    """How often each kind of edit and fault took effect."""
-    trace: tuple[str, ...]
-
-
-def run_site_changes(seed: int, robots: int | None = None, changes: int = 20) -> ChangesResult:
-    """Run one team until it has taken so many versions of its site, and its tasks have ended."""
-    return _Run(seed, robots, changes).play()
-
-
-class _Run:
-    def __init__(self, seed: int, robots: int | None, changes: int) -> None:
+    def __init__(self, seed: int, robots: int | None, changes: int = 20) -> None:
         seconds = changes * CHANGE_S
         self._case = case = draw_case(seed, robots, seconds, has_neighbours=False)
         self._rng = rng = random.Random(f'{seed}/changes')
-        self._first, self._team, self._wanted = case.site.world, team_file_of(case), changes
-        self._worlds: dict[str, tuple[_Version, World]] = {}
-        given, own = given_team(case), self._store(_Version())
-        configs = {name: replace(one, world_file=own) for name, one in given.configs.items()}
+        names = [f'robot_{number + 1}' for number in case.robots]
         kills = (
-            faults.Crash(at + rng.uniform(0, 4), rng.uniform(1, 20), (rng.choice([*configs]),))
+            faults.Crash(at + rng.uniform(0, 4), rng.uniform(1, 20), (rng.choice(names),))
             for at in range(int(CHANGE_S), int(seconds), 3 * int(CHANGE_S))
         )
-        schedule = (*case.faults, *kills)
-        self._run = GivenTeamRun(replace(given, configs=configs), seed, 0.0, schedule)
-        self._run.seconds = 2 * seconds + DRAIN_S
-        self._run.on_ended, self._run.is_over = self._ended, self._is_over
+        super().__init__(shift_of(replace(case, tasks=(), faults=(*case.faults, *kills))))
+        self._first, self._wanted = case.site.world, changes
+        self._worlds: dict[str, _Version] = {}
+        self._store(_Version())
+        self._run.seconds += seconds
+        self._run.on_ended = self._ended
         self._versions = [_Version()]
         self._asked: tuple[ApplySite, _Version, str] | None = None
-        self._requests = 0
+        self._drawn = 0
         self._goals: dict[str, str] = {}
         """The last stop of each request for a task, by its first name."""
         self._closed: frozenset[Lane] = frozenset()
@@ -153,46 +123,30 @@ class _Run:
         self._heard: dict[RobotId, tuple[frozenset[Lane], float]] = {}
         two_way = self._first.model_copy(update={'one_way': ()})  # the run's referee has those
         self._routes = RouteReferee(self._run.agenda, two_way.roadmap())
-
-    def play(self) -> ChangesResult:
-        run = self._run
-        run.agenda.at(1.0, self._look)
-        run.agenda.at(2.0, self._submit)
-        run.agenda.at(3.0, self._close_a_lane)
-        run.agenda.at(CHANGE_S, self._change)
-        violation = run.run().violation
-        done = run.ledger.count_tasks()[TaskState.DONE]
-        tasks = run.ledger.tasks.values()
-        return ChangesResult(
-            violation,
-            len(self._versions) - 1,
-            len(self._goals),
-            len(self._goals) - done,
-            sum(task.failures for task in tasks),
-            run.bites,
-            tuple(run.trace),
-        )
+        self._run.agenda.at(1.0, self._look)
+        self._run.agenda.at(2.0, self._submit)
+        self._run.agenda.at(3.0, self._close_a_lane)
+        self._run.agenda.at(CHANGE_S, self._change)
 
     @property
-    def _is_changing(self) -> bool:
-        return len(self._versions) <= self._wanted
+    def changes(self) -> int:
+        """How many the team has accepted."""
+        return len(self._versions) - 1
 
-    def _is_over(self) -> bool:
-        counts = self._run.ledger.count_tasks()
-        ended = sum(count for state, count in counts.items() if state.is_final)
-        return not self._is_changing and ended >= len(self._goals) and bool(self._run.leader)
+    @property
+    def _is_played(self) -> bool:
+        return self.changes >= self._wanted
 
     # The operator
 
     def _submit(self) -> None:
-        if not self._is_changing:
+        if self._is_played:
             return
         rng, version = self._rng, self._versions[-1]
         places = rng.sample(self._case.site.stations, rng.choice((1, 2)))
-        request_id = f'job_{len(self._goals)}'
-        self._goals[request_id] = places[-1]
         stops = tuple(Stop(place=version.name(one)) for one in places)
-        self._run.operators.ask(Submit(request_id, TaskSpec(kind='go_to', stops=stops)))
+        self.order(TaskSpec(kind='go_to', stops=stops))
+        self._goals[f'order_{self.orders}'] = places[-1]
         self._run.agenda.after(TASK_S / len(self._case.robots), self._submit)
 
     def _close_a_lane(self) -> None:
@@ -203,24 +157,24 @@ class _Run:
 
     def _change(self) -> None:
         run = self._run
-        if self._asked is None and self._is_changing and (edit := self._draw()) is not None:
+        if self._asked is None and not self._is_played and (edit := self._draw()) is not None:
             kind, version = edit
-            now, self._requests = self._versions[-1], self._requests + 1
+            now, self._drawn = self._versions[-1], self._drawn + 1
             moved = version.moved ^ now.moved  # other renames are found by their position
             renames = {
                 now.name(x): version.name(x) for x in moved if now.name(x) != version.name(x)
             }
-            request = ApplySite(f'site_{self._requests}', self._store(version), renames)
+            request = ApplySite(f'site_{self._drawn}', self._store(version), renames)
             self._asked = request, version, kind
             run.note(f'{request.request_id}: {kind}')
             run.operators.ask(request)
-        is_waiting = self._asked is None and self._is_changing
+        is_waiting = self._asked is None and not self._is_played
         run.agenda.after(LOOK_S if is_waiting else CHANGE_S, self._change)
 
     def _draw(self) -> tuple[str, _Version] | None:
         rng, now, first = self._rng, self._versions[-1], self._first
         kind, ends = rng.choice(EDITS), frozenset([rng.choice(self._corridors())])
-        stations, suffix = self._case.site.stations, f'_v{self._requests}'
+        stations, suffix = self._case.site.stations, f'_v{self._drawn}'
         version = now
         if kind == 'rename':
             places = {*rng.sample([*first.places], 3), rng.choice(stations)}
@@ -265,7 +219,8 @@ class _Run:
     def _store(self, version: _Version) -> ModelFile:
         world = version.world(self._first)
         file = describe_bytes('world.yaml', world_text(world).encode())[0]
-        self._worlds.setdefault(file.sha256, (version, world))
+        self._worlds.setdefault(file.sha256, version)
+        self._run.worlds.setdefault(file.sha256, world)
         return file
 
     # The robots' files, and the checks
@@ -297,7 +252,8 @@ class _Run:
             is_late = history is not None and history.current.file.sha256 == file.sha256
             self._run.bites['sites that a robot had to catch up with'] += is_late
             if (robot.name, file.sha256) not in self._prepared:
-                parts = self._team, self._first, robot.name, file, self._worlds[file.sha256][1]
+                world = self._run.worlds[file.sha256]
+                parts = self._stage.team, self._first, robot.name, file, world
                 self._prepared[robot.name, file.sha256] = prepare_version(*parts)
             robot.prepared(self._prepared[robot.name, file.sha256])
 
@@ -312,7 +268,7 @@ class _Run:
         ledger, now = robot.coordinator.ledger, self._run.agenda.now
         gone = self._closed if ledger.closed_lanes else frozenset()
         if ledger.duty.sites is not None:
-            gone |= self._worlds[ledger.duty.sites.current.file.sha256][0].unusable
+            gone |= self._worlds[ledger.duty.sites.current.file.sha256].unusable
         if self._heard.setdefault(robot.name, (gone, now))[0] != gone:
             self._heard[robot.name] = gone, now
         is_due = now - self._heard[robot.name][1] >= BRAKES_S
