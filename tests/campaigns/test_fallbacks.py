@@ -119,7 +119,7 @@ def test_a_campaign_has_no_figures_under_the_name_of_a_cost_that_failed(tmp_path
     assert resumed.exit_code == 1
     assert '1 ok, 1 plugin_failed' in resumed.stdout
     assert f'{TYPO} (own_plug_ins.py, line 10)' in resumed.stdout
-    assert 'I13' in resumed.stdout and 'I16' not in resumed.stdout  # What was not checked.
+    assert 'I13' in resumed.stdout and 'I19' not in resumed.stdout  # What was not checked.
     sound, raises = csv.DictReader((tmp_path / 'out/results.csv').read_text().splitlines())
     assert (bool(sound['tasks_per_hour']), sound['fallbacks']) == (True, '')
     assert not raises['tasks_per_hour']

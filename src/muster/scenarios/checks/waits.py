@@ -97,6 +97,7 @@ class StatedWaits:
             and not truth.is_immobile(name, STALE_S)
             and truth.now - max(track.moved_at, track.advanced_at) > CAUSE_S
             and home is not None
+            and not any(one.covers(home) for one in truth.run.terrain.marks)  # It may not stay.
             and separation(home, track.pose) > AT_HOME_M
         )
 
