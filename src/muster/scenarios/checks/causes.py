@@ -52,7 +52,7 @@ STATES = {
     Condition.SILENT: (Fact.SILENT, Fact.CUT_OFF),
     Condition.FALLEN: (Fact.FALLEN,),
     Condition.STOPPED: (Fact.STOPPED,),
-    Condition.UNFIT: (Fact.DEFECTIVE, Fact.DISPLACED, Fact.FALLEN, Fact.STOPPED),
+    Condition.UNFIT: (Fact.DEFECTIVE, Fact.DISPLACED, Fact.FALLEN, Fact.STOPPED, Fact.RUN_DOWN),
     Condition.PAUSED: (Fact.PAUSED, Fact.TEAM_PAUSED),
     Condition.TEAM_PAUSED: (Fact.TEAM_PAUSED,),
     Condition.SENT_HOME: (Fact.SENT_HOME,),

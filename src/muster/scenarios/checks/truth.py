@@ -21,8 +21,10 @@ from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, StepStatus, Tas
 from muster.execution.skills import SkillStep
 from muster.scenarios.checks.orders import Orders, lane_name
 from muster.scenarios.checks.track import Track
+from muster.simulation.bodies.base import is_charge
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.given_team import GivenTeamRun
+from muster.simulation.referees.checker import is_on_the_spot
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.rules import is_in_force
 
@@ -33,6 +35,8 @@ UNSEEN_S = 240.0
 """The same for crates and for faults of doors and lifts, which nobody sees go away."""
 STALLS_S = 5.0
 MOST_WATCHED = 16
+DOCKED_S = 600.0
+"""[s] for which a robot at a dock may wait for a swap, or for a coarse gauge to move."""
 HANDLING_S = 10.0
 """[s] that work on the spot may take beyond its ordered duration."""
 
@@ -230,11 +234,14 @@ class Truth:
             track.hold(load, self.now)
         if work != track.attempt:
             track.attempt, track.share, track.worked_s = work, 0.0, 0.0
+        is_docked = work is not None and is_charge(work) and is_on_the_spot(body.last)
+        is_working = is_docked or body.last.progress > track.share
         if work is not None and body.battery.level > track.battery:
             track.advance(self.now)
-        elif work is not None and track.moved_at < self.now and body.last.progress > track.share:
+        elif work is not None and track.moved_at < self.now and is_working:
             skill = robot.config.skills.get(work.spec.kind)
             ordered_s = work.spec.duration_s or (skill.duration_s if skill else 0.0)
+            ordered_s = DOCKED_S if is_docked else ordered_s
             track.worked_s += PERIOD_S
             if track.worked_s <= ordered_s + HANDLING_S or work.spec.kind in self.foreign:
                 self.exemptions[Exemption.WORK_ON_THE_SPOT] += 1
