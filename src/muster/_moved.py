@@ -178,6 +178,7 @@ MOVES = {
 """Released modules by the package that they were in, and the one that they went to."""
 
 RENAMES = {
+    'muster.simulation.floors.run': 'muster.scenarios.shifts.cases',
     'muster.scenarios.play.rehearsal_faults': 'muster.simulation.injector',
     'muster.simulation.bodies.aisle_feet': 'muster.simulation.bodies.kinematic',
     'muster.simulation.bodies.feet': 'muster.simulation.bodies.timed',

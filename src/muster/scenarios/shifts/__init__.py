@@ -4,5 +4,5 @@
 """Unattended shifts in virtual time: a generated site and team, trouble that does not always heal,
 and an operator who acts only on alerts (docs/shifts.md).
 
-May import `scenarios.play` and `scenarios.virtual`.
+May import `scenarios.play`, `scenarios.checks` and `scenarios.virtual`.
 """
