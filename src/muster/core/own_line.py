@@ -10,7 +10,7 @@ _CALLERS = ('muster', '__main__', 'importlib', '_frozen_importlib', '_frozen_imp
 
 def own_line(error: BaseException) -> str:
     """Return the innermost line of the plug-in's package, and not that of a library it called."""
-    frames, entry = [], error.__traceback__
+    frames, entry = list[tuple[str, str]](), error.__traceback__
     while entry is not None:
         package = entry.tb_frame.f_globals.get('__name__', '').partition('.')[0]
         file = entry.tb_frame.f_code.co_filename.rpartition('/')[2]

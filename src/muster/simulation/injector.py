@@ -221,7 +221,8 @@ class FaultInjector:
                 return partial(self.radios.end, outage)
             case 'radio_range' | 'occlusion':
                 return _add(
-                    self.shared.network.out_of_reach, partial(self._is_out_of_reach, failure)
+                    self.shared.network.out_of_reach,
+                    lambda a, b: self._is_out_of_reach(failure, a, b),
                 )
             case 'fast_clock' | 'slow_clock':
                 bites['clocks changed'] += 1

@@ -157,7 +157,9 @@ class ShiftRun(Rehearsal):
         """An event with the robot that it is to strike; None while it waits for its moment."""
         if number := event.arguments.get('order'):
             answer = self.team.operators.answers.get(f'order_{number}')
-            return answer and msgspec.structs.replace(event, arguments={'task_id': answer.task_id})
+            if answer is None:
+                return None
+            return msgspec.structs.replace(event, arguments={'task_id': answer.task_id})
         if event.when is None:
             return event
         is_late, drawn = self.elapsed_s > event.at + MOMENT_S, event.arguments.get('robot')
