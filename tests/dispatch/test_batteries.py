@@ -149,14 +149,16 @@ def test_settings_that_contradict_each_other_are_refused(tmp_path, motion):
         read_team(write_plant(tmp_path, motion=motion))
 
 
-def test_work_that_needs_a_charge_waits_for_the_dock_while_shorter_work_goes_on(tmp_path):
+@pytest.mark.parametrize('squads', ['aa', 'ab'])
+def test_work_that_needs_a_charge_waits_for_the_dock_while_shorter_work_goes_on(tmp_path, squads):
     fields = {'charges': [0.2, 0.45], 'motion': {'battery_j': 1.5e5}, 'without': ['dock_2']}
-    with plant(tmp_path, 'aa', **fields) as team:
+    with plant(tmp_path, squads, **fields) as team:
         team.simulation.limit_waits(True)
         until(team, lambda: metres(team, 'r1', 'dock_1') < 0.5, 40)
         long = team.client.submit('hold', ['bay3'], duration_s=400, robot='r2')
         team.client.submit('hold', ['bay3'], duration_s=60, robot='r2').wait(70)
-        assert team.client.task(long.id).state.name == 'PENDING' and team.battery('r2') > 0.3
+        assert team.client.task(long.id).state.name == 'AWARDED' and team.battery('r2') > 0.3
+        until(team, lambda: team.simulation.ledger.queues()['dock_1'] == ('r1', 'r2'), 5)
         team.swap_battery('r1')
         until(team, lambda: metres(team, 'r2', 'dock_1') < 0.5, 60)
         assert team.client.task(long.id).robot == 'r2'

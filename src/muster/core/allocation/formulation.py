@@ -20,14 +20,14 @@ import msgspec
 import numpy as np
 
 from muster.core.allocation.capabilities import in_words, shortfall
-from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
+from muster.core.allocation.config import AUCTION, AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.detours import detours
 from muster.core.allocation.messages import RobotModel
 from muster.core.allocation.mission_profile import kinds_of, missing_skill, skill_of
 from muster.core.allocation.outline import Outlines
 from muster.core.allocation.problem import Ints, Problem, make_problem
 from muster.core.allocation.search import Plan, plan_of
-from muster.core.allocation.tables import Tables, tables
+from muster.core.allocation.tables import NEVER, Tables, tables
 from muster.core.learning.corrections import STATED, Corrections
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.sizes import FITS_ANY_SITE_M
@@ -338,6 +338,23 @@ def _of_robots(
     speed = np.maximum(speed * [one.report.speed_factor for one in robots], 1e-3)
     docks = {name: team.roadmap.places[name] for name in team.docks if charge_w.any()}
     lacks = {one.robot: 1.0 - one.report.battery for one in robots}
+    dock_free = np.array(
+        [
+            _queue_s(team, now.queues[dock], one.robot, lacks) if dock in now.queues else 0.0
+            for one in robots
+            for dock in docks
+        ],
+        dtype=np.float64,
+    ).reshape(len(robots), len(docks))
+    if team.auction.allocator != AUCTION and dock_free.any():
+        # A plug-in may serve only robots without a task. One that waited long with a task
+        # would get none of the shorter ones for which its charge still lasts.
+        for row, (one, motion) in enumerate(zip(robots, motions, strict=True)):
+            metres = np.array([team.roadmap.distance(one.outlook.pose, x) for x in docks.values()])
+            wait_s = np.maximum(dock_free[row] - one.outlook.free_in_s - metres / speed[row], 0.0)
+            used = metres * motion.charge_per_m + wait_s * motion.idle_w / motion.battery_j
+            is_long = (wait_s > 0) & (one.outlook.battery - used < motion.battery_reserve)
+            dock_free[row, is_long] = NEVER
     return {
         'start': [places.number(one.outlook.pose) for one in robots],
         'ready': [one.outlook.free_in_s for one in robots],
@@ -349,14 +366,7 @@ def _of_robots(
         'reserve_j': battery_reserve * battery_j,
         'charge_w': charge_w,
         'dock': [places.number(pose) for pose in docks.values()],
-        'dock_free': np.array(
-            [
-                _queue_s(team, now.queues[dock], one.robot, lacks) if dock in now.queues else 0.0
-                for one in robots
-                for dock in docks
-            ],
-            dtype=np.float64,
-        ).reshape(len(robots), len(docks)),
+        'dock_free': dock_free,
         'max_tasks': team.auction.schedule_capacity,
     }
 

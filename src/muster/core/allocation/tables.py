@@ -66,6 +66,8 @@ W_MAX: Final = 2
 W_LATENCY: Final = 3
 W_ENERGY: Final = 4
 
+NEVER: Final = 1e15
+"""[s] until a dock is free that a robot cannot have at all."""
 FAR: Final = 1e18
 """[m] further than any battery lasts, and yet a number to calculate with."""
 

@@ -14,7 +14,8 @@ detour and queue, for what the rest of the path needs (waits left aside) or to t
 is less.
 
 A dock holds one robot at a time. Robots have it in the order in which they turn to it, as in the
-ledger's queue: who has ended its other work first is first.
+ledger's queue: who has ended its other work first is first. A long queue rules no task out: the
+robot would stand as long without the task, and it is served first once it is down to its reserve.
 """
 
 from __future__ import annotations
@@ -40,6 +41,7 @@ from muster.core.allocation.tables import (
     LAST,
     LATE_RATE,
     LATEST,
+    NEVER,
     PACE,
     PARTNERS,
     PLACE_FREE,
@@ -216,19 +218,20 @@ def charge_then_step(
     first_dock = tasks + tab.robot.shape[0]
     if tab.robot[r, CHARGE_W] <= 0.0:
         return refused(ENERGY)
-    best = np.inf
+    best = (2, np.inf)
     dock = -1
     for d in range(tab.dock_free.shape[1]):
         there = tab.leg[at, tasks + d]
         on = tab.leg[first_dock + d, t]
-        if there == np.inf or on == np.inf:
+        if there == np.inf or on == np.inf or tab.dock_free[r, d] >= NEVER:
             continue
         arrival = clock + there * tab.robot[r, PACE]
         queue = max(free_from(tab, stops, r, d, asked) - arrival, 0.0)
-        level = energy - there * tab.robot[r, JOULES_PER_M] - tab.robot[r, IDLE_W] * queue
-        detour = (there + on) * tab.robot[r, PACE] + queue
-        if level >= tab.robot[r, RESERVE] and detour < best:
-            best = detour
+        level = energy - there * tab.robot[r, JOULES_PER_M]
+        runs_low = level - tab.robot[r, IDLE_W] * queue < tab.robot[r, RESERVE]
+        choice = (1 if runs_low else 0, (there + on) * tab.robot[r, PACE] + queue)
+        if level >= tab.robot[r, RESERVE] and choice < best:
+            best = choice
             dock = d
     if dock < 0:
         return refused(ENERGY)
@@ -237,7 +240,7 @@ def charge_then_step(
     arrival = clock + there * tab.robot[r, PACE]
     queue = max(free_from(tab, stops, r, dock, asked) - arrival, 0.0)
     spent = there * tab.robot[r, JOULES_PER_M] + tab.robot[r, IDLE_W] * queue
-    level = energy - spent
+    level = max(energy - spent, tab.robot[r, RESERVE])
     floor = tab.robot[r, RESERVE] + tab.task[t, HOME] * tab.robot[r, JOULES_PER_M]
     aim = tab.robot[r, RESERVE] + on * tab.robot[r, JOULES_PER_M] + rest
     for _ in range(2):

@@ -196,9 +196,6 @@ class ProgressReferee:
             if sum(task.state is TaskState.AWARDED for task in ledger.held_by(robot))
             < config.auction.schedule_capacity
             and self._shared.robots[robot].body.battery.level > CHARGED_ENOUGH
-            and not self._lacks_a_dock(
-                self._shared.robots[robot], (*ledger.held_by(robot), *mates)
-            )
             and not _is_held_up(self._shared.robots[robot])
             and not _must_stand(self._shared.robots[robot])
             and not (len(parts) > 1 and _is_promised(robot, ledger))
@@ -220,15 +217,6 @@ class ProgressReferee:
             for mate, role in parts
         ]
         return bool(free) and not unfilled(able)
-
-    def _lacks_a_dock(self, robot: SimulatedRobot, tasks: Iterable[Task]) -> bool:
-        """Whether it may have to charge for some tasks, while others need all the docks."""
-        if not (robot.config.docks and robot.config.own_motion.charge_w):
-            return False
-        rivals = (one for one in self._shared.robots.values() if one is not robot)
-        return not has_ample_charge(robot, tasks) and (
-            sum(map(_needs_a_dock, rivals)) >= len(robot.config.docks)
-        )
 
     def _capabilities(self, robot: RobotId, ledger: Ledger) -> tuple[str, ...]:
         lost = self._shared.robots[robot].body.lost_capabilities
@@ -252,15 +240,6 @@ def has_ample_charge(robot: SimulatedRobot, tasks: Iterable[Task]) -> bool:
     metres = sum(map(roadmap.distance, route, route[1:])) + min(to_docks, default=0.0)
     needed = metres * motion.charge_per_m + work_j / motion.battery_j
     return robot.body.battery.level > motion.battery_reserve + ENERGY_MARGIN * needed
-
-
-def _needs_a_dock(robot: SimulatedRobot) -> bool:
-    if robot.coordinator is None:
-        return False
-    ledger = robot.coordinator.ledger
-    is_queued = any(robot.name in queue for queue in ledger.queues().values())
-    held = ledger.held_by(robot.name)
-    return is_queued or bool(held and not has_ample_charge(robot, held))
 
 
 def _has_unnoticed_disk_fault(robot: SimulatedRobot) -> bool:

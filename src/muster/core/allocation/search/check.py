@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from muster.core.allocation.problem import Problem
 from muster.core.allocation.search.plan import Plan
+from muster.core.allocation.tables import NEVER
 
 SLACK = 1e-6
 """[s], [J] that two ways of adding up may differ by, relative to the size of the sums."""
@@ -202,13 +203,15 @@ def _leg(
     for d, dock in enumerate(p.dock):
         there = float(p.distance[place, dock])
         on = float(p.distance[dock, p.entry[t]])
-        if not (math.isfinite(there) and math.isfinite(on)):
+        if not (math.isfinite(there) and math.isfinite(on)) or p.dock_free[r, d] >= NEVER:
             continue
         arrive = clock + there / p.speed[r]
         queue = max(float(p.dock_free[r, d]) - arrive, free[d] - arrive, 0.0)
-        level = energy - there * p.joules_per_m[r] - queue * p.idle_w[r]
+        level = energy - there * p.joules_per_m[r]
         if level >= p.reserve_j[r] - slack:
-            options.append(((there + on) / p.speed[r] + queue, d, arrive + queue, level, on))
+            level -= queue * p.idle_w[r]
+            choice = (level < p.reserve_j[r] - slack, (there + on) / p.speed[r] + queue)
+            options.append((choice, d, arrive + queue, max(level, p.reserve_j[r]), on))
     if not options:
         return 'no dock can be reached with the reserve left'
     _, d, plugged, level, on = min(options)

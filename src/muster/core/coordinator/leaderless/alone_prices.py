@@ -21,14 +21,13 @@ from muster.core.allocation.evaluation import cheapest_insertion
 from muster.core.allocation.formulation import Circumstances, formulate
 from muster.core.allocation.messages import RobotModel
 from muster.core.allocation.problem import Problem
+from muster.core.allocation.tables import NEVER
 from muster.core.coordinator.planning.planner import Planner, work_of
 from muster.core.ledger.task import Task
 from muster.core.types import TaskId
 
 WORTH = 1e6
 """[cost units] of any task: each is worth doing, however dear."""
-NEVER = 1e15
-"""[s] longer than any battery lasts, and yet a number to calculate with."""
 WORTH_OF_PRIORITY = 1e3
 """[cost units] more for each step of priority."""
 
