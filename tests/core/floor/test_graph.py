@@ -20,6 +20,7 @@ from muster.core.floor.planning.arc_costs import ArcCosts
 from muster.core.floor.work import SliceSpentError, Work
 from muster.core.site.rules import RouteConditions
 from muster.core.types import OBSTACLE, Blocker
+from muster.simulation.floors.generator import draw_site
 
 from .desk import graph_of, strip
 
@@ -268,3 +269,14 @@ def test_plain_kernels_count_as_far_more_work():
         compiled_s = Work().unit_s
     with kernel.running(compiled=False):
         assert Work().unit_s > 100 * compiled_s
+
+
+@pytest.mark.parametrize('seed', [7, 16])
+def test_bids_count_no_round_of_a_one_way_loop_where_robots_walk_across_its_lane(seed):
+    drawn = draw_site(random.Random(seed), 3)
+    graph, roadmap = graph_of(drawn.world), drawn.world.roadmap()
+    assert drawn.world.one_way
+    for goal in map(drawn.world.pose_of, drawn.stations):
+        walked = graph.distances(graph.metres((), '', 0.55), [graph.spot_at[graph.point(goal)]])
+        bid = [roadmap.distance(graph.pose('ground', at), goal) for at in graph.spots]
+        assert np.abs(bid - walked)[np.isfinite(walked)].max() < 12  # A round has 38 m.

@@ -198,7 +198,8 @@ class Access:
     def _find_links(self, pose: Pose2D, is_start: bool) -> Iterator[Link]:
         graph, spots = self._graph, self.spots(pose)
         has_open_lane = any(spot.segment not in self._closed for spot in spots)
-        for spot in spots:
+        across = [one for spot in spots for one in self._across(pose, spot)]
+        for spot in (*spots, *across):
             length = float(graph.lengths[spot.segment])
             tolls = [
                 self._toll(spot.segment, spot.along, end, None if is_start else pose)
@@ -220,8 +221,33 @@ class Access:
                         continue
                     factor = 1.0
                 is_straight = spot.offset <= ON_LANE_M or straight <= self._access_m
+                is_straight = is_straight and spot not in across
                 metres = straight * factor if is_straight else spot.offset + walked * factor
                 yield Link(place, metres + tolls[side], spot.foot, is_straight)
+
+    def _across(self, pose: Pose2D, spot: Projection) -> Iterator[Projection]:
+        """Where a walk at a right angle to a one-way lane meets the lanes that branch off it.
+
+        The traffic controller allows that walk, and it may save a whole round of a loop.
+        """
+        graph = self._graph
+        if not graph.rules.one_way or np.isfinite(graph.factors[spot.segment]).all():
+            return
+        own = graph.ends[spot.segment].tolist()
+        here, start, end = (complex(x.x, x.y) for x in (pose, *(graph.poses[n] for n in own)))
+        for segment in (one.segment for one in graph.near(spot.foot, self._access_m)):
+            ends = graph.ends[segment].tolist()
+            if len({*own} & {*ends}) != 1 or self._closed & {segment, spot.segment}:
+                continue
+            a, b = (complex(graph.poses[n].x, graph.poses[n].y) for n in ends)
+            first, last = (round(((at - here) / (end - start)).real, 2) for at in (a, b))
+            if first * last > 0 or first == last:
+                continue
+            at = a + (b - a) * first / (first - last)
+            foot = Pose2D(at.real, at.imag, 0.0, spot.foot.level)
+            is_beside = ON_LANE_M < graph.gap(spot.foot, foot) <= self._access_m
+            if is_beside and self._is_clear(pose, foot, CORNER_M):
+                yield Projection(abs(at - here), segment, abs(at - a), foot)
 
     def _within_rules(self, links: Iterable[Link], pose: Pose2D, is_start: bool) -> Iterator[Link]:
         """The links that the rules allow, straight or by their foot, at their cost."""
