@@ -20,6 +20,7 @@ from muster.core.coordinator.base.effects import GrantFloor
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.floor.messages import FloorRequest, Strip
+from muster.core.progress.obstructions import wait_for
 from muster.core.site.sizes import whole_cm
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, TaskSpec
@@ -348,6 +349,9 @@ class FloorGuard:
             return step.waiting(grant.refusal)
         if self._obstacles.is_on(path, view):  # More floor would not get it past.
             return step.waiting(OBSTACLE)
+        for one in grant.obstructions or ():
+            if one.robot == grant.waits_for and one.barrier is not None:  # It holds no floor.
+                return step.waiting(wait_for(one))
         return step.waiting(Wait(WaitKind.FLOOR, grant.waits_for)) if grant.waits_for else step
 
     def _strips(

@@ -494,7 +494,8 @@ class FloorService:
             monitor.is_loading = controller.is_loading
             monitor.dead_spots = controller.coverage.closed
             of_radio = partial(self._radio.alerts, config, ledger, controller, at.work)
-            for alert in self.progress.tick(config, ledger, at, of_radio):
+            has_broker = self.vehicles is None or self.vehicles.has_broker(at)
+            for alert in self.progress.tick(config, ledger, at, of_radio, has_broker):
                 self._warn(alert)
             controller.note_stalls(monitor.stuck, monitor.deadlocked)
             if holds:

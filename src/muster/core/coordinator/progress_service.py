@@ -70,6 +70,7 @@ class ProgressService:
         ledger: Ledger,
         now: Instant,
         more: Callable[[], Iterable[Line]] = tuple,
+        has_broker: bool = True,
     ) -> list[Warn]:
         """The state of all its alerts, or nothing if no look is due. The ledger is the team's."""
         monitor, walkers = self.monitor, self.monitor.walkers
@@ -101,6 +102,8 @@ class ProgressService:
             ),
         )
         lines += self._tasks.lines(config, ledger, robots, now.work, now.node)
+        if not has_broker:  # That has its own alert, and no vehicle is to blame for its silence.
+            lines = [one for one in lines if one.subject.kind != 'vehicle']
         lines = [_with_steps(one, ledger) for one in lines]
         if ledger.duty.shutdown is None:
             lines += self._stations.lines(

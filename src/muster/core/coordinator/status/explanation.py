@@ -111,6 +111,8 @@ def explain(
         waits = waits or [Wait(WaitKind.ROBOT)]
         words = _of_waiting(task, account, waits_for)
     else:
+        if task.state is TaskState.AWARDED and _is_with_squad(ledger, task):
+            waits = waits or [Wait(WaitKind.ROBOT, task.robot, f'{task.robot} has not begun it')]
         words = _of_held(task, crew, account, auction if full != account else None, waits_for)
     offers = [_priced(offer, crew) for offer in full.offers]
     return Explanation(
@@ -190,8 +192,7 @@ def _awaited(ledger: LedgerState, task: Task, now: float) -> Iterator[Wait]:
     if task.spec.earliest_start_s > now:
         left_s = task.spec.earliest_start_s - now
         yield Wait(WaitKind.START_TIME, detail=f'{left_s:.0f} s from now')
-    is_with_squad = ledger.is_of_units and task.robot not in ledger.vehicles  # works in parallel
-    if task.state is TaskState.AWARDED and not is_with_squad:
+    if task.state is TaskState.AWARDED and not _is_with_squad(ledger, task):
         yield from _queues(ledger, task)
     for mate in ledger.setting_out_with(task):
         if mate.id != task.id and mate.state is TaskState.PENDING:
@@ -199,6 +200,11 @@ def _awaited(ledger: LedgerState, task: Task, now: float) -> Iterator[Wait]:
         elif mate.state is TaskState.AWARDED and mate.sets_out_together:
             for robot in _without(mate.crew, mate.ready):
                 yield Wait(WaitKind.READINESS, robot, mate.id)
+
+
+def _is_with_squad(ledger: LedgerState, task: Task) -> bool:
+    """A squad works in parallel, and only its own ledger has the queues of its robots."""
+    return ledger.is_of_units and task.robot not in ledger.vehicles
 
 
 def _closed_lanes(ledger: LedgerState, account: Account) -> Iterator[Wait]:

@@ -26,7 +26,7 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.events import BrokerLinked, VehicleHeard, VehicleStopAsked
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.vehicles.alerts import vehicle_alerts
+from muster.core.coordinator.vehicles.alerts import ALERT_S, vehicle_alerts
 from muster.core.coordinator.vehicles.driver import Driver
 from muster.core.coordinator.vehicles.guest import SILENT, Guest
 from muster.core.coordinator.vehicles.link import Link
@@ -119,6 +119,10 @@ class VehicleService:
     def alerts(self, now: Instant) -> Iterator[Warn]:
         """The state of each alert; none is active unless this member leads."""
         return vehicle_alerts(self._guests, now.steady - self._spoke_at, now.work)
+
+    def has_broker(self, now: Instant) -> bool:
+        """Return whether some member has lately reached the broker."""
+        return now.steady - self._spoke_at < ALERT_S
 
     def waits(self) -> list[tuple[RobotId, Wait]]:
         """The vehicles that wait, each with the cause that its view shows."""
