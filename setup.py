@@ -64,7 +64,14 @@ setup(
     packages=find_packages('src')
     + (find_packages('sim', include=['muster_sim*']) if HAS_SIM else []),
     package_data={
-        'muster': ['py.typed', '*/*.pyi', '*/*/*.pyi', 'dashboard/report/style.css', *page()],
+        'muster': [
+            'py.typed',
+            '*/*.pyi',
+            '*/*/*.pyi',
+            'dashboard/report/style.css',
+            'scenarios/shifts/features.yaml',
+            *page(),
+        ],
         'muster_sim': ['py.typed', 'skills/*.pyi', 'models/*.onnx', 'models/*.npz'],
     },
     data_files=[

@@ -13,11 +13,11 @@ from tests.small_sites import ZONED, area, street
 
 from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute
 from muster.core.floor.config import FloorConfig
-from muster.core.floor.messages import Carrying, FloorRequest, Load, Strip
+from muster.core.floor.messages import Carrying, FloorRequest, Immobility, Load, Obstruction, Strip
 from muster.core.site.local_rules import InForce
 from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
-from muster.core.types import Stop
+from muster.core.types import Blocker, Stop
 from muster.core.waits import Wait, WaitKind
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.skills import SharedLoad, SkillStep, Twist2D
@@ -149,6 +149,12 @@ def test_a_refused_skill_is_told_to_wait_until_the_next_grant():
     assert rig.seen.is_held and rig.request.needs_floor
     rig.authority.grant_floor(permit([0, 4], 0.8, 2))
     assert rig.run().wait is None and not rig.seen.is_held
+
+
+def test_a_body_behind_a_barrier_waits_for_a_route_and_not_for_its_floor():
+    crates = Obstruction('crates', Immobility.WAITING, (), barrier=Blocker('', '', pose(8), ()))
+    grant = permit(waits_for='crates', obstructions=(crates,))
+    assert Rig(walk(9, command=Twist2D(1.5)), grant).run(1).wait.kind is WaitKind.ROUTE
 
 
 def test_a_fallen_body_reports_its_length_at_once():

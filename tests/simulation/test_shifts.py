@@ -20,7 +20,6 @@ from muster.core.operations.table import OPERATIONS
 from muster.core.types import MISSION, ConfigurationError, Step, Stop, TaskSpec
 from muster.core.waits import Wait, WaitKind
 from muster.scenarios.shifts import generator, sweep
-from muster.scenarios.shifts.generator import FEATURES, draw_shift
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.scenarios.shifts.run import run_shift
 from muster.scenarios.shifts.shift import Event, Happening, Moment, Situation
@@ -30,30 +29,32 @@ from muster.simulation.referees.exemptions import Exemption
 STORED = Path(__file__).with_name('shifts')
 
 
+def stored(file):
+    """A whole seed, which was never shrunk, takes up to a minute."""
+    return pytest.param(file, marks=[pytest.mark.soak] * file.stem.startswith('seed_'))
+
+
 def command(*arguments):
     return CliRunner().invoke(simulate, ['--group', 'shifts', '--jobs', '1', *map(str, arguments)])
 
 
 def test_a_slice_of_the_seeds_keeps_every_invariant(breadth):
     seeds = breadth([choose(range(4), 'shifts')], soak=range(sweep.FULL_SWEEP))
-    result = sweep.run_shifts(seeds, None, 60.0)
+    result = sweep.run_shifts(seeds, None, 15.0)
     assert result.failure is None, (result.failure.seed, result.failure.violation)
     assert not result.missed
     assert result.tasks['DONE'] > result.runs
 
 
-@pytest.mark.parametrize('file', sorted(STORED.glob('*.json')), ids=lambda file: file.stem)
+@pytest.mark.parametrize(
+    'file', [stored(one) for one in sorted(STORED.glob('*.json'))], ids=lambda file: file.stem
+)
 def test_a_shift_that_once_failed_reaches_its_situations_and_passes(file):
     shift = read_shift(file)
     assert shift.situations
     result = run_shift(shift)
     assert not result.violation
     assert result.tasks['DONE']
-
-
-def test_the_seeds_draw_every_feature():
-    shifts = [draw_shift(seed, None, 60.0) for seed in range(20)]
-    assert {name for one in shifts for name in one.features} >= {*FEATURES, 'squads', 'lift'}
 
 
 @pytest.mark.parametrize('operation', OPERATIONS)

@@ -60,6 +60,8 @@ class CampaignResult(msgspec.Struct, frozen=True, kw_only=True):
     """Of shifts: the number of runs that reached each declared situation."""
     missed: tuple[str, ...] = ()
     """The situations that a sweep had to reach, and did not."""
+    pairs: dict[str, int] = {}
+    """Of shifts: the number of runs in which each possible pair of features took effect."""
 
 
 def is_crowded(seed: int) -> bool:

@@ -248,6 +248,17 @@ def test_robots_work_on_without_the_broker():
     assert (seen[0].state, seen[0].robot in MEMBERS) == (TaskState.DONE, True)
 
 
+@pytest.mark.parametrize('fault', [BrokerOutage(4.0, 60.0), BrokerCut(4.0, 60.0, ('cart',))])
+def test_a_silent_vehicle_is_blamed_for_blocking_only_if_the_broker_runs(fault):
+    yard = Yard({'cart': {'home': 'sw', 'silent_s': 5}}, [fault], seconds=40, robots=1)
+    yard.submit(12, 'walk', 'go_to', 'sw', robot='robot_1')
+    yard.limit_waits(False)
+    assert not yard.run().violation
+    alerts = yard.robots['robot_1'].host.traffic.progress.alerts
+    assert any('cart' in str(one) for one in alerts) == isinstance(fault, BrokerCut)
+    assert yard.task('walk').state is TaskState.PENDING
+
+
 def test_a_broken_vehicle_gives_back_a_task_unless_it_has_the_load():
     for at, finisher in ((4.5, 'spare'), (14.0, 'cart')):
         yard = Yard(TWO, [VehicleTrouble(at, 40.0, 'cart', 'error')], seconds=110)

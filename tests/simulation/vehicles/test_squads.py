@@ -31,6 +31,15 @@ def test_a_vehicle_competes_with_squads_and_outlasts_their_leader() -> None:
     assert (yard.bites['crashes'], yard.bites['actions of vehicles: pick']) == (1, 1)
 
 
+def test_a_task_that_a_squad_has_not_begun_has_a_cause_in_every_squad() -> None:
+    yard = Yard(robots=4, squads=2, seconds=7.0)
+    yard.submit(4.0, 'first', 'go_to', 'ne', robot='robot_1')
+    yard.submit(5.0, 'second', 'go_to', 'se', robot='robot_1')
+    assert not yard.run().violation
+    answers = [one.host.explain(yard.task('second').id) for one in yard.robots.values()]
+    assert {one.waits[0].blocked_by for one in answers if one} == {'robot_1', 'squad_0'}
+
+
 def test_a_stop_that_only_a_robot_without_a_seat_hears_holds_a_vehicle() -> None:
     yard, paused = Yard(robots=2, squads=2), []
 

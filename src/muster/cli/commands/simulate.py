@@ -48,7 +48,7 @@ DEFAULT_SEEDS = range(200)
 TEAM_ROBOTS, TEAM_SECONDS = 5, 60.0
 SQUADS, SQUAD_ROBOTS = 3, 3
 GROUP_SECONDS = 20.0
-SECONDS = {'consensus': GROUP_SECONDS, 'vehicles': 120.0}
+SECONDS = {'consensus': GROUP_SECONDS, 'vehicles': 120.0, 'shifts': 15.0}
 ON_SITES = ('floors', 'vehicles', 'shifts')
 RANDOM_SEEDS = 10**9
 

@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from muster.simulation.consensus.campaign import GroupCampaignResult
 
 TRACE_LINES = 60
+SHOWN_PAIRS = 3
 
 
 def team_summary(result: CampaignResult) -> str:
@@ -28,7 +29,16 @@ def team_summary(result: CampaignResult) -> str:
         f'  longest stall of work that the team could have done: {result.worst_wait_s} s'
         f'{_listed("cases that the referees left unjudged", result.exemptions)}'
         f'{_listed("runs that reached each situation", result.situations)}'
+        f'{_pairs(result.pairs) if result.pairs else ""}'
     )
+
+
+def _pairs(runs: Mapping[str, int]) -> str:
+    lacking = [pair for pair, count in runs.items() if not count]
+    met = len(runs) - len(lacking)
+    text = f'pairs of features exercised together: {met} of {len(runs)} ({met / len(runs):.0%})'
+    more = f'\n    lacking: {"; ".join(lacking[:SHOWN_PAIRS])} (--json lists all pairs)'
+    return f'\n  {text}{more if lacking else ""}'
 
 
 def missed_text(situations: Sequence[str]) -> str:

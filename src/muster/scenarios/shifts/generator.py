@@ -1,355 +1,184 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Draws a shift from a seed: a site, a team, a subset of all features, work and trouble."""
+"""Draws a shift from a seed, by filling in and merging the rows of its features."""
 
 from __future__ import annotations
 
-import json
-import math
+import itertools
 import random
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable
+from datetime import datetime, timezone
 from typing import Any
 
 import msgspec
 
+from muster.client.models import MissionModel, TaskModel
 from muster.core.operations.table import OPERATIONS
-from muster.core.types import CONFIRM, MISSION, Pose2D, Step, Stop, TaskSpec, separation
-from muster.core.vehicles.config import VEHICLE
-from muster.runtime.files.world_file import DOCK, EVACUATION
-from muster.scenarios.shifts import dispatch_generator, load_generator, radio_generator
-from muster.scenarios.shifts.measuring import MEASURE
+from muster.runtime.allocators import SHIPPED
+from muster.scenarios.shifts.features import BASICS, FEATURES, LABEL, features_of
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
-from muster.scenarios.shifts.shift import Event, Happening, Moment, Shift
+from muster.scenarios.shifts.shift import Happening, Moment, Shift
+from muster.scenarios.shifts.site import CORRIDOR, LEVEL, draw_world
 from muster.simulation.clock import NODE_TIME_S
-from muster.simulation.floors.generator import Site
-from muster.simulation.floors.rule_generator import equipment, with_rules
-from muster.simulation.injector import middle
 from muster.simulation.vehicles import faults
 from muster.simulation.vehicles.fleet import VehicleSetup
-from muster.simulation.vehicles.generator import LEVEL, draw_mixed_site, home_of, with_habits
+from muster.simulation.vehicles.generator import with_habits
 
-FEATURES = (
-    *('absent member', 'witness', 'neighbours', 'pose error', 'sizes', 'charging', 'learning'),
-    *('rules', 'evacuation places', 'vehicles', 'help', 'tools'),
-    *('parcels', 'missions', 'coalitions', 'pairs', 'priorities', 'named robots'),
-    *('falls', 'kills', 'defects', 'network', 'spill', 'power cut', 'carried', 'drill', 'stops'),
-    *('crates', 'door', 'building faults', 'slow lift', 'measuring', 'dismissal', 'wifi', 'fast'),
-    *radio_generator.SHARES,
-    *load_generator.FEATURES,
-    *dispatch_generator.SHARES,
-)
-SHARE = 0.3
-"""Of the runs that have each feature."""
-SHARES = {
-    **radio_generator.SHARES,
-    **dispatch_generator.SHARES,
-    'parcels': 0.5,
-    'missions': 0.5,
-    'falls': 0.5,
-    'kills': 0.5,
-    'dismissal': 0.1,
-    'wifi': 0.8,
-    'fast': 0.8,
-}
-"""Features with another share. The last two also give more tasks for a run's processor time."""
-LOW_BATTERY = (0.12, 0.2)
-"""Most robots of a shift with charging need a dock at once, while the faults strike."""
-FAST_M_S = 1.0
-BACKLOG = 200
-SLOW_LIFT_S = (30.0, 60.0)
-TEAM_SIZES = (2, 2, 3, 3, 3, 3, 4, 4, 4, 5, 5, 6)
-SITE_DRAWS = (1, 4, 4)
-"""The smallest of so many sites is taken, because long walks make a run costly."""
-LEAST_FOR_SQUADS = 4
-OPERATOR_S = ((5.0, 15.0), (5.0, 15.0), (5.0, 15.0, 150.0))
-MOST_REQUESTS = 4
-LONG_LANE_M = 3.0
-"""[m] of the shortest lane that has room for crates or a door between its places."""
-DOOR_M = 4.0
-CART, TOOL, BEAM = 'cart_1', 'lamp', 'beam'
-FAILURES = {
-    'falls': ('torque_loss',),
-    'kills': ('process_kill', 'process_pause'),
-    'defects': ('sensor_dropout', 'camera_blackout'),
-    'network': ('partition', 'message_loss'),
-}
-STRIKES = (Happening.FAILURE, Happening.POWER_CUT, Happening.CARRIED)
-STOPS = ('estop', 'evacuate')
-MOMENTS = {
-    'parcels': Moment.CARRIES,
-    'missions': Moment.IS_IN_LATER_STEP,
-    'pairs': Moment.CARRIES_IN_PAIR,
-    'charging': Moment.CHARGES,
-    'lift': Moment.IS_IN_LIFT,
-}
-"""The moments at which faults strike in a shift that has each feature."""
+TEAM_SIZES = (2, 2, 2, 3)
+STATIONS = ('shelf', 'bench', 'desk')
+CART = 'cart_1'
+ORDER_S = 2.5
+"""[s] of a shift for each task in its backlog."""
 
 
 def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
     """The shift that a seed stands for."""
-
-    def stream(name: str) -> random.Random:
-        return random.Random(f'{seed}/shift/{name}')
-
-    features = tuple(x for x in FEATURES if stream(x).random() < SHARES.get(x, SHARE))
-    if 'pairs' in features:  # A pair with a load enters no marked area.
-        features = tuple(one for one in features if one != 'marks')
-    count = robots or stream('robots').choice(TEAM_SIZES)
-    homes, spare = [home_of(CART)] * ('vehicles' in features), 'evacuation places' in features
-    draws = range(stream('extent').choice(SITE_DRAWS))
-    sites = (draw_mixed_site(stream(f'site {n}'), count + 3 * spare, homes) for n in draws)
-    site = min(sites, key=lambda one: len(one.world.places))
-    if 'rules' in features:
-        site = with_rules(stream('rules'), site, seconds)
-    world = site.world.model_dump(mode='json', exclude_defaults=True)
-    if 'evacuation places' in features:
-        _mark_places(world, site, count)
-    if 'pairs' in features:
-        beam = {'name': BEAM, 'size': [1.6, 0.12, 0.12], 'carriers': 2}
-        world['parcels'] = [{**beam, 'place': _halls(site)[0]}]
-    if 'door' in features and (corridors := _corridors(site)):
-        door = {'name': 'gate', 'lane': stream('gate').choice(corridors), 'width': DOOR_M}
-        world['doors'] = [{**door, 'automatic': True, 'has_controller': True}]
-    for lift in world.get('lifts', {}).values() if 'slow lift' in features else ():
-        lift['wait_s'] = stream('lift').choice(SLOW_LIFT_S)
-    if 'marks' in features:
-        radio_generator.mark(stream('marked'), world, site, _long_lanes(site))
-    has_squads = count >= LEAST_FOR_SQUADS and stream('squads').random() < SHARE
-    team = _team(stream('team'), seed, site, count, features, 1 + has_squads)
-    dispatch_generator.configure(stream('dispatch'), features, team)
-    work = _Work(stream('work'), site, team, features)
-    events = [*work.first_orders(), *_troubles(stream('trouble'), work, seconds)]
-    events += radio_generator.radio_troubles(
-        stream('radio'), features, work.robots, _long_lanes(site), work.moments, seconds
-    )
-    events += load_generator.load_troubles(
-        stream('loads'), features, work.robots, site.stations, seconds
-    )
-    vehicles = {}
-    if 'vehicles' in features:
-        vehicles[CART], dialect = with_habits(stream('habits'), VehicleSetup())
-        team['vda5050']['vehicles'][0]['dialect'] = dialect
-        events += _vehicle_faults(stream('vehicle faults'), seconds)
-    names = [one['name'] for one in team['robots']]
-    is_one_off = 'absent member' in features and count > 2 + 3 * has_squads
-    return Shift(
-        seed=seed,
-        seconds=seconds,
-        world=world,
-        team=team,
-        events=tuple(sorted(events, key=lambda one: one.at)),
-        features=(*features, *sorted(site.features), *['squads'] * has_squads),
-        sensors={
-            'only_odometry': 'neighbours' not in features,
-            **({'pose_error_m': 0.05, 'pose_lag_s': 0.1} if 'pose error' in features else {}),
-        },
-        handling=load_generator.draw_handling(stream('handling'), features),
-        switched_off=tuple(stream('off').sample(names, int(is_one_off))),
-        vehicles=vehicles,
-        operator_s=stream('operator').choice(OPERATOR_S),
-        backlog=tuple(msgspec.to_builtins(work.task()) for _ in range(BACKLOG)),
-        open_tasks=count // 2 if 'light load' in features else 0,
-    )
+    return Draft(seed, robots, seconds).shift
 
 
-def _halls(site: Site) -> list[str]:
-    """The places in the middle of the halls on the ground. Each hall has a dock."""
-    world = site.world
-    middles = (a for a, b in world.lanes if world.places[b].kind == DOCK)
-    return [name for name in middles if world.pose_of(name).level == LEVEL]
+class Draft:
+    """Draws one shift."""
 
-
-def _long_lanes(site: Site) -> list[tuple[str, str]]:
-    world = site.world
-    return [
-        (a, b) for a, b in world.lanes if separation(*map(world.pose_of, (a, b))) >= LONG_LANE_M
-    ]
-
-
-def _corridors(site: Site) -> list[tuple[str, str]]:
-    """The long lanes with a wall on each side of their middle, where a door closes the way."""
-    world, found = site.world, []
-    for a, b in _long_lanes(site):
-        at = middle(world.pose_of(a), world.pose_of(b))
-        x, y = -DOOR_M / 2 * math.sin(at.yaw), DOOR_M / 2 * math.cos(at.yaw)
-        sides = (Pose2D(at.x + sign * x, at.y + sign * y, 0.0, at.level) for sign in (1, -1))
-        if not any(world.is_clear(at, side, 0.0) for side in sides):
-            found.append((a, b))
-    return found
-
-
-def _mark_places(world: dict[str, Any], site: Site, robots: int) -> None:
-    """Turn the spare starts into evacuation places, each with a lane from the nearest place."""
-    poses = {name: site.world.pose_of(name) for name in site.world.places}
-    for number, at in enumerate(site.starts[robots:]):
-        name = f'assembly_{number + 1}'
-        near = (x for x in poses if poses[x].level == at.level and poses[x].x != at.x)
-        hall = min(near, key=lambda x: abs(complex(poses[x].x - at.x, poses[x].y - at.y)))
-        if site.world.is_clear(poses[hall], at, 0.4):
-            world['places'][name] = {'x': at.x, 'y': at.y, 'level': at.level, 'kind': EVACUATION}
-            world['lanes'].append([hall, name])
-
-
-def _team(
-    rng: random.Random, seed: int, site: Site, count: int, features: Sequence[str], squads: int
-) -> dict[str, Any]:
-    entries = []
-    for number, at in enumerate(site.starts[:count]):
-        entry: dict[str, Any] = {'capabilities': ['walk']}
-        entry |= equipment(seed, number) if 'rules' in features else {}
-        entry['capabilities'] = [*entry['capabilities'], 'camera', *['arms'] * (number % 3 != 1)]
-        if 'sizes' in features:
-            entry['body'] = {'radius_m': rng.choice((0.2, 0.25, 0.3))}
-        if 'charging' in features:
-            entry['battery'] = round(rng.uniform(*LOW_BATTERY), 2)
-        squad = f'squad_{number * squads // count + 1}'
-        start = [round(value, 3) for value in (at.x, at.y, at.yaw)]
-        entries.append({'name': f'robot_{number + 1}', 'squad': squad, 'start': start, **entry})
-    arms = {'requires': ['walk', 'arms'], 'duration_s': 2.0}
-    team: dict[str, Any] = {
-        'team': 'simulated',
-        'world': 'world.yaml',
-        'robots': entries,
-        'learning': 'learning' in features,
-        'skills': {
-            'go_to': {'stops': [1, 2]},
-            'inspect': {'requires': ['camera'], 'tools': [TOOL] * ('tools' in features)},
-            'hold': {},
-            MEASURE: {'stops': [1, 1]},
-            'charge': {},
-            'carry_parcel': {**arms, 'stops': [2, 2]},
-            'carry_together': {'stops': [2, 2]},
-            'pick': {**arms, 'stops': [1, 1]},
-            'drop': {**arms, 'stops': [0, 1]},
-        },
-        'tools': [TOOL] * ('tools' in features),
-        'motion': {'battery_j': 5e5, 'charge_w': 1.5e4, 'charge_below': 0.25},
-    }
-    if 'wifi' in features:
-        team['coordination'] = {'timing': 'wifi'}
-    if 'retreat' in features:
-        team.setdefault('coordination', {})['retreat_m'] = radio_generator.RETREAT_M
-    if 'fast' in features:
-        team['motion']['speed'] = FAST_M_S
-    if 'witness' in features:
-        team['witnesses'] = [{'name': 'witness_1', 'squad': 'squad_1'}]
-    if 'help' in features:
-        team['help'] = {'when': ['stuck', 'fallen', 'out_of_retries']}
-    if 'vehicles' in features:
-        names = {'name': CART, 'manufacturer': 'simulated', 'serial_number': CART}
-        cart = {**names, 'control': 'command', 'home': home_of(CART), 'charger': home_of(CART)}
-        team['vda5050'] = {'broker': {'host': 'localhost'}, 'vehicles': [cart]}
-    return team
-
-
-class _Work:
-    """Draws the tasks that a team's features allow."""
-
-    def __init__(
-        self, rng: random.Random, site: Site, team: dict[str, Any], features: Sequence[str]
-    ) -> None:
-        self.site, self.features = site, features
-        self.robots = [one['name'] for one in team['robots']]
-        self.squads = sorted({one['squad'] for one in team['robots']})
-        special = [x for name, x in MOMENTS.items() if name in (*features, *site.features)]
-        self.moments = [Moment.WALKS, Moment.LEADS, *special, *special]
-        self._rng = rng
-
-    def first_orders(self) -> Iterator[Event]:
-        if 'pairs' in self.features:
-            beam = TaskSpec(
-                kind='carry_together',
-                stops=tuple(Stop(place=one) for one in _halls(self.site)[:2]),
-                robots_needed=2,
-                parameters=json.dumps({'parcel': BEAM}),
-            )
-            yield Event(1.0, Happening.ORDER, {'spec': msgspec.to_builtins(beam)})
-
-    def task(self) -> TaskSpec:
-        rng, has = self._rng, self.features.__contains__
-        a, b = (Stop(place=one) for one in rng.sample(self.site.stations, 2))
-        kinds = [
-            TaskSpec(
-                kind='go_to', stops=(a,), robot=rng.choice(self.robots) * has('named robots')
-            ),
-            TaskSpec(kind='inspect', stops=(a,), duration_s=rng.choice((3.0, 20.0))),
-        ]
-        if has('measuring'):
-            kinds.append(TaskSpec(kind=MEASURE, stops=(a,), duration_s=rng.choice((10.0, 60.0))))
-        if has('parcels'):
-            kinds.append(TaskSpec(kind='carry_parcel', stops=(a, b)))
-        if has('missions'):
-            steps = (
-                Step(kind='pick', stops=(a,)),
-                Step(kind=CONFIRM),
-                Step(kind='drop', stops=(b,)),
-            )
-            kinds.append(TaskSpec(kind=MISSION, steps=rng.choice((steps, steps[::2]))))
-        if has('coalitions'):
-            kinds.append(TaskSpec(kind='go_to', stops=(a,), robots_needed=2))
-        if has('vehicles') and self.site.world.pose_of(a.place).level == LEVEL:
-            kinds.append(TaskSpec(kind='go_to', stops=(a,), capabilities=(VEHICLE,)))
-        spec = rng.choice(kinds)
-        if has('priorities'):
-            deadline_s = rng.choice((0.0, 0.0, 100.0))
-            spec = msgspec.structs.replace(
-                spec,
-                priority=rng.choice((10, 100, 255)),
-                earliest_start_s=rng.choice((0.0, 0.0, 40.0)),
-                deadline_s=deadline_s,
-                deadline_is_soft=bool(deadline_s),
-            )
-        return spec
-
-
-def _vehicle_faults(rng: random.Random, seconds: float) -> Iterator[Event]:
-    """A trouble without an end lasts until the operator comes."""
-    for _ in range(rng.randint(0, 2)):
-        at, lasts_s = round(rng.uniform(2.0, seconds), 1), rng.choice((4.0, 25.0))
-        kind = rng.choice((*faults.ORDER_TROUBLES, faults.FATAL_ERROR, faults.OWN_ESTOP))
-        drawn: tuple[faults.FleetFault, ...] = (
-            faults.BrokerOutage(at, lasts_s),
-            faults.BrokerCut(at, lasts_s, (CART,)),
-            faults.VehicleTrouble(at, lasts_s, CART, kind),
-            faults.VehicleTrouble(at, 0.0, CART, kind),
+    def __init__(self, seed: int, robots: int | None, seconds: float) -> None:
+        self.orders: list[TaskModel | MissionModel] = []
+        """All work that was drawn, as its mission files would state it."""
+        rng = self._rng = random.Random(f'{seed}/shift')
+        self._seconds, self._features = seconds, features_of(seed, robots)
+        self._rows = {'basics': BASICS} | {name: FEATURES[name] for name in self._features}
+        rows = self._rows.values()
+        count = robots or max(rng.choice(TEAM_SIZES), *(row.robots for row in rows))
+        self._robots = [f'robot_{number + 1}' for number in range(count)]
+        self._squads = ['squad_1', 'squad_2'][: 1 + ('squads' in self._features)]
+        self._stops = rng.sample(STATIONS, 2)
+        self._turns = itertools.count(2 * seed)
+        """Neighbouring seeds take the operations in turn."""
+        homes = {f'home_{n + 1}': [('west', 'east')[n % 2], 'parking'] for n in range(count)}
+        self._world = draw_world(rng, self._column('bays', homes), self._features)
+        entries = list(map(self._robot, range(count)))
+        team = self._column(
+            'team', {'team': 'simulated', 'world': 'world.yaml', 'robots': entries}
         )
-        yield Event(at, Happening.VEHICLE_FAULT, msgspec.to_builtins(rng.choice(drawn)))
-
-
-def _troubles(rng: random.Random, work: _Work, seconds: float) -> Iterator[Event]:
-    def event(kind: Happening, operation: str = '', **arguments: Any) -> Event:
-        at, is_fault = round(rng.uniform(2.0, seconds), 1), kind in STRIKES or operation in STOPS
-        return Event(at, kind, arguments, operation, rng.choice(moments) if is_fault else None)
-
-    features, robots, moments = work.features, work.robots, work.moments
-    for feature in filter(FAILURES.__contains__, features):
-        failure = rng.choice(FAILURES[feature])
-        heals = feature == 'network' or rng.random() < 0.3
-        duration_s = rng.choice((4.0, 25.0)) if heals and failure != 'process_kill' else 0.0
-        yield event(
-            Happening.FAILURE, robot=rng.choice(robots), failure=failure, duration_s=duration_s
+        vehicles = {}
+        for entry in team.get('vda5050', {}).get('vehicles', ()):
+            vehicles[CART], entry['dialect'] = with_habits(rng, VehicleSetup())
+        kinds = [name for name, row in self._rows.items() if row.work]
+        self._kinds = itertools.cycle([*rng.sample(kinds[1:], len(kinds) - 1), kinds[0]])
+        backlog = [self._next_task() for _ in range(round(seconds / ORDER_S))]
+        events = [self._event(self._fill(one)) for row in rows for one in row.events]
+        fields = {
+            'seed': seed,
+            'seconds': seconds,
+            'features': self._features,
+            'world': self._column('world', self._world),
+            'team': team,
+            'vehicles': vehicles,
+            'backlog': backlog,
+            'events': sorted(events, key=lambda one: one['at']),
+            'open_tasks': max(count, len(kinds) - 1),
+        }
+        self.shift = msgspec.json.decode(
+            msgspec.json.encode(self._column('shift', fields)), type=Shift
         )
-    if 'spill' in features:
-        yield event(Happening.SPILL, place=rng.choice(sorted(work.site.world.places)))
-    if 'power cut' in features:
-        yield event(Happening.POWER_CUT, seconds=rng.choice((2.0, 15.0)))
-    if 'carried' in features:
-        yield event(Happening.CARRIED, robot=rng.choice(robots))
-    if 'drill' in features:
-        yield event(Happening.REQUEST, 'evacuate')
-    if 'stops' in features:
-        yield event(Happening.REQUEST, 'estop', robot=rng.choice(robots))
-    if 'dismissal' in features:
-        yield event(Happening.REQUEST, 'leave', robot=rng.choice(robots))
-    lanes = [(a, b) for a, b in work.site.world.lanes]
-    subjects = Subjects(robots, work.squads, lanes, work.task, NODE_TIME_S + seconds)
-    # A shutdown stops work without an alert, so the shift's operator would never end it.
-    for name in rng.choices(
-        sorted(OPERATIONS.keys() - {'shutdown'}), k=rng.randint(0, MOST_REQUESTS)
-    ):
-        yield event(Happening.REQUEST, name, **draw_arguments(rng, OPERATIONS[name], subjects))
-    if 'crates' in features and (long := _long_lanes(work.site)):
-        yield event(Happening.CRATES, lane=rng.choice(long))
-    if 'building faults' in features:
-        yield event(Happening.BUILDING_FAULT, lift=rng.choice(('', *work.site.world.lifts)))
+
+    def _robot(self, number: int) -> dict[str, Any]:
+        """Return a robot's entry. It starts beside its home, off the lanes."""
+        home = self._world['places'][f'home_{number + 1}']
+        entry = {
+            'name': self._robots[number],
+            'squad': self._squads[number * len(self._squads) // len(self._robots)],
+            'start': [home['x'] + 0.6, home['y'], round(self._rng.uniform(-3, 3), 2)],
+            'level': LEVEL,
+            'capabilities': ['camera', *['arms'] * (number % 3 != 2)],
+        }
+        return self._column('robot', entry, number)
+
+    def _next_task(self) -> Any:
+        name, self._stops = next(self._kinds), self._rng.sample(STATIONS, 2)
+        return self._task(self._fill(self._rows[name].work) | {'labels': {LABEL: name}})
+
+    def _task(self, fields: dict[str, Any]) -> Any:
+        self.orders.append((MissionModel if 'steps' in fields else TaskModel)(**fields))
+        return self.orders[-1].to_spec(0.0)
+
+    def _event(self, given: dict[str, Any]) -> dict[str, Any]:
+        at = given.pop('at', round(self._rng.uniform(2.0, self._seconds), 1))
+        event = {'at': at, 'when': given.pop('when', None), 'kind': given.pop('kind', 'failure')}
+        if 'order' in given:
+            event['kind'], given = Happening.ORDER, {'spec': self._task(given['order'])}
+        elif operation := given.pop('request', ''):
+            event |= {'kind': Happening.REQUEST, 'operation': operation}
+            if operation in OPERATIONS:
+                names = self._robots, self._squads, self._world['lanes']
+                subjects = Subjects(*names, self._next_task, NODE_TIME_S + at)
+                given = draw_arguments(self._rng, OPERATIONS[operation], subjects) | given
+        return event | {'arguments': given.get('arguments', given)}
+
+    def _column(self, column: str, merged: dict[str, Any], robot: int = 0) -> dict[str, Any]:
+        for row in self._rows.values():
+            merged = _merge(merged, self._fill(getattr(row, column), robot))
+        return merged
+
+    def _fill(self, value: Any, robot: int = 0) -> Any:
+        """Return a part of the table with all its choices made."""
+        match value:
+            case {'any': items}:
+                return self._fill(self._rng.choice(items), robot)
+            case {'each': items}:
+                return items[robot % len(items)]
+            case dict():
+                return {key: self._fill(one, robot) for key, one in value.items()}
+            case list():
+                return [self._fill(one, robot) for one in value]
+            case str() if value.startswith('$'):
+                return self._rng.choice(self._choices(value[1:], robot))
+        return value
+
+    def _choices(self, word: str, robot: int) -> list[Any]:
+        end = datetime.fromtimestamp(NODE_TIME_S + self._seconds, timezone.utc)
+        moments = [row.moment for row in self._rows.values() if row.moment]
+        words: dict[str, Callable[[], list[Any]]] = {
+            'a': lambda: self._stops[:1],
+            'b': lambda: self._stops[1:],
+            'coin': lambda: [False, True],
+            'robot': lambda: self._robots,
+            'home': lambda: [f'home_{robot + 1}'],
+            'place': lambda: list(self._world['places']),
+            'corridor': lambda: [CORRIDOR],
+            'lift': lambda: ['', *self._world.get('lifts', ())],
+            'square': lambda: list(map(self._square, (*STATIONS, *CORRIDOR, 'dock', 'home_1'))),
+            'date': lambda: [end.isoformat()],
+            'cron': lambda: [f'{end.minute} {end.hour} * * *'],
+            'moment': lambda: [Moment.WALKS, Moment.LEADS, *moments, *moments],
+            'allocator': lambda: sorted(SHIPPED),
+            'operation': lambda: [sorted(OPERATIONS)[next(self._turns) % len(OPERATIONS)]],
+            'vehicle_fault': self._vehicle_faults,
+        }
+        return words[word]()
+
+    def _square(self, place: str) -> list[list[float]]:
+        at = self._world['places'][place]
+        return [[at['x'] + x, at['y'] + y] for x, y in ((-1, -1), (1, -1), (1, 1), (-1, 1))]
+
+    def _vehicle_faults(self) -> list[Any]:
+        """A trouble without an end lasts until the operator comes."""
+        lasts_s = self._rng.choice((4.0, 25.0))
+        kind = self._rng.choice((*faults.ORDER_TROUBLES, faults.FATAL_ERROR, faults.OWN_ESTOP))
+        drawn = (
+            faults.BrokerOutage(0.0, lasts_s),
+            faults.BrokerCut(0.0, lasts_s, (CART,)),
+            faults.VehicleTrouble(0.0, lasts_s, CART, kind),
+            faults.VehicleTrouble(0.0, 0.0, CART, kind),
+        )
+        return [{'kind': Happening.VEHICLE_FAULT, 'arguments': one} for one in drawn]
+
+
+def _merge(old: Any, new: Any) -> Any:
+    """Merge mappings, join lists, and replace the rest. Null empties a mapping."""
+    if isinstance(old, dict):
+        return (
+            {}
+            if new is None
+            else old | {key: _merge(old.get(key), one) for key, one in new.items()}
+        )
+    return old + new if isinstance(old, list) else new

@@ -10,8 +10,15 @@ import re
 from collections.abc import Sequence
 from functools import partial
 
-from muster.core.progress.alerts import DEAD_SPOT, KEEPS_FAILING, KEEPS_RESTARTING
+from muster.core.progress.alerts import (
+    DEAD_SPOT,
+    KEEPS_FAILING,
+    KEEPS_RESTARTING,
+    OUTCOME_UNKNOWN,
+    STATION_BLOCKED,
+)
 from muster.core.remedies import Remedy
+from muster.core.stations import OUT_OF_SERVICE
 from muster.core.types import RobotId
 from muster.scenarios.shifts.crew import Crew
 from muster.scenarios.virtual.link import VirtualLink
@@ -20,6 +27,8 @@ WORKSHOP_S = 40.0
 """[s] for which a robot that was carried away stays off the floor."""
 TEAM_SILENT, SILENT_S = 'team_silent', 15.0
 """The alert that an API server posts when it has heard no robot for so long [s]."""
+SHUTDOWN, NIGHT_S = 'shutdown', 5.0
+"""After this request of their own, operators switch all robots off for so long [s]."""
 
 
 class Operator:
@@ -39,6 +48,7 @@ class Operator:
         self._coming: set[str] = set()
         """The codes of the alerts that the operator is on the way for."""
         self._heard_at = 0.0
+        self._has_switched_off = False
 
     def look(self) -> None:
         """Set out for each alert that is new."""
@@ -47,6 +57,8 @@ class Operator:
         codes = {code for _, code in observer.alerts}
         if self._run.agenda.now - self._heard_at > SILENT_S:
             codes.add(TEAM_SILENT)
+        if self._run.ledger.duty.shutdown is not None:
+            codes.add(SHUTDOWN)
         for code in sorted(codes - self._coming):
             self._coming.add(code)
             self._run.agenda.after(self._rng.choice(self._delays_s), partial(self._visit, code))
@@ -55,6 +67,8 @@ class Operator:
         self._coming.remove(code)
         observer = self._link.observer
         observer.end_orphaned_alerts()
+        if code == SHUTDOWN:
+            self._shut_down()
         if code == TEAM_SILENT and not observer.hosts:
             self.visits += 1
             self._run.bites[f'visits: {code}'] += 1
@@ -80,6 +94,12 @@ class Operator:
                     self._crew.tow_home(name)
             if code == DEAD_SPOT:
                 self._crew.mend_coverage(words)
+            elif code == 'battery_low':
+                self._swap_battery(robot)
+            elif code == STATION_BLOCKED:
+                self._empty_stations(words)
+            elif code == OUTCOME_UNKNOWN:
+                remedies = tuple(one for one in remedies if one.arguments['outcome'] == 'repeat')
             self._crew.clear_crates(words)
             self._crew.repair_building(words)
             is_in_the_way = code in ('tasks_blocked', 'robot_stuck')
@@ -89,6 +109,31 @@ class Operator:
             # Cancelling a task that keeps failing would hide that it is never done.
             for remedy in remedies if code not in (KEEPS_FAILING, KEEPS_RESTARTING) else ():
                 self._follow(remedy)
+
+    def _shut_down(self) -> None:
+        """Switch the robots off and on, or resume the team if that has not ended the shutdown."""
+        run, shutdown = self._run, self._run.ledger.duty.shutdown
+        if shutdown is not None and not self._has_switched_off:
+            self._has_switched_off = True
+            run.note('the operator switches the robots off')
+            for robot in [one for one in run.robots.values() if one.is_up]:
+                robot.crash(loses_power=True)
+            for name in run.robots:
+                run.agenda.after(NIGHT_S, partial(self._crew.repair, name))
+        elif shutdown is not None and run.leader:
+            self._crew.apply(Remedy('', 'resume'))
+
+    def _swap_battery(self, robot: RobotId) -> None:
+        """The simulated docks do their swaps themselves."""
+        one = self._run.robots[robot]
+        if one.body.battery.level < one.config.own_motion.battery_reserve:
+            self._run.bites['batteries swapped'] += 1
+            one.body.battery.lose(-1.0)
+
+    def _empty_stations(self, names: set[str]) -> None:
+        for name, station in self._run.ledger.stations.items():
+            if name in names and station.state in OUT_OF_SERVICE:
+                self._crew.apply(Remedy('', 'report_station', {'name': name, 'state': 'empty'}))
 
     def _follow(self, remedy: Remedy) -> None:
         crew, robot = self._crew, str(remedy.arguments.get('robot', ''))

@@ -40,8 +40,6 @@ from muster.simulation.run import RunResult
 from muster.simulation.vehicles.faults import FleetFault
 
 UNLOADS_S = 5.0
-MOMENT_S = 45.0
-"""[s] for which an event waits for its moment."""
 SPARE_TASKS = 1
 """Open tasks beyond one for each body, so that a robot finds the next when it has ended one."""
 OFF_THE_FLOOR = ('clear_floor', 'leave')
@@ -162,7 +160,8 @@ class ShiftRun(Rehearsal):
             return msgspec.structs.replace(event, arguments={'task_id': answer.task_id})
         if event.when is None:
             return event
-        is_late, drawn = self.elapsed_s > event.at + MOMENT_S, event.arguments.get('robot')
+        is_late = self.elapsed_s > event.at + self._shift.moment_s
+        drawn = event.arguments.get('robot')
         wanted = Moment.WORKS if is_late else event.when
         robots = [name for name, moments in self._watch.moments.items() if wanted in moments]
         if not robots:

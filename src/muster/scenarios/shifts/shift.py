@@ -109,6 +109,9 @@ class Situation(str, enum.Enum):
     AREA_CROSSED = 'a robot walks without radio in a marked area'
     LIFT_CROSSED = 'a robot is without radio in a marked lift'
     SLOW_DISK = 'a robot works with a slow disk'
+    CHARGED = 'a robot stands at a dock to charge or for a swap'
+    ALL_STOPPED = 'all robots are stopped'
+    CORRIDOR_USED = 'a robot walks between the two halls'
 
 
 class Event(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):
@@ -158,6 +161,8 @@ class Shift(
     backlog: tuple[dict[str, Any], ...] = ()
     """Tasks that are ordered in turn whenever the team is short of work, until a while after the
     last event."""
+    moment_s: float = 45.0
+    """[s] for which an event waits for its moment."""
     busy_s: float = 30.0
     """[s] after the last event for which the backlog keeps the team at work."""
     open_tasks: Annotated[int, msgspec.Meta(ge=0)] = 0

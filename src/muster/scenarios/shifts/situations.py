@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from muster.core.types import RobotId, TaskId, separation
+from muster.core.types import RobotId, TaskId, TaskState, separation
 from muster.core.waits import WaitKind
 from muster.execution.pilot import STANDING
 from muster.runtime.faults.failures import DEAD_SPOT
@@ -20,7 +20,9 @@ from muster.scenarios.checks.causes import CRATES
 from muster.scenarios.checks.routes import AROUND_M
 from muster.scenarios.checks.truth import DOWN, Fact, Truth
 from muster.scenarios.checks.waits import StatedWaits
+from muster.scenarios.shifts.features import LABEL
 from muster.scenarios.shifts.shift import Moment, Situation
+from muster.scenarios.shifts.site import IN_CORRIDOR
 from muster.simulation.bodies.base import is_charge
 from muster.simulation.referees.rules import IN_CABIN_M
 
@@ -38,6 +40,7 @@ ACTIVITIES = {
     Moment.CARRIES: Situation.LOAD_CARRIED,
     Moment.CARRIES_IN_PAIR: Situation.PAIR_CARRIES,
     Moment.IS_IN_LIFT: Situation.LIFT_USED,
+    Moment.CHARGES: Situation.CHARGED,
 }
 AT_WORK = {
     Fact.STOPPED: Situation.STOPPED_AT_WORK,
@@ -97,6 +100,9 @@ class SituationWatch:
             self.moments[name] = moments_of(name, truth)
             self.reached.update(self._work(name))
         self.reached.update(self._of_team())
+        for task in truth.ledger.tasks.values():
+            if task.state is TaskState.DONE and LABEL in task.spec.labels:
+                truth.run.bites[f'work: {task.spec.labels[LABEL]}'] = 1
 
     def _faults(self, name: RobotId) -> Iterator[Situation]:
         truth, before = self._truth, self.moments[name]
@@ -139,6 +145,8 @@ class SituationWatch:
     def _work(self, name: RobotId) -> Iterator[Situation]:
         truth, body, moments = self._truth, self._truth.bodies[name], self.moments[name]
         yield from (ACTIVITIES[one] for one in moments & ACTIVITIES.keys())
+        if Moment.WALKS in moments and separation(body.pose, IN_CORRIDOR) < 1.5:
+            yield Situation.CORRIDOR_USED
         if moments and truth.run.robots[name].contacts:
             yield Situation.WORK_AFTER_REJOINING
         if moments and truth.crates_near(body.pose, AROUND_M, within_s=0.0):
@@ -194,6 +202,8 @@ class SituationWatch:
         areas, self._areas = self._areas, set(truth.world.areas)
         if areas != self._areas and any(truth.holds(name, *DOWN) for name in truth.bodies):
             yield Situation.SITE_CHANGES
+        if all(one.is_stopped for one in truth.bodies.values()):
+            yield Situation.ALL_STOPPED
         if all(truth.holds(name, Fact.SILENT) for name in truth.bodies):
             yield Situation.TEAM_SILENT
         for name in (one for one in truth.vehicles if truth.holds(one, Fact.AT_WORK)):

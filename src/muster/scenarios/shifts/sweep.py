@@ -5,12 +5,15 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 import time
-from collections.abc import Callable, Iterable
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator
 
 from msgspec.structs import replace
 
+from muster.scenarios.shifts.features import FEATURES, exercised, features_of, pairs_of
 from muster.scenarios.shifts.generator import draw_shift
 from muster.scenarios.shifts.run import run_shift
 from muster.scenarios.shifts.shift import Event, Shift, Situation
@@ -24,6 +27,33 @@ SHRINK_S = 300.0
 """[s] of processor time after which shrinking makes do with what it has found."""
 FULL_SWEEP = 200
 """Runs from which a sweep must reach every `Situation`."""
+ROUND = 50
+"""Runs that are chosen together, so that the choice does not depend on the number of workers."""
+CANDIDATES, STRIDE = 3, 10**10
+"""A seed may give its place to one of so many, which differ from it by multiples of the stride."""
+
+
+class Coverage:
+    """Counts the pairs of features that have taken effect together, and steers towards others."""
+
+    def __init__(self, robots: int | None) -> None:
+        names = [name for name, row in FEATURES.items() if row.robots <= (robots or row.robots)]
+        self.runs = Counter(dict.fromkeys(sorted(pairs_of(names)), 0))
+        self._robots = robots
+
+    def add(self, result: RunResult) -> None:
+        self.runs.update(pairs_of(exercised(features_of(result.seed, self._robots), result)))
+
+    def steer(self, seeds: Iterable[int]) -> Iterator[int]:
+        """Yield for each seed the candidate that draws the most lacking pairs. The first
+        round keeps its seeds, so any seed repeats its run when it is played alone."""
+        lacking = {pair for pair, runs in self.runs.items() if not runs}
+        count = CANDIDATES if len(lacking) < len(self.runs) else 1
+        for seed in seeds:
+            candidates = range(seed, seed + count * STRIDE, STRIDE)
+            new = {x: pairs_of(features_of(x, self._robots)) & lacking for x in candidates}
+            yield (best := max(new, key=lambda x: len(new[x])))
+            lacking -= new[best]
 
 
 def run_shifts(
@@ -38,11 +68,21 @@ def run_shifts(
 
     A fixed number of `robots` rules some situations out, so such a sweep need not reach all.
     """
-    wanted = ((seed, robots, seconds) for seed in seeds)
-    result = sum_up(results_of(_run_one, wanted, jobs, scheduler), on_progress)
+    coverage, left = Coverage(robots), iter(seeds)
+
+    def play() -> Iterator[RunResult]:
+        for first in left:
+            chosen = coverage.steer(itertools.chain([first], itertools.islice(left, ROUND - 1)))
+            wanted = ((seed, robots, seconds) for seed in chosen)
+            for one in results_of(_run_one, wanted, jobs, scheduler):
+                coverage.add(one)
+                yield one
+
+    result = sum_up(play(), on_progress)
+    pairs = {' + '.join(pair): runs for pair, runs in coverage.runs.items()}
     reached = {one.value: result.situations.get(one.value, 0) for one in Situation}
     applied = {one.value: result.exemptions.get(one.value, 0) for one in Exemption}
-    result = replace(result, situations=reached, exemptions=applied)
+    result = replace(result, situations=reached, exemptions=applied, pairs=pairs)
     if (failure := result.failure) is not None:
         _, shrunk = shrink_shift(draw_shift(failure.seed, robots, seconds), failure)
         return replace(result, failure=shrunk)

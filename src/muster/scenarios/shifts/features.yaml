@@ -1,0 +1,265 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+# What shifts draw. `Feature` in features.py describes the columns and the $ words.
+
+basics:
+  bays: {shelf: [west, station], bench: [west, station], desk: [east, station], dock: [west, dock]}
+  robot: {capabilities: [walk]}
+  team:
+    learning: false
+    coordination: {timing: wifi}
+    motion: {speed: 1.0, battery_j: 500000, charge_w: 30000, charge_below: 0.25}
+    progress:  # Short times make short runs.
+      obstacle: {give_back_s: 12, alert_s: 10}
+      building_fault: {reroute_s: 10, give_back_s: 14, alert_s: 10}
+      teammate: {give_back_s: 14, alert_s: 10}
+      other: {alert_s: 10}
+      work: {alert_s: 10}
+      station: {give_back_s: 10, alert_s: 10}
+    skills:
+      go_to: {stops: [1, 2]}
+      inspect: {requires: [camera]}
+      hold: {}
+      charge: {}
+      measure: {}
+      carry_parcel: {requires: [arms], duration_s: 2, stops: [2, 2]}
+      pick: {requires: [arms], duration_s: 2}
+      drop: {requires: [arms], duration_s: 2, stops: [0, 1]}
+  shift: {sensors: {only_odometry: true}, operator_s: [2, 5], busy_s: 0, moment_s: 12}
+  work: {kind: {any: [go_to, inspect]}, stops: [$a], duration_s: 2}
+
+# The site
+loop:
+  world: {one_way: {any: [[], [[west_1, east_1], [east_bypass, west_bypass]]]}}
+lift:
+  shows: [LIFT_USED]
+  moment: is in a lift
+  world: {lifts: {lift: {wait_s: {any: [2, 2, 2, 15]}, travel_s: 3, width: 2.1}}}
+  work: {kind: go_to, stops: [lobby]}
+door:
+  shows: [CORRIDOR_USED]
+  world:
+    doors:
+      - any:
+          - {name: gate, lane: $corridor, width: 3, automatic: true, has_controller: true}
+          - {name: gate, lane: $corridor, width: 3, automatic: true, has_controller: true}
+          - {name: gate, posts: [[2.7, -1.5], [2.7, 1.5]], level: ground, is_open: true}
+zone:
+  shows: [CORRIDOR_USED]
+  world: {zones: {aisle: {lanes: [$corridor], width: 1.4, kind: {any: [exclusive, aisle]}}}}
+slow floor:
+  shows: [CORRIDOR_USED]
+  world:
+    speed_limits: [{speed: 0.5, lanes: [$corridor], directed: $coin}]
+    areas: {wet: {kind: slow, speed: 0.4, polygon: $square, level: ground}}
+timed area:
+  world:
+    areas:
+      cleaning:
+        any:
+          - {kind: keep_out, polygon: $square, until: $date}
+          - {kind: keep_out, polygon: $square, cron: $cron, duration_s: 40, time_zone: Etc/UTC}
+restriction:
+  needs: [lift]
+  share: 0.1
+  robot: {quantities: {width_m: {each: [0.4, 0.5]}}}
+  world:
+    restrictions:
+      staff: {any: [{lifts: [lift], requires: [arms]}, {lanes: [[top_cabin, lobby]], max_width_m: 0.45}]}
+marks:
+  shows: [AREA_CROSSED, LIFT_CROSSED]
+  excludes: [pairs]  # A pair with a load enters no marked area.
+  robots: 3
+  world:
+    areas:
+      shielded: {kind: no_radio, polygon: [[2.2, -1.5], [3.2, -1.5], [3.2, 1.5], [2.2, 1.5]], max_silence_s: 40}
+  work: {kind: go_to, stops: [shelf, desk]}
+people:
+  needs: [neighbours]
+  share: 0.1
+  world: {people: [{places: [shelf, bench], speed: 0.7, rests_s: 3}]}
+
+# The team
+squads: {robots: 4, share: 0.12}
+witness: {share: 0.12, team: {witnesses: [{name: witness_1, squad: squad_1}]}}
+absent member: {robots: 3, share: 0.12, excludes: [squads], shift: {switched_off: [$robot]}}
+lan: {share: 0.1, excludes: [tuning], team: {coordination: {timing: lan}}}
+neighbours: {shift: {sensors: {only_odometry: false}}}
+pose error: {shift: {sensors: {pose_error_m: 0.05, pose_lag_s: 0.1}}}
+sizes:
+  team: {body: {height_m: 1.3, pose_error_m: 0.06, pose_limit_m: 0.6, reaction_s: 0.7, deceleration: 0.7}}
+  robot: {body: {radius_m: {any: [0.2, 0.25, 0.3]}}, max_speed: {any: [0.7, 1.0]}, motion: {walking_w: 400}}
+learning: {team: {learning: true}}
+help: {team: {help: {when: [stuck, fallen, out_of_retries], timeout_s: {any: [0, 600]}}}}
+tuning:
+  world: {access_m: 3.5, room_m: 0.35, planning_speed: 0.8, passing_m: 1.8}
+  team:
+    coordination: {schedule_capacity: 2, work_wait_s: 15, load_wait_s: 20, bid_timeout_s: 1.5, seat_patience_s: 20,
+                   heartbeat_s: 0.3, election_min_s: 0.9, election_max_s: 1.5, report_s: 0.5, detection_s: 2.5,
+                   lease_s: 5, lease_grace_s: 0.8, clock_drift: 0.02, voters: all}
+    allocation: {weight_sum: 1, weight_max: 0.5, weight_latency: 0.5, duration_quantile: 0.6, stability_s: 1,
+                 trade_budget_s: 0.02, aging_s: 60, promote_after_s: 120}
+    retention: {request_days: 1}
+    between_squads: {report_s: 0.8, detection_s: 3, lease_s: 5, dissolve_after_s: 60, fewest_robots: 2, most_robots: 6,
+                     resize_after_s: 100, most_squads: 4}
+allocator: {team: {allocation: {allocator: $allocator, allocator_timeout_s: 4}}}
+forecast: {team: {coordination: {idle: forecast}}, robot: {battery: {any: [0.4, 0.7, 1.0]}}}
+going home: {excludes: [forecast], team: {coordination: {idle: home}}, robot: {home: $home}}
+charging:
+  shows: [CHARGED]
+  share: 0.25
+  moment: charges
+  bays: {any: [{}, {second_dock: [east, dock]}]}
+  robot: {battery: {any: [0.13, 0.16, 0.2]}}
+  team:
+    skills: {sit_down: {}}
+    motion: {idle_w: 140, battery_reserve: 0.12, charge_to: 0.9, charge_at_least: {any: [0, 0.5]},
+             sit_below: {any: [0, 0.1]}, sits_on_floor: $coin}
+swaps:
+  shows: [CHARGED]
+  excludes: [charging]
+  moment: charges
+  robot: {battery: {each: [0.13, 0.9, 0.2]}}
+  team: {motion: {charge_w: 0, swap_s: 6, swap_by_hand: $coin}}
+retreat: {share: 0.25, team: {coordination: {retreat_m: 4, dead_spot_m: {any: [2.5, 3]}}}}
+vehicles:
+  shows: [tasks done by vehicles]
+  bays: {cart_home: [east, waypoint]}
+  team:
+    vda5050:
+      broker: {host: localhost}
+      vehicles:
+        - {name: cart_1, manufacturer: simulated, serial_number: cart_1, home: cart_home, charger: cart_home,
+           capabilities: [tow], quantities: {payload_kg: 50}, speed: 1.0, radius_m: 0.35, stray_m: 0.7,
+           most_loads: 1, charge_below: 0.2, charge_to: 0.9, silent_s: 30, actions: {pick: pick, drop: drop, charge: startCharging}}
+  work: {kind: go_to, stops: [$a], capabilities: [tow]}
+slow recovery: {share: 0.1, shows: [visits], team: {progress: null}, shift: {operator_s: [40]}}
+
+# Work
+parcels: {moment: carries, work: {kind: carry_parcel, stops: [$a, $b]}}
+missions:
+  moment: is in a later step
+  work:
+    steps:
+      - {kind: pick, stops: [$a], retries: 1}
+      - any: [{kind: confirm, duration_s: 2, timeout_s: 1000}, {kind: go_to, stops: [$a], restart_from: 1}]
+      - {kind: drop, stops: [$b]}
+    on_cancel: [{kind: go_to, stops: [$a]}]
+    on_failure: [{kind: go_to, stops: [$a]}]
+once steps:
+  moment: is in a later step
+  work: {steps: [{kind: go_to, stops: [$a]}, {kind: inspect, stops: [$a], duration_s: 6, once: true}]}
+follow-ups:
+  work:
+    steps:
+      - {kind: inspect, stops: [$a], name: look, optional: true, timeout_s: {any: [3, 500]}}
+      - {kind: follow_up, when: {step: look, status: {any: [done, failed]}}, task: {kind: go_to, stops: [$a]}}
+stations:
+  moment: carries
+  bays: {slot_1: [west, slot], slot_2: [west, slot]}
+  team: {stations: {slot_1: {group: rack}, slot_2: {group: rack, capacity: 2, count: 1}}}
+  work: {kind: carry_parcel, stops: [$a, {any: [rack, {place: slot_1, group: rack}]}]}
+  events: [{request: report_station, name: slot_1, state: {any: [full, faulty, empty]}}]
+standing order:
+  shows: ['work: standing order']
+  bays: {belt: [west, source]}
+  team: {stations: {belt: {count: 1}}}
+  events:
+    - at: 1
+      request: set_schedule
+      schedule:
+        name: totes
+        whenever: belt
+        spec: {kind: carry_parcel, stops: [{place: belt}, {place: $a}], labels: {feature: standing order}}
+machine:
+  bays: {press: [west, machine]}
+  team: {stations: {press: {reported: true}}}
+  shift: {scenario: {machines: {press: {cycle_s: 5, values: {bar: 5}}}}}
+  work:
+    steps:
+      - {kind: inspect, stops: [press], station: press}
+      - {kind: go_to, stops: [shelf]}
+      - {kind: command, station: press, command: cycle, name: cycle, parameters: {program: 7}}
+      - kind: measure
+        stops: [shelf]
+        inputs: {bar: cycle.bar}
+        when:
+          any:
+            - {step: cycle, value: bar, exists: true, above: 1, below: 9}
+            - {step: cycle, value: bar, at_least: 6, at_most: 9}
+            - {step: cycle, value: bar, equals: 5, not_equals: 4, one_of: [5, 6]}
+pairs:
+  shows: [PAIR_CARRIES]
+  moment: carries in a pair
+  team: {skills: {carry_together: {stops: [2, 2]}}}
+  world: {parcels: [{name: beam, size: [1.6, 0.12, 0.12], carriers: 2, place: west_1}]}
+  events:
+    - {at: 0.5, order: {kind: carry_together, stops: [west_1, east_1], robots_needed: 2, parameters: {parcel: beam}}}
+coalitions:
+  robot: {quantities: {payload_kg: 5}}
+  work:
+    any:
+      - {kind: go_to, stops: [$a], robots_needed: 2, quantities: {payload_kg: 2}}
+      - {kind: go_to, stops: [$a], roles: [{name: eye, capabilities: [camera]}, {name: aide, quantities: {payload_kg: 2}}]}
+tools:
+  robot: {quantities: {payload_kg: 5}}
+  team: {tools: [lamp], skills: {inspect: {tools: [lamp], power_w: 50, needs: {payload_kg: 1}}}}
+  work: {kind: inspect, stops: [$a], duration_s: 4, duration_spread_s: 1, energy_j: 500}
+priorities:
+  team: {skills: {inspect: {interruptible: true}}}
+  work: {kind: go_to, stops: [$a], priority: {any: [10, 255]}, is_interruptible: $coin, is_critical: $coin}
+time windows:
+  work: {kind: go_to, stops: [$a], earliest_start_in_s: 10, deadline_in_s: 60, deadline_is_soft: true, late_cost: 2}
+tied tasks:
+  work: {any: [{kind: go_to, stops: [$a], predecessors: [previous]}, {kind: go_to, stops: [$a], starts_with: [previous]}]}
+named robots: {work: {kind: go_to, stops: [$a], robot: $robot, exclusive: $coin, requester: office, retries: 3}}
+coordinates: {work: {kind: go_to, stops: [{x: {any: [-1.2, 6.2]}, y: 0.9, yaw: 1, level: ground}]}}
+measuring: {shows: [SKILL_STANDS], work: {kind: measure, stops: [$a], duration_s: {any: [8, 8, 8, 35]}}}
+short sight: {needs: [parcels], share: 0.12, shows: [LOAD_CARRIED], shift: {handling: {sight_m: {any: [2.5, 4]}}}}
+clumsy hands:
+  needs: [parcels]
+  shows: [failed grasps, wrong grasps, slipped loads]
+  shift: {handling: {grasp_s: {any: [1, 4]}, release_s: {any: [1, 4]}, failed_grasps: 0.25, wrong_grasps: 0.2, slips_per_m: 0.02}}
+  events: [{at: 0, kind: other_loads, places: [shelf, bench, desk]}]
+
+# Faults. One with a duration of 0 lasts until the operator comes.
+falls: {shows: [falls], events: [{failure: torque_loss, robot: $robot, duration_s: {any: [0, 0, 4]}, when: $moment}]}
+kills: {shows: [crashes, stalls], events: [{failure: {any: [process_kill, process_pause]}, robot: $robot, when: $moment}]}
+defects:
+  shows: [robots made unfit, cameras lost]
+  events: [{failure: {any: [sensor_dropout, camera_blackout]}, robot: $robot, duration_s: {any: [0, 4]}, when: $moment}]
+network:
+  shows: [messages cut, messages lost]
+  events: [{failure: {any: [partition, message_loss]}, robot: $robot, duration_s: {any: [4, 15]}, when: $moment}]
+roaming:
+  shows: [messages lost without radio]
+  events: [{failure: roaming, robot: $robot, severity: {any: [1, 3, 8]}, period_s: 20, duration_s: 40, when: $moment}]
+dead spot: {shows: [IN_DEAD_SPOT], events: [{at: 2, failure: dead_spot, robot: $robot, lane: $corridor, severity: 1}]}
+slow disks: {shows: [SLOW_DISK], events: [{failure: slow_disk, robot: $robot, severity: {any: [200, 600]}, duration_s: 20}]}
+power loss: {shows: [UNTOLD_DEATH], events: [{kind: power_loss, robot: $robot, when: $moment}]}
+power cut: {shows: [power cuts], events: [{kind: power_cut, seconds: {any: [2, 8]}, when: $moment}]}
+carried: {shows: [robots moved by hand], events: [{kind: carried, robot: $robot, when: $moment}]}
+moved loads: {needs: [parcels], shows: [loads moved by hand], events: [{kind: load_moved, robot: $robot, when: carries}]}
+crates: {shows: [NEAR_CRATES], events: [{at: 2, kind: crates, lane: $corridor}]}
+building faults: {needs: [door], shows: [building faults], events: [{kind: building_fault, lift: $lift}]}
+vehicle faults:
+  needs: [vehicles]
+  share: 0.12
+  shows: [vehicle troubles, connections lost with the broker, links to the broker cut]
+  events: [$vehicle_fault]
+
+# What operators ask for
+spill: {shows: ['requests: apply_site'], events: [{kind: spill, place: $place}]}
+rename: {shows: ['requests: apply_site'], events: [{kind: rename, place: {any: [$a, dock, west_1]}, to: renamed}]}
+clock correction: {events: [{request: set_time}]}
+drill:
+  bays: {any: [{}, {assembly_1: [west, evacuation], assembly_2: [east, evacuation]}]}
+  events: [{request: evacuate, when: $moment}]
+stop of one: {shows: [STOPPED_AT_WORK], events: [{request: estop, robot: $robot, when: $moment}]}
+stop of all: {shows: [ALL_STOPPED], events: [{request: estop, when: $moment}]}
+shutdown: {events: [{request: shutdown, when: $moment}]}
+dismissal: {share: 0.1, robots: 3, events: [{request: leave}]}
+pauses: {events: [{request: {any: [pause, hold, pause_robot, send_home]}}]}
+changed orders: {share: 0.25, events: [{request: {any: [cancel, amend, take_back, interrupt]}}]}
+any request: {share: 0.6, events: [{request: $operation}, {request: $operation}]}

@@ -1,0 +1,113 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""No feature escapes the generator of shifts, and a sweep steers towards the pairs it lacks."""
+
+import typing
+
+import pytest
+from msgspec.structs import replace
+from pydantic import BaseModel
+from tests.simulation.small_shifts import in_the_rooms
+
+from muster.client.models import MissionModel, TaskModel
+from muster.core.operations.table import OPERATIONS
+from muster.runtime.files.team_file import Team
+from muster.runtime.files.world_file import World
+from muster.scenarios.play.rehearsal_fields import IGNORED
+from muster.scenarios.shifts import sweep
+from muster.scenarios.shifts.features import FEATURES, exercised, features_of, pairs_of
+from muster.scenarios.shifts.generator import Draft
+from muster.scenarios.shifts.run import run_shift
+from muster.scenarios.shifts.shift import Situation
+
+EXEMPT = {
+    'the client turns a date into the team time that a drawn duration also gives': (
+        'WorkOptions.deadline WorkOptions.earliest_start'
+    ),
+    'a file cannot change it': 'MissionModel.kind StepModel.status',
+    'it changes the spelling of messages, and no modelled make needs it': 'Dialect.schema_keys',
+    'it names plug-ins that the user installs': 'Team.costs',
+    'in virtual time, stairs are level floor, so no site has any': 'Restriction.stairs',
+    'importers write it, from an image or from the layout of a vendor': 'World.maps World.layout',
+    'a vehicle that is only watched needs a foreign controller, which `--group vehicles` has': (
+        'VehicleEntry.control'
+    ),
+}
+"""The fields that no shift draws, by reason. Those that virtual time ignores are in `IGNORED`."""
+
+
+@pytest.fixture(scope='module')
+def drafts():
+    return [Draft(seed, None, 15.0) for seed in range(sweep.FULL_SWEEP)]
+
+
+@pytest.fixture(scope='module')
+def empty():
+    return run_shift(in_the_rooms(seconds=1.0))
+
+
+def name_of(model, field):
+    owner = next(one for one in model.__mro__ if field in vars(one).get('__annotations__', ()))
+    return f'{owner.__name__}.{field}'
+
+
+def declared(kind, exempt, above=()):
+    """Yield the fields of all models in a type, except those below an exempt one."""
+    for inner in typing.get_args(kind):
+        yield from declared(inner, exempt, above)
+    if isinstance(kind, type(BaseModel)) and kind not in above:
+        for field, info in kind.model_fields.items():
+            if field not in IGNORED.get(kind.__name__, ()):
+                yield (name := name_of(kind, field))
+                if name not in exempt:
+                    yield from declared(info.annotation, exempt, (*above, kind))
+
+
+def drawn(value):
+    """Yield the fields that have another value than their default."""
+    if isinstance(value, BaseModel):
+        for field, info in type(value).model_fields.items():
+            if getattr(value, field) != info.get_default(call_default_factory=True):
+                yield name_of(type(value), field)
+                yield from drawn(getattr(value, field))
+    elif isinstance(value, tuple | list | dict):
+        for one in value.values() if isinstance(value, dict) else value:
+            yield from drawn(one)
+
+
+def test_every_field_of_the_files_is_either_drawn_or_exempt(drafts):
+    files = [(Team(**x.shift.team), World(**x.shift.world), x.orders) for x in drafts]
+    exempt = {name for names in EXEMPT.values() for name in names.split()}
+    fields = set(declared(Team | World | MissionModel | TaskModel, exempt))
+    assert fields - set(drawn(files)) == exempt, 'draw it in features.yaml, or give a reason here'
+
+
+def test_a_full_sweep_draws_every_feature_and_every_operation(drafts):
+    assert {name for one in drafts for name in one.shift.features} == {*FEATURES}
+    assert {x.operation for one in drafts for x in one.shift.events} >= {*OPERATIONS, 'estop'}
+
+
+def test_a_feature_counts_only_if_it_has_taken_effect(empty):
+    assert not exercised(FEATURES, empty)
+    bites = {'falls': 1, 'power cuts': 0, 'work: stations': 1, 'requests: shutdown': 1}
+    result = replace(empty, bites=bites, situations={Situation.LIFT_USED.value: 1})
+    names = ['falls', 'stations', 'shutdown', 'lift', 'power cut', 'machine', 'drill', 'learning']
+    assert exercised(names, result) == names[:4]
+
+
+def test_a_sweep_prefers_the_pairs_that_it_lacks(monkeypatch, empty):
+    played = []
+
+    def play(job):
+        played.append(job[0])
+        return replace(empty, seed=job[0])
+
+    monkeypatch.setattr(sweep, '_run_one', play)
+    monkeypatch.setattr(sweep, 'exercised', lambda names, result: names)
+    pairs = sweep.run_shifts(range(100), None, 15.0).pairs
+    unsteered = set().union(*(pairs_of(features_of(seed)) for seed in range(100)))
+    assert len(pairs) == len(pairs_of(FEATURES)) and 'marks + pairs' not in pairs
+    assert sum(map(bool, pairs.values())) > len(unsteered)
+    sweep.run_shifts([steered := max(played)], None, 15.0)
+    assert played[-1] == steered > sweep.STRIDE
