@@ -118,10 +118,12 @@ def things_ahead(
     view: BodyView, line: Sequence[complex], metres: float = AHEAD_M
 ) -> list[complex]:
     """Return what the body senses on the next part of a route."""
+    if len(line) < 2:
+        return []
     ahead = geometry.prefix(line, metres)
     return [
         at
-        for at in (_sensed(view) if len(line) > 1 else ())
+        for at in _sensed(view)
         if abs(at - ahead[0]) < metres + BESIDE_M
         if geometry.to_line(at, ahead) < min(BESIDE_M, abs(at - ahead[0]) - 0.01)
     ]
