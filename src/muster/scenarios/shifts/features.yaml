@@ -180,7 +180,7 @@ machine:
     steps:
       - {kind: inspect, stops: [press], station: press}
       - {kind: go_to, stops: [shelf]}
-      - {kind: command, station: press, command: cycle, name: cycle, parameters: {program: 7}}
+      - {kind: command, station: press, command: cycle, name: cycle, parameters: {program: 7}, transfer: none}
       - kind: measure
         stops: [shelf]
         inputs: {bar: cycle.bar}
@@ -189,6 +189,12 @@ machine:
             - {step: cycle, value: bar, exists: true, above: 1, below: 9}
             - {step: cycle, value: bar, at_least: 6, at_most: 9}
             - {step: cycle, value: bar, equals: 5, not_equals: 4, one_of: [5, 6]}
+kitting:
+  share: 0.12
+  bays: {table: [west, table]}
+  shift: {handling: {containers: [stock at table]}}
+  work: {steps: [{kind: pick, stops: [$a]}, {kind: drop, stops: [table], into: stock at table}]}
+  events: [{at: 0, kind: other_loads, places: [table]}]
 pairs:
   shows: [PAIR_CARRIES]
   moment: carries in a pair
@@ -252,7 +258,7 @@ vehicle faults:
 # What operators ask for
 spill: {shows: ['requests: apply_site'], events: [{kind: spill, place: $place}]}
 rename: {shows: ['requests: apply_site'], events: [{kind: rename, place: {any: [$a, dock, west_1]}, to: renamed}]}
-clock correction: {events: [{request: set_time}]}
+clock correction: {events: [{request: set_time}, {request: set_time}]}
 drill:
   bays: {any: [{}, {assembly_1: [west, evacuation], assembly_2: [east, evacuation]}]}
   events: [{request: evacuate, when: $moment}]

@@ -28,6 +28,8 @@ from muster.simulation.vehicles.generator import with_habits
 TEAM_SIZES = (2, 2, 2, 3)
 STATIONS = ('shelf', 'bench', 'desk')
 CART = 'cart_1'
+DATE_S = 1.9e9
+"""[s] since 1970 around which operators set the clock. The robots start without a date."""
 ORDER_S = 2.5
 """[s] of a shift for each task in its backlog."""
 
@@ -110,7 +112,7 @@ class Draft:
             event |= {'kind': Happening.REQUEST, 'operation': operation}
             if operation in OPERATIONS:
                 names = self._robots, self._squads, self._world['lanes']
-                subjects = Subjects(*names, self._next_task, NODE_TIME_S + at)
+                subjects = Subjects(*names, self._next_task, DATE_S)
                 given = draw_arguments(self._rng, OPERATIONS[operation], subjects) | given
         return event | {'arguments': given.get('arguments', given)}
 

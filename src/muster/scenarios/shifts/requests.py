@@ -85,4 +85,8 @@ def draw_arguments(rng: random.Random, row: Operation, subjects: Subjects) -> di
 
     request = inspect.type_info(row.request)
     assert isinstance(request, inspect.StructType)
-    return fields(request.fields, is_row=True)
+    drawn = fields(request.fields, is_row=True)
+    if 'fields' in drawn:  # An amendment may hold only the values that it names.
+        spec = {'priority': 200, 'duration_s': 3.0, 'stops': [{'place': b}]}
+        drawn['spec'] = {'kind': '', **{name: spec[name] for name in drawn['fields']}}
+    return drawn
