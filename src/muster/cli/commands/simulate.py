@@ -106,7 +106,7 @@ class _Runs:
     type=click.IntRange(1, 50),
     default=None,
     help='Size of the team or group.  [default: 5; for squads 3 each; for consensus 1, 3, 5 and 7 '
-    'in turn; for floors 2 to 16; for vehicles and shifts 2 to 6]',
+    'in turn; for floors 2 to 16; for vehicles 2 to 6; for shifts 2 to 4]',
 )
 @click.option(
     '--squads',
