@@ -337,7 +337,7 @@ class FloorGuard:
             self.cause = Wait(WaitKind.ZONE, zone)
         elif self._obstacles.is_at_one(view.pose):
             self.cause = OBSTACLE
-        elif not self.is_led and things_ahead(view, path, PASSED_M):
+        elif path and not self.is_led and things_ahead(view, path, PASSED_M):
             self.cause = OBSTACLE  # Its skill steers off the granted floor to avoid that.
         if self.load.is_waiting and self.holds_skill:
             step = replace(step, wait=None)
