@@ -18,7 +18,8 @@ class Track:
     """Belongs to one robot or vehicle."""
 
     def __init__(self, pose: Pose2D) -> None:
-        self.pose = pose
+        self.pose = self.heard_pose = pose
+        """Where it is, and where it was when the team could last hear it."""
         self.work: object = None
         """Identifies its task and step, but not the attempt: a new attempt is no progress."""
         self.stalled_s = 0.0

@@ -153,6 +153,8 @@ class Truth:
         for name in run.robots:
             facts += [(Fact.CUT_OFF, name)] * (run.links.linked_s(name) <= PERIOD_S)
         self._seen |= dict.fromkeys(facts, self.now)
+        for name in (x for x in self.tracks if not self.holds(x, Fact.SILENT, Fact.CUT_OFF)):
+            self.tracks[name].heard_pose = self.tracks[name].pose
         is_starting = run.links.changed_at <= PERIOD_S and self.now < STALLS_S
         if not is_starting and (run.terrain.obstacles or any(x not in ROUTINE for x, _ in facts)):
             self.disturbed_at = self.now
