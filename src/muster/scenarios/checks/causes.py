@@ -114,7 +114,8 @@ class Causes:
                 is_faulty = truth.held(robot, Fact.DEFECTIVE, Fact.DISPLACED)
                 return only_if(is_faulty, robot) | only_if(is_cut_off, LEADER)
             case WaitKind.SKILL:
-                return only_if(body.work and body.work.spec.kind == by, robot)
+                kinds = (x.spec.kind for x in own if x.id == truth.task_of(robot))
+                return only_if(body.work and by in (body.work.spec.kind, *kinds), robot)
             case WaitKind.OTHER:  # It names the failure of an errand.
                 return only_if(truth.has_failed_errand.get(robot), robot)
             case kind if kind in OF_ITS_TASK:

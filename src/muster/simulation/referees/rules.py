@@ -48,6 +48,8 @@ class RuleChecker(Checker):
         self._world = run.terrain.world
         self._before: dict[RobotId, Pose2D] = {}
         self._caught: set[tuple[RobotId, str]] = set()
+        self._inside: set[tuple[RobotId, str]] = set()
+        """The way out of one area may lead through the next."""
         self._changed_at, self._is_time_set = -math.inf, False
         run.agenda.after(0.0, self._look)
 
@@ -57,9 +59,12 @@ class RuleChecker(Checker):
     def _look(self) -> None:
         run = self._run
         run.agenda.after(LOOK_S, self._look)
-        sites = run.ledger.duty.sites if len(run.worlds) > 1 else None
+        sites = run.ledger.duty.sites
+        if sites and sites.current.file.sha256 not in run.worlds:
+            return  # The caller hands files to the robots itself.
         if sites and (world := run.worlds[sites.current.file.sha256]) is not self._world:
             self._world, self._changed_at = world, run.agenda.now
+            self._inside.clear()
         if not (self._world.areas or self._world.restrictions):
             return
         for robot, body in run.terrain.bodies.items():
@@ -86,15 +91,18 @@ class RuleChecker(Checker):
         is_on_level = at.level == self._world.level_of(area.level)
         metres = polygon_distance(complex(at.x, at.y), area.polygon) if is_on_level else math.inf
         size = run.robots[robot].config.body if is_robot else None
+        is_leaving = any(x == robot and other != name for x, other in self._inside)
+        is_caught = key in self._caught and not metres
+        (self._inside.add if is_caught and is_binding else self._inside.discard)(key)
         if area.kind != 'keep_out':
             if area.kind == 'slow' and area.speed and is_robot and is_binding and not metres:
                 self._judge_speed(robot, at, name, area.speed)
-        elif not is_binding or key in self._caught:
+        elif not is_binding or is_leaving or key in self._caught:
             is_at = metres <= (2 * size.radius_m if size else CLEAR_M)
             is_at = is_at or (not is_robot and self._holds_floor(robot, area))
             (self._caught.add if is_at else self._caught.discard)(key)
             self.seen['caught'] += is_binding and not metres
-            self.seen['left'] += is_binding and not is_at
+            self.seen['left'] += is_binding and not (is_at or is_leaving)
         elif not metres or (
             size and metres < size.radius_m - max(size.pose_error_m, run.pose_error_m)
         ):
