@@ -27,7 +27,7 @@ class Feature(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     the robots its items in turn, and a word such as `$robot` is drawn by the generator.
     """
 
-    share: float = 0.15
+    share: float = 0.13
     """Of the seeds that draw it."""
     needs: tuple[str, ...] = ()
     excludes: tuple[str, ...] = ()
@@ -47,7 +47,7 @@ class Feature(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     work: dict[str, Any] = {}
     """A task of the backlog, written as in a mission file."""
     events: tuple[Any, ...] = ()
-    """Each has a `kind`, `failure`, `request` or `order`, and arguments. Its `at` is drawn."""
+    """Each is null, or has a `kind`, `failure`, `request` or `order`, with its arguments."""
 
 
 FEATURES = msgspec.yaml.decode(

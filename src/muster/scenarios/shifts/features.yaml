@@ -26,18 +26,23 @@ basics:
       carry_parcel: {requires: [arms], duration_s: 2, stops: [2, 2]}
       pick: {requires: [arms], duration_s: 2}
       drop: {requires: [arms], duration_s: 2, stops: [0, 1]}
-  shift: {sensors: {only_odometry: true}, operator_s: [2, 5], busy_s: 0, moment_s: 12}
-  work: {kind: {any: [go_to, inspect]}, stops: [$a], duration_s: 2}
+  shift: {sensors: {only_odometry: true}, operator_s: [2, 5], busy_s: 0, moment_s: 20}
+  work: {kind: go_to, stops: [$a]}
 
 # The site
 loop:
   world: {one_way: {any: [[], [[west_1, east_1], [east_bypass, west_bypass]]]}}
 lift:
+  share: 0.06
   shows: [LIFT_USED]
   moment: is in a lift
   world: {lifts: {lift: {wait_s: {any: [2, 2, 2, 15]}, travel_s: 3, width: 2.1}}}
   work: {kind: go_to, stops: [lobby]}
+  events:
+    - any: [null, null, null, {at: 1, order: {kind: go_to, stops: [lobby]}},
+            {at: 10, failure: torque_loss, robot: $robot, duration_s: 4, when: is in a lift}]
 door:
+  share: 0.06
   shows: [CORRIDOR_USED]
   world:
     doors:
@@ -81,11 +86,11 @@ people:
   world: {people: [{places: [shelf, bench], speed: 0.7, rests_s: 3}]}
 
 # The team
-squads: {robots: 4, share: 0.12}
+squads: {robots: 4, share: 0.1}
 witness: {share: 0.12, team: {witnesses: [{name: witness_1, squad: squad_1}]}}
 absent member: {robots: 3, share: 0.12, excludes: [squads], shift: {switched_off: [$robot]}}
 lan: {share: 0.1, excludes: [tuning], team: {coordination: {timing: lan}}}
-neighbours: {shift: {sensors: {only_odometry: false}}}
+neighbours: {share: 0.1, shift: {sensors: {only_odometry: false}}}
 pose error: {shift: {sensors: {pose_error_m: 0.05, pose_lag_s: 0.1}}}
 sizes:
   team: {body: {height_m: 1.3, pose_error_m: 0.06, pose_limit_m: 0.6, reaction_s: 0.7, deceleration: 0.7}}
@@ -108,7 +113,7 @@ forecast: {team: {coordination: {idle: forecast}}, robot: {battery: {any: [0.4, 
 going home: {excludes: [forecast], team: {coordination: {idle: home}}, robot: {home: $home}}
 charging:
   shows: [CHARGED]
-  share: 0.25
+  share: 0.17
   moment: charges
   bays: {any: [{}, {second_dock: [east, dock]}]}
   robot: {battery: {any: [0.13, 0.16, 0.2]}}
@@ -124,6 +129,7 @@ swaps:
   team: {motion: {charge_w: 0, swap_s: 6, swap_by_hand: $coin}}
 retreat: {share: 0.25, team: {coordination: {retreat_m: 4, dead_spot_m: {any: [2.5, 3]}}}}
 vehicles:
+  share: 0.06
   shows: [tasks done by vehicles]
   bays: {cart_home: [east, waypoint]}
   team:
@@ -134,10 +140,10 @@ vehicles:
            capabilities: [tow], quantities: {payload_kg: 50}, speed: 1.0, radius_m: 0.35, stray_m: 0.7,
            most_loads: 1, charge_below: 0.2, charge_to: 0.9, silent_s: 30, actions: {pick: pick, drop: drop, charge: startCharging}}
   work: {kind: go_to, stops: [$a], capabilities: [tow]}
-slow recovery: {share: 0.1, shows: [visits], team: {progress: null}, shift: {operator_s: [40]}}
+slow recovery: {share: 0.1, shows: [visits], team: {progress: null}, shift: {operator_s: [25]}}
 
 # Work
-parcels: {moment: carries, work: {kind: carry_parcel, stops: [$a, $b]}}
+parcels: {share: 0.06, moment: carries, work: {kind: carry_parcel, stops: [$a, $b]}}
 missions:
   moment: is in a later step
   work:
@@ -202,6 +208,7 @@ pairs:
   world: {parcels: [{name: beam, size: [1.6, 0.12, 0.12], carriers: 2, place: west_1}]}
   events:
     - {at: 0.5, order: {kind: carry_together, stops: [west_1, east_1], robots_needed: 2, parameters: {parcel: beam}}}
+    - any: [null, null, null, {at: 14, failure: torque_loss, robot: $robot, duration_s: 4, when: carries in a pair}]
 coalitions:
   robot: {quantities: {payload_kg: 5}}
   work:
@@ -246,7 +253,7 @@ slow disks: {shows: [SLOW_DISK], events: [{failure: slow_disk, robot: $robot, se
 power loss: {shows: [UNTOLD_DEATH], events: [{kind: power_loss, robot: $robot, when: $moment}]}
 power cut: {shows: [power cuts], events: [{kind: power_cut, seconds: {any: [2, 8]}, when: $moment}]}
 carried: {shows: [robots moved by hand], events: [{kind: carried, robot: $robot, when: $moment}]}
-moved loads: {needs: [parcels], shows: [loads moved by hand], events: [{kind: load_moved, robot: $robot, when: carries}]}
+moved loads: {needs: [parcels], shows: [loads moved by hand], events: [{at: 8, kind: load_moved, robot: $robot, when: carries}]}
 crates: {shows: [NEAR_CRATES], events: [{at: 2, kind: crates, lane: $corridor}]}
 building faults: {needs: [door], shows: [building faults], events: [{kind: building_fault, lift: $lift}]}
 vehicle faults:
@@ -265,7 +272,10 @@ drill:
 stop of one: {shows: [STOPPED_AT_WORK], events: [{request: estop, robot: $robot, when: $moment}]}
 stop of all: {shows: [ALL_STOPPED], events: [{request: estop, when: $moment}]}
 shutdown: {events: [{request: shutdown, when: $moment}]}
-dismissal: {share: 0.1, robots: 3, events: [{request: leave}]}
+dismissal:
+  share: 0.1
+  robots: 3
+  events: [{request: leave, robot: robot_2}, {any: [null, {at: 70, order: {kind: go_to, stops: [$a], robot: robot_2}}]}]
 pauses: {events: [{request: {any: [pause, hold, pause_robot, send_home]}}]}
 changed orders: {share: 0.25, events: [{request: {any: [cancel, amend, take_back, interrupt]}}]}
 any request: {share: 0.6, events: [{request: $operation}, {request: $operation}]}

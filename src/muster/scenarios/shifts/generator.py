@@ -30,8 +30,8 @@ STATIONS = ('shelf', 'bench', 'desk')
 CART = 'cart_1'
 DATE_S = 1.9e9
 """[s] since 1970 around which operators set the clock. The robots start without a date."""
-ORDER_S = 2.5
-"""[s] of a shift for each task in its backlog."""
+ORDER_S = 11.0
+"""[s] of a shift for each task that a robot gets."""
 
 
 def draw_shift(seed: int, robots: int | None, seconds: float) -> Shift:
@@ -66,8 +66,11 @@ class Draft:
             vehicles[CART], entry['dialect'] = with_habits(rng, VehicleSetup())
         kinds = [name for name, row in self._rows.items() if row.work]
         self._kinds = itertools.cycle([*rng.sample(kinds[1:], len(kinds) - 1), kinds[0]])
-        backlog = [self._next_task() for _ in range(round(seconds / ORDER_S))]
-        events = [self._event(self._fill(one)) for row in rows for one in row.events]
+        backlog = [
+            self._next_task() for _ in range(max(len(kinds) - 1, round(count * seconds / ORDER_S)))
+        ]
+        drawn = [self._fill(one) for row in rows for one in row.events]
+        events = [self._event(one) for one in drawn if one]
         fields = {
             'seed': seed,
             'seconds': seconds,
