@@ -76,5 +76,8 @@ class VirtualFiles:
             if (world.one_way, world.places) != (stage.world.one_way, stage.world.places):
                 self._run.traffic.routes = None  # this checker knows only the first version
             spare = self._run.terrain.world.parcels[len(stage.world.parcels) :]
+            anywhere = {'place': next(iter(world.places))}
+            spare = tuple(one.model_copy(update=anywhere) for one in spare)
+            self._run.terrain.parcels.places |= {x: world.pose_of(x) for x in world.places}
             site = replace(site, world=world.model_copy(update={'parcels': world.parcels + spare}))
         self._run.robots[robot].prepared(site)

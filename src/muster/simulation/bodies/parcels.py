@@ -57,6 +57,8 @@ class Parcels:
             for one in world.parcels
             if one.name not in self._supplied
         }
+        self.places = {name: world.pose_of(name) for name in world.places}
+        """Of all versions of the site."""
         self._world = world
         self._now = now
         self._ends_m = {one.name: end_of(one) for one in world.parcels if one.carriers == 2}
@@ -168,7 +170,7 @@ class Parcels:
             spare = self._spare.pop()
             self._served = {x: one for x, one in self._served.items() if one != spare}
             self._served[work] = spare
-            self.poses[spare] = world.pose_of(stop.place) if stop.place else at
+            self.poses[spare] = self.places[stop.place] if stop.place else at
         name = str(given.get('parcel') or self._served.get(work, ''))
         if name not in self._supplied or name not in self.poses:
             return spec
