@@ -31,6 +31,7 @@ from muster.scenarios.checks.truth import IMMOBILE, STALE_S, Fact, Truth
 from muster.scenarios.checks.waits import StatedWaits
 from muster.scenarios.virtual.observer import VirtualObserver
 from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.referees.geometry import to_path
 
 UNVERIFIED = {'cost_failed', 'allocator_failed', 'webhook_stalled', 'vehicle_message_dropped'}
 UNVERIFIED |= {'vehicle_size_unknown', 'site_file_unused', 'planner_not_ready', 'storage_failed'}
@@ -98,6 +99,8 @@ class Alerts:
         """What a cause is about; nothing if it is false."""
         truth, name, facts = self._truth, cause.subject.name, cause.facts or Facts()
         match code:
+            case 'off_roadmap' if self._is_off_the_lanes(name):
+                return {name}
             case _ if code in ABOUT_THE_SUBJECT and cause.subject.kind != 'schedule':
                 is_repaired = truth.holds(name, Fact.UNTRIED) and not truth.held(name, *IMMOBILE)
                 truth.exemptions[Exemption.UNSEEN_REPAIR] += is_repaired
@@ -153,6 +156,11 @@ class Alerts:
         said = truth.world.pose_of(facts.near) if facts.near in truth.world.places else said
         is_there = at and (facts.robot or (said and separation(at, said) < TRAIL_M))
         return bool(is_there) or name in truth.orders.moved_loads
+
+    def _is_off_the_lanes(self, robot: RobotId) -> bool:
+        """Half the distance will do, since the robot may be walking back."""
+        world, at = self._truth.world, self._truth.tracks[robot].pose
+        return all(to_path(at, [*map(world.pose_of, x)]) > world.access_m / 2 for x in world.lanes)
 
     def _is_near(self, robot: RobotId, place: str) -> bool:
         truth, world = self._truth, self._truth.world

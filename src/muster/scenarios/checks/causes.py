@@ -327,7 +327,9 @@ class Causes:
         if not self._is_at(name, truth.tracks[robot].pose, AT_THING_M):
             return set()
         is_coming = name in (*building.moving_lifts, *building.opening_doors)
-        return only_if(truth.held(name, Fact.BROKEN), name) | only_if(is_coming, TIME)
+        down = filter(truth.is_immobile, truth.bodies.keys() - {robot})
+        found = {x for x in down if self._is_at(name, truth.tracks[x].pose, IN_THE_WAY_M)}
+        return found | only_if(truth.held(name, Fact.BROKEN), name) | only_if(is_coming, TIME)
 
     def _is_at(self, name: str, here: Pose2D, metres: float) -> bool:
         world = self._truth.world

@@ -126,6 +126,7 @@ class Truth:
         """The attempts at each task that have failed on a body."""
         self.restarts: Counter[TaskId] = Counter()
         """Those that were stopped while a robot was cut off."""
+        self._shut_since: dict[str, float] = {}
         self._seen: dict[tuple[Fact, str], float] = {}
         self.has_failed_errand: dict[RobotId, bool] = {}
 
@@ -289,6 +290,11 @@ class Truth:
         run, building = self.run, self.run.terrain.building
         silent = (*building.automatic, *self.world.lifts) if building.is_silent else ()
         yield from ((Fact.BROKEN, name) for name in (*building.recalled, *silent))
+        self._shut_since = {x: self._shut_since.get(x, self.now) for x in building.moving_lifts}
+        for name, since in self._shut_since.items():
+            lift = run.terrain.world.lifts[name]
+            if self.now - since > lift.wait_s + len(lift.places) * lift.travel_s:
+                yield Fact.BROKEN, name
         for name, area in self.world.areas.items():
             if area.kind == 'keep_out' and is_in_force(area, run.node_time) is not False:
                 yield Fact.KEEP_OUT, name
