@@ -347,6 +347,7 @@ class ProgressMonitor:
             if self._stalls[name].seconds >= self.table.traffic.alert_s - STALL_S
             if self._stalls[name].kind in IN_TRAFFIC and self.is_unhindered(name)
             if not (self.is_loading or name in self._barred or self._root(name))
+            if self.walkers[name].waits_for not in self.dead_spots  # That has its own alert.
         }
         due = {name for name, since in self._jams.items() if now - since >= STALL_S}
         for name in sorted(due, reverse=True):
