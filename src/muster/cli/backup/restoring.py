@@ -6,7 +6,11 @@
 from __future__ import annotations
 
 import math
+import os
+import shutil
 import tempfile
+from contextlib import closing
+from itertools import chain
 from pathlib import Path
 
 from msgspec.structs import asdict
@@ -84,8 +88,8 @@ class Restoration:
         )
         told = Event(id=f'{self.generation}.0', **asdict(change))
         # The skipped entries count as covered, so that any older cursor leads to this event.
-        skipped = Archive(events=(told,), span=(manifest.index, self.generation))
-        self._history = [*backup.history(), skipped]
+        self._skipped = Archive(events=(told,), span=(manifest.index, self.generation))
+        self._files = named_files(self.ledger, backup.batches())
 
     def require_empty(self, data: Path) -> None:
         """Raise RefusedError if any robot has data there."""
@@ -116,17 +120,18 @@ class Restoration:
             ) from error
 
     def _write_records(self, data: Path) -> None:
+        with closing(ArchiveFile(data / FILE_NAME, math.inf)) as archive:
+            for batch in chain(self._backup.batches(), [self._skipped]):
+                archive.add([batch])
         logs = restored_logs(self.ledger, self.members, self._groups, self.generation)
         for robot, by_group in logs.items():
             for group, records in by_group.items():
                 place = place_of_log(data / robot / 'log', self.team.team, robot, group)
                 with WriteAheadLog(*place) as log:
                     log.append(records)
-            archive = ArchiveFile(data / robot / FILE_NAME, math.inf)
-            try:
-                archive.add(self._history)
-            finally:
-                archive.close()
+            shutil.copyfile(data / FILE_NAME, data / robot / FILE_NAME)
+            with (data / robot / FILE_NAME).open() as copy:
+                os.fsync(copy.fileno())
             write_generation(data / robot, self.generation)
 
     def _write_files(self, data: Path) -> None:
@@ -137,7 +142,7 @@ class Restoration:
             for store in (SITES, RESULTS)
         }
         keepers = Keepers(frozenset(self.members))
-        for name, file in reversed(named_files(self.ledger, self._history).items()):
+        for name, file in reversed(self._files.items()):
             if name in self._backup.manifest.sha256:
                 store, content = name.partition('/')[0], self._backup.read(name)
                 for robot in self.members if store == SITES else keepers.of(file, ''):

@@ -16,29 +16,19 @@ from typing import Any
 import msgspec
 from rcl_interfaces.srv import GetParameters
 
-from muster.client.errors import EventsLostError, FailedError, NoTeamError, NotFoundError
+from muster.client.errors import FailedError, NotFoundError
 from muster.client.jobs.archive_reader import (
     REPEAT_S,
-    has_no_later_events,
-    read_actions,
-    read_events,
-    read_tasks,
 )
+from muster.client.jobs.history_backup import save_history
 from muster.client.jobs.link import RETURN_S
 from muster.client.ros.files import file_client
 from muster.client.ros.team_link import Job, TeamLink, until
-from muster.core.ledger.history import WHOLE_ENTRY, Archive, Event, position_of
 from muster.core.ledger.ledger import Ledger
-from muster.core.ledger.receipts import task_number
 from muster.core.model_versions import ModelFile
-from muster.core.types import RobotId
 from muster.runtime.backup import ledger_copies
-from muster.runtime.backup.file import ARCHIVE, LEDGER, SITES, Backup, named_files
+from muster.runtime.backup.file import LEDGER, SITES, Backup, named_files
 from muster.runtime.backup.ledger_copies import Piece, PieceQuery
-from muster.runtime.storage.archive import TaskFilter
-
-ALL = 2**31
-"""More rows than an archive has."""
 
 
 def save(link: TeamLink, backup: Backup, patience_s: float) -> Job[Ledger]:
@@ -55,11 +45,8 @@ def save(link: TeamLink, backup: Backup, patience_s: float) -> Job[Ledger]:
     ledger.restore(whole.data)
     manifest.index, manifest.term = whole.index, whole.term
     backup.add(LEDGER, whole.data)
-    history = yield from _read_records(link, ledger, manifest.missing)
-    if history:
-        history += yield from _read_events(link, whole.index, patience_s + RETURN_S)
-    backup.add(ARCHIVE, msgspec.json.encode(history))
-    if files := named_files(ledger, history):
+    with_files = yield from save_history(link, backup, ledger, patience_s + RETURN_S)
+    if files := named_files(ledger, with_files):
         yield from _add_files(link, backup, files)
     sites = ledger.duty.sites
     if sites is not None and f'{SITES}/{sites.current.file.sha256}' not in manifest.sha256:
@@ -108,53 +95,6 @@ def _ask(link: TeamLink, client: Any, query: PieceQuery) -> Job[Piece]:
     finally:
         for call in calls:
             client.remove_pending_request(call)
-
-
-def _read_records(link: TeamLink, ledger: Ledger, missing: list[str]) -> Job[list[Archive]]:
-    """Read ended tasks and actions. A team that keeps no archive gives an empty list."""
-    errors: dict[RobotId, str] = {}
-    try:
-        tasks = yield from read_tasks(link, TaskFilter(), ALL, errors)
-        actions = yield from read_actions(link, (), ALL, errors)
-    except FailedError:
-        if errors and all('retention.archive_days' in one for one in errors.values()):
-            return []
-        raise
-    missing += (f'what only the archive of {robot} has: {why}' for robot, why in errors.items())
-    made, still_open = ledger.tasks_made, {task.id for task in ledger.open_tasks()}
-    ended = (one for one in tasks if task_number(one.id) <= made and one.id not in still_open)
-    earlier = (one for one in actions if task_number(one.task_id) <= made or not one.accepted)
-    return [Archive(tuple(ended), tuple(earlier))]
-
-
-def _read_events(link: TeamLink, index: int, patience_s: float) -> Job[list[Archive]]:
-    """Read the events up to a log entry, as one record for each stretch without a gap."""
-    stretches = []
-    events: list[Event] = []
-    cursor, heard_at = (0, WHOLE_ENTRY), time.monotonic()
-    begins = 0
-    while cursor[0] <= index:
-        try:
-            page, is_behind = yield from read_events(link, cursor, index)
-        except EventsLostError as gap:
-            stretches.append(Archive(events=tuple(events), span=(begins, cursor[0])))
-            cursor, events = position_of(gap.cursor), []
-            begins = cursor[0]
-            continue
-        except NoTeamError:
-            page, is_behind = (), True
-        if page:
-            if not cursor[0]:
-                begins = position_of(page[0].id)[0] - 1
-            events += (one for one in page if position_of(one.id)[0] <= index)
-            cursor, heard_at = position_of(page[-1].id), time.monotonic()
-        elif not is_behind or (yield from has_no_later_events(link, cursor)):
-            break
-        elif time.monotonic() > heard_at + patience_s:
-            raise FailedError('no robot hands over the events: see `muster alerts`, and try again')
-        else:
-            yield from until(lambda: False, REPEAT_S)
-    return [*stretches, Archive(events=tuple(events), span=(min(begins, index), index))]
 
 
 def _add_files(link: TeamLink, backup: Backup, files: dict[str, ModelFile]) -> Job[None]:

@@ -8,8 +8,11 @@ A robot that was away may have gaps, and with several squads only some robots ha
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+import math
+from bisect import bisect_right
+from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import Future
+from typing import Any
 
 import msgspec
 
@@ -19,7 +22,7 @@ from muster.core.ledger.history import WHOLE_ENTRY, Action, Event, Position
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId
-from muster.runtime.storage.archive import BUSY, MOST_ROWS, Found, Query, TaskFilter
+from muster.runtime.storage.archive import BUSY, MOST_ROWS, Found, Query, TaskFilter, row_key
 
 ANSWER_S = 5.0
 REPEAT_S = 1.0
@@ -48,17 +51,8 @@ def read_tasks(
         Query(**fields | {'task_ids': ids[start : start + MOST_ROWS]})
         for start in range(0, max(len(ids), 1), MOST_ROWS)
     ]
-    pages = yield from _read(link, queries, limit, errors)
-    tasks = [task for found in pages for task in found.tasks]
-    # A squad's view of a task names no request. The team's view has a lower attempt number, and
-    # the squad as its robot.
-    merged = {task.id: task for task in sorted(tasks, key=lambda task: bool(task.request_id))}
-    for task in tasks:
-        known = merged[task.id]
-        if task.state is known.state and task.attempt > known.attempt:
-            merged[task.id] = msgspec.structs.replace(
-                known, robot=task.robot, crew=task.crew, attempt=task.attempt
-            )
+    merged: dict[TaskId, Task] = {}
+    yield from scan(link, queries, limit, lambda x: merged.update({t.id: t for t in x}), errors)
     ordered = sorted(wanted.select(merged.values()), key=lambda one: task_number(one.id))
     return ordered[max(len(ordered) - limit, 0) :]
 
@@ -71,9 +65,9 @@ def read_actions(
 ) -> Job[list[Action]]:
     """The newest actions of operators, on these tasks if any are named; oldest first."""
     query = Query(of_actions=True, task_ids=tuple(task_ids))
-    pages = yield from _read(link, [query], limit, errors)
-    merged = {(one.at, one.request_id): one for found in pages for one in found.actions}
-    return [merged[key] for key in sorted(merged)][-limit:]
+    actions: list[Action] = []
+    yield from scan(link, [query], limit, actions.extend, errors)
+    return sorted(actions, key=lambda one: (one.at, one.request_id))[-limit:]
 
 
 def read_events(
@@ -133,7 +127,7 @@ def read_events(
 def has_no_later_events(link: Link, after: Position) -> Job[bool]:
     """Whether the leader's archive ends here. The newest log entries need not be commands."""
     leader = (yield from link.found()).leader
-    found = (yield from _ask(link, [leader], Query(events_after=after)))[leader]
+    found = (yield from _ask(link, {leader: Query(events_after=after)}))[leader]
     return not (found.error or found.events or found.resumes_at)
 
 
@@ -142,29 +136,60 @@ def _living(link: Link) -> list[RobotId]:
     return [one.robot for one in team.robots if one.is_alive] if team is not None else []
 
 
-def _read(
-    link: Link, queries: Sequence[Query], limit: int, errors: dict[RobotId, str] | None
-) -> Job[list[Found]]:
+def scan(
+    link: Link,
+    queries: Sequence[Query],
+    limit: int,
+    take: Callable[[list[Any]], object],
+    errors: dict[RobotId, str] | None = None,
+) -> Job[None]:
+    """Pass the merged rows of all archives to `take`, newest first and a page at a time.
+
+    At most one page of each robot is in memory, and at most `limit` rows are read from each.
+    """
     robots = yield from link.archives(_living(link))
-    answers: list[Found] = []
-    errors = {} if errors is None else errors
+    errors, is_answered = {} if errors is None else errors, False
     errors |= {robot: 'it offers none' for robot in _living(link) if robot not in robots}
-    for query in queries:
-        asked = [robot for robot in robots if errors.get(robot) != NO_ANSWER]
-        for offset in range(0, limit, MOST_ROWS):
-            rows = min(limit - offset, MOST_ROWS)
-            page = msgspec.structs.replace(query, limit=rows, offset=offset)
-            found = yield from _ask(link, asked, page)
-            errors |= {robot: one.error for robot, one in found.items() if one.error}
-            answers += (one for one in found.values() if not one.error)
-            asked = [
-                robot for robot, one in found.items() if len(one.tasks or one.actions) == rows
-            ]
-            if not asked:
-                break
-    if not answers and limit > 0:
+    for query in queries if limit > 0 else ():
+        first = msgspec.structs.replace(query, limit=min(limit, MOST_ROWS))
+        unread = {robot: first for robot in robots if errors.get(robot) != NO_ANSWER}
+        pages: dict[RobotId, list[Any]] = {}
+        while unread:
+            due = {robot: one for robot, one in unread.items() if not pages.get(robot)}
+            for robot, found in (yield from _ask(link, due)).items():
+                asked, rows = unread.pop(robot), list[Any](found.tasks or found.actions)
+                errors |= {robot: found.error} if found.error else {}
+                is_answered |= not found.error
+                # New records shift the pages of an earlier release.
+                pages[robot] = [x for x in rows if not asked.follows or row_key(x) > asked.follows]
+                if len(rows) == asked.limit and (read := asked.offset + len(rows)) < limit:
+                    last = row_key(pages[robot][-1]) if pages[robot] else asked.follows
+                    unread[robot] = msgspec.structs.replace(
+                        asked, limit=min(limit - read, MOST_ROWS), offset=read, follows=last
+                    )
+            known = min((x.follows for x in unread.values() if x.follows), default=(math.inf, ''))
+            whole = []
+            for page in pages.values():
+                end = bisect_right(page, known, key=row_key)
+                whole += page[:end]
+                del page[:end]
+            merged = {row_key(x): x for x in whole} if query.of_actions else _merged_tasks(whole)
+            take(sorted(merged.values(), key=row_key))
+    if not is_answered and limit > 0:
         raise FailedError(_reasons(errors))
-    return answers
+
+
+def _merged_tasks(tasks: Sequence[Task]) -> dict[TaskId, Task]:
+    # A squad's view of a task names no request. The team's view has a lower attempt number, and
+    # the squad as its robot.
+    merged = {task.id: task for task in sorted(tasks, key=lambda task: bool(task.request_id))}
+    for task in tasks:
+        known = merged[task.id]
+        if task.state is known.state and task.attempt > known.attempt:
+            merged[task.id] = msgspec.structs.replace(
+                known, robot=task.robot, crew=task.crew, attempt=task.attempt
+            )
+    return merged
 
 
 def _reasons(errors: dict[RobotId, str]) -> str:
@@ -172,21 +197,21 @@ def _reasons(errors: dict[RobotId, str]) -> str:
     return f'no archive can be read: {reasons or "no robot offers one"}'
 
 
-def _ask(link: Link, robots: list[RobotId], query: Query) -> Job[dict[RobotId, Found]]:
+def _ask(link: Link, queries: Mapping[RobotId, Query]) -> Job[dict[RobotId, Found]]:
     calls: list[tuple[RobotId, Future[Found]]] = []
 
     def silent() -> set[RobotId]:
-        return {*robots} - {robot for robot, call in calls if call.done()}
+        return {*queries} - {robot for robot, call in calls if call.done()}
 
     try:
         for _ in range(round(ANSWER_S / REPEAT_S)):
-            calls.extend((robot, link.ask_archive(robot, query)) for robot in silent())
+            calls.extend((robot, link.ask_archive(robot, queries[robot])) for robot in silent())
             if (yield from link.until(lambda: not silent(), REPEAT_S)):
                 break
         answers = {robot: call for robot, call in calls if call.done()}
         return {
             robot: answers[robot].result() if robot in answers else Found(error=NO_ANSWER)
-            for robot in robots
+            for robot in queries
         }
     finally:
         for _, call in calls:

@@ -15,8 +15,9 @@ import hashlib
 import lzma
 import zipfile
 import zlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
+from itertools import chain, repeat
 from pathlib import Path
 
 import msgspec
@@ -24,6 +25,7 @@ import msgspec
 from muster.core.formats import BACKUP, version_of
 from muster.core.ledger.history import Archive
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.receipts import task_number
 from muster.core.model_versions import ModelFile
 from muster.core.types import UNREADABLE, ConfigurationError, ProtocolError
 from muster.runtime.backup.whole_file import replacing
@@ -91,24 +93,51 @@ class Backup:
         return ledger
 
     def history(self) -> list[Archive]:
-        """Return the records of the archive."""
-        data = self.read(ARCHIVE)
+        """Return all records of the archive at once."""
+        return list(self.batches())
+
+    def batches(self) -> Iterator[Archive]:
+        """Yield the records of the archive. Only a backup before release 0.6 is read whole."""
+        unread, has_lines = bytearray(), False
         with _errors(self.path):
-            return msgspec.json.decode(data, type=list[Archive])
+            for piece in self._pieces(ARCHIVE):
+                unread += piece
+                has_lines = has_lines or unread.startswith(b'[\n{"')
+                if has_lines:
+                    *lines, unread = unread.split(b'\n')
+                    for line in (one for one in lines if one != b'['):
+                        yield msgspec.json.decode(line.rstrip(b','), type=Archive)
+            if not has_lines:
+                yield from msgspec.json.decode(unread, type=list[Archive])
+
+    @contextmanager
+    def adding_history(self) -> Iterator[Callable[[Archive], None]]:
+        """Yield a function that writes records. They make a JSON list with one on each line."""
+        digest, separators = hashlib.sha256(), chain([b'\n'], repeat(b',\n'))
+
+        def put(data: bytes) -> None:
+            member.write(data)
+            digest.update(data)
+
+        with self._members.open(_entry(ARCHIVE), 'w', force_zip64=True) as member:
+            put(b'[')
+            yield lambda batch: put(next(separators) + msgspec.json.encode(batch))
+            put(b'\n]')
+        self.manifest.sha256[ARCHIVE] = digest.hexdigest()
 
     def count(self, store: str) -> int:
         """Return the number of files of `SITES` or of `RESULTS`."""
         return sum(name.startswith(f'{store}/') for name in self.manifest.sha256)
 
 
-def named_files(ledger: Ledger, history: list[Archive]) -> dict[str, ModelFile]:
+def named_files(ledger: Ledger, history: Iterable[Archive]) -> dict[str, ModelFile]:
     """Return the files that the records name, by their name in a backup; the newest first."""
     versions = ledger.duty.sites.versions if ledger.duty.sites else ()
     files = {f'{SITES}/{one.file.sha256}': one.file for one in reversed(versions)}
-    tasks = (*(task for one in history for task in one.tasks), *ledger.tasks.values())
-    for task in reversed(tasks):
-        for file in task.result.files if task.result else ():
-            files[f'{RESULTS}/{file.sha256}'] = file
+    tasks = chain((task for one in history for task in one.tasks), ledger.tasks.values())
+    named = {task_number(x.id): x.result.files for x in tasks if x.result and x.result.files}
+    for number in sorted(named, reverse=True):
+        files |= {f'{RESULTS}/{file.sha256}': file for file in named[number]}
     return files
 
 

@@ -63,11 +63,13 @@ MIGRATIONS = (
 
 A row of `spans` says that `events` holds all events of the entries in (after, last].
 """
+_FOLLOWING = {'tasks': 'number < ?', 'actions': 'at <= ? AND (at < ? OR request_id > ?)'}
 SCHEMA_VERSION = len(MIGRATIONS)
 
 Row = TypeVar('Row', Task, Action, Event)
 Period: TypeAlias = tuple[float, float]
 """[s] team time: its start, and the first moment after it. 0: no limit."""
+RowKey: TypeAlias = tuple[float, str]
 ALWAYS: Period = (0.0, 0.0)
 
 
@@ -121,6 +123,8 @@ class Query(msgspec.Struct, frozen=True, omit_defaults=True):
     submitted: Period = ALWAYS
     ended: Period = ALWAYS
     """These two are as in `TaskFilter`. Earlier releases ignore them."""
+    follows: RowKey | None = None
+    """The last row of the page before. It replaces `offset`, except in releases before 0.6."""
 
 
 class Found(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -305,8 +309,13 @@ class ArchiveFile:
         for test, given in _task_conditions(query) if table == 'tasks' else ():
             tests.append(test)
             values += given
+        if query.follows is not None:
+            tests.append(_FOLLOWING[table])
+            first, name = -query.follows[0], query.follows[1]
+            values += (first,) if table == 'tasks' else (first, first, name)
+        offset = 0 if query.follows else query.offset
         where = ' AND '.join(tests) or '1'
-        page = min(max(query.limit, 0), MOST_ROWS), min(max(query.offset, 0), 2**31)
+        page = min(max(query.limit, 0), MOST_ROWS), min(max(offset, 0), 2**31)
         with self._errors():
             return self._db.execute(
                 f'SELECT record FROM {table} WHERE {where} ORDER BY {order} LIMIT ? OFFSET ?',
@@ -330,6 +339,11 @@ class ArchiveFile:
             raise StorageError(
                 f'{self._path} cannot be used ({error}): check the disk, or move the file away'
             ) from error
+
+
+def row_key(row: Task | Action) -> RowKey:
+    """Return what sorts rows as answers have them: the newest first."""
+    return (-task_number(row.id), row.id) if isinstance(row, Task) else (-row.at, row.request_id)
 
 
 def archived_files(path: Path) -> Iterator[tuple[ModelFile, RobotId, float]]:
