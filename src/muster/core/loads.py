@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
+from functools import lru_cache
 
 import msgspec
 
@@ -106,6 +107,7 @@ def capacity_of(quantities: Mapping[str, float]) -> int:
     return max(1, int(quantities.get(LOADS, 1)))
 
 
+@lru_cache(maxsize=256)
 def named_load(parameters: str) -> str:
     """Return the load that a task's or step's parameters name, or '' if they name none."""
     try:

@@ -6,16 +6,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from functools import lru_cache
 from typing import Any, Literal
 
 import msgspec
 from msgspec.structs import replace
 
 from muster.core.loads import CARRY, DROP, PICK, is_needless_drop, named_load, open_picks
-from muster.core.types import StationState, Step, TaskId, TaskSpec
+from muster.core.types import StationState, Step, Stop, TaskId, TaskSpec
 
 LINK = '_link'
 """The value of a station that names the link which serves its equipment."""
+ALIVE = '_alive'
+"""The value by which a link says that the controller's life counter runs."""
+SENT_AS = 'sent_as'
+"""The value of the report `sent` that becomes `StationCommand.sent_as`."""
 OUT_OF_SERVICE = ('faulty', 'unknown')
 Action = Literal['take', 'put', 'use']
 
@@ -52,6 +57,10 @@ class StationCommand(msgspec.Struct, frozen=True, kw_only=True):
     """It replaces an open command of the same step, which the equipment may still have."""
     clock_shift_s: float = 0.0
     """[s] by which team time was corrected after `issued_at`."""
+    duration_s: float = 0.0
+    """As its step plans it."""
+    sent_as: int = 0
+    """The number by which the equipment knows it; 0 until all robots have release 0.6."""
 
     def age_s(self, at: float) -> float:
         """Return how long ago it was issued, at a team time."""
@@ -83,6 +92,8 @@ class Station(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     command: StationCommand | None = None
     misses: int = 0
     """How many robots in a row have found no load here."""
+    sensed: int | None = None
+    """The newest count of a controller that may have stopped unnoticed."""
 
     @property
     def count(self) -> int | None:
@@ -168,7 +179,12 @@ def members_of(name: str, stations: Mapping[str, StationConfig]) -> list[str]:
 
 def steps_of(spec: TaskSpec) -> tuple[Step, ...]:
     """Return a mission's steps, or any other task as one step."""
-    return spec.steps or (Step(kind=spec.kind, stops=spec.stops, parameters=spec.parameters),)
+    return spec.steps or _as_step(spec.kind, tuple(spec.stops), spec.parameters)
+
+
+@lru_cache(maxsize=256)
+def _as_step(kind: str, stops: tuple[Stop, ...], parameters: str) -> tuple[Step]:
+    return (Step(kind=kind, stops=stops, parameters=parameters),)
 
 
 def visits_of(spec: TaskSpec, stations: Mapping[str, StationConfig]) -> Iterator[Visit]:

@@ -55,6 +55,7 @@ STAMPS = {
     r'^stations.command.issued_at': 'it identifies the command; `clock_shift_s` moves',
     r'^duty.crossings.since': "it is of a robot's steady clock",
     r'^reservations.deadline_s': 'it only orders a queue',
+    r'^job_records.ticket': 'a review derives it from its task',
 }
 ADJUSTED = {
     'tasks': r'\.(state|crew|ready|ended|trouble|failed_by|is_impossible|backup|amended|detail'

@@ -77,6 +77,9 @@ class Feature(enum.IntFlag):
     the `once` steps of a restored mission."""
     LOAD_TABLE = enum.auto()
     """The table of loads, `Step.into`, `Step.transfer`, and missions that queue at machines."""
+    LONG_RUNS = enum.auto()
+    """`StationCommand.sent_as` and `Station.sensed`. A renewal leaves no record, and a review
+    looks only at the front of each queue."""
 
 
 _ALL = sum(Feature)

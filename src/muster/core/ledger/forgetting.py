@@ -25,6 +25,8 @@ from muster.core.types import Response, TaskState
 
 ANSWERS = 10
 """Full answers to requests that are kept for each task that is; older ones become receipts."""
+MOST_RENEWALS = 2048
+"""Whose ids are recognised: a quarter of an hour of ten stations."""
 MOST_UNDONE = 20_000
 """Failed and cancelled tasks whose outcome is remembered after they are dropped."""
 
@@ -51,6 +53,13 @@ def forget(state: LedgerState, command: ForgetTasks) -> Applied:
     return Applied(tuple(archive_loads(state, old)))
 
 
+def note_renewal(state: LedgerState, request_id: str, work: int) -> None:
+    """Remember a routine request for a short while, without displacing any other."""
+    state.renewals[request_id] = work
+    if len(state.renewals) > MOST_RENEWALS:
+        del state.renewals[next(iter(state.renewals))]
+
+
 def _with_outcomes(state: LedgerState, old: list[Task]) -> Outcomes:
     """The outcomes of dropped tasks, with those that are about to be dropped."""
     known = state.outcomes or Outcomes(task_number(state.forgotten.newest))
@@ -70,7 +79,7 @@ def long_over(state: LedgerState, keep: int, before: float) -> list[Task]:
     """
     needed = {
         one
-        for task in state.open_tasks()
+        for task in (*state.linked_tasks(), *state.held_tasks())
         for spec in (task.spec, *((task.amended,) if task.amended else ()))
         for one in (*spec.predecessors, *spec.starts_with)
     }
@@ -81,7 +90,7 @@ def long_over(state: LedgerState, keep: int, before: float) -> list[Task]:
     if len(state.tasks) > keep:
         strays = [task.id for task, _ in unattended(state) if not task.order]
         needed.update(strays[-MOST_STRAYS:] if state.all_have(Feature.LOAD_TABLE) else strays)
-    ended = [task for task in state.tasks.values() if task.state.is_final]
+    ended = state.ended_tasks()
     return [
         task
         for task in ended[: max(len(ended) - keep, 0)]
@@ -97,7 +106,7 @@ SECTION = Section(
     fields=(
         keyed_field('requests', KEPT, lambda answer: answer.request_id),
         Field('receipts', KEPT, Receipts.pack, Receipts),
-        *fields(KEPT, 'work_digests', 'outcomes', 'forgotten'),
+        *fields(KEPT, 'work_digests', 'renewals', 'outcomes', 'forgotten'),
     ),
     rules={
         ForgetTasks: forget,

@@ -151,7 +151,8 @@ def history_of(ledger: LedgerState, result: Applied, is_top: bool) -> Archive | 
     )
     actions: tuple[Action, ...] = ()
     command, answer = result.command, result.response
-    if not (answer is None or command is None or isinstance(command, NoteDelivery)):
+    is_routine = result.is_routine or isinstance(command, NoteDelivery)
+    if not (answer is None or command is None or is_routine):
         fields = fields_of(command)
         for name in ('request_id', 'reason', 'work'):
             fields.pop(name, None)

@@ -98,6 +98,8 @@ class Ledger(LedgerState):
         result = Applied(response=known[0]) if known else _RULES[type(command)](self, command)
         if result.response is not None and len(self.requests) > answers:
             self.work_digests[result.response.request_id] = work_digest(command)
+        if result.is_routine:
+            forgetting.note_renewal(self, str(request_id), work_digest(command))
         if self.changed_jobs or self.needs_job_review:
             result = with_jobs(self, result)
         if self.vehicles:

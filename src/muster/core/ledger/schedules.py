@@ -27,14 +27,15 @@ from muster.core.ledger.section import (
     keyed_field,
 )
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
+from muster.core.ledger.task_index import SCHEDULE as SCHEDULE
 from muster.core.site.renames import renamed_spec
 from muster.core.time_steps import DAY_S, EARLIEST_DATE, MOMENTS, Stated, TimeStep
 from muster.core.types import RemoveJob, SavedJob, SaveJob
 
 MOST_SCHEDULES = 1000
 MOST_JOBS = 200
-SCHEDULE, OCCURRENCE = 'schedule', 'occurrence'
-"""Labels of the tasks that a schedule makes: its name, and the team time [s] it was due."""
+OCCURRENCE = 'occurrence'
+"""The label of a schedule's task that gives the team time [s] at which it was due."""
 
 
 def set_schedule(state: LedgerState, command: SetSchedule) -> Applied:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import enum
 from collections import Counter
 from collections.abc import Collection, Iterator, KeysView, Mapping
+from itertools import filterfalse
 from operator import attrgetter
 from typing import Any, ClassVar
 
@@ -24,17 +25,20 @@ from muster.core.formats import SNAPSHOT
 from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import Command, RecoverTeam
 from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.table import JobRecord as JobRecord
+from muster.core.ledger.jobs.table import JobTable
 from muster.core.ledger.loads.table import LoadRow, LoadTable
 from muster.core.ledger.ranking.inheritance import inherited_urgencies
 from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.section import Section
 from muster.core.ledger.task import LIFE, Task, with_cargo
+from muster.core.ledger.task_index import LINKED, TaskIndex
 from muster.core.loads import with_default_transfers
 from muster.core.missions import from_step
 from muster.core.model_versions import Rollouts
 from muster.core.queues import MOST_OVERTAKEN as MOST_OVERTAKEN  # released under this name
 from muster.core.queues import Rank, Urgency, rank
-from muster.core.stations import Station, StationConfig, Visit
+from muster.core.stations import Station, StationConfig
 from muster.core.time_steps import Stated, TimeStep
 from muster.core.types import (
     TEAM,
@@ -93,6 +97,8 @@ class Applied(msgspec.Struct, frozen=True):
     """Index of the command in the log."""
     command: Command | None = None
     """None where a snapshot was restored."""
+    is_routine: bool = False
+    """The request only renewed a report, so it gets no receipt and is not archived."""
 
     def told(self) -> Iterator[tuple[Change, dict[str, Any]]]:
         """Each change with the data of its event: `entry` is the same whoever tells it."""
@@ -208,21 +214,6 @@ class ScheduleEntry(msgspec.Struct, frozen=True):
     """How many tasks of a standing order have failed in a row."""
 
 
-class JobRecord(msgspec.Struct, frozen=True, omit_defaults=True):
-    """What the team's ledger keeps of an open or stopping task with stations or rules."""
-
-    visits: tuple[Visit, ...] = ()
-    wait: Wait | None = None
-    """While this is set, the task is not auctioned."""
-    overtaken: int = 0
-    is_queued: bool = False
-    """It waits for its first claim, so only a change of a station or of a claim concerns it."""
-    aboard: dict[int, str] = {}
-    """The loads that machines have put on its robot, by step."""
-    is_pinned: bool = False
-    """The ledger has set `spec.robot`, because of those loads."""
-
-
 class LedgerContents(msgspec.Struct, frozen=True):
     """A ledger as its snapshot holds it."""
 
@@ -277,6 +268,8 @@ class LedgerContents(msgspec.Struct, frozen=True):
     demand: History | msgspec.UnsetType = msgspec.UNSET
     stopping: dict[TaskId, tuple[RobotId, ...]] | msgspec.UnsetType = msgspec.UNSET
     loads: tuple[LoadRow, ...] | msgspec.UnsetType = msgspec.UNSET
+    overtakers: dict[str, tuple[int, ...]] | msgspec.UnsetType = msgspec.UNSET
+    renewals: dict[RequestId, int] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -298,6 +291,8 @@ class LedgerState:
         """Of `requests`. Like `files`, lost in a snapshot of release 0.1, so only leaders read
         them, and no rule of the ledger does."""
         self.receipts = Receipts()
+        self.renewals: dict[RequestId, int] = {}
+        """The work digests of the newest routine requests, so that a late copy changes nothing."""
         self.outcomes: Outcomes | None = None
         self.files: dict[RobotId, dict[str, int]] = {}
         """Digests of each member's skills, tools, docks and costs."""
@@ -352,7 +347,9 @@ class LedgerState:
         self.jobs: tuple[SavedJob, ...] = ()
         """By name."""
         self.stations: dict[str, Station] = {}
-        self.job_records: dict[TaskId, JobRecord] = {}
+        self.job_records = JobTable()
+        self.overtakers: dict[str, tuple[int, ...]] = {}
+        """By station or group: the highest numbers among the tasks that have claimed it."""
         self.stopping: dict[TaskId, tuple[RobotId, ...]] = {}
         """Ended tasks that keep their stations, with the members that may still work on them."""
         self.changed_jobs: dict[TaskId, None] = {}
@@ -374,6 +371,7 @@ class LedgerState:
         self.forgotten = Forgotten()
         self.seats_above: tuple[RobotId, ...] = ()
         """Who keeps the ledger of the group above; empty while they are those of the team file."""
+        self.index = TaskIndex()
         self._open: dict[TaskId, Task] = {}
         self._waiting: dict[TaskId, Task] = {}
         self._is_waiting_sorted = True
@@ -392,6 +390,7 @@ class LedgerState:
             tasks.clear()
         for index in (self._held, self._schedules, self._groups):
             index.clear()
+        self.index = TaskIndex()
         self._inherited = None
         for task in list(self.tasks.values()):
             if task.is_held and not task.crew:
@@ -415,8 +414,7 @@ class LedgerState:
 
     def job_wait(self, task_id: TaskId) -> Wait | None:
         """Return what keeps a task from claiming its stations, or from its next step."""
-        job = self.job_records.get(task_id)
-        return job.wait if job is not None else None
+        return self.job_records.wait_of(task_id)
 
     def all_have(self, feature: Feature | int) -> bool:
         """Whether a feature may be used: every robot of the team, in any squad, has it."""
@@ -424,7 +422,7 @@ class LedgerState:
 
     def count_tasks(self) -> Counter[TaskState]:
         """How many there are in each state, of all that there ever were."""
-        return Counter(task.state for task in self.tasks.values()) + Counter(self.forgotten.ends)
+        return self.index.counts + Counter(self.forgotten.ends)
 
     @property
     def tasks_made(self) -> int:
@@ -456,6 +454,8 @@ class LedgerState:
     def recall_request(self, request_id: RequestId) -> tuple[Response, int] | None:
         """The answer to a request, and the digest of its work (0: not known)."""
         answer = self.requests.get(request_id)
+        if request_id in self.renewals:
+            return Response(request_id, True), self.renewals[request_id]
         if answer is None:
             return self.receipts.find(request_id)
         return answer, self.work_digests.get(request_id, 0)
@@ -463,6 +463,18 @@ class LedgerState:
     def open_tasks(self) -> tuple[Task, ...]:
         """Tasks not yet ended, oldest first."""
         return tuple(self._open.values())
+
+    @property
+    def count_open(self) -> int:
+        return len(self._open)
+
+    def ended_tasks(self) -> list[Task]:
+        """Return the ended tasks that the ledger still holds, oldest first."""
+        return [self.tasks[one] for one in filterfalse(self._open.__contains__, self.tasks)]
+
+    def linked_tasks(self) -> list[Task]:
+        """Return the open tasks that name other tasks or are the team's own, oldest first."""
+        return self.index.marked(LINKED)
 
     def special_tasks(self) -> tuple[Task, ...]:
         """The open tasks that have a deadline, name other tasks, or are the team's own. A leader
@@ -473,8 +485,8 @@ class LedgerState:
     def inherited(self) -> Mapping[TaskId, Urgency]:
         """The urgency of each open task that has a more urgent successor."""
         if self._inherited is None:
-            self._inherited = inherited_urgencies(self._special.values(), self._open)
-            self.has_successors = any(one.spec.predecessors for one in self._special.values())
+            self._inherited = inherited_urgencies(linked := self.linked_tasks(), self._open)
+            self.has_successors = any(one.spec.predecessors for one in linked)
         return self._inherited
 
     def priority_of(self, task: Task) -> int:
@@ -690,6 +702,7 @@ class LedgerState:
         for task_id in task_ids:
             task = self.tasks.pop(task_id)
             ends[task.state] += 1
+            self.index.remove(task_id)
             if task.group:
                 mates = tuple(one for one in self._groups[task.group] if one != task_id)
                 self._groups[task.group] = mates
@@ -760,6 +773,7 @@ class LedgerState:
                 self.move(mate, mate.state, ready=())
 
     def _index(self, task: Task) -> None:
+        self.index.put(task)
         if (task.spec.steps or self.stations) and not task.order and self.all_have(Feature.JOBS):
             self.changed_jobs[task.id] = None
         self._inherited = None
@@ -769,9 +783,7 @@ class LedgerState:
         if spec.deadline_s or spec.predecessors or spec.starts_with or spec.requester == TEAM:
             self._special[task.id] = task
             self.has_successors |= bool(spec.predecessors)
-        if task.state is TaskState.PENDING and not (
-            task.is_interrupted or (self.job_records and self.job_wait(task.id))
-        ):
+        if task.state is TaskState.PENDING and not (task.is_interrupted or self.job_wait(task.id)):
             newest = next(reversed(self._waiting), '')
             self._is_waiting_sorted &= not newest or _age(newest) <= _age(task.id)
             self._waiting[task.id] = task

@@ -120,6 +120,8 @@ class CoordinatorConfig:
     """The ledger features that this robot offers; fewer only to simulate an earlier release."""
     request_memory_s: float = 7 * 86400.0
     """[s] for which a request id is recognised. Longer: 20 bytes more per request in snapshots."""
+    most_open_tasks: int = field(default=100_000, kw_only=True)
+    """Further tasks are refused. Each takes memory on every robot, and room in its snapshots."""
     archive_s: float = 0.0
     """[s] for which the driver archives ended tasks and operators' actions; 0: not at all."""
     spots: Spots | None = None

@@ -22,6 +22,7 @@ from muster.core.coordinator.planning.site_rules import areas_around_load
 from muster.core.ledger.commands import EndTask
 from muster.core.ledger.hand_over.turns import is_awaited
 from muster.core.ledger.task import Task
+from muster.core.ledger.task_index import URGENT
 from muster.core.progress.obstructions import refusal_for
 from muster.core.types import (
     Instant,
@@ -89,7 +90,7 @@ class Backlog:
     def _keeps_its_place(self, task: Task) -> bool:
         """Whether the plan may have a reason to put a task before a more urgent one."""
         return bool(task.spec.deadline_s) or any(
-            task.id in other.spec.predecessors for other in self._replica.ledger.special_tasks()
+            task.id in other.spec.predecessors for other in self._replica.ledger.linked_tasks()
         )
 
     def reason_to_interrupt(self, running: Running, chosen: Task | None) -> str:
@@ -121,7 +122,7 @@ class Backlog:
         if self._config.auction.trade_budget_s > 0 and self._batch.is_open(tasks, now):
             self.waits_until = self._batch.closes_at
             return True
-        high = [task for task in tasks if task.spec.priority >= HIGH_PRIORITY]
+        high = self._replica.ledger.index.marked(URGENT)
         urgent = {task.id for task in high if self._needs(task, now)}
         self._stood_by_for &= urgent
         if self._state.has_lease and urgent - self._stood_by_for:

@@ -54,7 +54,7 @@ class Lots:
         """
         horizon = at + self._config.lookahead_s
         tasks, waiting = self._ledger.tasks, self._ledger.waiting_tasks()
-        has_chains = any(task.spec.predecessors for task in self._ledger.special_tasks())
+        has_chains = any(task.spec.predecessors for task in self._ledger.linked_tasks())
         if not (has_chains or any(map(attrgetter('group'), waiting))):  # as most long lists are
             due = [task for task in waiting if task.spec.earliest_start_s <= horizon]
             return self._ranks.sorted(due)

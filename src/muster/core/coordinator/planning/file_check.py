@@ -15,7 +15,7 @@ import dataclasses
 import math
 import zlib
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 import msgspec
 
@@ -30,10 +30,13 @@ from muster.core.coordinator.planning.unknown import UnknownWork, missing_capabi
 from muster.core.ledger.commands import DescribeRobot
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.task import Task
 from muster.core.types import RobotId
 
-PERIOD_S, PER_TASK_S = 1.0, 0.001
-"""[s] between comparisons: at least, and for each open task, since each goes through them all."""
+PERIOD_S = 1.0
+"""[s] between comparisons."""
+SLICE_TASKS, SLICE_S = 64, 0.05
+"""A comparison goes through a long backlog in slices of so many tasks, so far apart [s]."""
 MOST_NAMED = 5
 """Differences in one alert; the rest are counted."""
 OF_SITE = "the world file's section "
@@ -106,6 +109,7 @@ class FileCheck:
         self._due = -math.inf
         self._described: Mapping[str, int] | None = None
         self._compared: object = None
+        self._scan: tuple[int, Iterator[list[tuple[str, str]] | None]] | None = None
         self._of_peers = self._of_tasks = ''
 
     def tick(self, now: float) -> None:
@@ -116,10 +120,14 @@ class FileCheck:
             return
         if any(one.duty.sites != self._ledger.duty.sites for one in self.ledgers_above):
             return  # their tasks name places differently for a moment
-        open_tasks = len(self._ledger.tasks) - self._ledger.count_ended
-        self._due = now + self._config.poll_scale * max(PERIOD_S, PER_TASK_S * open_tasks)
         self._compare_with_peers()
-        needs = self._task_differences()
+        if self._scan is None or self._scan[0] != self._config.site_version:
+            self._scan = self._config.site_version, self._task_differences()
+        needs = next(self._scan[1])
+        self._due = now + self._config.poll_scale * (SLICE_S if needs is None else PERIOD_S)
+        if needs is None:
+            return
+        self._scan = None
         if (text := _listed([line for _, line in needs])) != self._of_tasks:
             self._of_tasks = text
             advice = 'Restore that and restart, or cancel the task'
@@ -162,22 +170,25 @@ class FileCheck:
                     peers.setdefault(difference, []).append(robot)
         return [f'{difference} {", ".join(robots)}' for difference, robots in peers.items()]
 
-    def _task_differences(self) -> list[tuple[str, str]]:
-        """One line for each missing thing, with the oldest task that needs it."""
+    def _task_differences(self) -> Iterator[list[tuple[str, str]] | None]:
+        """Yield None after each slice. Then yield one line for each missing thing, with the oldest
+        task that needs it."""
         first: dict[str, str] = {}
+        kinds: dict[object, Task] = {}
         for ledger in (self._ledger, *self.ledgers_above):
-            for task in ledger.open_tasks():
+            for count, task in enumerate(ledger.open_tasks(), start=1):
                 if missing := self.unknown.of(task):
                     first.setdefault(f"{missing}, which is not in this robot's files", task.id)
-        if not self._config.levels:  # a squad returns such tasks to the group above
-            kinds = {}
-            for task in reversed(self._ledger.waiting_tasks()):
-                roles = tuple(role.capabilities for role in task.spec.roles)
-                kinds[kinds_of(task.spec), task.spec.capabilities, roles] = task
-            for task in sorted(kinds.values(), key=lambda task: task.id):
-                if missing := missing_capability(task.spec, self._config, self._ledger):
-                    first.setdefault(f'{missing}, which no robot has', task.id)
-        return [(task_id, f'{task_id} needs {missing}') for missing, task_id in first.items()]
+                # A squad returns such tasks to the group above.
+                if not self._config.levels and task.id in ledger.waiting_ids():
+                    roles = tuple(role.capabilities for role in task.spec.roles)
+                    kinds.setdefault((kinds_of(task.spec), task.spec.capabilities, roles), task)
+                if not count % SLICE_TASKS:
+                    yield None
+        for task in kinds.values():
+            if missing := missing_capability(task.spec, self._config, self._ledger):
+                first.setdefault(f'{missing}, which no robot has', task.id)
+        yield [(task_id, f'{task_id} needs {missing}') for missing, task_id in first.items()]
 
 
 def _part(files: Mapping[str, int], is_of_site: bool) -> dict[str, int]:

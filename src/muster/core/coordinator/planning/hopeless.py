@@ -24,7 +24,7 @@ def hopeless(ledger: Ledger, at: float) -> Iterator[FailTask]:
     ----------
     at : [s] node time.
     """
-    for task in ledger.special_tasks():
+    for task in {x.id: x for x in (*ledger.linked_tasks(), *ledger.index.overdue(at))}.values():
         if task.state is not TaskState.PENDING or task.is_interrupted:
             continue
         reason = ''

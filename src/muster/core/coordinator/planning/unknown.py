@@ -23,7 +23,7 @@ from muster.core.types import TaskId, TaskSpec
 DECLINED = 'its files lack '
 """Begins the refusal of a robot whose files do not describe a task."""
 REMEMBERED = 16384
-"""Results that are cached; more than a ledger has open tasks."""
+"""Results that are cached."""
 
 
 class UnknownWork:

@@ -182,7 +182,7 @@ def is_beyond(task_id: TaskId, config: CoordinatorConfig, ledger: Ledger) -> boo
 def company_of(task_ids: tuple[TaskId, ...], ledger: Ledger) -> set[TaskId]:
     """These tasks and all that set out with them, directly or through others."""
     links: dict[TaskId, set[TaskId]] = {}
-    for task in ledger.special_tasks():
+    for task in ledger.linked_tasks():
         for other in task.spec.starts_with:
             links.setdefault(task.id, set()).add(other)
             links.setdefault(other, set()).add(task.id)

@@ -126,6 +126,8 @@ class Reception:
         self._proposed_at: deque[float] = deque(maxlen=STREAM_REQUESTS)
         self._waiting: dict[RequestId, Request] = {}
         """For `_joining`, or a change of the site, to be agreed on."""
+        self._submitted: deque[str] = deque()
+        """The keys of the tasks that are proposed and may not be in the ledger yet."""
         self._site_key = ''
         self._joining = ''
         """The newest request that ties tasks to each other, by its key. The next must be judged
@@ -253,6 +255,8 @@ class Reception:
             command = replace(command, epoch=self._replica.ledger.time_epoch)
         if _ties_tasks(request):
             self._joining = key
+        if self._site and isinstance(command, commands.SubmitTask):
+            self._submitted.append(key)
         times = self._proposed_at
         times.append(now.steady)
         is_stream = len(times) == STREAM_REQUESTS and 0 < now.steady - times[0] < STREAM_S
@@ -306,7 +310,21 @@ class Reception:
             whole = as_amendment(request, ledger)
             flaw = next(patch_flaws(request, ledger), '') or flaw_in_form(whole)
             return flaw or (self._reason(whole, now) if needs_review(request, ledger) else '')
-        return self._reason_to_refuse(request, now)
+        return self._lacks_room(request) or self._reason_to_refuse(request, now)
+
+    def _lacks_room(self, request: Request) -> str:
+        """Say why the team takes no further task; empty if it does."""
+        if not (self._site and isinstance(request, Submit)):
+            return ''
+        while self._submitted and not self._replica.is_under_way(self._submitted[0]):
+            self._submitted.popleft()
+        most = self._site[0].most_open_tasks
+        if self._replica.ledger.count_open + len(self._submitted) < most:
+            return ''
+        return (
+            f'the team has reached its limit of {most:,} open tasks; submit this under a new '
+            'request id when some have ended, or raise retention.most_open_tasks in the team file'
+        )
 
     def _lacks_feature(self, request: Request) -> str:
         """Why some robots would misread a request; empty if none would."""

@@ -51,7 +51,7 @@ class Rescue:
                 yield f'{STAND_BY} {robot}', SubmitTask(request, _company_for(robot, at), now.node)
         for robot in self._fallen_since.keys() & standing:
             del self._fallen_since[robot]
-        for task in self._ledger.special_tasks():
+        for task in self._ledger.linked_tasks():
             is_waiting = task.state is TaskState.PENDING and not task.is_interrupted
             if is_waiting and _is_about(task.spec, standing):
                 request = f'{task.request_id} is up'

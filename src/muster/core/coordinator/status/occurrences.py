@@ -42,7 +42,9 @@ def next_occurrence(entry: ScheduleEntry, config: CoordinatorConfig) -> float:
 
 
 def due_occurrences(ledger: Ledger, config: CoordinatorConfig, at: float) -> list[FireSchedule]:
-    """What a leader is to propose at team time `at`."""
+    """What a leader is to propose at team time `at`. A full ledger makes schedules wait."""
+    if ledger.count_open >= config.most_open_tasks:
+        return []
     return [
         FireSchedule(name, entry.after, due, at - MISSED_AFTER_S, at)
         for name, entry in ledger.schedules.items()
@@ -66,10 +68,7 @@ def _due_standing_orders(ledger: Ledger, at: float) -> Iterator[FireSchedule]:
 
 def _has_enough_tasks(ledger: Ledger, entry: ScheduleEntry) -> bool:
     order, jobs = entry.schedule, ledger.job_records
-    own = [
-        x for x in map(ledger.tasks.__getitem__, jobs) if x.spec.labels.get(SCHEDULE) == order.name
-    ]
-    own = [task for task in own if not task.state.is_final]
+    own = [task for task in ledger.index.labelled(SCHEDULE, order.name) if task.id in jobs]
     unstarted = [task for task in own if not (task.started_at or task.cargo)]
     lacks_claim = any(not any(one.station for one in jobs[task.id].visits) for task in unstarted)
     return lacks_claim or len(unstarted) >= MOST_UNSTARTED or bool(own and order.skips_if_open)

@@ -33,8 +33,10 @@ COMMAND_S = 300.0
 def station_statuses(ledger: Ledger) -> tuple[StationStatus, ...]:
     """Return all stations, in the order of the team file."""
     table = ClaimTable(ledger)
-    waits = (one.wait for one in ledger.job_records.values())
-    waiting = Counter(x.blocked_by for x in waits if x and x.blocked_by and x.detail != RUNNING)
+    waiting: Counter[str] = Counter()
+    for _, wait, count in ledger.job_records.waits():
+        if wait.blocked_by and wait.detail != RUNNING:
+            waiting[wait.blocked_by] += count
     return tuple(
         StationStatus(
             name=name,
@@ -61,9 +63,10 @@ def due_review(config: CoordinatorConfig, ledger: Ledger, at: float) -> ReviewSt
     if (configs := ledger.wanted_stations(config.stations)) != ledger.station_configs():
         return ReviewStations(at, configs)
     is_due = any(has_expired(x, at) or is_command_overdue(x, at) for x in ledger.stations.values())
+    is_due = is_due or bool(ledger.job_records.starting_by(at))
     is_due = is_due or any(
         ledger.tasks[task_id].spec.earliest_start_s <= at
-        for task_id, job in ledger.job_records.items()
+        for task_id, job in ledger.job_records.active().items()
         if job.wait is not None and job.wait.kind is WaitKind.START_TIME
     )
     return ReviewStations(at) if is_due else None
@@ -94,11 +97,11 @@ class StationAlerts:
 def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
     """Of several causes with one subject, the last is shown."""
     awaited: dict[str, Wait] = {}
-    for task_id, job in ledger.job_records.items():
-        if job.wait is not None and job.wait.kind is WaitKind.OUTCOME:
+    for task_id, wait, _ in ledger.job_records.waits():
+        if wait.kind is WaitKind.OUTCOME:
             yield _about_outcome(ledger.tasks[task_id])
-        elif job.wait and job.wait.blocked_by and job.wait.detail not in (IN_USE, RUNNING):
-            awaited[job.wait.blocked_by] = job.wait
+        elif wait.blocked_by and wait.detail not in (IN_USE, RUNNING):
+            awaited[wait.blocked_by] = wait
     for name, wait in awaited.items():
         first = next(iter(members_of(name, ledger.station_configs())), name)
         text = f'tasks wait for {wait.words}; see to it, and run `muster station set {first}`'

@@ -100,7 +100,7 @@ class StuckTasks:
         some = list(itertools.islice(self._queue, TASKS_PER_LOOK))
         if len(some) < TASKS_PER_LOOK:
             self._passes += 1
-            self._queue = iter([task.id for task in ledger.open_tasks()])
+            self._queue = (task.id for task in ledger.open_tasks())
             some += itertools.islice(self._queue, TASKS_PER_LOOK - len(some))
         return some
 

@@ -50,7 +50,7 @@ class ClaimTable:
         self._visits: dict[str, dict[TaskId, list[Visit]]] = defaultdict(dict)
         self._turns: dict[TaskId, list[Visit]] = {}
         """The visits that wait for their turn."""
-        for task_id, job in state.job_records.items():
+        for task_id, job in state.job_records.active().items():
             if not job.is_queued:
                 self._add(task_id, job.visits)
 
@@ -176,6 +176,9 @@ class ClaimTable:
             return station.state
         if station.command and station.command.is_open and station.command.task_id != task_id:
             return IN_USE
+        is_take = visit.action == 'take' and visit.amount and not (visit.is_over or ignores_stock)
+        if is_take and not (station.available or earlier or self._visits[name]):
+            return 'empty'  # The rest would come to the same, and this is asked most often.
         rivals = [one for other, one in self._visits[name].items() if other != task_id]
         # A task that has its claim competes with nobody, but the stock must still suffice.
         others = [] if visit.station == name else rivals

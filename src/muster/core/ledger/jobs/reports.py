@@ -30,13 +30,14 @@ from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import TRANSFERS
 from muster.core.missions import step_in_words
-from muster.core.stations import OUT_OF_SERVICE, Station, StationConfig
+from muster.core.stations import ALIVE, LINK, OUT_OF_SERVICE, SENT_AS, Station, StationConfig
 from muster.core.types import (
     CommandOutcome,
     Pause,
     Progress,
     ReportCommand,
     ReportStation,
+    Response,
     StepStatus,
     TaskState,
 )
@@ -58,7 +59,7 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
         return reject(state, request.request_id, no_such_station(request.name, state.stations))
     available, room = _reported_stock(old, request)
     names = old.loads if available >= len(old.loads) else ()
-    new = state.stations[request.name] = replace(
+    new = replace(
         old,
         state=request.state,
         available=available,
@@ -70,13 +71,40 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
         valid_s=request.valid_s,
         misses=old.misses if available else 0,
     )
+    if state.all_have(Feature.LONG_RUNS):
+        new = _with_unseen_drops(old, new, request)
+    state.stations[request.name] = new
     if old.config.is_reported and new.count is not None:
-        attribute_change(state, request.name, available - old.available or old.room - room)
+        attribute_change(state, request.name, new.available - old.available or old.room - new.room)
     follow_station(state, request.name, old.loads)
+    if state.all_have(Feature.LONG_RUNS) and _only_renews(old, new, request):
+        return Applied(response=Response(request.request_id, True), is_routine=True)
     state.needs_job_review = True
     accepted = accept(state, request.request_id, '', _station_change(request.name, new))
     is_renewal = (old.state, old.count, old.reason) == (new.state, new.count, new.reason)
     return Applied(response=accepted.response) if is_renewal else accepted
+
+
+def _only_renews(old: Station, new: Station, report: ReportStation) -> bool:
+    """Nothing but gauges and the validity has changed. A link's report that its equipment is
+    still out of reach has no validity."""
+    is_periodic = bool(report.valid_s) or LINK in (report.values or ())
+    return is_periodic and new == replace(old, valid_until=new.valid_until, values=new.values)
+
+
+def _with_unseen_drops(old: Station, new: Station, report: ReportStation) -> Station:
+    """A stopped controller repeats its last count. Unless a life counter vouches for it, a count
+    that has not changed since a robot's drop does not take that load away."""
+    values, is_counted = report.values or {}, (report.count, report.loads) != (None, None)
+    if LINK not in values or values.get(ALIVE):
+        return replace(new, sensed=None)
+    if not is_counted:
+        return new
+    if new.available == old.sensed and new.available < old.available:
+        reason = new.reason or 'its sensor has not shown the last drop'
+        kept = replace(new, loads=old.loads, reason=reason)
+        return kept.with_stock(old.available, min(old.room, new.room))
+    return replace(new, sensed=new.available)
 
 
 def _reported_stock(old: Station, report: ReportStation) -> tuple[int, int]:
@@ -111,6 +139,9 @@ def report_command(request: ReportCommand, state: LedgerState, at: float) -> App
         reason = 'the team is on hold; ask again when it has resumed'
     if reason:
         return reject(state, request.request_id, reason)
+    number = (request.values or {}).get(SENT_AS)
+    if command and command.sent_as and outcome == 'sent' and type(number) is int and number > 0:
+        state.stations[name] = replace(station, command=replace(command, sent_as=number))
     first, *others = set_outcome(state, name, outcome, at, request.values, request.detail)
     accepted = accept(state, request.request_id, '', first)
     return replace(accepted, changes=(*accepted.changes, *others))

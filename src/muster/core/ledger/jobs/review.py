@@ -5,16 +5,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable
+import heapq
+from collections.abc import Collection, Iterable
 
 from msgspec.structs import replace
 
 from muster.core.ledger.features import Feature
-from muster.core.ledger.jobs.claims import IN_USE, ClaimTable
+from muster.core.ledger.jobs import lines
+from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable
 from muster.core.ledger.jobs.exclusion import wait_for_access
 from muster.core.ledger.jobs.reports import abandon_command, set_outcome
 from muster.core.ledger.jobs.steps import apply_conditions, begin_step, pass_step, wait_for_outcome
 from muster.core.ledger.jobs.stock import follow_visits
+from muster.core.ledger.jobs.table import Ticket
 from muster.core.ledger.loads.transfers import follow_transfers
 from muster.core.ledger.missions import end_step, set_step_status, step_change
 from muster.core.ledger.receipts import task_number
@@ -73,7 +76,7 @@ def _follow_task(state: LedgerState, task: Task) -> list[Change]:
         state.job_records.pop(task.id, None)
     if (task.spec.on_cancel or task.spec.on_failure) and state.all_have(Feature.KEPT_CLAIMS):
         # The load that the clean-up is to fetch may have come to lie on a station.
-        cleanups = (x.id for x in state.open_tasks() if x.spec.labels.get(CLEANUP_OF) == task.id)
+        cleanups = (one.id for one in state.index.labelled(CLEANUP_OF, task.id))
         state.changed_jobs.update(dict.fromkeys(cleanups))
     return _give_up_commands(state, task) if job else []
 
@@ -95,7 +98,7 @@ def _give_up_commands(state: LedgerState, task: Task) -> list[Change]:
 class _Review:
     """One pass over the tasks that use stations or have rules, in the order of service.
 
-    The queue may be long, so it is included only if `is_whole`, when something may be free.
+    The fronts of the lines are included only if `is_whole`, when something may be free.
     """
 
     def __init__(self, state: LedgerState, is_whole: bool) -> None:
@@ -107,25 +110,85 @@ class _Review:
         self._reserved: set[str] = set()
         self._refused: dict[object, Wait] = {}
         """Most tasks of a long backlog ask for the same, so each refusal is worked out once."""
+        self._due: list[tuple[Rank, TaskId, Task]] = []
+        self._seen: set[TaskId] = set()
+        self._searched: set[str] = set()
+        """The lines from which the tasks whose loads have arrived were called."""
+        self._ticket: Ticket | None = None
+        """Of the task that `_admit` has just looked at."""
 
-    def run(self, changed: Container[TaskId]) -> list[Change]:
-        state = self._state
-        jobs = state.job_records.items()
-        due = [k for k, job in jobs if not job.is_queued or self._is_whole or k in changed]
-        for task in sorted(map(state.tasks.__getitem__, due), key=self._rank):
+    def run(self, changed: Collection[TaskId]) -> list[Change]:
+        state, jobs = self._state, self._state.job_records
+        self._add(k for k, job in jobs.active().items() if self._is_whole or not job.is_queued)
+        self._add(changed)
+        if self._is_whole:
+            for task_id in tuple(jobs.with_own_wait):
+                jobs[task_id] = replace(jobs[task_id], has_own_wait=False)
+            self._add(one for one in jobs.heads() if not self._is_still_blocked(one))
+            self._add((*jobs.starting_by(self._at), *state.inherited))
+            self._add(one for task_id in changed for one in jobs.successors_of(task_id))
+        while self._due:
+            task = heapq.heappop(self._due)[-1]
+            self._ticket, before = None, jobs[task.id].ticket
+            is_in_line = before and before.is_for_stations and task.id not in changed
+            if is_in_line and state.needs_job_review:
+                continue  # A claim has just ended, so the next pass begins at the fronts again.
             if task.state is TaskState.PENDING:
                 self._set_wait(task, self._admit(task))
             elif task.is_held:
                 self._set_wait(task, None if task.trouble else self._guide(task))
+            if before or self._ticket:
+                self._line_up(task.id, before, self._ticket)
         if self._holds != state.duty.holds:
             state.change_duty(holds=self._holds)
         return self._changes
 
-    def _rank(self, task: Task) -> Rank:
-        overtaken = self._state.job_records[task.id].overtaken
-        return rank(
-            self._state.urgency_of(task), task_number(task.id), overtaken, self._has_begun(task)
-        )
+    def _is_still_blocked(self, task_id: TaskId) -> bool:
+        """Return whether the first station of a task is as empty or as faulty as it was, so that
+        its line needs no look. That is the case for most lines most of the time."""
+        job, steps = self._state.job_records[task_id], self._state.tasks[task_id].spec.steps
+        first, wait = job.visits[0], job.wait
+        if wait is None or wait.blocked_by != first.wanted or wait.detail in (IN_USE, NOT_THERE):
+            return False
+        if first.wanted not in self._state.stations or any(x.optional for x in steps):
+            return False
+        return self._table.obstacle(task_id, first.wanted, first) == wait.detail
+
+    def _add(self, task_ids: Iterable[TaskId]) -> None:
+        """Have tasks looked at in their turn, each once."""
+        state = self._state
+        for task_id in task_ids:
+            if task_id not in self._seen and task_id in state.job_records:
+                self._seen.add(task_id)
+                task = state.tasks[task_id]
+                overtaken = lines.times_overtaken(state, task_id, state.job_records[task_id])
+                urgency, number = state.urgency_of(task), task_number(task_id)
+                turn = rank(urgency, number, overtaken, self._has_begun(task))
+                heapq.heappush(self._due, (turn, task_id, task))
+
+    def _line_up(self, task_id: TaskId, before: Ticket | None, ticket: Ticket | None) -> None:
+        """Record where a task stands now, and call those for whom that may matter."""
+        state, jobs = self._state, self._state.job_records
+        if ticket != before:
+            jobs[task_id] = replace(jobs[task_id], ticket=ticket, has_own_wait=False)
+            if before and before.is_for_stations and self._is_whole:
+                self._add(
+                    (*jobs.heads(before.line), *jobs.heads_naming(before.line, before.names))
+                )
+            elif before and before.is_for_stations:
+                state.needs_job_review = True
+        if ticket is None or not ticket.is_for_stations:
+            return
+        job, is_front = jobs[task_id], jobs.heads(ticket.line)[0] == task_id
+        if not self._is_whole:
+            differs = is_front or jobs.wait_of(task_id) != job.wait
+            state.needs_job_review |= ticket != before and differs
+            return
+        if not is_front:
+            jobs[task_id] = replace(job, has_own_wait=True)
+        if ticket.line not in self._refused and ticket.line not in self._searched:
+            self._searched.add(ticket.line)
+            self._add(jobs.heads_naming(ticket.line, lines.loads_at_sources(state, job.visits)))
 
     def _has_begun(self, task: Task) -> bool:
         """Whether a task keeps its claims, because a robot or a load depends on them."""
@@ -136,33 +199,45 @@ class _Review:
     def _admit(self, task: Task) -> Wait | None:
         """Claim the stations of a task that no robot has, or return what it waits for."""
         job, has_begun = self._state.job_records[task.id], self._has_begun(task)
-        if (wait := wait_for_outcome(self._state, task)) or not job.visits:
+        if wait := wait_for_outcome(self._state, task):
             return wait
         is_new = not has_begun and not any(one.station for one in job.visits)
+        may_line_up = is_new and self._state.all_have(Feature.LONG_RUNS)
+        if not job.visits:
+            if may_line_up and task.progress is None:
+                self._ticket = lines.ticket_for(task, (), None)
+            return None
+        line = lines.line_of(task, job.visits) if may_line_up else ''
         key = (
             (job.visits, *((x.optional, x.command) for x in task.spec.steps))
             if is_new
             else task.id
         )
-        wait = self._other_wait(task) or self._refused.get(key)
+        wait = self._other_wait(task) or self._refused.get(key) or self._refused.get(line)
         bound = wait or self._table.bind(task, job.visits, reserved=self._reserved)
+        if may_line_up and isinstance(bound, Wait):
+            self._ticket = lines.ticket_for(task, job.visits, bound)
+            if not (wait or lines.depends_on_names(self._state, job.visits, bound)):
+                self._refused[line] = bound
         if not (isinstance(bound, Wait) or task.spec.steps):  # Its robot will not ask again.
             bound = wait_for_access(self._state, task, 0, bound) or bound
         if not isinstance(bound, Wait):
-            if is_new and bound != job.visits and not self._is_whole:
+            is_its_turn = self._is_whole and not (may_line_up and self._state.needs_job_review)
+            if is_new and bound != job.visits and not is_its_turn:
                 self._state.needs_job_review = True  # The queue may have a better right.
                 return job.wait
             self._claim(task, bound)
             if is_new:
-                self._count_overtakes(task, (one.wanted for one in bound if one.station))
+                lines.note_served(self._state, task, (one.wanted for one in bound if one.station))
             return None
-        if bound.kind is WaitKind.STATION:
+        if bound.kind is WaitKind.STATION and not may_line_up:
             self._refused[key] = bound
         if not (has_begun or is_new):
             self._claim(
                 task, tuple(replace(x, station='', is_begun=False, turn=0) for x in job.visits)
             )
-        if bound.detail == IN_USE and job.overtaken >= MOST_OVERTAKEN:
+        overtaken = lines.times_overtaken(self._state, task.id, job)
+        if bound.detail == IN_USE and overtaken >= MOST_OVERTAKEN:
             configs = self._state.station_configs()
             self._reserved.update(x for one in job.visits for x in members_of(one.wanted, configs))
         return bound
@@ -252,7 +327,9 @@ class _Review:
     def _is_robot_needed(self) -> bool:
         """Whether a half-done task lacks a robot. Its load may be what fills the station."""
         tasks = (
-            self._state.tasks[k] for k, job in self._state.job_records.items() if not job.wait
+            self._state.tasks[k]
+            for k, job in self._state.job_records.active().items()
+            if not job.wait
         )
         unattended = TaskState.PENDING, TaskState.AWARDED
         return any(x.state in unattended and (x.cargo or x.progress) for x in tasks)
@@ -277,18 +354,14 @@ class _Review:
             spec = from_step(replace(task.spec, **field), task.spec.first_step)
             state.move(task, task.state, spec=spec)
 
-    def _count_overtakes(self, served: Task, stations: Iterable[str]) -> None:
-        records, taken, number = self._state.job_records, set(stations), task_number(served.id)
-        for task_id, job in records.items():
-            is_rival = job.wait is not None and any(one.wanted in taken for one in job.visits)
-            if is_rival and task_number(task_id) < number:
-                records[task_id] = replace(job, overtaken=job.overtaken + 1)
-
     def _set_wait(self, task: Task, wait: Wait | None) -> None:
         before = self._state.job_records[task.id].wait
         if wait is not None:
             wait = wait.after(before, self._at)
         if wait == before:
+            return
+        if before and wait and self._ticket:  # It stays in a line, so nothing follows from this.
+            self._state.job_records[task.id] = replace(self._state.job_records[task.id], wait=wait)
             return
         self._state.set_job_wait(task.id, wait)
         robot = task.robot if task.is_held else ''

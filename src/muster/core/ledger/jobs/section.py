@@ -10,7 +10,17 @@ from msgspec.structs import replace
 from muster.core.ledger.commands import ConfirmTask, ReviewStations
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs import reports
-from muster.core.ledger.section import KEPT, LOST, Backup, Correction, Scope, Section, fields
+from muster.core.ledger.jobs.table import JobTable
+from muster.core.ledger.section import (
+    KEPT,
+    LOST,
+    Backup,
+    Correction,
+    Field,
+    Scope,
+    Section,
+    fields,
+)
 from muster.core.ledger.state import LedgerState
 from muster.core.waits import Wait
 
@@ -44,7 +54,11 @@ def _doubt_stations(state: LedgerState, backup: Backup) -> None:
 SECTION = Section(
     'stations',
     Scope.TEAM,
-    fields=(*fields(KEPT, 'stations', 'job_records'), *fields(LOST, 'stopping', 'duty.holds')),
+    fields=(
+        *fields(KEPT, 'stations', 'overtakers'),
+        Field('job_records', KEPT, JobTable.stored, JobTable),
+        *fields(LOST, 'stopping', 'duty.holds'),
+    ),
     rules={ConfirmTask: reports.confirm, ReviewStations: reports.review_stations},
     renamed=None,
     time_stepped=_keep_waits,

@@ -17,6 +17,7 @@ from msgspec.structs import replace
 
 from muster.core.conditions import MissingValueError, holds, value_of, with_parameters
 from muster.core.ledger.cargo import spec_for_attempt
+from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import make_tasks
 from muster.core.ledger.loads.history import container_of
 from muster.core.ledger.loads.table import Location
@@ -170,6 +171,8 @@ def _issue(state: LedgerState, name: str, task: Task, index: int, step: Step, at
         timeout_s=step.timeout_s,
         is_repeat=earlier is not None and earlier.is_abandoned,
     )
+    if state.all_have(Feature.LONG_RUNS):
+        command = replace(command, duration_s=step.duration_s, sent_as=command.number)
     state.stations[name] = replace(state.stations[name], command=command)
     data = {'station': name, 'number': command.number, 'step': command.step}
     return Change('command_issued', task.id, task.attempt, task.robot, step.command, data)

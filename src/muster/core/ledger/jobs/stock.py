@@ -123,7 +123,7 @@ def count_move(state: LedgerState, report: Cargo, source: str = '') -> None:
 def attribute_change(state: LedgerState, name: str, change: int) -> None:
     """A sensor reports a move before the robot does. Keep that move from being counted twice."""
     action, left = 'put' if change > 0 else 'take', abs(change)
-    for task_id, job in state.job_records.items():
+    for task_id, job in state.job_records.active().items():
         visits = list(job.visits)
         for position, visit in enumerate(visits):
             is_open = visit.is_begun and not (visit.is_counted or visit.is_over)

@@ -11,7 +11,7 @@ The rank follows from the ledger alone, and is the same for a robot and for any 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from operator import attrgetter
 
 from muster.core.ledger.state import LedgerState
@@ -76,8 +76,27 @@ class Ranks:
             is_plain and abs(self._ledger.last_stamp - found[0].submitted_at) < self._young_s
         )
         return sorted(
-            found, key=attrgetter('spec.priority') if is_fresh else self.of, reverse=True
+            found,
+            key=attrgetter('spec.priority') if is_fresh else self._shared_rank(),
+            reverse=True,
         )
+
+    def _shared_rank(self) -> Callable[[Task], int]:
+        """Return `of` for one pass. Most of a backlog has a few priorities and periods."""
+        known: dict[tuple[int, float, bool, bool], int] = {}
+        now, period_s, patience_s = self._ledger.last_stamp, self._period_s, self._promote_after_s
+
+        def rank(task: Task) -> int:
+            spec, since = task.spec, task.waits_since or task.submitted_at
+            if spec.earliest_start_s or task.started_at or not 0 < since <= now:
+                return self.of(task)
+            is_timed = bool(spec.deadline_s) and now < spec.deadline_s + period_s
+            key = spec.priority, since // period_s, now - since >= patience_s, is_timed
+            if key not in known:
+                known[key] = self.of(task)
+            return known[key]
+
+        return self.of if self._ledger.has_successors else rank
 
     def _greatest_age(self) -> int:
         if self._oldest[0] != self._ledger.last_stamp:
