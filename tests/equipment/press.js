@@ -17,9 +17,11 @@ const file = `${folder}/memory.json`;
 const TYPES = {
   State: 'Int16', Parts: 'Byte', Part: 'String', Program: 'UInt16', Force: 'Float',
   Request: 'UInt32', Done: 'UInt32', Failed: 'UInt32', Cycles: 'UInt32',
+  Life: 'UInt16', Door: 'Boolean', Go: 'Boolean', Over: 'Boolean', Job: 'SByte', JobDone: 'Int16',
 };
 const blank = () => ({
   State: 1, Parts: 0, Part: '', Program: 0, Force: 0, Request: 0, Done: 0, Failed: 0, Cycles: 0,
+  Life: 0, Door: true, Go: false, Over: false, Job: 0, JobDone: 0, refusal: 0,
   quality: {}, answer: 'Good', halted: false,
 });
 const memory = fs.existsSync(file) ? JSON.parse(fs.readFileSync(file)) : blank();
@@ -34,6 +36,11 @@ function start(number) {
   return ua.StatusCodes[memory.answer];
 }
 
+function read(name) {
+  if (name === 'Life' && !memory.halted) memory.Life = (memory.Life + 1) % 65536;
+  return memory[name] ?? NaN;
+}
+
 function addPress(space) {
   const names = space.registerNamespace('urn:press');
   const press = names.addObject({
@@ -41,12 +48,20 @@ function addPress(space) {
   });
   const writers = {
     Request: ({ value }) => start(value),
+    Go: ({ value }) => {
+      change({ Go: value, Over: value, Cycles: memory.Cycles + (value && !memory.Go) });
+      return ua.StatusCodes.Good;
+    },
+    Job: ({ value }) => {
+      change({ Job: value, JobDone: value, Cycles: memory.Cycles + (value !== memory.Job) });
+      return ua.StatusCodes.Good;
+    },
     Program: ({ value }) => (change({ Program: value }), ua.StatusCodes.Good),
   };
   for (const [name, dataType] of Object.entries(TYPES)) {
     const value = {
       timestamped_get: () => new ua.DataValue({
-        value: { dataType, value: memory[name] ?? NaN },
+        value: { dataType, value: read(name) },
         statusCode: ua.StatusCodes[memory.quality[name] ?? 'Good'],
         sourceTimestamp: new Date(),
       }),
@@ -65,6 +80,14 @@ function addPress(space) {
   }).bindMethod(async ([number], _) => ({
     statusCode: start(number.value),
     outputArguments: [{ dataType: 'UInt32', value: memory.Cycles }],
+  }));
+  names.addMethod(press, {
+    browseName: 'Run',
+    nodeId: 's=Run',
+    outputArguments: [{ name: 'Status', dataType: ua.DataType.Int32 }],
+  }).bindMethod(async (_, __) => ({
+    statusCode: memory.refusal ? ua.StatusCodes[memory.answer] : start(1),
+    outputArguments: [{ dataType: 'Int32', value: memory.refusal }],
   }));
 }
 
@@ -86,7 +109,12 @@ async function main() {
   await server.start();
   fs.copyFileSync(server.certificateFile, `${folder}/server.pem`);
   for await (const line of readline.createInterface({ input: process.stdin })) {
-    const { reset, finish, ...values } = JSON.parse(line);
+    const { reset, finish, load, ...values } = JSON.parse(line);
+    if (load) {
+      server.engine.addressSpace.registerNamespace(load).addVariable({
+        browseName: 'Parts', nodeId: 's=Parts', dataType: 'Byte', value: { dataType: 'Byte', value: 1 },
+      });
+    }
     if (reset) change(blank());
     if (finish) change({ [finish]: memory.Request, State: 1, Force: 41.5 });
     change(values);

@@ -12,8 +12,9 @@ from tests.equipment.cell import write_team
 from muster.cli.main import cli
 from muster.equipment.device import UnreachableError
 from muster.equipment.plant import Plant
-from muster.runtime.equipment_file import ServerEntry, read_equipment
+from muster.runtime.equipment_file import CommandEntry, ServerEntry, read_equipment
 from muster.runtime.files.team_file import read_team
+from muster.runtime.files.yaml_file import read_yaml
 from muster.runtime.processes.process_specs import process_specs
 
 FILE = """\
@@ -91,3 +92,10 @@ def test_each_member_has_a_link_which_a_simulation_keeps_on_its_computer(tmp_pat
     plant = Plant(read_equipment(file), file, team='cell', environment={}, is_local=True)
     with pytest.raises(UnreachableError, match='simulation'):
         asyncio.run(plant.devices['press'].read())
+
+
+@pytest.mark.parametrize('name', ['004711', '1.10', '12e3', '0x1F', 'no', '0'])
+def test_the_name_of_a_load_keeps_its_spelling(tmp_path, name):
+    file = tmp_path / 'step.yaml'
+    file.write_text(f'write: {{i=1: $parameters.parcel}}\ndefaults: {{parcel: {name}}}')
+    assert read_yaml(file, CommandEntry).defaults == {'parcel': name}

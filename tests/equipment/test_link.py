@@ -133,3 +133,13 @@ def test_odd_readings_are_still_reported(cell):
     machine.reading = Reading('empty', count=1)
     cell.run(2)
     assert (cell.station.state, cell.errors) == ('unknown', [])
+
+
+def test_a_long_cycle_has_the_time_that_its_step_plans(cell):
+    cell.link('a', Machine())
+    step = {'kind': 'command', 'station': 'press', 'command': 'cycle', 'duration_s': 25}
+    cell.team.client.submit_mission([step])
+    cell.until_command('sent')
+    cell.run(TIMEOUT_S + 8)
+    assert cell.station.command.state == 'sent'
+    cell.until_command('unknown')

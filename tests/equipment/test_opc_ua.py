@@ -11,6 +11,7 @@ from tests.equipment.cell import Cell, write_team
 from tests.equipment.press import Press
 
 from muster.cli.main import cli
+from muster.core.stations import StationCommand
 from muster.core.types import TaskState
 from muster.equipment.plant import Plant
 from muster.runtime.equipment_file import read_equipment
@@ -215,3 +216,94 @@ def test_read_tries_the_login_and_the_mapping(press, tmp_path, change, state, wo
     assert (result.exit_code, found['state'], press['Cycles']) == (1, state, 0)
     assert words in found['errors'][0]
     assert 'not-the-word' not in result.output
+
+
+def remap(cell, press, folder, fields):
+    """Replace the link by a new one with another mapping."""
+    station = f'{{server: plc, {fields}}}'.replace('@', 'nsu=urn:press;s=')
+    path = folder / 'other.yaml'
+    path.write_text(f'servers: {{plc: {json.dumps(press.entry)}}}\nstations: {{press: {station}}}')
+    plant = cell.open(Plant(read_equipment(path), path, team='cell', environment={}))
+    cell.link('a', plant.devices['press'])
+    return plant
+
+
+def test_a_state_needs_all_its_nodes_and_a_running_program(cell, press, tmp_path):
+    states = '{node: @State, ready: [1], full: [2], faulty: [3]}, {node: @Door, ready: [true]}'
+    plant = remap(cell, press, tmp_path, f'life: @Life, state: [{states}]')
+    for change, state in (
+        ({'State': 2}, 'full'),
+        ({'Door': False}, 'unknown'),
+        ({'State': 3}, 'faulty'),
+        ({'State': 1, 'Door': True}, 'ready'),
+        ({'halted': True}, 'unknown'),
+    ):
+        press.set(**change)
+        cell.run(5)
+        assert cell.station.state == state
+    cell.link('a', plant.devices['press'])
+    for _ in range(10):  # A link that takes over does not believe the values either.
+        cell.turn()
+        assert (cell.station.state, 'Life' in cell.station.reason) == ('unknown', True)
+    press.set(halted=False)
+    cell.until(lambda: cell.station.state == 'ready')
+
+
+def test_a_namespace_that_appears_after_the_login_is_found(cell, press, tmp_path):
+    remap(cell, press, tmp_path, 'count: nsu=urn:late;s=Parts')
+    cell.until(lambda: cell.station.state == 'unknown')
+    press.set(load='urn:late')
+    cell.until(lambda: cell.station.count == 1)
+
+
+def test_numbers_wrap_and_skip_retained_values_also_across_a_takeover(cell, press, tmp_path):
+    job = 'write: {@Job: $number}, done: {@JobDone: $number}, failed: {@Failed: $number}'
+    plant = remap(cell, press, tmp_path, f'count: @Parts, commands: {{job: {{{job}}}}}')
+    device = plant.devices['press']
+    press.set(Job=127, JobDone=2, Failed=1)
+    for number, free in {126: 126, 127: 3, 128: 3, 131: 4, 127_005: 5}.items():
+        assert cell.call(device.free_number(StationCommand(number=number, name='job'))) == free
+    task = cell.order('job')
+    cell.until(lambda: press['Cycles'])
+    cell.link('a', device)
+    assert cell.end_of(task).state is TaskState.DONE
+    assert (cell.station.command.number, press['Job'], press['Cycles']) == (1, 3, 1)
+
+
+def test_a_start_bit_is_cleared_and_a_float_ends_a_command(cell, press, tmp_path):
+    go = 'write: {@Go: true}, done: {@Over: true, @Force: 12.3}, reset: {@Go: false}'
+    remap(cell, press, tmp_path, f'count: @Parts, commands: {{go: {{{go}}}}}')
+    press.set(Force=12.3, Go=True, Over=True)  # An earlier link has died before its reset.
+    for task in [cell.order('go'), cell.order('go')]:
+        assert cell.end_of(task).state is TaskState.DONE
+    assert (press['Cycles'], press['Go']) == (2, False)
+
+
+def test_a_method_refuses_by_its_output(cell, press, tmp_path):
+    run = 'call: {object: @Press, method: @Run, accepted: [0]}'
+    remap(cell, press, tmp_path, f'count: @Parts, commands: {{run: {{{run}}}}}')
+    for refusal, code in ((3, 'Good'), (3, 'Uncertain'), (0, 'Good')):
+        press.set(refusal=refusal, answer=code)
+        assert cell.end_of(cell.order('run')).state.name == ('FAILED' if refusal else 'DONE')
+    assert press['Cycles'] == 1
+
+
+def test_a_bad_quality_before_the_start_only_delays_it(cell, press):
+    press.set(quality={'Done': 'BadWaitingForInitialData'})
+    task = cell.order('cycle')
+    cell.until(lambda: 'BadWaitingForInitialData' in cell.station.reason)
+    assert press.set(quality={})['Cycles'] == 0
+    cell.until(lambda: press['Cycles'])
+    press.set(finish='Done')
+    assert (cell.end_of(task).state, cell.errors) == (TaskState.DONE, [])
+
+
+def test_values_are_compared_with_the_types_of_their_nodes(cell, press, tmp_path):
+    fields = (
+        'state: {node: @State, ready: [idle], full: [2]}, count: @Door, commands: {x: {'
+        'write: {@Go: $number, @Program: 7}, done: {@Parts: 300}, failed: {@Press: 1}, '
+        'call: {object: @Press, method: @Start, arguments: [$task]}}}'
+    )
+    mistakes = cell.call(remap(cell, press, tmp_path, fields).mistakes('press'))
+    at = [one.split(': ')[1].rpartition('.')[2] for one in mistakes]
+    assert at == ['ready', 'write', 'done', 'failed', 'arguments']

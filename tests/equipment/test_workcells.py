@@ -92,3 +92,12 @@ def test_modes_become_states_and_a_workcell_with_a_memory_is_asked_again(tmp_pat
         dock.answer(SUCCESS)
         assert dock.end_of(task).state is TaskState.DONE
         assert len({one.request_guid for one in dock.requests}) == 1
+
+
+def test_a_workcell_that_publishes_only_results_is_served(tmp_path):
+    with Dock(tmp_path, 'dispenser', publishes_states=False) as dock:
+        dock.mode = None
+        task = dock.order('dispense')
+        dock.until(lambda: dock.requests)
+        dock.answer(SUCCESS)
+        assert dock.end_of(task).state is TaskState.DONE

@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterable
 from typing import Any
 
-from muster.core.stations import LINK, StationStatus
+from muster.core.stations import ALIVE, LINK, StationStatus
 
 
 def station_rows(stations: Iterable[StationStatus]) -> dict[str, Any]:
@@ -32,7 +32,7 @@ def _row(station: StationStatus) -> dict[str, Any]:
         'values': [
             f'{name} {json.dumps(value, ensure_ascii=False)}'
             for name, value in station.values.items()
-            if name != LINK
+            if name not in (LINK, ALIVE)
         ],
     }
     if station.count is not None:

@@ -22,6 +22,19 @@ class CommandError(MusterError):
     """The command was certainly not started."""
 
 
+class NotReadyError(MusterError):
+    """The command cannot start yet, and nothing of it was sent."""
+
+
+@dataclass(frozen=True)
+class Life:
+    """The value of a life counter, which must change within a time."""
+
+    node: str
+    value: Any
+    within_s: float
+
+
 @dataclass(frozen=True)
 class Reading:
     """The present state of a station, as its equipment tells it."""
@@ -31,6 +44,7 @@ class Reading:
     count: int | None = None
     loads: tuple[str, ...] | None = None
     values: dict[str, Any] = field(default_factory=dict)
+    life: Life | None = field(default=None, compare=False)
 
 
 @dataclass(frozen=True)
@@ -52,7 +66,7 @@ class Device(Protocol):
     async def read(self) -> Reading: ...
 
     async def prepare(self, command: StationCommand) -> list[Transmission]:
-        """Check a command without sending anything, or raise `CommandError`."""
+        """Check a command without starting it, or raise `CommandError` or `NotReadyError`."""
         ...
 
     async def verdict(self, command: StationCommand) -> Verdict | None:
@@ -73,6 +87,19 @@ class Withdrawing(Protocol):
 
     async def withdraw(self, command: StationCommand) -> None:
         """Remove the request, so that the machine cannot begin it any more."""
+        ...
+
+
+@runtime_checkable
+class Retaining(Protocol):
+    """A device whose memory keeps the traces of earlier commands. It raises as `prepare` does."""
+
+    async def free_number(self, command: StationCommand) -> int:
+        """Return a number for a command that the equipment can hold, and does not hold now."""
+        ...
+
+    async def acknowledge(self, command: StationCommand) -> None:
+        """Tell the equipment that the end which it shows has been recorded."""
         ...
 
 

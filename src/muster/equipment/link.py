@@ -13,23 +13,36 @@ from __future__ import annotations
 
 import logging
 import math
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
+
+import msgspec
 
 from muster.client import AsyncClient
 from muster.client.errors import RefusedError
 from muster.client.identity import new_request_id
 from muster.core.operations.stations import MOST_TEXT, values_flaw
-from muster.core.stations import LINK, StationCommand, StationStatus
+from muster.core.stations import (
+    ALIVE,
+    LINK,
+    OUT_OF_SERVICE,
+    SENT_AS,
+    StationCommand,
+    StationStatus,
+)
 from muster.equipment.device import (
     CommandError,
     Device,
+    NotReadyError,
     Reading,
+    Retaining,
     Transmission,
     UnreachableError,
     Verdict,
     Withdrawing,
 )
+from muster.equipment.life import LifeWatch
 
 RENEW, TAKE_OVER, STAGGER = 1 / 3, 1 / 2, 1 / 4
 """Shares of a report's validity. The last link's turn still comes before the report expires."""
@@ -40,6 +53,8 @@ ARRIVED_S = SEND_S + 5.0
 """[s] after a command was claimed from which no link's message can overtake its withdrawal."""
 REACTION_S = 2.0
 """[s] within which a machine that has read a request must cease to show that it is idle."""
+OVERRUN = 1.5
+"""A command may take so many times its planned duration before its outcome is unknown."""
 VALUES_S = 1.0
 """[s] between reports that only bring new values, so that a noisy gauge cannot fill the ledger."""
 _log = logging.getLogger(__name__)
@@ -53,6 +68,7 @@ class _Claim:
     request_id: str
     transmissions: list[Transmission]
     deadline: float
+    sent_as: int
     verdict: Verdict | None = None
 
 
@@ -83,7 +99,10 @@ class StationLink:
         self._renewed_at = self._reported_at = -math.inf
         self._reported: Reading | None = None
         self._claim: _Claim | None = None
-        self._handled = self._awaited = self._ended = (0, 0.0)
+        self._handled = self._awaited = self._ended = self._acknowledged = (0, 0.0)
+        self._life = LifeWatch()
+        self._obstacle: tuple[str, float] | None = None
+        """Why the pending command cannot start, and since when."""
         self._awaited_since = 0.0
         self._withdrawn_at: float | None = None
 
@@ -102,22 +121,43 @@ class StationLink:
             verdict = await self._device.verdict(command) if command and is_open else None
             if command and is_open and verdict is None:
                 verdict = await self._withdraw(command)
-            reading = _fit_for_ledger(await self._device.read(), self._name)
-            await self._report(station, reading)
-            if (
-                command
-                and command.state == 'pending'
-                and reading.state not in ('unknown', 'faulty')
-            ):
-                await self._begin(station.name, command)
+            reading = self._life.judge(await self._device.read(), self._now())
+            if reading is None:
+                return
+            await self._serve(station, command, _fit_for_ledger(reading, self._name))
         except UnreachableError as error:
             await self._resign(station, str(error))
         if command and verdict:
             await self._conclude(station.name, command.number, verdict)
             self._ended = _identity(command)
-        elif command and command.state == 'sent' and self._open_s(command) > self._timeout_s:
-            detail = f'{station.name} showed no end of {command.name} in {self._timeout_s:g} s'
-            await self._conclude(station.name, command.number, Verdict('unknown', detail))
+        elif command and command.state == 'sent':
+            limit_s = max(self._timeout_s, command.timeout_s, OVERRUN * command.duration_s)
+            if self._open_s(command) > limit_s:
+                detail = f'{station.name} showed no end of {command.name} in {limit_s:g} s'
+                await self._conclude(station.name, command.number, Verdict('unknown', detail))
+        if station.command and (verdict or not station.command.is_open):
+            await self._acknowledge(station.command)
+
+    async def _serve(
+        self, station: StationStatus, command: StationCommand | None, reading: Reading
+    ) -> None:
+        """Report a reading, and begin the command if it is pending."""
+        may_begin = command and command.state == 'pending' and reading.state not in OUT_OF_SERVICE
+        if not may_begin:
+            self._obstacle = None
+        if self._obstacle and self._now() - self._obstacle[1] > REACTION_S:
+            reading = Reading('unknown', self._obstacle[0][:MOST_TEXT], values=reading.values)
+        await self._report(station, reading)
+        if command and may_begin:
+            await self._begin(station.name, command)
+
+    async def _acknowledge(self, command: StationCommand) -> None:
+        """The equipment may forget an end only after the ledger has it."""
+        if _identity(command) != self._acknowledged and isinstance(self._device, Retaining):
+            with suppress(UnreachableError):
+                with suppress(CommandError):  # The next start meets the same, and reports it.
+                    await self._device.acknowledge(command)
+                self._acknowledged = _identity(command)
 
     def _is_active(self, station: StationStatus) -> bool:
         holder = station.values.get(LINK)
@@ -189,14 +229,25 @@ class StationLink:
         if command.is_repeat and not await self._has_cleared_the_way(command):
             return
         try:
+            if command.sent_as and isinstance(self._device, Retaining):
+                number = await self._device.free_number(command)
+                command = msgspec.structs.replace(command, sent_as=number)
             transmissions = await self._device.prepare(command)
+        except NotReadyError as error:
+            self._obstacle = str(error), self._obstacle[1] if self._obstacle else self._now()
+            return
         except CommandError as error:
             detail = str(error)[:MOST_TEXT]
             await self._client.report_command(name, command.number, 'refused', detail=detail)
         else:
+            if self._obstacle is not None:
+                self._obstacle = None
+                return  # The next step first reports that the station is in service.
             self._awaited = (0, 0.0)  # Its age counts from this claim.
             deadline = self._now() + min(SEND_S, self._timeout_s)
-            self._claim = _Claim(command.number, new_request_id(), transmissions, deadline)
+            self._claim = _Claim(
+                command.number, new_request_id(), transmissions, deadline, command.sent_as
+            )
         self._handled = _identity(command)
         await self._carry_out(name)
 
@@ -215,7 +266,11 @@ class StationLink:
             if claim.transmissions:
                 # If the answer is lost, the same id later tells whether this link has won.
                 await self._client.report_command(
-                    name, claim.number, 'sent', request_id=claim.request_id
+                    name,
+                    claim.number,
+                    'sent',
+                    values={SENT_AS: claim.sent_as},
+                    request_id=claim.request_id,
                 )
                 transmissions, claim.transmissions = claim.transmissions, []
                 _log.info('%s: sending command %d', name, claim.number)
@@ -268,7 +323,9 @@ def _fitting(values: dict[str, Any]) -> dict[str, Any]:
     """Leave out the largest values, since a refused report would stop the station."""
     values = dict(values)
     while values_flaw(values):
-        del values[max(sorted(values.keys() - {LINK}), key=lambda name: len(repr(values[name])))]
+        del values[
+            max(sorted(values.keys() - {LINK, ALIVE}), key=lambda name: len(repr(values[name])))
+        ]
     return values
 
 

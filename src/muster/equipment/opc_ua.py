@@ -9,92 +9,117 @@ ends a command.
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
-from typing import Any
+from typing import Any, Literal
 
 from asyncua import ua
-from asyncua.common.ua_utils import data_type_to_variant_type
 
-from muster.core.stations import StationCommand
+from muster.core.stations import OUT_OF_SERVICE, StationCommand
 from muster.core.types import StationState
 from muster.equipment.device import (
     CommandError,
+    Life,
+    NotReadyError,
     Reading,
     Transmission,
     UnreachableError,
     Verdict,
     parameters_of,
 )
-from muster.equipment.opc_ua_session import Session
-from muster.equipment.opc_ua_values import plain, variant
+from muster.equipment.opc_ua_checks import type_mistakes
+from muster.equipment.opc_ua_session import ANSWER_S, Session
+from muster.equipment.opc_ua_values import good_value, highest_number, plain, shows, variant
 from muster.runtime.equipment_file import CommandEntry, MappingEntry, MethodEntry
 from muster.runtime.files.call_entry import PARAMETER, is_reference
 
+NUMBER = '$number'
+_PRECEDENCE: tuple[StationState, ...] = ('faulty', 'unknown', 'full', 'empty', 'ready')
 MISSING = ('BadNodeIdUnknown', 'BadNodeIdInvalid')
 REFUSALS = (
     *MISSING,
     *('BadUserAccessDenied', 'BadNotWritable', 'BadWriteNotSupported', 'BadTypeMismatch'),
     *('BadOutOfRange', 'BadNotExecutable', 'BadMethodInvalid', 'BadInvalidArgument'),
-    *('BadArgumentsMissing', 'BadTooManyArguments', 'BadInvalidState'),
+    *('BadArgumentsMissing', 'BadTooManyArguments', 'BadInvalidState', 'BadNotImplemented'),
 )
 """These prove that a write or call had no effect. A gateway's BadTimeout, say, does not."""
 
 
 class OpcUaDevice:
-    """Implements `Device` and `Withdrawing`. `locate` adds a field's file and line to a text."""
+    """A `Device` that is `Withdrawing` and `Retaining`. `locate` adds file and line to a text."""
 
     def __init__(
         self, session: Session, entry: MappingEntry, locate: Callable[[str], str]
     ) -> None:
         self._session, self._entry, self._locate = session, entry, locate
-        named = {'state.node': entry.state.node if entry.state else None}
-        named |= {'count': entry.count, 'loads': entry.loads}
+        named: dict[str, str | None] = {f'{at}.node': x.node for at, x in entry.states.items()}
+        named |= {'count': entry.count, 'loads': entry.loads, 'life': entry.life}
         self._essential = {at: node for at, node in named.items() if node}
 
     async def read(self) -> Reading:
         entry = self._entry
         data = await self._session.read([*self._essential.values(), *entry.values.values()])
-        values = {name: _good(data[node]) for name, node in entry.values.items()}
+        values = {name: good_value(data[node]) for name, node in entry.values.items()}
         for at, node in self._essential.items():
             if flaw := self._flaw(at, node, data[node]):
                 return Reading('unknown', flaw, values=values)
-        count = _good(data[entry.count]) if entry.count else None
+        count = good_value(data[entry.count]) if entry.count else None
         if entry.count and not (isinstance(count, int | float) and 0 <= count == int(count)):
             flaw = self._locate(f'count: is {count!r:.40}; name a node that counts the loads')
             return Reading('unknown', flaw, values=values)
-        state: StationState = 'ready'
-        reason = ''
-        if entry.state is not None:
-            state = entry.state.state_of(value := _good(data[entry.state.node]))
-            if state in ('unknown', 'faulty'):
-                reason = f'{entry.state.node} is {value!r:.40}'
+        life = Life(entry.life, good_value(data[entry.life]), entry.life_s) if entry.life else None
         return Reading(
-            state,
-            reason,
+            *_state_of(entry, data),
+            life=life,
             count=None if count is None else int(count),
-            loads=_names(_good(data[entry.loads])) if entry.loads else None,
+            loads=_names(good_value(data[entry.loads])) if entry.loads else None,
             values=values,
         )
 
     async def mistakes(self) -> list[str]:
-        """Name the nodes of the mapping that the server does not have."""
+        """Name the nodes of the mapping that the server lacks, or has with an unfit type."""
         nodes = [*self._essential.items()]
         nodes += [(f'values.{name}', node) for name, node in self._entry.values.items()]
         for name, entry in self._entry.commands.items():
             nodes += _nodes_of(name, entry)
-        return await self._missing(nodes)
+        missing = await self._missing(nodes)
+        others = type_mistakes(self._session, self._entry, missing)
+        return [*missing.values(), *[self._locate(one) async for one in others]]
+
+    async def free_number(self, command: StationCommand) -> int:
+        entry, _ = self._mapped(command)
+        await self._require_nodes(command.name, entry)
+        parts = (entry.written | entry.compared).values()
+        nodes = [node for part in parts for node, value in part.items() if value == NUMBER]
+        kinds = [await self._session.type_of(node) for node in nodes]
+        if (call := entry.call) is not None:
+            inputs = zip(await self._session.inputs_of(call.method), call.arguments, strict=False)
+            kinds += (kind for (_, kind), value in inputs if value == NUMBER)
+        data = await self._session.read([*nodes, *entry.done, *entry.failed])
+        self._require_quality(entry, data)
+        highest = min(map(highest_number, kinds), default=command.number)
+        numbers = ((command.number - 1 + n) % highest + 1 for n in range(len(nodes) + 1))
+        return next(x for x in numbers if not any(shows(data[node], x) for node in nodes))
+
+    async def acknowledge(self, command: StationCommand) -> None:
+        entry, resolve = self._mapped(command)
+        if entry.reset and await self.verdict(command):
+            await self._write(entry.reset, resolve)
 
     async def prepare(self, command: StationCommand) -> list[Transmission]:
         entry, resolve = self._mapped(command)
-        if mistakes := await self._missing(_nodes_of(command.name, entry)):
-            raise CommandError(mistakes[0])
-        for node, data in (await self._session.read([*entry.done, *entry.failed])).items():
-            if flaw := self._flaw('commands', node, data):
-                raise CommandError(flaw)
-        if earlier := await self.verdict(command):
-            at = f'commands.{command.name}.{earlier.outcome}'
-            raise CommandError(self._locate(f'{at}: holds before the start; reset the equipment'))
+        await self._require_nodes(command.name, entry)
+        data = await self._session.read([*entry.done, *entry.failed, *entry.reset])
+        self._require_quality(entry, data)
+        if earlier := _outcome(entry, data, resolve):
+            at = f'commands.{command.name}.{earlier}'
+            await self.acknowledge(command)
+            error = NotReadyError if entry.reset else CommandError
+            raise error(self._locate(f'{at}: holds before the start; reset the equipment'))
+        for node in entry.reset:
+            if node in entry.write and shows(data[node], resolve(entry.write[node])):
+                raise NotReadyError(f'{node} still has an earlier request; clear it')
         async with self._session.connected() as client:
             requests = await self._writes(client, entry.write, resolve)
             if entry.call is not None:
@@ -108,17 +133,10 @@ class OpcUaDevice:
         except CommandError:  # A member with another file has sent it.
             return None
         data = await self._session.read([*entry.done, *entry.failed])
-
-        def holds(condition: Mapping[str, Any]) -> bool:
-            matches = [_good(data[node]) == resolve(value) for node, value in condition.items()]
-            return bool(matches) and all(matches)
-
-        if not all(one.StatusCode.is_good() for one in data.values()):
+        if (outcome := _outcome(entry, data, resolve)) is None:
             return None
-        if holds(entry.failed):
-            detail = f'the equipment reports that {command.name} has failed'
-            return Verdict('failed', detail, await self._values(entry))
-        return Verdict('done', values=await self._values(entry)) if holds(entry.done) else None
+        detail = f'the equipment reports that {command.name} has failed' * (outcome == 'failed')
+        return Verdict(outcome, detail, await self._values(entry))
 
     def offers_withdrawal(self, command: StationCommand) -> bool:
         try:
@@ -131,13 +149,16 @@ class OpcUaDevice:
         if entry.withdraw is None:
             return False
         data = await self._session.read(idle := entry.withdraw.idle)
-        return all(_good(data[node]) == resolve(value) for node, value in idle.items())
+        return all(shows(data[node], resolve(value)) for node, value in idle.items())
 
     async def withdraw(self, command: StationCommand) -> None:
         entry, resolve = self._mapped(command)
         assert entry.withdraw is not None
+        await self._write(entry.withdraw.write, resolve)
+
+    async def _write(self, values: Mapping[str, Any], resolve: Callable[[Any], Any]) -> None:
         async with self._session.connected() as client:
-            requests = await self._writes(client, entry.withdraw.write, resolve)
+            requests = await self._writes(client, values, resolve)
         for one in requests:
             await self._send(client, *one)
 
@@ -164,7 +185,8 @@ class OpcUaDevice:
         if missing := sorted(entry.parameters - given.keys()):
             raise CommandError(f'{command.name} needs {missing[0]}; add it to the parameters')
         meanings = {f'{PARAMETER}{name}': value for name, value in given.items()}
-        meanings |= {'$number': command.number, '$task': command.task_id, '$step': command.step}
+        meanings |= {NUMBER: command.sent_as or command.number}
+        meanings |= {'$task': command.task_id, '$step': command.step}
 
         def resolve(value: Any) -> Any:
             if is_reference(value):
@@ -174,27 +196,36 @@ class OpcUaDevice:
         return entry, resolve
 
     async def _call(self, client: Any, call: MethodEntry, resolve: Callable[[Any], Any]) -> Any:
-        method = client.get_node(self._session.node_id(call.method))
-        try:
-            declared = await (await method.get_child('0:InputArguments')).read_value() or []
-        except ua.uaerrors.BadNoMatch:
-            declared = []
-        if len(declared) != len(call.arguments):
-            names = ', '.join(one.Name for one in declared) or 'none'
+        inputs = await self._session.inputs_of(call.method)
+        if len(inputs) != len(call.arguments):
+            names = ', '.join(name for name, _ in inputs) or 'none'
             raise CommandError(
                 self._locate(f'commands: give {call.method} its arguments: {names}')
             )
-        arguments = []
-        for one, value in zip(declared, call.arguments, strict=True):
-            kind = await data_type_to_variant_type(client.get_node(one.DataType))
-            arguments.append(variant(resolve(value), kind, f'{one.Name} of {call.method}'))
-        owner = client.get_node(self._session.node_id(call.object))
-        return partial(owner.call_method, method, *arguments)
+        arguments = [
+            variant(resolve(value), kind, f'{name} of {call.method}')
+            for (name, kind), value in zip(inputs, call.arguments, strict=True)
+        ]
+        owner, method = map(self._session.node_id, (call.object, call.method))
+
+        async def request() -> Any:
+            (result,) = await client.uaclient.call(
+                [ua.CallMethodRequest(owner, method, arguments)]
+            )
+            outputs = [plain(one.Value) for one in result.OutputArguments or ()]
+            # OPC UA Robotics, 7.12.1: a refusal by the output may have an uncertain result code.
+            is_judged = call.accepted and outputs and not result.StatusCode.is_bad()
+            if is_judged and outputs[0] not in map(resolve, call.accepted):
+                raise CommandError(f'{call.method} refuses with {outputs[0]!r:.40}')
+            result.StatusCode.check()
+            return outputs[0] if len(outputs) == 1 else outputs or None
+
+        return request
 
     async def _send(self, client: Any, node: str, request: Any) -> Any:
         async with self._session.connected(only=client):
             try:
-                return await request()
+                return await asyncio.wait_for(request(), ANSWER_S)
             except ua.UaStatusCodeError as error:
                 status = ua.StatusCode(error.code).name
                 kind = CommandError if status in REFUSALS else UnreachableError
@@ -209,23 +240,53 @@ class OpcUaDevice:
 
     async def _values(self, entry: CommandEntry) -> dict[str, Any]:
         data = await self._session.read(entry.values.values())
-        return {name: _good(data[node]) for name, node in entry.values.items()}
+        return {name: good_value(data[node]) for name, node in entry.values.items()}
 
-    async def _missing(self, nodes: Iterable[tuple[str, str]]) -> list[str]:
+    async def _require_nodes(self, name: str, entry: CommandEntry) -> None:
+        for mistake in (await self._missing(_nodes_of(name, entry))).values():
+            raise CommandError(mistake)
+
+    def _require_quality(self, entry: CommandEntry, data: Mapping[str, Any]) -> None:
+        for node in (*entry.done, *entry.failed):
+            if flaw := self._flaw('commands', node, data[node]):
+                raise NotReadyError(flaw)
+
+    async def _missing(self, nodes: Iterable[tuple[str, str]]) -> dict[str, str]:
         nodes = list(nodes)
         data = await self._session.read((node for _, node in nodes), 'NodeClass')
-        return [flaw for at, node in nodes if (flaw := self._flaw(at, node, data[node]))]
+        return {node: flaw for at, node in nodes if (flaw := self._flaw(at, node, data[node]))}
 
     def _flaw(self, at: str, node: str, data: Any) -> str:
         if data.StatusCode.is_good():
             return ''
         if data.StatusCode.name in MISSING:
-            return self._locate(f'{at}: the server has no node {node}; correct its id')
+            return self._locate(
+                f'{at}: the server has no node {node}; load its program, or correct the id'
+            )
         return f'{node} has the quality {data.StatusCode.name}; check the equipment'
 
 
-def _good(data: Any) -> Any:
-    return plain(data.Value.Value) if data.StatusCode.is_good() and data.Value else None
+def _state_of(entry: MappingEntry, data: Mapping[str, Any]) -> tuple[StationState, str]:
+    """Return the most restrictive state that any node shows, and the reason for it."""
+    found: dict[StationState, str] = {}
+    for one in entry.states.values():
+        value = good_value(data[one.node])
+        found.setdefault(one.state_of(value), f'{one.node} is {value!r:.40}')
+    if 'empty' in found and 'full' in found:
+        found.setdefault('unknown', f'{found["empty"]}, but {found["full"]}')
+    state = min(found or _PRECEDENCE[-1:], key=_PRECEDENCE.index)
+    return state, found[state] if state in OUT_OF_SERVICE else ''
+
+
+def _outcome(
+    entry: CommandEntry, data: Mapping[str, Any], resolve: Callable[[Any], Any]
+) -> Literal['done', 'failed'] | None:
+    def holds(condition: Mapping[str, Any]) -> bool:
+        return bool(condition) and all(shows(data[k], resolve(x)) for k, x in condition.items())
+
+    if not all(data[node].StatusCode.is_good() for node in (*entry.done, *entry.failed)):
+        return None
+    return 'failed' if holds(entry.failed) else 'done' if holds(entry.done) else None
 
 
 def _names(value: Any) -> tuple[str, ...]:
@@ -237,12 +298,9 @@ def _names(value: Any) -> tuple[str, ...]:
 
 
 def _nodes_of(name: str, entry: CommandEntry) -> Iterator[tuple[str, str]]:
-    for part in ('write', 'done', 'failed'):
-        yield from ((f'commands.{name}.{part}', node) for node in getattr(entry, part))
+    for part, nodes in (entry.written | entry.compared).items():
+        yield from ((f'commands.{name}.{part}', node) for node in nodes)
     yield from ((f'commands.{name}.values.{key}', node) for key, node in entry.values.items())
-    if entry.withdraw is not None:
-        nodes = (*entry.withdraw.write, *entry.withdraw.idle)
-        yield from ((f'commands.{name}.withdraw', node) for node in nodes)
     if entry.call is not None:
         yield f'commands.{name}.call.object', entry.call.object
         yield f'commands.{name}.call.method', entry.call.method

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from asyncua import Client, ua
+from asyncua.common.ua_utils import data_type_to_variant_type
 from asyncua.crypto import security_policies, uacrypto
 from cryptography import x509
 
@@ -31,6 +32,7 @@ RETRY_S, LOGIN_RETRY_S = 1.0, 30.0
 """[s] between tries to connect. A server may lock an account that fails often."""
 IDLE_S = 10.0
 """[s] after which an unused session is closed, by the link or else by the server."""
+_NAMESPACES = ua.NodeId.from_string('i=2255')
 _LOGIN = 'check the username and the password'
 _TRUST = 'have the server trust certificate_file, and check server_certificate_file'
 _REMEDIES = {
@@ -91,9 +93,35 @@ class Session:
         if not names:
             return {}
         async with self.connected() as client:
-            ids = [self.node_id(name) for name in names]
-            found = await client.uaclient.read_attributes(ids, ua.AttributeIds[attribute])
-            return dict(zip(names, found, strict=True))
+            while True:
+                # A controller adds or moves a namespace when its program is loaded.
+                used, request = self._namespaces, ua.ReadParameters()
+                request.NodesToRead = [
+                    ua.ReadValueId(_NAMESPACES, ua.AttributeIds.Value),
+                    *(ua.ReadValueId(self.node_id(x), ua.AttributeIds[attribute]) for x in names),
+                ]
+                present, *found = await asyncio.wait_for(client.uaclient.read(request), ANSWER_S)
+                present.StatusCode.check()
+                if present.Value.Value == used:
+                    return dict(zip(names, found, strict=True))
+                self._namespaces = present.Value.Value
+
+    async def type_of(self, node: str) -> ua.VariantType:
+        """Return the type of a variable."""
+        async with self.connected() as client:
+            return await client.get_node(self.node_id(node)).read_data_type_as_variant_type()
+
+    async def inputs_of(self, method: str) -> list[tuple[str, ua.VariantType]]:
+        """Return the names and types of a method's arguments."""
+        async with self.connected() as client:
+            try:
+                inputs = await client.get_node(self.node_id(method)).get_child('0:InputArguments')
+            except ua.uaerrors.BadNoMatch:
+                return []
+            return [
+                (one.Name, await data_type_to_variant_type(client.get_node(one.DataType)))
+                for one in await inputs.read_value() or ()
+            ]
 
     async def close_if_idle(self) -> None:
         if time.monotonic() - self._used_at > IDLE_S:
@@ -118,22 +146,26 @@ class Session:
                 self._note(error)
                 await _disconnect(client)
                 raise UnreachableError(self._problem) from error
-            self._client = client
+            self._client, self._used_at = client, time.monotonic()
             return client
 
     def _note(self, error: Exception) -> None:
         is_answer = isinstance(error, ua.UaStatusCodeError)
         name = type(error).__name__
-        remedy = _REMEDIES.get(name, 'check the server, the network and the security settings')
+        remedy = _REMEDIES.get(
+            name, 'check the server, the network, login_s and the security settings'
+        )
         problem = f'answers {name}' if is_answer else 'does not answer'
         self._problem = f'{self._entry.url} {problem}; {remedy}'
         self._retry_at = time.monotonic() + (LOGIN_RETRY_S if remedy == _LOGIN else RETRY_S)
 
     async def _new_client(self) -> Any:
         entry = self._entry
-        client = Client(entry.url, timeout=ANSWER_S, watchdog_intervall=ANSWER_S)
+        client = Client(
+            entry.url, timeout=max(entry.login_s, ANSWER_S), watchdog_intervall=ANSWER_S
+        )
         client.name = client.description = 'muster'
-        client.session_timeout = round(1000 * IDLE_S)
+        client.session_timeout = round(1000 * max(IDLE_S, entry.login_s))
         if entry.username:
             client.set_user(entry.username)
             client.set_password(self._password())

@@ -10,6 +10,7 @@ import re
 from datetime import datetime
 from typing import Any
 
+import numpy as np
 from asyncua import ua
 
 from muster.equipment.device import CommandError
@@ -38,10 +39,8 @@ def plain(value: Any) -> Any:
 def variant(value: Any, kind: ua.VariantType, target: str) -> ua.Variant:
     """Give a value exactly the type of its target, as servers demand, or raise `CommandError`."""
     is_number = type(value) in (int, float)
-    if sized := re.fullmatch(r'(U?)Int(\d+)', _BYTES.get(kind.name, kind.name)):
-        span = 2 ** int(sized[2])
-        least = 0 if sized[1] else -span // 2
-        if is_number and least <= value < least + span and value == int(value):
+    if whole := _whole_numbers(kind):
+        if is_number and whole.start <= value < whole.stop and value == int(value):
             return ua.Variant(int(value), kind)
     elif kind.name in _LARGEST:
         if is_number and abs(value) <= _LARGEST[kind.name]:
@@ -49,3 +48,42 @@ def variant(value: Any, kind: ua.VariantType, target: str) -> ua.Variant:
     elif type(value) is {'Boolean': bool, 'String': str}.get(kind.name):
         return ua.Variant(value, kind)
     raise CommandError(f'{target} has the type {kind.name}, which cannot hold {value!r:.40}')
+
+
+def good_value(data: Any) -> Any:
+    """Return the plain content of a `DataValue`, or None unless its quality is good."""
+    if not (data.StatusCode.is_good() and data.Value):
+        return None
+    return _as_held(plain(data.Value.Value), data.Value.VariantType)
+
+
+def shows(data: Any, value: Any) -> bool:
+    """Return whether a `DataValue` is good and equals a value, within its type's precision."""
+    found = good_value(data)
+    return found is not None and bool(found == _as_held(value, data.Value.VariantType))
+
+
+def can_show(kind: ua.VariantType, value: Any) -> bool:
+    """Return False if no value of a type equals this one."""
+    if whole := range(2) if kind.name == 'Boolean' else _whole_numbers(kind):
+        return not isinstance(value, str) and whole.start <= value < whole.stop and not value % 1
+    return kind.name == 'Variant' or isinstance(value, str) != (kind.name in _LARGEST)
+
+
+def highest_number(kind: ua.VariantType) -> int:
+    """Return up to which number a type can count."""
+    return min(_whole_numbers(kind).stop or (2**24 if kind.name == 'Float' else 2**53), 2**53) - 1
+
+
+def _whole_numbers(kind: ua.VariantType) -> range:
+    sized = re.fullmatch(r'(U?)Int(\d+)', _BYTES.get(kind.name, kind.name))
+    span = 2 ** int(sized[2]) if sized else 0
+    return range(span) if sized and sized[1] else range(-span // 2, span // 2)
+
+
+def _as_held(value: Any, kind: ua.VariantType) -> Any:
+    """A Float gets the shortest decimal that stands for it: 12.3, and not 12.300000190734863."""
+    is_single = kind.name == 'Float' and type(value) in (int, float)
+    return (
+        float(str(np.float32(value))) if is_single and abs(value) <= _LARGEST['Float'] else value
+    )

@@ -14,6 +14,7 @@ from muster.client import AsyncClient
 from muster.core.stations import StationStatus
 from muster.core.types import MusterError
 from muster.equipment.device import Reading, UnreachableError
+from muster.equipment.life import LifeWatch
 from muster.equipment.link import StationLink
 from muster.equipment.plant import Plant
 from muster.equipment.workcells import SILENCE_S
@@ -89,10 +90,12 @@ async def probe(plant: Plant, station: str) -> tuple[Reading, list[str]]:
     """Read a station, and list what is wrong with its mapping. Nothing is written."""
     must_listen = not plant.equipment.stations[station].server
     deadline = time.monotonic() + SILENCE_S * must_listen
+    life = LifeWatch()
     while True:
         await plant.maintain()
         try:
-            return await plant.devices[station].read(), await plant.mistakes(station)
+            if reading := life.judge(await plant.devices[station].read(), time.monotonic()):
+                return reading, await plant.mistakes(station)
         except UnreachableError as error:
             if time.monotonic() >= deadline:
                 return Reading('unknown'), [str(error)]

@@ -76,11 +76,14 @@ class Workcell:
 
     async def read(self) -> Reading:
         state = self._state
-        if self._now() - self._heard_at > SILENCE_S or not self._requests.get_subscription_count():
+        is_silent = self._entry.publishes_states and self._now() - self._heard_at > SILENCE_S
+        if is_silent or not self._requests.get_subscription_count():
             raise UnreachableError(
                 f'the {self._kind} {self._guid} is silent on /{self._kind}_states, or takes no '
-                'requests; start it, or correct its name'
+                'requests; start it, correct its name, or write publishes_states: false'
             )
+        if not self._entry.publishes_states:
+            return Reading('ready')
         # While it works for this team, the open command keeps other tasks away.
         requesters = {one.partition('/')[0] for one in state.request_guid_queue}
         if state.mode == state.IDLE or (state.mode == state.BUSY and requesters == {self._team}):

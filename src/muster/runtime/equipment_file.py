@@ -80,6 +80,8 @@ class ServerEntry(Strict):
     """A file that holds the password."""
     password_variable: str = ''
     """An environment variable that holds the password."""
+    login_s: float = Field(default=10.0, ge=1, le=120)
+    """Time for each step of the login."""
 
     @property
     def is_local(self) -> bool:
@@ -150,6 +152,7 @@ class MethodEntry(Strict):
     object: NodeId
     method: NodeId
     arguments: tuple[Value, ...] = ()
+    accepted: tuple[Value, ...] = ()
 
 
 class WithdrawalEntry(Strict):
@@ -172,7 +175,7 @@ class CommandEntry(Strict):
     """Nodes and their values, written one by one. Put the one that starts the machine last."""
     call: MethodEntry | None = None
     """`object`, `method` and `arguments` of a method, called after the writes. It must return
-    within 4 s."""
+    within 4 s. With a list `accepted`, any other first output is a refusal."""
     done: dict[NodeId, Value] = Field(default_factory=dict)
     """Nodes, and the values that all of them have after success. Without `done`, the command is
     done when the server accepts it, and a method's output is the value `result`."""
@@ -185,12 +188,26 @@ class CommandEntry(Strict):
     withdraw: WithdrawalEntry | None = None
     """`write` has the values that take a request back, and `idle` the values that show a machine
     at rest."""
+    reset: dict[NodeId, Value] = Field(default_factory=dict)
+    """Nodes and their values, written after `done` or `failed`, as to clear a start bit."""
+
+    @property
+    def written(self) -> dict[str, dict[str, Any]]:
+        """The values that the link writes, by field and node."""
+        withdrawal = {'withdraw.write': self.withdraw.write} if self.withdraw else {}
+        return {'write': self.write, 'reset': self.reset, **withdrawal}
+
+    @property
+    def compared(self) -> dict[str, dict[str, Any]]:
+        """The values that the link waits for, by field and node."""
+        withdrawal = {'withdraw.idle': self.withdraw.idle} if self.withdraw else {}
+        return {'done': self.done, 'failed': self.failed, **withdrawal}
 
     @property
     def parameters(self) -> set[str]:
         """Names of the step's parameters that the command uses."""
-        parts = [self.write, self.done, self.failed, [*self.call.arguments] if self.call else []]
-        parts += [self.withdraw.write, self.withdraw.idle] if self.withdraw else []
+        of_call = [*self.call.arguments, *self.call.accepted] if self.call else []
+        parts = [self.written, self.compared, of_call]
         used = (one for _, one in references(parts, '') if one.startswith(PARAMETER))
         return {one.removeprefix(PARAMETER) for one in used}
 
@@ -200,6 +217,10 @@ class CommandEntry(Strict):
             raise ValueError('does nothing; give write or call')
         if self.failed and not self.done:
             raise ValueError('has failed, but no done; say how success is recognised too')
+        if self.reset and not self.done:
+            raise ValueError('has reset, but no done; say how the end is recognised')
+        if self.reset.items() & self.write.items():
+            raise ValueError('reset repeats write; give the value that means no request')
         if self.done and self.done.items() <= self.write.items():
             raise ValueError('done only repeats write; name a node that the equipment sets')
         if self.withdraw and self.withdraw.write.items() <= self.write.items():
@@ -216,9 +237,14 @@ class MappingEntry(Strict):
 
     server: str = ''
     """One of `servers`."""
-    state: StateEntry | None = None
+    state: StateEntry | tuple[StateEntry, ...] | None = None
     """A `node`, and its values for `ready`, `empty`, `full` and `faulty`. Any other value is
-    `unknown`. Without it, the count decides."""
+    `unknown`. Of a list of such entries, the most restrictive counts. Without it, the count
+    decides."""
+    life: NodeId | None = None
+    """A node that the controller's program keeps changing."""
+    life_s: float = Field(default=3.0, ge=1, le=600)
+    """The station is `unknown` when that node has stood still for so long."""
     count: NodeId | None = None
     """A node with the number of loads, or a presence sensor."""
     loads: NodeId | None = None
@@ -233,8 +259,18 @@ class MappingEntry(Strict):
     """The name of an Open-RMF ingestor, in place of `server`."""
     remembers_requests: bool = False
     """That workcell recognises a repeated request, so muster may repeat it."""
+    publishes_states: bool = True
+    """Otherwise that workcell is `ready` whenever something listens for requests."""
     timeout_s: float = Field(default=120.0, ge=1, allow_inf_nan=False)
-    """A command that shows no end for so long has an unknown outcome."""
+    """A command that shows no end for so long has an unknown outcome. Its step's `timeout_s`, or
+    1.5 times its `duration_s`, counts if that is longer."""
+
+    @property
+    def states(self) -> dict[str, StateEntry]:
+        """The entries of `state`, by their place in the file."""
+        if isinstance(self.state, StateEntry):
+            return {'state': self.state}
+        return {f'state[{number}]': one for number, one in enumerate(self.state or ())}
 
     @property
     def command_names(self) -> set[str]:
@@ -244,8 +280,9 @@ class MappingEntry(Strict):
     def _has_one_protocol(self) -> MappingEntry:
         if sum(map(bool, (self.server, self.dispenser, self.ingestor))) != 1:
             raise ValueError('give exactly one of server, dispenser and ingestor')
-        of_opc_ua = {'state', 'count', 'loads', 'values', 'commands'}
-        if wrong := self.model_fields_set & ({'remembers_requests'} if self.server else of_opc_ua):
+        of_opc_ua = {'state', 'count', 'loads', 'values', 'commands', 'life', 'life_s'}
+        of_rmf = {'remembers_requests', 'publishes_states'}
+        if wrong := self.model_fields_set & (of_rmf if self.server else of_opc_ua):
             protocol = 'OPC UA' if self.server else 'Open-RMF'
             raise ValueError(f'{protocol} has no use for {min(wrong)}; remove it')
         if self.server and not (self.state or self.count or self.loads):

@@ -39,7 +39,7 @@ def read(team_name: str, as_json: bool) -> None:
     """Read each station's equipment once, and compare the mapping with it.
 
     TEAM is a team file that names an equipment file. Nothing is written, and the team need not
-    run. The exit status is 1 if equipment does not answer, or lacks a mapped node.
+    run. The exit status is 1 if equipment does not answer, or does not fit the mapping.
     """
     import asyncio
 

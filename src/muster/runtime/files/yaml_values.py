@@ -37,6 +37,7 @@ _OLD_BOOLEANS = {'yes': True, 'on': True, 'no': False, 'off': False}
 """Of YAML 1.1."""
 _INTEGER = re.compile(r'[-+]?([0-9]{1,300}|[0-9]{1,3}(_[0-9]{3}){1,9})')
 _GROUPED = re.compile(r'[-+]?[0-9]{1,3}(_[0-9]{3})+(\.[0-9]*)?')
+_PLAIN_NUMBER = re.compile(r'[1-9][0-9]{0,14}')
 _LONGEST_NUMBER = 300
 
 
@@ -209,6 +210,8 @@ def _anything(value: Any, at: Location, notes: Notes) -> Any:
         return [_anything(one, (*at, index), notes) for index, one in enumerate(value)]
     if type(value) is not str:
         return str(value)
+    if _names_load(at) and value not in _NULLS and not _PLAIN_NUMBER.fullmatch(value):
+        return value
     if value.lower() in _OLD_BOOLEANS:
         # Files written for YAML 1.1 keep their switches; NO and ON are more likely codes.
         meaning = _OLD_BOOLEANS[value.lower()] if value.islower() or value.istitle() else value
@@ -218,6 +221,11 @@ def _anything(value: Any, at: Location, notes: Notes) -> Any:
     # `1_000` is a number, but `1_2` is more likely a name.
     is_text = len(value) > _LONGEST_NUMBER or ('_' in value and not _GROUPED.fullmatch(value))
     return value if is_text else _yaml_1_2()(value)
+
+
+def _names_load(at: Location) -> bool:
+    """A load's name keeps its spelling: 004711 and 4711 are different barcodes."""
+    return at[-1:] == ('parcel',) or at[-2:-1] == ('not_parcels',)
 
 
 @functools.cache
