@@ -143,6 +143,8 @@ def test_a_leader_whose_disk_is_full_gives_way(team: HostedTeam) -> None:
     team.until(lambda: team.leader(others) in others, 'another leader')
     # The former leader stands and holds its floor, so the task is far from it.
     team.finish(team.submit(team.farthest_from(team.robots[leader].pose)))
+    life = team.robots[leader].incarnation
     team.clear_disk(leader)
-    team.kill(leader)
+    team.until(lambda: team.robots[leader].incarnation > life, 'its return without a restart')
+    team.until(lambda: team.leader(team.names), 'a leader that all follow')
     team.judge()

@@ -20,6 +20,7 @@ import math
 import time
 from collections import deque
 from dataclasses import dataclass
+from itertools import islice
 from typing import TypeAlias
 
 import msgspec
@@ -35,6 +36,8 @@ from muster.runtime.brake import STOPPED
 
 STEADY_LOOKS = 3
 """Looks in a row that must show a change. A new connection hears old alerts before their ends."""
+MOST_ENDED = 1000
+"""Conditions whose last notice is remembered. Each task and load can be the subject of one."""
 STALE_S = 12.0
 """[s] after a stop or release for which a robot's newest status may be from before it."""
 STOP, LOSS, TEAM_SILENT = '#stop', '#loss', 'team_silent'
@@ -272,9 +275,13 @@ class Conditions:
     def _open(self, key: Key, event: Event, occasion: object) -> Notice:
         """An alert returns unchanged when its silent robot does, and then needs a new id."""
         about = _id(key, occasion)
-        last_about, last_id = self._last_ids.get(key, ('', ''))
+        last_about, last_id = self._last_ids.pop(key, ('', ''))
         notice = Notice(key, _id(last_id) if about == last_about else about, False, event)
         self.active[key], self._last_ids[key] = notice, (about, notice.id)
+        surplus = len(self._last_ids) - len(self.active) - MOST_ENDED
+        ended = (one for one in self._last_ids if one not in self.active)
+        for old in list(islice(ended, max(surplus, 0))):
+            del self._last_ids[old]
         return notice
 
     def _close(self, key: Key) -> Notice:

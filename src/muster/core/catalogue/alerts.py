@@ -308,8 +308,9 @@ MEMBER_ALERTS = {
         'on](docs/consensus.md#slow-disks)',
     ),
     'storage_failed': AlertKind(
-        'A write failed; the robot takes no part until restarted',
-        'Free space or replace the disk, then restart. Nothing acknowledged was lost',
+        'A write failed; the robot takes no part',
+        'Free space, and it returns by itself; or replace the disk, and restart it. '
+        'Nothing acknowledged was lost',
         level='critical',
     ),
     'team_recovered': AlertKind(

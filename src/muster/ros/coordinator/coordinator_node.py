@@ -253,7 +253,9 @@ class CoordinatorNode(PollingNode):
             if trains := self._config.trains:
                 models = {k: one for k, one in own.ledger.learned.own.items() if k in trains}
                 self.training = machine.training_due(), models
-        if self._contacts and machine.coordinator.is_outdated:
+        is_idle = not (self.has_lease or machine.coordinator.is_at_work)
+        may_return = is_idle and self._driver.has_room_again(now.steady)
+        if may_return or (self._contacts and machine.coordinator.is_outdated):
             self._driver.destroy()
             self._driver.end_alerts()
             self._open()

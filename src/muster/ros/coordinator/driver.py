@@ -37,6 +37,7 @@ from muster.core.hierarchy.base.plan import UpperGroup, logs_of
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.features import Feature
 from muster.core.ledger.history import Archive
+from muster.core.ledger.task_index import RESTORED, TaskIndex
 from muster.core.remedies import Remedy
 from muster.core.types import GroupId, Instant, RobotId, Severity
 from muster.execution.authority import Authority
@@ -70,6 +71,7 @@ from muster.runtime.backup.generation import (
 from muster.runtime.backup.ledger_copies import LedgerCopies
 from muster.runtime.processes.addresses import LOOPBACK
 from muster.runtime.searcher import Searcher
+from muster.runtime.storage import reserve
 from muster.runtime.storage.afresh import open_afresh, place_of_log
 from muster.runtime.storage.archive import FILE_NAME
 from muster.runtime.storage.log_writer import LogWriter, Outcome
@@ -77,6 +79,8 @@ from muster.runtime.storage.wal import WriteAheadLog
 
 PEERS_PERIOD_S = 1.0
 """Between looks at who belongs to the team."""
+ROOM_PERIOD_S = 2.0
+"""[s] between looks at a disk that was full."""
 WARM_AFTER_S = (5.0, 12.0)
 """[s] range of the delay before a follower loads the search: robots on one computer take turns.
 A leader needs it for its auctions, and loads it as soon as its team has gathered."""
@@ -130,7 +134,7 @@ class Driver:
         self._applicant: Applicant | None = None
         self._life = 0
         self._peers: frozenset[RobotId] = frozenset()
-        self._peers_due = -math.inf
+        self._peers_due = self._room_due = -math.inf
         self.is_listening = False
         """Whether peers and operators are heard."""
         self.refusal = ''
@@ -382,13 +386,20 @@ class Driver:
         if self._vehicles is not None:  # last, since its steps see a later time than `now`
             self._vehicles.tick(now.steady)
 
+    def has_room_again(self, now: float) -> bool:
+        """Whether a log has failed on a full disk, and a new driver could now write it."""
+        if now < self._room_due or not any(log.lacked_room for log in self._logs.values()):
+            return False
+        is_first_look, self._room_due = math.isinf(self._room_due), now + ROOM_PERIOD_S
+        return not is_first_look and reserve.spare_bytes(self._folder, reserve.CLEAN_UP) > 0
+
     def needed_at(self) -> float:
         """The steady time up to which an idle robot needs no tick; -inf for any other."""
         machine = self.machine
         if machine is None or self._vehicles is not None or self._surveyor.is_active:
             return -math.inf
         coordinator = machine.coordinator
-        has_work = coordinator.is_at_work or any(coordinator.ledger.open_tasks())
+        has_work = coordinator.is_at_work or coordinator.ledger.count_open
         if has_work or not coordinator.replica.leader or self._bulletin.is_behind(machine):
             return -math.inf
         return machine.next_tick()
@@ -440,9 +451,9 @@ class Driver:
 
     def _watch_restored_tasks(self, machine: Host) -> None:
         top = machine.top_replica() if machine.leads_team else None
-        tasks = top.ledger.open_tasks() if top is not None and top.is_settled else ()
-        waiting = [task.id for task in tasks if task.may_have_been_done]
-        if len(waiting) != self._undecided:
+        index = top.ledger.index if top is not None and top.is_settled else TaskIndex()
+        if index.count(RESTORED) != self._undecided:
+            waiting = [task.id for task in index.marked(RESTORED)]
             self._undecided = len(waiting)
             over = 'none waits, or another robot leads'
             warning = effects.Warn.about('restored_tasks', map(_restored, waiting), over)

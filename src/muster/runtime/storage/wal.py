@@ -20,6 +20,7 @@ A log is a folder of segments (`00000001.wal`, ...; see wal_format.py) with thes
 
 from __future__ import annotations
 
+import errno
 import os
 import shlex
 from collections.abc import Sequence
@@ -73,6 +74,8 @@ class WriteAheadLog:
         """What was removed when the log was opened."""
         self.segments = 0
         """How many files it has."""
+        self.lacked_room = False
+        """It has failed because the disk was full."""
         self._calls = calls or SystemCalls()
         self._owner = owner
         self._segment_bytes = segment_bytes
@@ -205,7 +208,7 @@ class WriteAheadLog:
 
     def _fail(self, error: OSError) -> StorageError:
         refusal = refused(segment_path(self.folder, self._segment), error)
-        self._failure = str(refusal)
+        self._failure, self.lacked_room = str(refusal), error.errno == errno.ENOSPC
         return refusal
 
     def _write(self, records: Sequence[bytes]) -> None:
