@@ -62,6 +62,7 @@ from muster.runtime.processes.dds_profile import (
 )
 from muster.runtime.processes.dds_reach import hiding_profile
 from muster.runtime.processes.dds_sockets import SocketRenewal
+from muster.runtime.squad_checks import squad_weaknesses
 from muster.runtime.stop_file import StopFile
 
 SWITCH_S = 0.0005
@@ -168,6 +169,8 @@ class Robot:
             log.warning(f'{health_file.name}: {warning}')
         if unheard_of := team_model.unheard_of():
             log.warning(f'{team_file.name}: {unheard_of}')
+        for weakness in squad_weaknesses(team_model):
+            log.warning(f'{team_file.name}: {weakness}')
         if unreachable and 'use_sim_time:=true' not in command_line:
             log.warning(unreachable)
         if self._stops.warning:

@@ -21,7 +21,6 @@ from muster.core.progress.recovery import (
 )
 from muster.core.radio import RadioConfig
 from muster.core.raft.config import RaftConfig
-from muster.core.squads.sizes import SizeLimits
 from muster.core.time_steps import DAY_S
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, RobotProfile
 from muster.runtime.allocators import require_allocator
@@ -108,6 +107,7 @@ def coordinator_config(
         home=_home(team, world, robot) if entry else None,
         obstacle_at=partial(_obstacle_at, world),
         request_memory_s=team.retention.request_days * DAY_S,
+        most_open_tasks=team.retention.most_open_tasks,
         archive_s=team.retention.archive_days * DAY_S,
         learning=team.learning,
         trains=team.trains,
@@ -144,7 +144,7 @@ def upper_groups(team: Team, newcomer: RobotId = '') -> tuple[UpperGroup, ...]:
         lease_s=between.lease_s,
         dissolve_after_s=between.dissolve_after_s,
     )
-    sizes = SizeLimits(between.fewest_robots, between.most_robots, between.resize_after_s)
+    sizes = between.sizes
     return plan_groups(team.team, squads, times, of_units, between.most_squads, newcomer, sizes)
 
 

@@ -28,6 +28,7 @@ from muster.runtime.files.team_file import SHIPPED_MODELS, Team, read_team, with
 from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import read_yaml, with_lines
+from muster.runtime.squad_checks import squad_weaknesses, survived_losses
 from muster.sites.document import Element, read_document
 from muster.sites.loading import load_site
 from muster.sites.model_checks import model_mistakes
@@ -202,7 +203,14 @@ def _check_team(path: Path, findings: list[Finding], notes: list[str]) -> None:
         except ConfigurationError as error:
             findings += findings_of(gait_file, error)
     try:
+        has_own_squads = all(robot.squad for robot in team.robots)
         team, world = read_team(path)
+        notes += survived_losses(team)
+        for one in squad_weaknesses(team):
+            if has_own_squads:
+                notes.append(one)
+            else:
+                findings.append(Finding(Severity.WARNING, 'weak_squads', one, str(path)))
         health = find_config(team.health, 'health', beside=path.parent)
         for robot in (team.robots[0], *(other for other in team.robots[1:] if other.home)):
             read_health(health, coordinator_config(team, world, robot.name).profile.capabilities)

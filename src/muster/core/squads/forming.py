@@ -17,6 +17,7 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TypeAlias
 
+from muster.core.squads.sizes import SizeLimits
 from muster.core.types import GroupId, Pose2D, RobotId, RobotProfile
 
 MOST_ROBOTS = 7
@@ -36,6 +37,7 @@ def form_squads(
     robots: Mapping[RobotId, RobotProfile],
     places: Mapping[RobotId, Pose2D],
     prefix: str = 'squad',
+    sizes: SizeLimits = SizeLimits(),
 ) -> dict[RobotId, GroupId]:
     """The squad of every robot, in the order of `robots`.
 
@@ -49,7 +51,7 @@ def form_squads(
     names = (name for number in itertools.count(1) if (name := f'{prefix}_{number}') not in taken)
     free = [robot for robot, profile in robots.items() if not profile.squad]
     squads = {robot: profile.squad for robot, profile in robots.items()}
-    for part in _parts(free, robots, places):
+    for part in _parts(free, robots, places, sizes):
         squads |= dict.fromkeys(part, next(names))
     return squads
 
@@ -63,19 +65,54 @@ def halve(
     return halves
 
 
+def partners(robots: Mapping[RobotId, RobotProfile]) -> dict[tuple[str, ...], set[RobotId]]:
+    """Return each set of capabilities that several robots have in common, with those robots."""
+    kinds = {frozenset(one.capabilities) for one in robots.values()}
+    shared = sorted({tuple(sorted(a & b)) for a in kinds for b in kinds} - {()})
+    holders = {x: {k for k, has in robots.items() if {*x} <= {*has.capabilities}} for x in shared}
+    return {names: some for names, some in holders.items() if len(some) > 1}
+
+
+def reunite(
+    halves: tuple[_Half, _Half],
+    robots: Mapping[RobotId, RobotProfile],
+    places: Mapping[RobotId, Pose2D],
+) -> None:
+    """Swap robots until the only two or three that can do something together are in one half."""
+    left, right = halves
+    rare = [x for x in partners({k: robots[k] for k in (*left, *right)}).values() if len(x) < 4]
+
+    def apart(half: set[RobotId]) -> float:
+        """Separating a pair counts for more than separating one of three."""
+        return sum(4 - len(some) for some in rare if some & half and some - half)
+
+    def distance(a: RobotId, b: RobotId) -> float:
+        return math.hypot(places[a].x - places[b].x, places[a].y - places[b].y)
+
+    while before := apart({*left}):
+        swaps = ((apart({*left, b} - {a}), distance(a, b), a, b) for a in left for b in right)
+        after, _, a, b = min(swaps)
+        if after >= before:
+            return
+        left[left.index(a)], right[right.index(b)] = b, a
+
+
 def _parts(
     free: Sequence[RobotId],
     robots: Mapping[RobotId, RobotProfile],
     places: Mapping[RobotId, Pose2D],
+    sizes: SizeLimits,
 ) -> list[_Half]:
     """Halves of halves, until they are small enough."""
-    if len(free) <= MOST_ROBOTS:
+    if len(free) <= (sizes.most_robots if sizes.keeps_partners else MOST_ROBOTS):
         return [list(free)] if free else []
     if len(free) > MOST_BALANCED:
         halves = _split(free, places)
     else:
         halves = halve({robot: robots[robot] for robot in free}, places)
-    return [part for half in halves for part in _parts(half, robots, places)]
+    if sizes.keeps_partners:
+        reunite(halves, robots, places)
+    return [part for half in halves for part in _parts(half, robots, places, sizes)]
 
 
 def _split(free: Sequence[RobotId], places: Mapping[RobotId, Pose2D]) -> tuple[_Half, _Half]:

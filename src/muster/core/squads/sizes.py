@@ -27,6 +27,10 @@ class SizeLimits:
     resize_after_s: float = 300.0
     """For how long a squad must have been too small or too large. Smaller: it is mended sooner;
     robots that were only restarted find themselves in another squad."""
+    keeps_partners: bool = False
+    """Automatic squads have up to `most_robots`, and no split separates rare capabilities."""
+    voters_above: int = 0
+    """A group above squads grows to so many voters. It begins with those of its plan."""
 
     def __post_init__(self) -> None:
         if self.fewest_robots < 1:

@@ -21,7 +21,7 @@ from pydantic import AfterValidator, ConfigDict, Field, model_validator
 
 from muster.core.allocation.config import AUCTION
 from muster.core.floor.config import FloorConfig
-from muster.core.hierarchy.base.plan import MOST_UNITS
+from muster.core.hierarchy.base.plan import FEWEST_SEATS, MOST_UNITS
 from muster.core.learning.own_models import MAX_MODELS
 from muster.core.membership.config import Voters
 from muster.core.progress.recovery import (
@@ -31,6 +31,7 @@ from muster.core.radio import RadioConfig
 from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.site.sizes import RADIUS, radius_of
 from muster.core.squads.forming import form_squads
+from muster.core.squads.sizes import SizeLimits
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
 from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.call_entry import CallEntry
@@ -425,6 +426,18 @@ class BetweenSquads(Strict):
     resize_after_s: float = Field(default=300.0, gt=0)
     """Time out of bounds before a merge or split. Smaller: restarting robots may find themselves
     in another squad. `.inf`: never."""
+    keep_partners: bool = False
+    """Automatic squads have up to `most_robots`, and keep robots with rare capabilities together.
+    Change it only before the first start, or while the team has one squad."""
+    least_voters: Literal[5, 7] = 5
+    """Voters of a parent group, as far as it has members. A running team may raise it."""
+
+    @property
+    def sizes(self) -> SizeLimits:
+        """The limits as the core takes them."""
+        limits = self.fewest_robots, self.most_robots, self.resize_after_s
+        voters = self.least_voters if self.least_voters > FEWEST_SEATS else 0
+        return SizeLimits(*limits, self.keep_partners, voters)
 
     @model_validator(mode='after')
     def _halves_are_large_enough(self) -> BetweenSquads:
@@ -448,6 +461,9 @@ class Retention(Strict):
     archive_days: float = Field(default=90.0, ge=0, le=36500)
     """Time for which each robot [archives](docs/operations.md#history) ended tasks, events and
     operators' actions. 0: no archive."""
+    most_open_tasks: int = Field(default=100_000, ge=1)
+    """With so many open tasks, new ones are refused and schedules wait. The leader's value
+    counts."""
 
 
 class Help(Strict):
@@ -782,6 +798,6 @@ def _with_squads(team: Team) -> Team:
     places = {robot.name: Pose2D(*robot.start) for robot in team.robots}
     # Names that begin like that of the team are for groups above the squads.
     prefix = 'squad' if team.team != 'squad' else 'robots'
-    squads = form_squads(profiles, places, prefix)
+    squads = form_squads(profiles, places, prefix, team.between_squads.sizes)
     robots = tuple(one.model_copy(update={'squad': squads[one.name]}) for one in team.robots)
     return team.model_copy(update={'robots': robots})

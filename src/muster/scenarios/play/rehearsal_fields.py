@@ -31,7 +31,7 @@ HONOURED: Mapping[str, str] = {
     'Help': 'when timeout_s',
     'MemberEntry': 'name squad',
     'BodyBounds': 'radius_m height_m pose_error_m pose_limit_m reaction_s deceleration',
-    'Retention': 'request_days',
+    'Retention': 'request_days most_open_tasks',
     'RobotEntry': 'name squad start level home capabilities quantities motion battery max_speed '
     'body',
     'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below '
@@ -41,7 +41,7 @@ HONOURED: Mapping[str, str] = {
     'work_wait_s load_wait_s retreat_m dead_spot_m idle '
     'lease_s clock_drift lease_grace_s seat_patience_s voters bid_timeout_s schedule_capacity',
     'BetweenSquads': 'most_squads report_s detection_s lease_s dissolve_after_s fewest_robots '
-    'most_robots resize_after_s',
+    'most_robots resize_after_s keep_partners least_voters',
     'Allocation': 'weight_sum weight_max weight_latency duration_quantile stability_s '
     'trade_budget_s aging_s promote_after_s allocator allocator_timeout_s',
     'World': 'name bounds walls boxes doors places lanes zones access_m room_m levels lifts '

@@ -41,6 +41,12 @@ class UpperGroup:
     sizes: SizeLimits = field(default_factory=SizeLimits)
     """Of squads."""
 
+    @property
+    def wanted_seats(self) -> int:
+        """How many voters its leader aims at."""
+        count = min(self.sizes.voters_above, len(self.robots))
+        return max(len(self.seats), count - 1 + count % 2)
+
     @cached_property
     def robots(self) -> tuple[RobotId, ...]:
         """All beneath it."""

@@ -76,6 +76,8 @@ class Agent:
 
     def __init__(self, unit: Unit, above: UpperGroup, outbox: Outbox, time: TeamTime) -> None:
         self.unit = unit
+        self._offers_learners = above.wanted_seats > len(above.seats)
+        """Two squads of four have only six voters for seven seats."""
         self._clocks = ClockReporter(outbox, time)
         self._above = above
         self._outbox = outbox
@@ -303,7 +305,8 @@ class Agent:
         waits = {k: s for one in ledger.kept_work for k, s in kept_tasks(ledger, one).items()}
         summary = msgspec.structs.replace(summary, waits=dict([*waits.items()][:MOST_NEWS]))
         moving = ledger.moving.items()
-        keepers = (one for one in raft.membership.voters if raft.is_up_to_date(one, now.steady))
+        named = raft.membership.everyone if self._offers_learners else raft.membership.voters
+        keepers = (one for one in named if raft.is_up_to_date(one, now.steady))
         versions = copies.versions(ledger)
         learned = versions.pop('learned')
         report = UnitReport(

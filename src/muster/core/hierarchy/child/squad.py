@@ -33,7 +33,7 @@ from muster.core.membership.clocks import Reading
 from muster.core.membership.units import Headcount, RobotSchedule, Summary
 from muster.core.membership.watch import Watch
 from muster.core.model_versions import ModelReport
-from muster.core.squads.forming import halve
+from muster.core.squads.forming import halve, reunite
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import (
     Blocker,
@@ -181,6 +181,8 @@ class Squad:
             robots = {robot: self._roster[robot] for robot in heard}
             places = {robot: self._model(robot).report.pose for robot in heard}
             mine, others = halve(robots, places)
+            if self._sizes.keeps_partners:
+                reunite((mine, others), robots, places)
             if self._config.me in others:
                 mine, others = others, mine
             others.sort(key=lambda one: not self._model(one).report.is_fit)

@@ -78,7 +78,7 @@ class Seating:
             staying,
             {robot: unit for robot, unit in well.items() if robot not in present.voters},
             self._unit_of,
-            len(self._group.seats) - len(staying),
+            self._group.wanted_seats - len(staying),
             present.learners,
         )
         planned = plan_seats(
