@@ -44,10 +44,10 @@ def test_an_existing_team_keeps_its_squads_and_voters_and_is_warned(tmp_path):
     report = check_file(file)
     pair, voters = (one.message for one in report.findings if one.rule == 'weak_squads')
     assert 'squads pin r7 --to squad_1' in pair and 'least_voters' in voters
-    assert '1 of its 3' in report.notes[-2] and '2 of its 5' in report.notes[-1]
+    assert '1 of its 3' in report.survives[-2] and '2 of its 5' in report.survives[-1]
     report = check_file(write_team(tmp_path, 8, between_squads=NEW))
     assert 'weak_squads' not in {one.rule for one in report.findings}
-    assert '3 of its 7' in report.notes[-1]
+    assert '3 of its 7' in report.survives[-1]
 
 
 def test_a_parent_grows_to_seven_voters_and_then_survives_three_losses(tmp_path):

@@ -67,6 +67,8 @@ class FileReport:
     findings: tuple[Finding, ...]
     notes: tuple[str, ...] = ()
     """Risks of valid settings, which fail no check."""
+    survives: tuple[str, ...] = ()
+    """Which losses a team survives, for each of its groups."""
 
     def count(self, severity: Severity) -> int:
         """The number of findings of one severity."""
@@ -91,11 +93,12 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
     kind = kind_of(path)
     findings: list[Finding] = []
     notes: list[str] = []
+    survives: list[str] = []
     try:
         if kind == 'scenario':
             _check_scenario(path, findings)
         elif kind == 'team':
-            _check_team(path, findings, notes)
+            _check_team(path, findings, notes, survives)
         elif kind == 'robot model':
             findings += _check_model(path)
         elif kind == 'gait':
@@ -111,7 +114,7 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
     except ConfigurationError as error:
         findings += findings_of(path, error)
     ordered = sorted(dict.fromkeys(findings), key=lambda one: one.severity is Severity.WARNING)
-    return FileReport(str(path), kind, tuple(ordered), tuple(notes))
+    return FileReport(str(path), kind, tuple(ordered), tuple(notes), tuple(survives))
 
 
 def require_runnable(world: World, name: str) -> list[str]:
@@ -151,7 +154,7 @@ def kind_of(path: Path) -> str:
 def _check_scenario(path: Path, findings: list[Finding]) -> None:
     team_file = find_config(read_yaml(path, Scenario).team, 'teams', beside=path.parent)
     try:
-        _check_team(team_file, findings, [])
+        _check_team(team_file, findings, [], [])
     except ConfigurationError as error:
         findings += findings_of(team_file, error)
     if any(finding.rule == BAD_NUMBER for finding in findings):
@@ -163,7 +166,9 @@ def _check_scenario(path: Path, findings: list[Finding]) -> None:
     findings += _in(path, check_tasks(read_scenario(path)))
 
 
-def _check_team(path: Path, findings: list[Finding], notes: list[str]) -> None:
+def _check_team(
+    path: Path, findings: list[Finding], notes: list[str], survives: list[str]
+) -> None:
     team = read_yaml(path, Team)
     for name in sorted({one.model for one in team.robots} - set(SHIPPED_MODELS)):
         with suppress(ConfigurationError):  # `with_models` reports a file that is not there
@@ -205,7 +210,7 @@ def _check_team(path: Path, findings: list[Finding], notes: list[str]) -> None:
     try:
         has_own_squads = all(robot.squad for robot in team.robots)
         team, world = read_team(path)
-        notes += survived_losses(team)
+        survives += survived_losses(team)
         for one in squad_weaknesses(team):
             if has_own_squads:
                 notes.append(one)

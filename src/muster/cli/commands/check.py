@@ -54,7 +54,7 @@ def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) 
             for finding in report.findings:
                 name = click.format_filename(finding.file)
                 echo(f'{name}: {finding.severity.value}: {finding.message}')
-            for note in report.notes:
+            for note in (*report.notes, *report.survives):
                 click.echo(f'{click.format_filename(report.file)}: note: {note}', err=True)
             counts = (
                 f'{count} {severity.value}{"s" * (count != 1)}'
