@@ -4,7 +4,7 @@
 """Compares the facts that each alert states with the truth (I16).
 
 A true statement names blockers, and excuses only the work that waits for those. An alert without
-a rule in this module is false, so a new alert needs one.
+a rule in this module is false in a shift. Any other run believes it, and says so.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ from muster.simulation.referees.geometry import to_path
 
 UNVERIFIED = {'cost_failed', 'allocator_failed', 'webhook_stalled', 'vehicle_message_dropped'}
 UNVERIFIED |= {'vehicle_size_unknown', 'site_file_unused', 'planner_not_ready', 'storage_failed'}
-"""These alerts are believed, and a run that has one says so."""
+"""These alerts are believed in shifts too."""
 SLOW_DISK_S = 30.0
 """[s] for which that alert outlasts the last slow write."""
 ABOUT_THE_SUBJECT = {
@@ -147,6 +147,9 @@ class Alerts:
                 return only_if(is_slow, code, LEADER)
             case 'clock_differs':
                 return only_if(truth.orders.has('set_time'), code)
+            case _ if not truth.run.has_crew:
+                truth.omit('I16', f'for the alert {code}')
+                return {code, name}
         return set()
 
     def _is_astray(self, name: str, said: Pose2D | None, facts: Facts) -> bool:
