@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
 from functools import partial
+from typing import TypeVar
 
 import msgspec
 
@@ -130,6 +131,10 @@ EXTRA_S = 120.0
 """What a run may last beyond its time, for tasks to end: with the faults over, they must."""
 CROWDED_EXTRA_S = 480.0
 """The same among shelves, where an attempt may wait 75 s for its goal."""
+
+
+Disturbance = TypeVar('Disturbance')
+"""Kept because earlier releases exported it."""
 
 
 class RunResult(msgspec.Struct, frozen=True, kw_only=True):
