@@ -38,6 +38,7 @@ class _Stop:
     heard_by: set[RobotId]
     alone_at: float
     """When the robot was last out of contact with all who have heard the stop."""
+    is_of_all: bool
     is_committed: bool = False
     stands_from: float = math.inf
     walked_m: float = 0.0
@@ -56,8 +57,18 @@ class StopChecker(Checker):
             if not is_stopped:
                 self._stops.pop(name, None)
             elif name not in self._stops:
-                stop = self._stops[name] = _Stop(now, set(filter(self._hears, run.robots)), now)
+                heard_by = set(filter(self._hears, run.robots))
+                stop = self._stops[name] = _Stop(now, heard_by, now, not robots)
                 run.agenda.after(LOOK_S, partial(self._delivered, name, stop))
+        of_all = [name for name, stop in self._stops.items() if stop.is_of_all]
+        if not is_stopped and all(map(self._has_left, of_all)):
+            for name in of_all:  # A stop of all ends with the release of the last member.
+                del self._stops[name]
+
+    def _has_left(self, name: RobotId) -> bool:
+        ledger = self._run.ledger
+        is_gone = not ledger.is_of_units and bool(ledger.members) and name not in ledger.members
+        return is_gone or name in ledger.duty.left
 
     def skill_stepped(self, body: KinematicBody, work: StartTask, step: SkillStep) -> None:
         stop = self._stops.get(body.robot)
