@@ -157,7 +157,7 @@ def delivered_by(steps: Sequence[Step], index: int) -> list[int]:
 
 def delivery_of(steps: Sequence[Step], pick: int) -> int | None:
     """Return the step that sets down the load of an earlier one, if any does."""
-    ends = (index for index in range(pick, len(steps)) if steps[index].kind in HANDLING)
+    ends = (index for index in range(len(steps)) if steps[index].kind in HANDLING)
     return next((index for index in ends if pick in delivered_by(steps, index)), None)
 
 

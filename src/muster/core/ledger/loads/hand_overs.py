@@ -25,7 +25,7 @@ def handed_over(state: LedgerState, task: Task) -> list[Cargo]:
         one
         for one in newest_of(task).values()
         if (one.event, one.attempt) == (LoadEvent.RELEASED, task.progress.attempt)
-        and one.step < task.progress.step
+        and 0 <= one.step < min(task.progress.step, len(task.spec.steps))
         and _ends_delivery(task.spec.steps, one)
     ]
 

@@ -84,7 +84,7 @@ def follow_transfers(state: LedgerState, task: Task, job: JobRecord) -> list[Cha
 
 def note_late_transfer(state: LedgerState, task: Task, index: int) -> None:
     """A command has outlasted its mission. A load that it has handed out is now a stray one."""
-    if task.spec.steps[index].transfer == TO_ROBOT:
+    if index < len(task.spec.steps) and task.spec.steps[index].transfer == TO_ROBOT:
         _record(state, task, _name_of(task, index), index, LoadEvent.PICKED)
 
 
