@@ -83,6 +83,8 @@ class DeliveryLog:
         for task in sorted(done, key=lambda one: one.ended_at):
             start, end = task.submitted_at - LATE_S, task.ended_at + LATE_S
             rests = [one for one in self._rests if one.until >= start and one.since <= end]
+            if not any(step.is_handed_over for step in task.spec.steps):
+                rests = [one for one in rests if not one.load.carriers]
             for name, source, goal in _deliveries(task, places):
                 checked += 1
                 if name and knows_names:
