@@ -12,7 +12,7 @@ from muster.client.jobs.archive_reader import REPEAT_S, has_no_later_events, rea
 from muster.client.jobs.link import Job, Link
 from muster.core.ledger.history import WHOLE_ENTRY, Action, Archive, Event, position_of
 from muster.core.ledger.ledger import Ledger
-from muster.core.ledger.receipts import Receipts, task_number
+from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskResult, TaskSpec
 from muster.runtime.backup.file import Backup
@@ -28,10 +28,8 @@ def save_history(
 ) -> Job[list[Archive]]:
     """Write what was archived up to the moment of a ledger; or raise FailedError.
 
-    Returns the tasks whose results have files, reduced to what `named_files` needs. The ledger
-    must have been saved already, because it loses its receipts, which take most of its memory.
+    Returns the tasks whose results have files, reduced to what `named_files` needs.
     """
-    ledger.receipts = Receipts()
     errors: dict[RobotId, str] = {}
     with_files: list[Task] = []
     made, still_open = ledger.tasks_made, {task.id for task in ledger.open_tasks()}

@@ -142,7 +142,7 @@ def history_of(ledger: LedgerState, result: Applied, is_top: bool) -> Archive | 
     is_top : the ledger is that of the whole team. A task that ends in a squad's ledger without
         being done may go on elsewhere.
     """
-    named = dict.fromkeys(change.task_id for change in result.changes)
+    named = {change.task_id: None for change in result.changes}
     tasks = ledger.tasks.values() if result.command is None else map(ledger.tasks.get, named)
     ended = tuple(
         task

@@ -269,7 +269,7 @@ def next_attempt(
 def with_cleanups(state: LedgerState, result: Applied) -> Applied:
     """Make a clean-up task for each begun mission that a command has cancelled or failed."""
     ended = [state.tasks[one.task_id] for one in result.changes if one.kind in _ENDS]
-    made = tuple(change for task in ended if (change := _clean_up(state, task)) is not None)
+    made = [change for task in ended if (change := _clean_up(state, task)) is not None]
     return msgspec.structs.replace(result, changes=(*result.changes, *made)) if made else result
 
 

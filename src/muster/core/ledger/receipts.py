@@ -125,7 +125,8 @@ class Receipts:
 
     def find(self, request_id: RequestId) -> tuple[Response, int] | None:
         """The answer to a request and the digest of its work; None if there is no receipt."""
-        self._unpack()
+        if self._packed:
+            self._unpack()
         if not (self._of_tasks or self._others):
             return None
         key = _key(request_id)

@@ -675,7 +675,10 @@ class LedgerState:
 
     def make_task(self, request_id: RequestId, spec: TaskSpec, at: float) -> Task:
         """Enter a new task under the next number."""
-        task_id, spec = task_name(self.tasks_made + 1), self.with_defaults(spec)
+        task_id, spec = (
+            task_name(self.tasks_made + 1),
+            self.with_defaults(spec) if spec.steps else spec,
+        )
         task = Task(id=task_id, request_id=request_id, spec=from_step(spec, 0), submitted_at=at)
         self.enter(task)
         return task
@@ -783,7 +786,9 @@ class LedgerState:
         if spec.deadline_s or spec.predecessors or spec.starts_with or spec.requester == TEAM:
             self._special[task.id] = task
             self.has_successors |= bool(spec.predecessors)
-        if task.state is TaskState.PENDING and not (task.is_interrupted or self.job_wait(task.id)):
+        if task.state is TaskState.PENDING and not (
+            task.is_interrupted or self.job_records.wait_of(task.id)
+        ):
             newest = next(reversed(self._waiting), '')
             self._is_waiting_sorted &= not newest or _age(newest) <= _age(task.id)
             self._waiting[task.id] = task

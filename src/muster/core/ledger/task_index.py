@@ -27,24 +27,35 @@ class TaskIndex:
         self.counts: Counter[TaskState] = Counter()
         self._tasks: dict[TaskId, Task] = {}
         self._marked: dict[object, set[TaskId]] = {}
+        self._special: set[TaskId] = set()
+        """The tasks that may have a mark or a deadline. Most have neither."""
         self._deadlines: list[tuple[float, TaskId]] = []
 
     def put(self, task: Task) -> None:
-        old = self._tasks.get(task.id)
-        is_alike = old is not None and old.spec is task.spec and old.state is task.state
-        if not is_alike or task.is_interrupted or (old and old.is_interrupted):
-            self.remove(task.id)
-            self.counts[task.state] += 1
+        old, spec = self._tasks.get(task.id), task.spec
+        if old is not None:
+            self.counts[old.state] -= 1
+            if task.id in self._special:
+                self._unmark(old)
+        self.counts[task.state] += 1
+        self._tasks[task.id] = task
+        is_linked = spec.predecessors or spec.starts_with or spec.requester == TEAM
+        is_pressing = spec.deadline_s or spec.priority >= HIGH_PRIORITY
+        if is_linked or is_pressing or spec.labels or task.is_interrupted:
+            self._special.add(task.id)
             for mark in _marks(task):
                 self._marked.setdefault(mark, set()).add(task.id)
             if _may_expire(task):
-                insort(self._deadlines, (task.spec.deadline_s, task.id))
-        self._tasks[task.id] = task
+                insort(self._deadlines, (spec.deadline_s, task.id))
 
     def remove(self, task_id: TaskId) -> None:
-        if (task := self._tasks.pop(task_id, None)) is None:
-            return
-        self.counts[task.state] -= 1
+        if (task := self._tasks.pop(task_id, None)) is not None:
+            self.counts[task.state] -= 1
+            self._unmark(task)
+
+    def _unmark(self, task: Task) -> None:
+        task_id = task.id
+        self._special.discard(task_id)
         for mark in _marks(task):
             self._marked[mark].remove(task_id)
             if not self._marked[mark]:
