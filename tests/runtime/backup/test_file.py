@@ -11,6 +11,7 @@ import zipfile
 
 import pytest
 
+from muster.core.ledger.history import Archive, Event
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import ConfigurationError, StorageError
 from muster.runtime.backup.file import may_replace, reading, writing
@@ -53,6 +54,20 @@ def test_a_backup_gives_back_what_was_saved_and_is_private(path):
         assert (backup.ledger().encode(), backup.history()) == (MEMBERS['ledger'], [])
         assert (backup.count('sites'), backup.count('results')) == (1, 2)
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
+
+
+@pytest.mark.parametrize('count', [0, 1, 3])
+def test_history_that_is_written_in_pages_is_one_json_list(tmp_path, count):
+    event = Event(id='1.0', kind='task_done', detail='two\nlines,' * 200_000)
+    pages = [Archive(events=(event,), span=(n, n + 1)) for n in range(count)]
+    with writing(tmp_path / 'backup') as backup:
+        backup.add('ledger', MEMBERS['ledger'])
+        with backup.adding_history() as write:
+            for page in pages:
+                write(page)
+    with reading(backup.path) as backup:
+        assert backup.history() == pages
+        assert len(json.loads(backup.read('archive.json'))) == count
 
 
 @pytest.mark.parametrize('data', [b'other', None])
