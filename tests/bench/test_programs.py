@@ -69,11 +69,11 @@ SHORT_RUNS = (
     short_run('hand_over', '--quick', '', ('vehicle_waits_s', 'unloader_waits_s')),
     short_run('inference', '--quick --only neighbours switching sharing', '', ()),
     short_run('interruptions', '--quick', '', ('pairs_missed', 'violations', 'unfinished')),
-    short_run('month', '--quick', '', ('loads_wrong', 'memory_late_vs_early')),
     short_run('jobs', '--quick', '', ('throughput_vs_calm', 'wrongly_done', 'once_repeated')),
     short_run(
         'learning', '--quick', '', ('duration_error', 'federated_vs_local'), (pytest.mark.physics,)
     ),
+    short_run('month', '--quick', '', ('loads_wrong', 'memory_late_vs_early')),
     short_run(
         'operators',
         '--quick',
