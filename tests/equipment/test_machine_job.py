@@ -85,6 +85,7 @@ def test_a_part_is_pressed_once_although_its_robot_and_the_link_die_in_the_cycle
         until(lambda: client.task(task).state.is_final)
         end = client.task(task)
         assert (end.state, end.robot != worker) == (TaskState.DONE, True), end.detail
+        until(lambda: loads.time_s > end.ended_at)  # The truth comes five times a second.
         assert (press['Cycles'], press['Program']) == (1, 7)
         assert (parts_at('tray_1') + parts_at('tray_2'), parts_at('press'), len(part)) == (
             part,

@@ -31,6 +31,8 @@ class SimulatedLoads:
     def __init__(self, node: Node, moves: Iterable[LoadMove] = ()) -> None:
         self.log = DeliveryLog()
         self.truth: dict[str, LoadState] = {}
+        self.time_s = 0.0
+        """The simulated time at which `truth` held."""
         self._moves = deque(sorted(moves, key=lambda one: one.at))
         self._asked: tuple[Any, float] | None = None
         self._client: Any = node.create_client(SetParameters, names.SIM_SET_LOADS)
@@ -64,5 +66,5 @@ class SimulatedLoads:
 
     def _hear(self, message: String) -> None:
         frame = msgspec.json.decode(message.data, type=LoadFrame)
-        self.truth = frame.loads
+        self.truth, self.time_s = frame.loads, frame.time_s
         self.log.add(frame)
