@@ -106,7 +106,7 @@ class Setup:
             'robots': robots,
             'skills': SKILLS,
             'motion': {**MOTION, **self.motion},
-            'coordination': {**waits, **self.coordination},
+            'coordination': {**waits, 'leave_keeps_floor': True, **self.coordination},
             **self.team,
         }
 
@@ -229,15 +229,12 @@ class Plant(VirtualTeam):
             self.simulation.note(f'warning: {invariant}: {text}')
 
     def _look_after(self) -> None:
-        """People confirm steps, carry off a robot that has left, and answer alerts."""
+        """People confirm steps, and answer alerts."""
         self.simulation.agenda.after(1.0, self._look_after)
         waiting = self.at_step(CONFIRM)
         self._waited_s = self._waited_s % WORK_S + 1.0 if waiting else 0.0
         if self._waited_s == WORK_S:
             self.crew.apply(Remedy('', 'confirm', {'task_id': waiting[0].id}))
-        ledger = self.simulation.ledger
-        if 'left_team' in self.alerts or (ledger.floor and not ledger.may_hold_floor(ROBOT)):
-            self.crew.take_away(ROBOT, math.inf)
         if self.answers_alerts:
             self._operator.look()
 
@@ -259,14 +256,21 @@ class Plant(VirtualTeam):
 
 
 class CarefulOperator(Operator):
-    """Has a step with an unknown outcome repeated, and repairs robots where they stand."""
+    """Has a step with an unknown outcome repeated, and repairs robots where they stand.
+
+    A robot that has left stays where it is until an alert asks for its floor.
+    """
+
+    def _visit(self, code: str) -> None:
+        if code != 'left_team':
+            super()._visit(code)
 
     def _follow(self, remedy: Remedy) -> None:
         if remedy.operation != 'confirm' or remedy.arguments.get('outcome', 'repeat') == 'repeat':
             super()._follow(remedy)
 
     def _prefers_to_carry(self, robot: str) -> bool:
-        return robot in self._crew.in_workshop
+        return robot in self._crew.in_workshop or self._crew.is_dismissed(robot)
 
 
 class Work:

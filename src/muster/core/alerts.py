@@ -58,6 +58,7 @@ class Condition(enum.Enum):
     SENT_HOME = enum.auto()
     OFF_THE_FLOOR = enum.auto()
     NOT_EVACUATED = enum.auto()
+    HAS_LEFT = enum.auto()
 
 
 class Facts(msgspec.Struct, frozen=True):

@@ -100,6 +100,7 @@ def coordinator_config(
         radio=RadioConfig(
             times.work_wait_s, times.load_wait_s, times.retreat_m, times.dead_spot_m
         ),
+        leave_keeps_floor=times.leave_keeps_floor,
         next_cron=next_cron,
         zones=world.one_at_a_time(),
         levels=len(groups_above(robot, upper_groups(team))),

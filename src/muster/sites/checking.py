@@ -188,6 +188,11 @@ def _check_team(
         return
     findings += _in(path, check_team(team, world))
     notes += radio_notes(team, world)
+    if len(team.robots) > 1 and not team.coordination.leave_keeps_floor:
+        notes.append(
+            'after `muster leave`, teammates walk where that robot stands; take it off the floor '
+            'first, or set `coordination: {leave_keeps_floor: true}`'
+        )
     unsensed = [one.name for one in team.robots if 'is_holding' not in one.sensors]
     if unsensed and any(one.ros and one.ros.manages_loads for one in team.skills.values()):
         notes.append(

@@ -81,7 +81,9 @@ class ProgressService:
         lanes = RouteConditions(ledger.closed_lanes, ledger.blockers)
         if not monitor.tick(config.roadmap, lanes, halts, now.work):
             return []
-        lines = self._robot_alerts.lines(monitor.findings, walkers, config.roadmap, now.work)
+        lines = self._robot_alerts.lines(
+            monitor.findings, walkers, config.roadmap, now.work, ledger.former_members()
+        )
         lines += map(about_barrier, monitor.barriers.known)
         lines += more()
         if failing := monitor.failing():

@@ -36,7 +36,7 @@ def stoppable(config: CoordinatorConfig, *ledgers: Ledger) -> frozenset[RobotId]
     gone: set[RobotId] = set()
     for ledger in ledgers:
         others |= ledger.floor.keys() - ledger.vehicles.keys() - config.vehicles.keys()
-        gone |= ledger.duty.left.keys()
+        gone |= ledger.duty.left.keys() | ledger.former_members()
         if not ledger.is_of_units:
             is_whole_team = ledger.members and not config.levels
             profiles = {**({} if is_whole_team else profiles), **ledger.members}

@@ -108,7 +108,7 @@ class DismissRobot(msgspec.Struct, frozen=True, tag='dismiss'):
     at: float
 
 
-class NoteDepartures(msgspec.Struct, frozen=True, tag='departures'):
+class NoteDepartures(msgspec.Struct, frozen=True, tag='departures', omit_defaults=True):
     """What has become of the robots that were dismissed from a team of several squads."""
 
     gone: tuple[RobotId, ...]
@@ -117,6 +117,8 @@ class NoteDepartures(msgspec.Struct, frozen=True, tag='departures'):
     """Names under which a robot has joined again."""
     heirs: dict[GroupId, GroupId]
     at: float
+    keeps_floor: bool = False
+    """As in `ForgetRobot`."""
 
 
 class PinMembership(msgspec.Struct, frozen=True, tag='pin'):
@@ -704,12 +706,14 @@ class AdmitRobot(msgspec.Struct, frozen=True, tag='admit'):
     """That had been given out there."""
 
 
-class ForgetRobot(msgspec.Struct, frozen=True, tag='forget'):
+class ForgetRobot(msgspec.Struct, frozen=True, tag='forget', omit_defaults=True):
     """A robot that has no work belongs to the group no more; its name is free."""
 
     robot: RobotId
     incarnation: int
     at: float
+    keeps_floor: bool = False
+    """Its body may still be there, so its floor stays held until an operator clears it."""
 
 
 class JoinRobot(msgspec.Struct, frozen=True, tag='join'):

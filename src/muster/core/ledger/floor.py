@@ -33,7 +33,7 @@ MOST_LISTED = 32
 
 
 def set_floor(state: LedgerState, command: SetFloor) -> Applied:
-    """Replace the records of some robots. A robot that has left the team gets none."""
+    """Replace the records of some robots. A robot that has left gets no new one."""
     for robot, hold in command.holds.items():
         if hold.strips and state.may_hold_floor(robot):
             state.floor[robot] = hold

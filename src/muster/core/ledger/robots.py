@@ -94,7 +94,7 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
     state.features.pop(robot, None)
     state.files.pop(robot, None)
     state.kept_work.pop(robot, None)
-    state.floor.pop(robot, None)
+    _free_floor(state, robot, command)
     state.leaving -= {robot}
     if robot in state.moving:  # to another squad; the group above says who waits at home
         state.moving = {one: step for one, step in state.moving.items() if one != robot}
@@ -119,12 +119,18 @@ def note_departures(state: LedgerState, command: NoteDepartures) -> Applied:
     leaving, pinned, sent = dict(duty.leaving), dict(homes.pinned), dict(homes.robots)
     for robot in gone:
         left[robot] = leaving.pop(robot)
-        for records in (state.floor, pinned, sent):
+        _free_floor(state, robot, command)
+        for records in (pinned, sent):
             records.pop(robot, None)
     state.homes = msgspec.structs.replace(homes, pinned=pinned, robots=sent)
     at_home = tuple(robot for robot in duty.at_home if robot not in gone)
     state.change_duty(leaving=leaving, left=left, heirs=command.heirs, at_home=at_home)
     return Applied(tuple(Change('robot_left', robot=robot) for robot in gone))
+
+
+def _free_floor(state: LedgerState, robot: RobotId, command: ForgetRobot | NoteDepartures) -> None:
+    if not (command.keeps_floor and state.all_have(Feature.KEPT_CLAIMS)):
+        state.floor.pop(robot, None)
 
 
 def describe(state: LedgerState, command: DescribeRobot) -> Applied:

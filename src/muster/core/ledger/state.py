@@ -561,7 +561,15 @@ class LedgerState:
         return self.commands_vehicle(robot) if entry is None else entry.is_present
 
     def may_hold_floor(self, name: RobotId) -> bool:
-        """Whether a robot or a vehicle belongs to the team, whose ledger this must be."""
+        """Return whether a body belongs to the team, or still has floor in the team's ledger."""
+        return name in self.floor or self._is_in_team(name)
+
+    def former_members(self) -> set[RobotId]:
+        """Return the robots that hold floor although they do not belong to the team."""
+        is_founded = self.is_of_units or self.members
+        return {name for name in self.floor if is_founded and not self._is_in_team(name)}
+
+    def _is_in_team(self, name: RobotId) -> bool:
         is_member = name not in self.duty.left if self.is_of_units else name in self.members
         return is_member or name in self.vehicles
 

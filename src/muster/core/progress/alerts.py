@@ -10,7 +10,7 @@ silence from its election.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from muster.core.alerts import MOST_NAMED, TEAM, Cause, Condition, Facts, Subject
@@ -58,6 +58,7 @@ _STATES = {
     Immobility.WAITING: ('is stuck', 'take its task back'),
 }
 """What a robot is said to do, and what an operator can do about it."""
+_HAS_LEFT = ('has left the team, and keeps its floor', _CLEAR)
 _BUTTONS = {
     Immobility.SILENT: ('I have carried {robot} away', 'clear_floor'),
     Immobility.FALLEN: ('Let {robot} get up', 'get_up'),
@@ -137,6 +138,7 @@ class RobotAlerts:
         walkers: Mapping[RobotId, Walker],
         roadmap: Roadmap,
         now: float,
+        former_members: Container[RobotId] = (),
     ) -> list[Line]:
         """The lines about the robots that need an operator."""
         # The monitor also counts the silence before a change of the site.
@@ -147,7 +149,9 @@ class RobotAlerts:
         named = {name for line in lines for name in line.robots}
         for finding in sorted(findings, key=lambda one: one.walker.name):
             if finding.walker.name not in named and (code := _code(finding)):
-                lines.append(_line(code, finding, self._place(finding.walker, roadmap), roadmap))
+                place = self._place(finding.walker, roadmap)
+                has_left = finding.walker.name in former_members
+                lines.append(_line(code, finding, place, roadmap, has_left))
         named = {name for line in lines for name in line.robots}
         self._places = {name: x for name, x in self._places.items() if name in named}
         return lines
@@ -227,7 +231,7 @@ def _code(finding: Finding) -> str:
     return 'robot_stuck' if keeps_work or stall.cause in (None, Immobility.WAITING) else ''
 
 
-def _line(code: str, finding: Finding, place: str, roadmap: Roadmap) -> Line:
+def _line(code: str, finding: Finding, place: str, roadmap: Roadmap, has_left: bool) -> Line:
     robot, stall = finding.walker.name, finding.stall
     if stall.cause is not None and stall.cause is not Immobility.WAITING:
         state, advice, remedies = advice_for(robot, stall.cause, stall.detail)
@@ -236,7 +240,9 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap) -> Line:
         state = f'waits for {wait.words}' if stall.cause else 'gets no further'
         advice, remedies = _AFTER_WAITS.get(wait.kind, _JAMMED), _ends_of(wait, robot, stall.task)
     is_silent = stall.cause is Immobility.SILENT
-    if is_silent and (area := marked_area_of(finding.walker, roadmap.rules.local)):
+    if is_silent and has_left:
+        state, advice = (x.format(robot=robot) for x in _HAS_LEFT)
+    elif is_silent and (area := marked_area_of(finding.walker, roadmap.rules.local)):
         levels = ', on any level' if len(area.regions) > 1 else ''
         advice = (
             f'it may be in {area.words}{levels}, and cannot leave by itself even after a restart: '
@@ -245,6 +251,7 @@ def _line(code: str, finding: Finding, place: str, roadmap: Roadmap) -> Line:
     blocks = ', and blocks others' if finding.is_blocking else ''
     text = f'{robot}, near {place}, {state}{blocks}; {advice}'
     condition = Condition[stall.cause.name] if stall.cause else Condition.STALLED
+    condition = Condition.HAS_LEFT if is_silent and has_left else condition
     facts = Facts(condition, stall.wait, near=place, is_jam=advice == _JAMMED)
     return Line(code, text, remedies, (robot,), subject_of(finding.walker), facts=facts)
 

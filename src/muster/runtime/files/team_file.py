@@ -346,6 +346,9 @@ class Coordination(Strict):
     hears no stop meanwhile, and robots follow each other less closely."""
     dead_spot_m: float = Field(default=RadioConfig.dead_spot_m, ge=0, le=10)
     """The radius that robots keep from a dead spot, at most 10; 0 lets them pass."""
+    leave_keeps_floor: bool = False
+    """A robot that [has left the team](docs/maintenance.md#remove-or-replace-a-robot) keeps its
+    floor until `muster floor clear`. Otherwise its teammates walk where it stood."""
 
     @model_validator(mode='before')
     @classmethod

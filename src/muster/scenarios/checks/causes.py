@@ -50,6 +50,7 @@ OF_ITS_TASK = {WaitKind.PARTNER, WaitKind.CONFIRMATION, WaitKind.HELP}
 OF_ITS_TASK |= {WaitKind.STATION, WaitKind.OUTCOME}
 STATES = {
     Condition.SILENT: (Fact.SILENT, Fact.CUT_OFF),
+    Condition.HAS_LEFT: (Fact.DISMISSED,),
     Condition.FALLEN: (Fact.FALLEN,),
     Condition.STOPPED: (Fact.STOPPED,),
     Condition.UNFIT: (Fact.DEFECTIVE, Fact.DISPLACED, Fact.FALLEN, Fact.STOPPED, Fact.RUN_DOWN),

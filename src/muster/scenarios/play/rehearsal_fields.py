@@ -38,7 +38,7 @@ HONOURED: Mapping[str, str] = {
     'charge_to charge_at_least sit_below swap_s swap_by_hand sits_on_floor',
     'SkillEntry': 'requires stops duration_s power_w needs tools interruptible',
     'Coordination': 'timing heartbeat_s election_min_s election_max_s report_s detection_s '
-    'work_wait_s load_wait_s retreat_m dead_spot_m idle '
+    'work_wait_s load_wait_s retreat_m dead_spot_m idle leave_keeps_floor '
     'lease_s clock_drift lease_grace_s seat_patience_s voters bid_timeout_s schedule_capacity',
     'BetweenSquads': 'most_squads report_s detection_s lease_s dissolve_after_s fewest_robots '
     'most_robots resize_after_s keep_partners least_voters',

@@ -171,6 +171,8 @@ class CoordinatorConfig:
     """The queues of all squads. Each coordinator has its own."""
     recovery: RecoveryTable = DEFAULT_TABLE
     radio: RadioConfig = field(default_factory=RadioConfig)
+    leave_keeps_floor: bool = field(default=False, kw_only=True)
+    """The floor of a robot that has left stays held until an operator clears it."""
     follows_crash: bool = False
     """The process replaces one that crashed, so nobody has switched the robot on."""
     stops: StopKeeper | None = field(default=None, compare=False)

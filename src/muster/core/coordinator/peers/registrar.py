@@ -193,7 +193,8 @@ class Registrar:
 
     def _forget(self, robot: RobotId, now: Instant) -> None:
         entry = self._ledger.roster.get(robot)
-        forget = ForgetRobot(robot, entry.incarnation if entry else 0, now.node)
+        incarnation = entry.incarnation if entry else 0
+        forget = ForgetRobot(robot, incarnation, now.node, self._config.leave_keeps_floor)
         self._replica.propose(f'forget {robot}', forget)
 
     # Voting

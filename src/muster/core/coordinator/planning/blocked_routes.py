@@ -89,6 +89,7 @@ def _starts(
 ) -> list[Pose2D]:
     """Where the ledger has the robots that may get a task, or else where they began."""
     only = task.robot if task.state is TaskState.EXECUTING else task.spec.robot
+    but = ledger.former_members().union(but)
     able = (x for x in ledger.floor if only in ('', x) and x not in but)
     strips = [ledger.floor[name].strips[0] for name in itertools.islice(able, MOST_STARTS)]
     known = [Pose2D(one.line[0].real, one.line[0].imag, 0.0, one.level) for one in strips]

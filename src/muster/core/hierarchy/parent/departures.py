@@ -6,7 +6,8 @@
 1. The team's ledger lists it in `Duty.leaving`, which every group copies.
 2. Each group takes its work and its vote, and then reports it as released. A lost unit is not
    waited for, since its authority has ended.
-3. The team's ledger moves it to `Duty.left`, and frees its floor. Its squad then forgets it.
+3. The team's ledger moves it to `Duty.left`, and frees its floor unless the team file has
+   `leave_keeps_floor`. Its squad then forgets it.
 
 The ledger keeps the name until a robot joins under it, so a robot that was switched off meanwhile
 learns that it has left. A squad whose last robot has left is dissolved, and another squad of the
@@ -18,6 +19,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.requests.together import Crews
 from muster.core.hierarchy.base.plan import UpperGroup
@@ -31,8 +33,13 @@ class Departures:
     """For one term of a group's leader."""
 
     def __init__(
-        self, team: str, group: UpperGroup, replica: Replica, attendance: Attendance
+        self,
+        config: CoordinatorConfig,
+        group: UpperGroup,
+        replica: Replica,
+        attendance: Attendance,
     ) -> None:
+        team, self._keeps_floor = config.team, config.leave_keeps_floor
         self._is_top = group.name == team
         self._is_of_squads = not any(unit.startswith(f'{team}_') for unit in group.units)
         self._group, self._attendance = group, attendance
@@ -76,4 +83,5 @@ class Departures:
         gone = tuple(self.released())
         back = tuple(robot for crew in squads.values() for robot in crew if robot in duty.left)
         if gone or back or heirs != duty.heirs:
-            self._replica.propose('departures', NoteDepartures(gone, back, heirs, now.node))
+            note = NoteDepartures(gone, back, heirs, now.node, self._keeps_floor)
+            self._replica.propose('departures', note)

@@ -151,7 +151,7 @@ class Directorate(LeaderTerm):
         self._turns = Turns(replica, lambda: self.attendance.units, self._is_top)
         self._sizing = Sizing(group, replica, self.attendance, self._crews_now, config.skills)
         self.adoption = Adoption(group, replica, self.attendance, outbox)
-        self._departures = Departures(config.team, group, replica, self.attendance)
+        self._departures = Departures(config, group, replica, self.attendance)
         self._books: dict[GroupId, OrderBook] = {}
         self._reports: dict[GroupId, UnitReport] = {}
         self._help: dict[str, NoteHelp] = {}
