@@ -105,3 +105,11 @@ def test_a_misspelt_name_in_any_request_gets_its_line(tmp_path, operation, argum
     file.write_text(text % 'misspelt')
     _, (message,) = check(file)
     assert 'misspelt' in message and '(line 5)' in message
+
+
+def test_a_mistake_in_a_file_that_two_others_name_is_printed_once(shop, monkeypatch):
+    monkeypatch.chdir(shop)
+    change(shop / 'team.yaml', '  press:', '  prss:')
+    result = CliRunner().invoke(cli, ['check', 'team.yaml', 'scenario.yaml'])
+    assert (result.exit_code, result.stdout.count('stations.prss')) == (2, 1)
+    assert 'scenario.yaml: 2 errors' in result.stdout

@@ -50,10 +50,13 @@ def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) 
     if as_json:
         print_json({'ok': is_ok, 'errors': errors, 'warnings': warnings, 'files': reports})
     else:
+        shown: set[tuple[Path, str]] = set()  # several of FILES may name the same team file
         for report in reports:
             for finding in report.findings:
-                name = click.format_filename(finding.file)
-                echo(f'{name}: {finding.severity.value}: {finding.message}')
+                if (Path(finding.file).resolve(), finding.message) not in shown:
+                    name = click.format_filename(finding.file)
+                    echo(f'{name}: {finding.severity.value}: {finding.message}')
+            shown.update((Path(one.file).resolve(), one.message) for one in report.findings)
             for note in (*report.notes, *report.survives):
                 click.echo(f'{click.format_filename(report.file)}: note: {note}', err=True)
             counts = (
