@@ -178,6 +178,18 @@ def test_a_virtual_team_warns_of_the_fallbacks_that_its_test_has_not_read(tmp_pa
     assert "'wave' was replaced" in caplog.text
 
 
+def test_a_failing_test_logs_the_line_at_which_its_skill_raised(tmp_path, caplog):
+    def program():
+        with VirtualTeam(write_team(tmp_path)) as team:
+            team.client.submit('flaky', [PLACE]).wait(timeout=60)
+            raise AssertionError
+
+    with pytest.raises(AssertionError):
+        program()
+    assert 'only once' in caplog.text
+    assert 'own_plug_ins.py, line' in caplog.text
+
+
 def test_nothing_runs_with_a_plug_in_that_does_not_load(tmp_path):
     with pytest.raises(ConfigurationError, match=r"cost 'absent'.*AttributeError"):
         VirtualTeam(write_team(tmp_path, costs=['absent']))

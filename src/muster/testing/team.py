@@ -145,6 +145,8 @@ class VirtualTeam:
             self._stack.push(self._tell_how_to_repeat)
             if kind is not None:
                 self._tell_how_to_repeat(kind)
+                for fallback in self._rehearsal.fallbacks[self._fallbacks_read :]:
+                    logging.getLogger(__name__).warning('Fallback: %s', fallback)
             else:
                 self.run(0.0)
                 self.simulation.check_ledger()
