@@ -159,5 +159,6 @@ nav:
       - Progress: progress.md
   - Contribute:
       - contributing/index.md
+      - The protocol between robots: contributing/protocol.md
       - Simulated shifts: shifts.md
       - Mutants: reference/mutants.md

@@ -13,7 +13,7 @@ from muster.core.coordinator.base.wire import KINDS
 from muster.ros.base import names, qos
 from muster_sim.ros.robot_port import TOPICS
 
-from .pages import REFERENCE, table, unquoted
+from .pages import DOCS, REFERENCE, table, unquoted
 
 PAGE = REFERENCE / 'topics.md'
 SERVICES = {
@@ -83,7 +83,7 @@ def test_qualities_of_service_are_those_described() -> None:
 
 
 def test_every_kind_of_envelope_is_described_and_no_other() -> None:
-    rows = table(PAGE, 'Kinds of envelopes')
+    rows = table(DOCS / 'contributing/protocol.md', 'Kinds of envelopes')
     described = {unquoted(row['kind']): unquoted(row['message']) for row in rows}
     assert described == {kind: message.__name__ for kind, message in KINDS.items()}
 
