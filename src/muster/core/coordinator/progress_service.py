@@ -87,7 +87,7 @@ class ProgressService:
         lines += map(about_barrier, monitor.barriers.known)
         lines += more()
         if failing := monitor.failing():
-            open_ids = {task.id for task in ledger.open_tasks()}
+            open_ids = ledger.index.open
             lines += about_failures({k: x for k, x in failing.items() if x.task_id in open_ids})
         robots = Robots(
             idle={name for name, one in walkers.items() if one.can_make_room},

@@ -20,6 +20,7 @@ from muster.core.ledger.receipts import Receipts, task_number
 from muster.core.ledger.section import KEPT, Field, Scope, Section, fields, keyed_field
 from muster.core.ledger.state import Applied, LedgerState, Outcomes
 from muster.core.ledger.task import Task
+from muster.core.ledger.task_index import HAND_OVER
 from muster.core.time_steps import time_ago
 from muster.core.types import Response, TaskState
 
@@ -77,14 +78,11 @@ def long_over(state: LedgerState, keep: int, before: float) -> list[Task]:
     All but the newest `keep` of those that have ended, if they ended before that node time [s],
     and no task that is open names them or was to set out with them.
     """
-    needed = {
-        one
-        for task in (*state.linked_tasks(), *state.held_tasks())
-        for spec in (task.spec, *((task.amended,) if task.amended else ()))
-        for one in (*spec.predecessors, *spec.starts_with)
-    }
+    index = state.index
+    amended = [task.amended for task in state.held_tasks() if task.amended]
+    needed = {one for spec in amended for one in (*spec.predecessors, *spec.starts_with)}
     needed.update(
-        one for task in state.special_tasks() if task.hand_over for one in task.hand_over.parts
+        x for one in index.marked(HAND_OVER) if one.hand_over for x in one.hand_over.parts
     )
     needed.update(state.stopping)
     if len(state.tasks) > keep:
@@ -95,7 +93,7 @@ def long_over(state: LedgerState, keep: int, before: float) -> list[Task]:
         task
         for task in ended[: max(len(ended) - keep, 0)]
         if task.ended_at < before
-        and task.id not in needed
+        and not (task.id in needed or task.id in index.successors or task.id in index.partners)
         and not (task.group and state.setting_out_with(task))
     ]
 

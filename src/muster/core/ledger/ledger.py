@@ -12,6 +12,8 @@ makes retries safe.
 
 from __future__ import annotations
 
+from itertools import repeat
+
 import msgspec
 
 from muster.core.formats import SNAPSHOT, version_of
@@ -112,7 +114,7 @@ class Ledger(LedgerState):
     def contents(self) -> LedgerContents:
         """Return the stored fields, without the optional ones that are empty."""
         stored = {one.name: one.write(getattr(self, one.name)) for one in _STORED}
-        digests = tuple(self.work_digests.get(one, 0) for one in self.requests)
+        digests = tuple(map(self.work_digests.get, self.requests, repeat(0)))
         stored['work_digests'] = digests if any(digests) else msgspec.UNSET
         return LedgerContents(
             **{name: x for name, x in stored.items() if name not in _OPTIONAL or x != _EMPTY[name]}
@@ -127,8 +129,16 @@ class Ledger(LedgerState):
         self.rebuild_indexes()
 
     def encode(self) -> bytes:
-        """All that the ledger holds, as a snapshot."""
-        return _ENCODER.encode(self.contents())
+        """All that the ledger holds, as a snapshot.
+
+        No other thread runs during a call of the encoder, so each task gets a call of its own.
+        The driver can then send heartbeats meanwhile.
+        """
+        contents, encode, raw = self.contents(), _ENCODER.encode, msgspec.Raw
+        parts: dict[str, object] = {'tasks': [raw(encode(one)) for one in contents.tasks]}
+        if contents.job_records:
+            parts['job_records'] = {k: raw(encode(x)) for k, x in contents.job_records.items()}
+        return encode(msgspec.structs.replace(contents, **parts))
 
     def restore(self, data: bytes) -> None:
         """Become what `encode` wrote, in place.

@@ -12,7 +12,7 @@ from __future__ import annotations
 import enum
 from collections import Counter
 from collections.abc import Collection, Iterator, KeysView, Mapping
-from itertools import filterfalse
+from itertools import filterfalse, islice
 from operator import attrgetter
 from typing import Any, ClassVar
 
@@ -28,11 +28,10 @@ from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.table import JobRecord as JobRecord
 from muster.core.ledger.jobs.table import JobTable
 from muster.core.ledger.loads.table import LoadRow, LoadTable
-from muster.core.ledger.ranking.inheritance import inherited_urgencies
 from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.section import Section
 from muster.core.ledger.task import LIFE, Task, with_cargo
-from muster.core.ledger.task_index import LINKED, TaskIndex
+from muster.core.ledger.task_index import TaskIndex, oldest_first
 from muster.core.loads import with_default_transfers
 from muster.core.missions import from_step
 from muster.core.model_versions import Rollouts
@@ -41,7 +40,6 @@ from muster.core.queues import Rank, Urgency, rank
 from muster.core.stations import Station, StationConfig
 from muster.core.time_steps import Stated, TimeStep
 from muster.core.types import (
-    TEAM,
     Acknowledgement,
     Blocker,
     Delivery,
@@ -285,7 +283,8 @@ class LedgerState:
 
     def __init__(self, is_of_units: bool = False) -> None:
         self.is_of_units = is_of_units
-        self.tasks: dict[TaskId, Task] = {}
+        self.index = TaskIndex()
+        self.tasks = self.index.tasks
         self.requests: dict[RequestId, Response] = {}
         self.work_digests: dict[RequestId, int] = {}
         """Of `requests`. Like `files`, lost in a snapshot of release 0.1, so only leaders read
@@ -371,28 +370,14 @@ class LedgerState:
         self.forgotten = Forgotten()
         self.seats_above: tuple[RobotId, ...] = ()
         """Who keeps the ledger of the group above; empty while they are those of the team file."""
-        self.index = TaskIndex()
-        self._open: dict[TaskId, Task] = {}
-        self._waiting: dict[TaskId, Task] = {}
-        self._is_waiting_sorted = True
-        self._special: dict[TaskId, Task] = {}
         self.has_successors = False
         """If not, no task inherits urgency, and hot loops need not ask."""
-        self._inherited: dict[TaskId, Urgency] | None = None
-        self._held: dict[RobotId, dict[TaskId, None]] = {}
-        self._schedules: dict[RobotId, tuple[tuple[TaskId, ...], tuple[Task, ...]]] = {}
-        """What `held_by` last said, by robot, with the path from which it followed."""
-        self._groups: dict[TaskId, tuple[TaskId, ...]] = {}
 
     def rebuild_indexes(self) -> None:
         """Derive all that is not stored, after the stored fields were replaced."""
-        for tasks in (self._open, self._waiting, self._special):
-            tasks.clear()
-        for index in (self._held, self._schedules, self._groups):
-            index.clear()
-        self.index = TaskIndex()
-        self._inherited = None
-        for task in list(self.tasks.values()):
+        stored, self.index, self.has_successors = self.tasks, TaskIndex(), False
+        self.tasks = self.index.tasks
+        for task in stored.values():
             if task.is_held and not task.crew:
                 task = msgspec.structs.replace(task, crew=(task.robot,))
             self.enter(task)
@@ -431,7 +416,7 @@ class LedgerState:
     @property
     def count_ended(self) -> int:
         """Of those that the ledger still holds."""
-        return len(self.tasks) - len(self._open)
+        return len(self.tasks) - len(self.index.open)
 
     def has_forgotten(self, task_id: TaskId) -> bool:
         """A task was here once, and had been over for long."""
@@ -462,32 +447,24 @@ class LedgerState:
 
     def open_tasks(self) -> tuple[Task, ...]:
         """Tasks not yet ended, oldest first."""
-        return tuple(self._open.values())
+        return tuple(self.index.open.values())
+
+    def newest_open(self, most: int) -> Iterator[Task]:
+        """Yield the newest tasks that have not ended, until the ledger changes."""
+        return islice(reversed(self.index.open.values()), most)
 
     @property
     def count_open(self) -> int:
-        return len(self._open)
+        return len(self.index.open)
 
     def ended_tasks(self) -> list[Task]:
         """Return the ended tasks that the ledger still holds, oldest first."""
-        return [self.tasks[one] for one in filterfalse(self._open.__contains__, self.tasks)]
-
-    def linked_tasks(self) -> list[Task]:
-        """Return the open tasks that name other tasks or are the team's own, oldest first."""
-        return self.index.marked(LINKED)
-
-    def special_tasks(self) -> tuple[Task, ...]:
-        """The open tasks that have a deadline, name other tasks, or are the team's own. A leader
-        looks through these often, and most tasks of a long list are not among them."""
-        return tuple(self._special.values())
+        return [self.tasks[one] for one in filterfalse(self.index.open.__contains__, self.tasks)]
 
     @property
     def inherited(self) -> Mapping[TaskId, Urgency]:
         """The urgency of each open task that has a more urgent successor."""
-        if self._inherited is None:
-            self._inherited = inherited_urgencies(linked := self.linked_tasks(), self._open)
-            self.has_successors = any(one.spec.predecessors for one in linked)
-        return self._inherited
+        return self.index.inheritance.found
 
     def priority_of(self, task: Task) -> int:
         """A task's own priority, or the one that it inherits."""
@@ -509,37 +486,34 @@ class LedgerState:
 
     def held_tasks(self) -> list[Task]:
         """Tasks that some robot has and has not ended, oldest first."""
-        held = {task_id for own in self._held.values() for task_id in own}
-        return [self.tasks[task_id] for task_id in _oldest_first(held)]
+        held = {task_id for own in self.index.held.values() for task_id in own}
+        return [self.tasks[task_id] for task_id in oldest_first(held)]
 
     def waiting_tasks(self) -> tuple[Task, ...]:
         """Tasks that nobody has and that are not interrupted, oldest first."""
-        if not self._is_waiting_sorted:
-            self._waiting = {one: self._waiting[one] for one in _oldest_first(self._waiting)}
-            self._is_waiting_sorted = True
-        return tuple(self._waiting.values())
+        return self.index.waiting_after('', len(self.index.waiting))
 
     def waiting_ids(self) -> KeysView[TaskId]:
         """The ids of `waiting_tasks`, in any order, without a copy."""
-        return self._waiting.keys()
+        return self.index.waiting.keys()
 
     def held_by(self, robot: RobotId) -> tuple[Task, ...]:
         """Tasks that a robot has and has not ended, in the order in which it does them."""
         path = self.paths.get(robot, ())
-        before = self._schedules.get(robot)
+        before = self.index.paths.get(robot)
         if before is not None and before[0] is path:
             return before[1]
-        held = self._held.get(robot, {})
+        held = self.index.held.get(robot, {})
         tasks = [self.tasks[task_id] for task_id in dict.fromkeys(path) if task_id in held]
         if len(tasks) < len(held):
             planned = set(path)
             others = [self.tasks[task_id] for task_id in held if task_id not in planned]
             tasks += sorted(others, key=attrgetter('rank'))
-        self._schedules[robot] = path, tuple(tasks)
-        return self._schedules[robot][1]
+        self.index.paths[robot] = path, tuple(tasks)
+        return self.index.paths[robot][1]
 
     def count_held(self, robot: RobotId) -> int:
-        return len(self._held.get(robot, ()))
+        return len(self.index.held.get(robot, ()))
 
     def holds(self, robot: RobotId, task_id: TaskId, attempt: int) -> bool:
         """Whether a robot has this attempt, and has not ended it."""
@@ -635,7 +609,7 @@ class LedgerState:
         ready first."""
         if not task.group:
             return (self.tasks[task.id],)
-        mates = (self.tasks[task_id] for task_id in self._groups[task.group])
+        mates = (self.tasks[task_id] for task_id in self.index.groups[task.group])
         return tuple(
             mate for mate in mates if mate.state in (TaskState.PENDING, TaskState.AWARDED)
         )
@@ -673,8 +647,7 @@ class LedgerState:
         is_queued = wait is not None and self.tasks[task_id].state is TaskState.PENDING
         is_queued = is_queued and not any(one.station for one in job.visits)
         self.job_records[task_id] = msgspec.structs.replace(job, wait=wait, is_queued=is_queued)
-        self._waiting.pop(task_id, None)
-        self._index(self.tasks[task_id])
+        self.enter(self.tasks[task_id])
 
     def with_defaults(self, spec: TaskSpec) -> TaskSpec:
         """Return a requested task as the ledger holds it."""
@@ -698,36 +671,25 @@ class LedgerState:
             self.stated[task_id] = dict(stated)
 
     def enter(self, task: Task) -> None:
-        """A task that is not known yet."""
-        self.tasks[task.id] = task
-        if task.group:
-            mates = {*self._groups.get(task.group, ()), task.id}
-            self._groups[task.group] = tuple(sorted(mates))
-        self._index(task)
+        """Add a task, or replace it without a step in its life."""
+        is_pending = task.state is TaskState.PENDING
+        self.index.put(task, is_pending and self.job_records.wait_of(task.id) is not None)
+        self.has_successors = bool(self.index.successors)
+        if (task.spec.steps or self.stations) and not task.order and self.all_have(Feature.JOBS):
+            self.changed_jobs[task.id] = None
 
     def drop(self, task_ids: Collection[TaskId]) -> None:
         """Have tasks that are over leave only a number behind."""
         if not task_ids:
             return
         ends = Counter(self.forgotten.ends)
-        for task_id in task_ids:
-            task = self.tasks.pop(task_id)
-            ends[task.state] += 1
-            self.index.remove(task_id)
-            if task.group:
-                mates = tuple(one for one in self._groups[task.group] if one != task_id)
-                self._groups[task.group] = mates
-                if not mates:
-                    del self._groups[task.group]
+        ends.update(self.index.remove(task_id).state for task_id in task_ids)
         newest = max((*task_ids, self.forgotten.newest), key=_age)
         self.forgotten = Forgotten({state: ends[state] for state in sorted(ends)}, newest)
 
     def renew(self, task: Task) -> None:
         """A task that was here before and is over, and begins anew."""
-        former = self.tasks.pop(task.id)
-        if former.group:
-            mates = tuple(one for one in self._groups[former.group] if one != task.id)
-            self._groups[former.group] = mates
+        self.index.remove(task.id)
         self.enter(task)
 
     def move(self, task: Task, state: TaskState, **fields: Any) -> Task:
@@ -745,35 +707,27 @@ class LedgerState:
         if task.is_interrupted and state.is_final:
             fields['is_interrupted'] = False
         moved = msgspec.structs.replace(task, state=state, **fields)
-        for robot in task.crew:
-            self._held.get(robot, {}).pop(task.id, None)
-            self._schedules.pop(robot, None)
-        self._waiting.pop(task.id, None)
-        self._special.pop(task.id, None)
-        self.tasks[task.id] = moved
         if state.is_final:
-            self._open.pop(task.id, None)
             self.stated.pop(task.id, None)
             if task.id in self.job_records and self.all_have(Feature.KEPT_CLAIMS):
                 working = tuple(x for x in task.crew if task.is_at_work(x) and self.is_present(x))
                 if working and self.stations:
                     self.stopping[task.id] = working
-        self._index(moved)
+        self.enter(moved)
         if moved.group and task.is_held and not moved.is_held:
             self._await_anew(moved)
         return moved
 
     def regroup(self, mates: tuple[TaskId, ...], group: TaskId) -> None:
         """Make tasks, and all that were grouped with them, one group."""
-        members = set(self._groups.pop(group, ()))
+        groups = self.index.groups
+        members = set(groups.pop(group, ()))
         for task_id in mates:
             former = self.tasks[task_id].group
-            members.update(self._groups.pop(former, ()) if former else (task_id,))
+            members.update(groups.pop(former, ()) if former else (task_id,))
         for task_id in sorted(members):
-            self.tasks[task_id] = msgspec.structs.replace(self.tasks[task_id], group=group)
-            self._index(self.tasks[task_id])
-        self._schedules.clear()
-        self._groups[group] = tuple(sorted(members))
+            self.enter(msgspec.structs.replace(self.tasks[task_id], group=group))
+        groups[group] = tuple(sorted(members))
         self._await_anew(self.tasks[mates[0]])
 
     def _await_anew(self, task: Task) -> None:
@@ -783,37 +737,10 @@ class LedgerState:
             if mate.ready:
                 self.move(mate, mate.state, ready=())
 
-    def _index(self, task: Task) -> None:
-        self.index.put(task)
-        if (task.spec.steps or self.stations) and not task.order and self.all_have(Feature.JOBS):
-            self.changed_jobs[task.id] = None
-        self._inherited = None
-        if task.state.is_final:
-            return
-        self._open[task.id], spec = task, task.spec
-        if spec.deadline_s or spec.predecessors or spec.starts_with or spec.requester == TEAM:
-            self._special[task.id] = task
-            self.has_successors |= bool(spec.predecessors)
-        if task.state is TaskState.PENDING and not (
-            task.is_interrupted or self.job_records.wait_of(task.id)
-        ):
-            newest = next(reversed(self._waiting), '')
-            self._is_waiting_sorted &= not newest or _age(newest) <= _age(task.id)
-            self._waiting[task.id] = task
-        for robot in task.crew:
-            if task.is_at_work(robot):
-                self._held.setdefault(robot, {})[task.id] = None
-                self._schedules.pop(robot, None)
-
 
 def _age(task_id: TaskId) -> tuple[int, str]:
     """Sorts tasks as they were made: their ids count."""
     return len(task_id), task_id
-
-
-def _oldest_first(task_ids: Collection[TaskId]) -> list[TaskId]:
-    """Sorts by `_age`, without a call for each id."""
-    return sorted(sorted(task_ids), key=len)
 
 
 def lane(a: str, b: str) -> Lane:

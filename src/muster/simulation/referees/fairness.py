@@ -55,9 +55,7 @@ class FairnessReferee:
         self._begun.add(new.id)
         self._passed.pop(new.id, None)
         self._unexcused.pop(new.id, None)
-        if not _is_plain(new) or any(
-            new.id in x.spec.predecessors for x in ledger.special_tasks()
-        ):
+        if not _is_plain(new) or new.id in ledger.index.successors:
             return
         aged_before, promoted_before = new.submitted_at - 2 * auction.aging_s, -math.inf
         if auction.promote_after_s and new.spec.priority <= PROMOTED:

@@ -21,6 +21,7 @@ from muster.core.coordinator.planning.hopeless import is_overdue
 from muster.core.coordinator.planning.site_rules import areas_around_load
 from muster.core.ledger.commands import EndTask
 from muster.core.ledger.hand_over.turns import is_awaited
+from muster.core.ledger.ranking.shortlist import WHOLE
 from muster.core.ledger.task import Task
 from muster.core.ledger.task_index import URGENT
 from muster.core.progress.obstructions import refusal_for
@@ -89,9 +90,7 @@ class Backlog:
 
     def _keeps_its_place(self, task: Task) -> bool:
         """Whether the plan may have a reason to put a task before a more urgent one."""
-        return bool(task.spec.deadline_s) or any(
-            task.id in other.spec.predecessors for other in self._replica.ledger.linked_tasks()
-        )
+        return bool(task.spec.deadline_s) or task.id in self._replica.ledger.index.successors
 
     def reason_to_interrupt(self, running: Running, chosen: Task | None) -> str:
         """Why the running task must stop for other work; empty when it goes on."""
@@ -118,11 +117,11 @@ class Backlog:
             return False
         if self._state.has_lease and self._has_just_freed_better(chosen):
             return True
-        tasks = self._replica.ledger.open_tasks()
+        tasks = self._replica.ledger.newest_open(WHOLE)
         if self._config.auction.trade_budget_s > 0 and self._batch.is_open(tasks, now):
             self.waits_until = self._batch.closes_at
             return True
-        high = self._replica.ledger.index.marked(URGENT)
+        high = self._replica.ledger.index.marked(URGENT, WHOLE)
         urgent = {task.id for task in high if self._needs(task, now)}
         self._stood_by_for &= urgent
         if self._state.has_lease and urgent - self._stood_by_for:

@@ -15,6 +15,7 @@ import itertools
 import math
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from functools import partial
 from operator import attrgetter
 
 from muster.core.allocation.account import Account, offers_of
@@ -46,6 +47,7 @@ from muster.core.coordinator.planning.site_rules import areas_around_load
 from muster.core.coordinator.requests.reception import REQUEST_KEY
 from muster.core.kernel import is_compiled
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
+from muster.core.ledger.ranking.shortlist import is_long
 from muster.core.ledger.task import Task
 from muster.core.membership.watch import Watch
 from muster.core.types import Instant, Outlook, RobotId, Severity, TaskId, TaskState
@@ -96,6 +98,8 @@ class Auctioneer:
         all were told so."""
         self._unplaced: dict[TaskId, Account] = {}
         """Why tasks that wait went to nobody when last offered."""
+        self._nobody: Account | None = None
+        """Why nobody was last asked. It also explains the rest of a long backlog."""
 
     @property
     def is_open(self) -> bool:
@@ -115,7 +119,7 @@ class Auctioneer:
 
     def unplaced(self, task_id: TaskId) -> Account | None:
         """Why a task went to nobody when it was last offered; None if that is not known."""
-        return self._unplaced.get(task_id)
+        return self._unplaced.get(task_id, self._nobody if is_long(self._ledger) else None)
 
     def allocated(self, event: SearchEnded, now: Instant) -> None:
         """Take a plug-in's plan. If it has none, the next auction does without it."""
@@ -169,9 +173,9 @@ class Auctioneer:
         if not invited and now.steady < self._in_vain_until:
             self._next_at = self._in_vain_until
             return
-        waiting = self._lots.waiting(now.node)
-        if self._config.roadmap.rules.local.areas:
-            waiting = [x for x in waiting if not areas_around_load(x, self._config, now.node)]
+        is_barred = partial(areas_around_load, config=self._config, now=now.node)
+        has_areas = bool(self._config.roadmap.rules.local.areas)
+        waiting = self._lots.waiting(now.node, is_barred if has_areas else None)
         if not waiting:
             self._next_at = math.inf if not self._ledger.waiting_ids() else self._next_try(now)
             return
@@ -181,9 +185,10 @@ class Auctioneer:
         with_space = invited
         invited |= {one for one in full if self._yields_to(one, waiting[0])}
         passed_over = {one: why for one, why in passed_over.items() if one not in invited}
+        self._nobody = None
         if not invited:
             self._in_vain_until = self._next_at
-            nobody = Account(
+            nobody = self._nobody = Account(
                 'auction', self._number, self._replica.raft.term, refusals=passed_over
             )
             self._unplaced.update(dict.fromkeys(map(attrgetter('id'), waiting), nobody))

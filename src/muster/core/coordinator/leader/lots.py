@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Sequence
 from operator import attrgetter
 
 from muster.core.allocation.config import AuctionConfig
@@ -14,6 +14,7 @@ from muster.core.kernel import is_compiled
 from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.ranks import Ranks
+from muster.core.ledger.ranking.shortlist import Shortlist
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState
 
@@ -34,6 +35,9 @@ class Lots:
         self._declined: set[TaskId] = set()
         """Placed with nobody when last offered: where a call cannot hold all tasks, the others go
         first."""
+        self._shortlist = Shortlist(ledger)
+        self._offerable: set[TaskId] = set()
+        """What `waiting` last returned."""
 
     @property
     def most_per_call(self) -> int:
@@ -45,16 +49,27 @@ class Lots:
         """Nobody has taken these."""
         self._declined.update(tasks)
 
-    def waiting(self, at: float) -> list[Task]:
-        """Tasks that may be awarded now, the most urgent first, then the oldest.
+    def waiting(self, at: float, is_barred: Callable[[Task], object] | None = None) -> list[Task]:
+        """Tasks that may be awarded now, the most urgent first, then the oldest. Of a long backlog
+        these are only some, and others at the next call.
 
         Parameters
         ----------
         at : [s] node time.
         """
         horizon = at + self._config.lookahead_s
-        tasks, waiting = self._ledger.tasks, self._ledger.waiting_tasks()
-        has_chains = any(task.spec.predecessors for task in self._ledger.linked_tasks())
+        found = self._ready(
+            self._shortlist.tasks(horizon, self._offerable - self._declined), horizon
+        )
+        if is_barred is not None:
+            found = list(itertools.filterfalse(is_barred, found))
+        self._offerable = set(map(attrgetter('id'), found))
+        if not found:
+            self._shortlist.rewind()
+        return found
+
+    def _ready(self, waiting: Sequence[Task], horizon: float) -> list[Task]:
+        tasks, has_chains = self._ledger.tasks, self._ledger.has_successors
         if not (has_chains or any(map(attrgetter('group'), waiting))):  # as most long lists are
             due = [task for task in waiting if task.spec.earliest_start_s <= horizon]
             return self._ranks.sorted(due)
@@ -111,6 +126,9 @@ class Lots:
             if len(chosen) >= most:
                 break
             chosen.update(mate.id for mate in self._ledger.setting_out_with(task))
+        if self._shortlist.is_through and self._offerable <= self._declined | chosen:
+            self._declined.clear()
+            self._shortlist.rewind()
         return list(itertools.islice((x for x in waiting if x.id in chosen), len(chosen)))
 
     def _affordable(self, robots: Iterable[RobotId]) -> int:

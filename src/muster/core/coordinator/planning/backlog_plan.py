@@ -28,6 +28,7 @@ from muster.core.allocation.search import Plan, construct, plan_of
 from muster.core.kernel import is_compiled
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.ranks import Ranks
+from muster.core.ledger.ranking.shortlist import front_of
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState
 
@@ -57,13 +58,13 @@ class BacklogPlan:
         all that the robots have not begun could make room for them."""
         ledger = self._ledger
         is_full = any(ledger.count_held(robot) >= self._capacity for robot in robots)
-        if not (is_full and ledger.waiting_tasks() and is_compiled()):
+        if not (is_full and ledger.waiting_ids() and is_compiled()):
             return []
         held = [task for robot in robots for task in ledger.held_by(robot)]
         if not all(is_loose(task) for task in held if task.state is TaskState.AWARDED):
             return []
         most = min(MOST_TASKS - len(held), (LONGEST - self._capacity) * len(robots))
-        pending = filter(is_loose, ledger.waiting_tasks())
+        pending = filter(is_loose, front_of(ledger, MOST_TASKS))
         return self._ranks.sorted(pending)[: max(most, 0)]
 
     def extend(

@@ -9,7 +9,11 @@ from collections.abc import Iterator
 
 from muster.core.ledger.commands import FailTask
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import TaskSpec, TaskState
+from muster.core.ledger.task_index import UNDONE
+from muster.core.types import TaskSpec
+
+AT_ONCE = 64
+"""Tasks that fail in one step, for each of the two causes."""
 
 
 def is_overdue(spec: TaskSpec, at: float) -> bool:
@@ -18,21 +22,20 @@ def is_overdue(spec: TaskSpec, at: float) -> bool:
 
 
 def hopeless(ledger: Ledger, at: float) -> Iterator[FailTask]:
-    """The end of each of them, as a command.
+    """The end of some of them, as commands. The next look finds more.
 
     Parameters
     ----------
     at : [s] node time.
     """
-    for task in {x.id: x for x in (*ledger.linked_tasks(), *ledger.index.overdue(at))}.values():
-        if task.state is not TaskState.PENDING or task.is_interrupted:
-            continue
+    found = (*ledger.index.doomed(AT_ONCE), *ledger.index.overdue(at, AT_ONCE))
+    for task in {one.id: one for one in found}.values():
         reason = ''
         if is_overdue(task.spec, at):
             reason = 'its deadline passed while it waited for a robot'
         for predecessor in task.spec.predecessors:
             state = ledger.tasks[predecessor].state
-            if state in (TaskState.FAILED, TaskState.CANCELLED):
+            if state in UNDONE:
                 reason = f'its predecessor {predecessor} is {state.name}'
         if reason:
             yield FailTask(task.id, task.attempt, reason, at)

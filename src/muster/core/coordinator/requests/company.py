@@ -181,18 +181,15 @@ def is_beyond(task_id: TaskId, config: CoordinatorConfig, ledger: Ledger) -> boo
 
 def company_of(task_ids: tuple[TaskId, ...], ledger: Ledger) -> set[TaskId]:
     """These tasks and all that set out with them, directly or through others."""
-    links: dict[TaskId, set[TaskId]] = {}
-    for task in ledger.linked_tasks():
-        for other in task.spec.starts_with:
-            links.setdefault(task.id, set()).add(other)
-            links.setdefault(other, set()).add(task.id)
     found: set[TaskId] = set()
     to_see = [one for one in task_ids if one in ledger.tasks]
     while to_see:
         one = to_see.pop()
         if one not in found:
             found.add(one)
-            to_see.extend(links.get(one, ()))
+            to_see.extend(ledger.index.partners.get(one, ()))
+            if one in ledger.index.open:
+                to_see.extend(ledger.tasks[one].spec.starts_with)
     return found
 
 

@@ -16,6 +16,7 @@ import msgspec
 
 from muster.core.ledger.commands import CancelTask, Command, SubmitTask
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.task_index import OWN
 from muster.core.membership.watch import Watch
 from muster.core.types import TEAM, Instant, Pose2D, RobotId, Stop, TaskSpec, TaskState
 
@@ -51,7 +52,7 @@ class Rescue:
                 yield f'{STAND_BY} {robot}', SubmitTask(request, _company_for(robot, at), now.node)
         for robot in self._fallen_since.keys() & standing:
             del self._fallen_since[robot]
-        for task in self._ledger.linked_tasks():
+        for task in self._ledger.index.marked(OWN):
             is_waiting = task.state is TaskState.PENDING and not task.is_interrupted
             if is_waiting and _is_about(task.spec, standing):
                 request = f'{task.request_id} is up'

@@ -39,6 +39,7 @@ from muster.core.hierarchy.parent.vehicle_offers import VehicleOffers
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
 from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.ranking.ranks import Ranks
+from muster.core.ledger.ranking.shortlist import Shortlist, front_of
 from muster.core.ledger.task import Task
 from muster.core.queues import AGES
 from muster.core.types import GroupId, Instant, RobotId, TaskId, TaskState
@@ -91,6 +92,7 @@ class Dealer:
         self._config = config
         self._replica = replica
         self._ledger = replica.ledger
+        self._shortlist = Shortlist(replica.ledger)
         self._ranks = Ranks(replica.ledger, config.auction.aging_s, config.auction.promote_after_s)
         self._attendance = attendance
         self._outbox = outbox
@@ -144,11 +146,11 @@ class Dealer:
 
     def _open(self, now: Instant) -> None:
         self._next_at = now.steady + self._config.auction.retry_s
-        if not self._ledger.waiting_tasks():
+        if not self._ledger.waiting_ids():
             self._next_at = math.inf
             return
         arriving = self._replica.count_under_way(REQUEST_KEY)
-        is_gathering = self._batch.is_open(self._ledger.waiting_tasks(), now, arriving)
+        is_gathering = self._batch.is_open(front_of(self._ledger), now, arriving)
         if is_gathering or self._plan.holds_up(now):
             self.wake()
             return
@@ -176,7 +178,8 @@ class Dealer:
         tasks = self._ledger.tasks
         seen: set[TaskId] = set()
         found: list[Company] = []
-        for task in self._ledger.waiting_tasks():
+        self._shortlist.rewind()
+        for task in self._shortlist.tasks(horizon):
             if task.id in seen:
                 continue
             company = self._ledger.setting_out_with(task)

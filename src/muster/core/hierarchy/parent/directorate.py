@@ -157,7 +157,7 @@ class Directorate(LeaderTerm):
         self._help: dict[str, NoteHelp] = {}
         self._crews: dict[GroupId, dict[GroupId, dict[RobotId, RobotProfile]]] = {}
         """Of each unit's squads."""
-        self._inherited = replica.ledger.inherited
+        self._inherited = replica.ledger.index.inheritance.version
         self._crews_heard = 0
         self._crews_basis: tuple[object, ...] = ()
         self._crews_to_be: dict[GroupId, dict[RobotId, RobotProfile]] = {}
@@ -403,8 +403,8 @@ class Directorate(LeaderTerm):
 
     def _allocate(self, now: Instant) -> None:
         self._dealer.tick(now)
-        before, self._inherited = self._inherited, self._ledger.inherited
-        if before is not self._inherited and before != self._inherited:
+        before, self._inherited = self._inherited, self._ledger.index.inheritance.version
+        if before != self._inherited:
             self._stale.update(self.attendance.units)
         self._stale |= self._turns.update()
         for unit in sorted(self._stale & self._books.keys()) if self._stale else ():

@@ -48,6 +48,7 @@ from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.kernel import is_compiled
 from muster.core.learning.corrections import STATED
 from muster.core.ledger.ranking.ranks import Ranks
+from muster.core.ledger.ranking.shortlist import front_of
 from muster.core.ledger.task import Task
 from muster.core.membership.units import RobotSchedule
 from muster.core.types import GroupId, Instant, Pose2D, RobotId, RobotProfile, TaskId, TaskState
@@ -246,7 +247,7 @@ class TeamPlan:
         return [task for task in self._candidates() if self._has_place(task)]
 
     def _candidates(self) -> list[Task]:
-        waiting = self._ledger.waiting_tasks() if is_compiled() else ()
+        waiting = front_of(self._ledger, MOST_PENDING) if is_compiled() else ()
         loose = (task for task in waiting if is_loose(task) and task.spec.priority < HIGH_PRIORITY)
         return self._ranks.sorted(loose)[:MOST_PENDING]
 

@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from muster.core.ledger import task_index
 from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.parts import (
     AWAITS_LOAD,
@@ -124,7 +125,7 @@ def with_meetings(state: LedgerState, result: Applied, at: float) -> Applied:
 
 def _break_off(state: LedgerState) -> Iterator[Change]:
     """An evacuated vehicle leaves its meeting place, so it must drive there in a new attempt."""
-    for task in state.special_tasks():
+    for task in state.index.marked(task_index.HAND_OVER):
         is_carrier = bool(task.hand_over and task.id == task.hand_over.parts[1])
         if is_carrier and task.state is TaskState.EXECUTING and not task.trouble:
             trouble = 'the site is being evacuated'

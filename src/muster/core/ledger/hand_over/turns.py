@@ -15,6 +15,7 @@ from collections.abc import Container, Iterable
 from muster.core.ledger.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
+from muster.core.ledger.task_index import HAND_OVER
 from muster.core.types import RobotId, TaskId, TaskState
 
 
@@ -29,7 +30,7 @@ def is_awaited(ledger: LedgerState, task: Task) -> bool:
 
 def loaded_with(ledger: LedgerState, vehicle: RobotId) -> TaskId:
     """The mission whose parcel may be on a vehicle, which does no other task meanwhile."""
-    loaded = (task for task in ledger.special_tasks() if task.is_loaded)
+    loaded = (task for task in ledger.index.marked(HAND_OVER) if task.is_loaded)
     return next((task.id for task in loaded if task.spec.robot == vehicle), '')
 
 
@@ -45,7 +46,7 @@ def withheld(
     offered = {task.id: parts for task in due if (parts := parts_with(ledger, task))}
     if not offered:
         return {}
-    begun = (parts_with(ledger, task) for task in ledger.special_tasks())
+    begun = (parts_with(ledger, task) for task in ledger.index.marked(HAND_OVER))
     turns = {one.load.id: one for one in (*begun, *offered.values()) if one is not None}
     users: dict[str, TaskId] = {}
     found: dict[TaskId, TaskId] = {}

@@ -12,10 +12,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterable
+from itertools import islice
 from operator import attrgetter
 
+from muster.core.ledger.ranking.shortlist import WHOLE
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
+from muster.core.ledger.task_index import TIMED
 from muster.core.queues import AGES, PROMOTED
 from muster.core.types import TaskState
 
@@ -71,10 +74,10 @@ class Ranks:
     def sorted(self, tasks: Iterable[Task]) -> list[Task]:
         """Sort tasks that come oldest first by falling rank. A long, fresh list is sorted fast."""
         found = list(tasks)
-        is_plain = found and not (found[0].order or self._ledger.special_tasks())
-        is_fresh = (
-            is_plain and abs(self._ledger.last_stamp - found[0].submitted_at) < self._young_s
-        )
+        ledger = self._ledger
+        is_special = ledger.has_successors or ledger.index.count(TIMED)
+        is_plain = found and not (found[0].order or is_special)
+        is_fresh = is_plain and abs(ledger.last_stamp - found[0].submitted_at) < self._young_s
         return sorted(
             found,
             key=attrgetter('spec.priority') if is_fresh else self._shared_rank(),
@@ -101,7 +104,7 @@ class Ranks:
     def _greatest_age(self) -> int:
         if self._oldest[0] != self._ledger.last_stamp:
             most = 0
-            for task in self._ledger.open_tasks():
+            for task in islice(self._ledger.index.open.values(), WHOLE):
                 if not task.order and self._periods_since(task.submitted_at) <= most:
                     break
                 if task.state is not TaskState.EXECUTING and not task.is_interrupted:

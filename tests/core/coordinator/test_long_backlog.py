@@ -1,0 +1,94 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A leader's steps do not grow with the backlog, and it overlooks no task of a long one."""
+
+from __future__ import annotations
+
+import sys
+
+import pytest
+
+from muster.core.allocation.config import AuctionConfig
+from muster.core.ledger.commands import SubmitTask
+from muster.core.ledger.ranking.shortlist import SEARCHED, WHOLE
+from muster.core.ledger.receipts import task_name
+from muster.core.types import Cancel, Stop, TaskSpec, TaskState
+
+from .team import Team, team_at_work
+
+NEVER = {'earliest_start_s': 9e9}
+BACKLOGS = {
+    'robot': lambda n: {},
+    'urgent': lambda n: {'priority': 220, 'deadline_s': 9e9},
+    'chain': lambda n: {'predecessors': (task_name(n),)} if n else {},
+    'fan': lambda n: {'predecessors': (task_name(1),)} if n else {},
+}
+
+
+def team_with(backlog: list[dict]) -> Team:
+    """One robot without arms, whose ledger is given the tasks directly."""
+    team = team_at_work(1, with_arms=(), auction=AuctionConfig(schedule_capacity=1, retry_s=0.1))
+    for number, fields in enumerate(backlog):
+        spec = TaskSpec(kind='go_to', stops=(Stop('shelf'),), **fields)
+        team['r1'].machine.ledger.apply(SubmitTask(str(number), spec, team.instant.node - 5))
+    team.submit('wakes the auctioneer', **NEVER)
+    return team
+
+
+def most_calls_of_a_step(team: Team, work) -> int:
+    calls: list[int] = [0]
+
+    def count(frame, event, _):
+        if event == 'call':
+            calls[-1] += 1
+            if frame.f_code in (Team.step.__code__, Team.tick.__code__):
+                calls.append(0)
+
+    former = sys.getprofile()
+    sys.setprofile(count)
+    try:
+        work(team)
+    finally:
+        sys.setprofile(former)
+    return max(calls)
+
+
+@pytest.mark.parametrize('kind', BACKLOGS)
+def test_twice_the_backlog_makes_no_step_longer(kind):
+    def work(team):
+        team.submit('next', predecessors=(task_name(WHOLE),))
+        team.run(0.2)
+        team.ask(Cancel('cancel', task_name(1)))
+        team.run(0.2)
+        assert team.reply('next').accepted and team.reply('cancel').accepted
+
+    def longest(count):
+        team = team_with([BACKLOGS[kind](n) for n in range(count)])
+        team.run(0.1)
+        return most_calls_of_a_step(team, work)
+
+    short = longest(SEARCHED + WHOLE)
+    assert longest(2 * (SEARCHED + WHOLE)) < 1.1 * short
+
+
+def test_all_successors_of_a_cancelled_task_fail():
+    team = team_with([NEVER, *[{'predecessors': (task_name(1),)}] * 200])
+    team.ask(Cancel('cancel', task_name(1)))
+    team.run_until(lambda: team['r1'].machine.ledger.count_tasks()[TaskState.FAILED] == 200, 2.0)
+
+
+@pytest.mark.parametrize('others', [NEVER, {'capabilities': ('arms',)}], ids=['later', 'unable'])
+def test_tasks_that_cannot_be_done_hide_no_other(others):
+    team = team_with([*[others] * 400, {}, *[others] * 200])
+    team.run_until(lambda: team.task(task_name(401)).is_held, 10.0)
+
+
+@pytest.mark.parametrize('is_inherited', [False, True])
+def test_an_urgent_task_in_the_middle_goes_first(is_inherited):
+    urgent = [{}, {'priority': 150, 'predecessors': (task_name(401),)}]
+    team = team_with(
+        [*[{}] * 400, *(urgent if is_inherited else [{'priority': 150}]), *[{}] * 200]
+    )
+    team.run_until(lambda: bool(team['r1'].started), 3.0)
+    assert team['r1'].started[0][0] == task_name(401)
