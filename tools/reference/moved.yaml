@@ -36,3 +36,8 @@ tutorial.md#submit-tasks: tutorial.md#4-submit-tasks
 tutorial.md#inject-failures: tutorial.md#5-inject-failures
 tutorial.md#a-skill-of-your-own: tutorial.md#6-a-skill-of-your-own
 installing.md#as-a-service: installing.md#3-run-it-as-a-service
+reference/allocation.md#batches-and-backlogs: allocation.md#batches
+allocation.md#backlogs: allocation.md#batches
+allocation.md#across-squads: allocation.md#batches
+architecture.md#the-table-of-operations: architecture.md#requests
+progress.md#alerts: reference/alerts.md

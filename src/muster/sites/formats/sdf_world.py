@@ -41,7 +41,9 @@ from muster.sites.site import ImportOptions, Site, listed
 FORMAT = 'SDF world'
 CELL_M = 0.05
 FINE_CELLS_M, MOST_FINE_CELLS = (CELL_M / 5, CELL_M / 4, CELL_M / 3, CELL_M / 2), 8_000_000
-"""[m] for a world with tight doorways: the first with which its map has at most so many cells."""
+"""[m] for a world with tight doorways: the first with which its map has at most so many cells.
+A doorway is tight below about 1.1 m. Cells are then 1 cm for a world of up to 800 square metres,
+and up to 2.5 cm for one of 5,000."""
 LOW_M, HIGH_M = 0.1, 1.8
 """[m] above z = 0 between which a shape is an obstacle. Floors are lower, and ceilings higher."""
 MARGIN_M = 2.0

@@ -58,7 +58,8 @@ PLAIN_BIDS = 8
 """Most that a leader works out itself while kernels are not compiled: an auction must not keep it
 from its heartbeats."""
 GATHER_S = 0.05
-"""Longest that an auction waits for requests that are being committed."""
+"""Longest that an auction waits for requests that are being committed. It does not wait if a task
+has a priority of 200 or more."""
 
 
 class Auctioneer:

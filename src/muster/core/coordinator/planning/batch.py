@@ -4,7 +4,8 @@
 """Detects a batch of new tasks, so that the team plans it as a whole before anybody sets out.
 
 A robot's first task decides where it works for a long time, and an auction over a part of a batch
-chooses it badly. A short wait costs less than that.
+chooses it badly. A short wait costs less than that. The search for a batch ignores the cost of
+moving a task to another robot (`stability`).
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from muster.core.types import Instant
 BATCH_TASKS = 16
 """So many tasks submitted within `BATCH_S` are a batch."""
 BATCH_S = 1.0
+"""[s] within which the tasks of a batch arrive."""
 PLANNING_S = 0.7
 """[s] that the leader of a squad has to improve the plan of a batch."""
 DEALT_PLANNING_S = 0.25
