@@ -24,7 +24,6 @@ from muster.execution.skills import BodyView, Skill, SkillStep, Trouble, Twist2D
 from muster.ros.skills.calls.servers import End
 from muster.ros.skills.calls.skill import Binding, CallSkill
 from muster.runtime.files.world_file import World
-from muster.scenarios.checks.truth import DOWN, Fact
 from muster.scenarios.shifts.crew import Crew
 from muster.scenarios.shifts.operator import Operator
 from muster.skills.go_to import GoTo
@@ -147,9 +146,6 @@ class Plant(VirtualTeam):
             )
         self.robot: Any = self.simulation.robots[ROBOT]
         self.body = self.robot.body
-        run: Any = self.simulation
-        run.checks.report = partial(self._report, run.checks.report)
-        run.referee.on_stall = run.traffic.crowd.on_stall = lambda text: None
         self.crew = Crew(self._rehearsal, self._stage)
         self._operator = CarefulOperator(self._link, self.crew, random.Random(seed), [2.0])
         self.simulation.agenda.after(1.0, self._look_after)
@@ -218,15 +214,6 @@ class Plant(VirtualTeam):
             self.simulation.note(f'request: {method}: {error}')
             return error
         return None
-
-    def _report(self, fail: Callable[..., None], invariant: str, subject: str, text: str) -> None:
-        """The table has its own limit on time, so I16 fails it only for a robot that is down."""
-        if invariant != 'I16' or self._rehearsal.referee.truth.holds(
-            subject, *DOWN, Fact.NO_RADIO
-        ):
-            fail(invariant, subject, text)
-        else:
-            self.simulation.note(f'warning: {invariant}: {text}')
 
     def _look_after(self) -> None:
         """People confirm steps, and answer alerts."""
