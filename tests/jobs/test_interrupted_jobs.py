@@ -136,3 +136,18 @@ def test_a_cancelled_drop_keeps_the_machine_until_the_hands_are_empty(tmp_path, 
         order.cancel()
         team.run_until(lambda: team.simulation.ledger.stations['press'].command, 30)
         assert not team.locate_load('part').carrier
+
+
+def test_a_load_is_let_go_after_a_stop_that_ended_its_mission_between_two_steps(tmp_path):
+    """The body is stopped before it is told to open its hands, and refuses that."""
+    with VirtualTeam(write_plant(tmp_path, 'aaa'), loads={'tote': 'conveyor'}) as team:
+        steps = [step('pick', 'conveyor'), step('confirm'), step('drop', 'bin')]
+        order = team.client.submit_mission(steps, robot='r1')
+        team.run_until(lambda: any(' confirmation_needed ' in line for line in team.trace))
+        team.simulation.robots['r1'].body.set_stopped(True)
+        team.client.estop('r1')
+        order.cancel()
+        team.run(5)
+        assert team.locate_load('tote').carrier == 'r1'
+        team.client.release_estop('r1')
+        team.run_until(lambda: not team.locate_load('tote').carrier, 20)

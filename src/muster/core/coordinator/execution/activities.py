@@ -68,7 +68,13 @@ class Row:
 
 
 ACTIVITIES = (
-    Row(Errand.LET_GO, reason_to_end=Errands.reason_to_end_unloading),
+    Row(
+        Errand.LET_GO,
+        attrgetter('unloading.refused'),
+        Errands.let_go,
+        reason_to_end=Errands.reason_to_end_unloading,
+        needs_lease=False,
+    ),
     Row(
         Activity.STOP,
         lambda x: x.state.reason_to_rest(),

@@ -31,7 +31,7 @@ from muster.core.ledger.commands import FreeResources, ReadyForTask
 from muster.core.ledger.state import DOCK
 from muster.core.ledger.task import Task
 from muster.core.site.local_rules import RADIO_MARGIN_M
-from muster.core.types import Instant, Outcome, Pose2D, Step
+from muster.core.types import STOPPED, Instant, Outcome, Pose2D, Step
 
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
 NO_WORK = Prospect()
@@ -87,6 +87,8 @@ class Errands:
         self.waiting.ended(running, outcome, detail)
         self.idling.ended(running, outcome)
         match running.errand:
+            case Errand.LET_GO if outcome is Outcome.ROBOT_FAILED and self._is_braked():
+                self.unloading.refused = running
             case Errand.CHARGE:
                 self.state.charging.ended(running, outcome, detail, now)
             case Errand.WAY_OUT:
@@ -252,6 +254,13 @@ class Errands:
 
     def leave_zone(self) -> Running | None:
         return self.way.step_out(self.state.report.pose, self.now.work)
+
+    def let_go(self) -> Running | None:
+        """A stopped body moves no hands, so it is asked again after its release."""
+        return None if self._is_braked() else self.unloading.let_go_again()
+
+    def _is_braked(self) -> bool:
+        return self.state.is_stopped or self.state.report.unfit_reason == STOPPED
 
     def reason_to_end_unloading(self, running: Running) -> str:
         return self.unloading.reason_to_stop(running)

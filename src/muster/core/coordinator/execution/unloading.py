@@ -64,6 +64,8 @@ class Unloading:
         self._awaited_until = self._opening_until = self._next_at = -math.inf
         self.holds_at: Pose2D | None = None
         """Where the body stands with a load."""
+        self.refused: Running | None = None
+        """The errand that was to open the hands, and that a stopped body has not taken."""
 
     def kept(self, mission: Running, step: int) -> Cargo | None:
         """Return the newest load that a mission took up before a step, counted from 1, and has
@@ -123,6 +125,13 @@ class Unloading:
             self._note(task_id, replace(cargo, left_at=where, at=here), repeat)
         spec = TaskSpec(kind=DROP, exclusive=False)
         return Running(f'{LET_GO}{task_id}_{cargo.attempt}', 1, spec, errand=Errand.LET_GO)
+
+    def let_go_again(self) -> Running | None:
+        """Return the refused errand as a new attempt."""
+        errand, self.refused = self.refused, None
+        return errand and Running(
+            errand.task_id, errand.attempt + 1, errand.spec, errand=Errand.LET_GO
+        )
 
     def tick(self, report: RobotReport, now: float) -> None:
         """Update `is_busy`, and let the end of the attempt go to the leader when it is time."""
