@@ -38,7 +38,7 @@ class Coverage:
         self.is_evacuating = False
         """Dead spots are then avoided, but none is closed."""
         self.ended: Container[RobotId] = ()
-        """The robots that are silent because their process has ended."""
+        """The robots that are silent because their process has ended, or they have left."""
         self.unloaded: Container[RobotId] = ()
         """The silent robots whose loads are due to be fetched."""
         self.found: Mapping[str, tuple[Pose2D, bool]] = {}

@@ -435,6 +435,8 @@ class Host:
         """Name the robots without which a group above the squad elects no leader."""
         replica, me = floor.station.replica if floor.station else None, self.config.me
         is_voter = replica is not None and replica.is_awake and replica.raft.state.may_stand
+        # A dismissed robot is not told when it has lost its seat.
+        is_voter = is_voter and me not in self.coordinator.ledger.duty.leaving
         # Only voters and the leaders of units ask the others, and so know who answers.
         is_asking = is_voter or floor.agent is not None
         if not is_asking or (replica is not None and replica.leader) or floor.has_authority(now):

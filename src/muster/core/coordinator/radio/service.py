@@ -49,7 +49,8 @@ class RadioService:
     ) -> None:
         """Tell the controller what the ledger records."""
         coverage, duty, self._reports = controller.coverage, ledger.duty, reports
-        coverage.radius_m, coverage.ended = config.radio.dead_spot_m, config.ended_processes
+        coverage.radius_m = config.radio.dead_spot_m
+        coverage.ended = ledger.former_members().union(config.ended_processes)
         coverage.wait_s = max(config.radio.work_wait_s, config.radio.load_wait_s)
         coverage.is_evacuating = duty.is_evacuating
         coverage.unloaded = [
