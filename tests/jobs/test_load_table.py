@@ -283,11 +283,28 @@ def test_one_robot_serves_any_routes_without_a_deadlock_or_an_overfilled_machine
     assert set(line.where.values()) == {('place', 'out')} and not ledger.open_tasks()
 
 
+@pytest.mark.parametrize(
+    ('later', 'features', 'amount'),
+    [
+        ([step('go_to', 'y'), step('drop', 'y')], SUPPORTED, 1),
+        ([step('drop', 'y')], SUPPORTED - Feature.LOAD_TABLE, 2),
+        ([step('drop')], SUPPORTED, 2),
+        ([step('own_grasp', 'a'), step('drop', 'y')], SUPPORTED, 2),
+        ([step('pick', 'a'), step('drop', 'y')], SUPPORTED, 2),
+    ],
+)
+def test_a_drop_keeps_a_load_only_for_a_drop_that_would_have_none(later, features, amount):
+    line = Line(features, x={'capacity': 2})
+    task = line.submit(step('pick', 'a'), step('pick', 'b'), step('drop', 'x'), *later)
+    assert [one.amount for one in line.ledger.job_records[task].visits] == [amount]
+
+
 def test_missions_that_would_move_the_wrong_loads_are_named():
     (pick_a, drop_a), (pick_b, drop_b) = move('', 'a', 'x'), move('', 'b', 'y')
     parts, onwards = (pick_a, drop_a, pick_b, drop_a), move('', 'x', 'line')
     for steps, flawed in (
-        ((pick_a, pick_b, drop_a, drop_b), ['steps[3]']),
+        ((pick_a, pick_b, drop_a, drop_b), []),
+        ((pick_a, pick_b, pick_b, drop_a, drop_b), ['steps[4]']),
         ((*parts, *onwards), ['steps[4]']),
         ((*parts, *onwards, *onwards), []),
         ((*parts, command('x'), *onwards), []),

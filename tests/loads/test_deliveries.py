@@ -123,6 +123,16 @@ def test_a_kit_goes_to_the_robot_that_can_hold_it_and_survives_a_hold(squads, tm
         assert places(team) == {'a': 'rack', 'b': 'press', 'next': 'conveyor'}
 
 
+@pytest.mark.parametrize('squads', [1, pytest.param(2, marks=pytest.mark.soak)])
+def test_two_drops_without_names_each_get_one_of_two_loads(squads, tmp_path):
+    steps = [step('pick', 'conveyor'), step('pick', 'cart')]
+    steps += [step('drop', 'bin'), step('drop', 'conveyor')]
+    loads, more = {'a': 'conveyor', 'b': 'cart'}, {'starts': ['s0', 'n2'][:squads]}
+    with plant(tmp_path, loads, holds=[2], squads=squads, **more) as team:
+        assert done(team, team.client.submit_mission(steps)).failures == 0
+        assert places(team) == {'a': 'bin', 'b': 'conveyor'}
+
+
 def test_a_part_that_slips_from_a_kit_in_an_earlier_step_is_fetched(tmp_path):
     steps = [step('pick', 'conveyor')] * 2 + [step('go_to', 's2'), step('drop', 'rack')]
     with plant(tmp_path, dict.fromkeys('ab', 'conveyor'), holds=[2]) as team:

@@ -11,7 +11,7 @@ from functools import lru_cache
 
 import msgspec
 
-from muster.core.types import LEVEL_MARK, Cargo, ConfigurationError, Step, Stop, TaskSpec
+from muster.core.types import LEVEL_MARK, WAITS, Cargo, ConfigurationError, Step, Stop, TaskSpec
 
 PICK, DROP = 'pick', 'drop'
 """Kinds of steps between which the robot carries a load."""
@@ -34,6 +34,9 @@ LAST_SEEN = 'parcel_last_seen'
 """The parameter in which the ledger gives a skill a `LastSeen`."""
 TRANSFERS = TO_ROBOT, FROM_ROBOT = 'to_robot', 'from_robot'
 """The values of `Step.transfer` with which a robot must stand at the machine."""
+FIRST_PICKED = 'first_picked'
+"""The value with which a drop sets down only the load that the robot has held longest."""
+_KEEPS_HANDS = ('go_to', *WAITS)
 _NOT_PERFORMED = ('skipped', 'failed')
 
 
@@ -122,6 +125,18 @@ def open_picks(steps: Sequence[Step], index: int) -> tuple[int, ...]:
     return tuple(pick for pick in _undropped(steps, index) if not steps[pick].is_handed_over)
 
 
+def picks_to_drop(steps: Sequence[Step], index: int) -> tuple[int, ...]:
+    """Return those of `open_picks` that `steps[index]` sets down if it names no load."""
+    is_one = index < len(steps) and steps[index].transfer == FIRST_PICKED
+    picks = _undropped(steps, index)[: 1 if is_one else None]
+    return tuple(pick for pick in picks if not steps[pick].is_handed_over)
+
+
+def first_picked(steps: Sequence[Step], index: int) -> int | None:
+    """Return the oldest pick that no drop before `steps[index]` has closed."""
+    return min(_undropped(steps, index), default=None)
+
+
 def is_needless_drop(steps: Sequence[Step], index: int) -> bool:
     """Return whether receivers have already taken all that a step was to set down."""
     picks = set(_undropped(steps, index)) - set(_undropped(steps, index + 1))
@@ -132,7 +147,7 @@ def _undropped(steps: Sequence[Step], index: int) -> tuple[int, ...]:
     """Return the picks before a step that no drop has closed.
 
     A drop sets everything down unless it names a load. It then closes the pick of that name, or
-    else the newest pick without a name.
+    else the newest pick without a name. With `FIRST_PICKED` it closes the oldest.
     """
     held: list[int] = []
     for number, step in enumerate(steps[:index]):
@@ -144,7 +159,7 @@ def _undropped(steps: Sequence[Step], index: int) -> tuple[int, ...]:
             by_name = {named_load(steps[pick].parameters): pick for pick in held}
             held = [pick for pick in held if pick != by_name.get(name, by_name.get(''))]
         elif step.kind == DROP:
-            held = []
+            held = held[1:] if step.transfer == FIRST_PICKED else []
     return tuple(held)
 
 
@@ -162,7 +177,8 @@ def delivery_of(steps: Sequence[Step], pick: int) -> int | None:
 
 
 def with_default_transfers(spec: TaskSpec) -> TaskSpec:
-    """Read `dispense` and `ingest` as Open-RMF does, unless the mission picks the load itself."""
+    """Read `dispense` and `ingest` as Open-RMF does, unless the mission picks the load itself.
+    If a robot has as many drops ahead as it holds loads, give each drop one."""
     steps, place, is_loaded = list(spec.steps), '', False
     for index, step in enumerate(spec.steps):
         place = (step.stops[-1].group or step.stops[-1].place) if step.stops else place
@@ -176,7 +192,23 @@ def with_default_transfers(spec: TaskSpec) -> TaskSpec:
         elif step.command == 'ingest' and is_loaded and not step.transfer:
             steps[index] = msgspec.structs.replace(step, transfer=FROM_ROBOT)
         is_loaded |= steps[index].transfer == TO_ROBOT
-    return msgspec.structs.replace(spec, steps=tuple(steps)) if is_loaded else spec
+    for index in (n for n, step in enumerate(steps) if step.kind == DROP and not step.transfer):
+        if 1 < _drops_in_a_row(steps[index:]) == len(_undropped(steps, index)):
+            steps[index] = msgspec.structs.replace(steps[index], transfer=FIRST_PICKED)
+    return (
+        spec if spec.steps == tuple(steps) else msgspec.structs.replace(spec, steps=tuple(steps))
+    )
+
+
+def _drops_in_a_row(steps: Sequence[Step]) -> int:
+    """Count the first drops that each need a load, up to a step that may bring another."""
+    count = 0
+    for step in steps:
+        if step.kind == DROP and step.stops and not (step.when or named_load(step.parameters)):
+            count += 1
+        elif step.kind not in _KEEPS_HANDS and (not step.command or step.transfer in TRANSFERS):
+            break
+    return count
 
 
 def most_held(steps: Sequence[Step]) -> int:

@@ -12,7 +12,7 @@ from typing import Any, Literal
 import msgspec
 from msgspec.structs import replace
 
-from muster.core.loads import CARRY, DROP, PICK, is_needless_drop, named_load, open_picks
+from muster.core.loads import CARRY, DROP, PICK, is_needless_drop, named_load, picks_to_drop
 from muster.core.types import StationState, Step, Stop, TaskId, TaskSpec
 
 LINK = '_link'
@@ -200,7 +200,9 @@ def visits_of(spec: TaskSpec, stations: Mapping[str, StationConfig]) -> Iterator
             ):
                 continue
             name = named_load(step.parameters)
-            amount = max(len(open_picks(steps, index)), 1) if step.kind == DROP and not name else 1
+            amount = (
+                max(len(picks_to_drop(steps, index)), 1) if step.kind == DROP and not name else 1
+            )
             if step.kind == DROP and is_needless_drop(steps, index):
                 amount = 0
             yield Visit(

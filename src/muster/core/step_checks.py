@@ -11,10 +11,20 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from muster.core.conditions import COMPARISONS, comparisons_of, find_step
-from muster.core.loads import CARRY, DROP, PICK, TRANSFERS, delivered_by, named_load
+from muster.core.loads import (
+    CARRY,
+    DROP,
+    FIRST_PICKED,
+    PICK,
+    TRANSFERS,
+    delivered_by,
+    named_load,
+    with_default_transfers,
+)
 from muster.core.types import (
     COMMAND,
     FOLLOW_UP,
+    MISSION,
     WAITS,
     Step,
     StepCondition,
@@ -39,7 +49,7 @@ def load_warnings(steps: Sequence[Step]) -> Iterator[str]:
     may give them another meaning, so these are not refused."""
     lying: Counter[Stop] = Counter()
     takes: dict[Stop, int] = {}
-    dropped = 0
+    dropped, steps = 0, with_default_transfers(TaskSpec(kind=MISSION, steps=tuple(steps))).steps
     for index, step in enumerate(steps):
         if step.command or step.when:  # A machine may join loads, and conditions may part them.
             lying.clear()
@@ -115,8 +125,11 @@ def _combination_flaws(step: Step) -> Iterator[str]:
         yield 'optional: a load must reach its destination; make only the pick optional'
     if step.into and not (step.kind in (DROP, CARRY) and step.stops):
         yield f'into: only a {DROP} or {CARRY} with a stop fills a container; put it on that step'
-    if step.transfer not in ('', *TRANSFERS, 'none'):
-        yield f'transfer: {step.transfer[:32]!r}; use to_robot, from_robot or none'
+    if step.transfer == FIRST_PICKED:
+        if step.kind != DROP or named_load(step.parameters):
+            yield f'transfer: only a {DROP} without a parcel can be {FIRST_PICKED}; remove it'
+    elif step.transfer not in ('', *TRANSFERS, 'none'):
+        yield f'transfer: {step.transfer[:32]!r}; use to_robot, from_robot, {FIRST_PICKED} or none'
     elif step.transfer and not step.command:
         yield f'transfer: only a {COMMAND} step has one; put it on that step'
     if step.command and step.kind != COMMAND:

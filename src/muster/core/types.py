@@ -285,7 +285,8 @@ class Step(_Sparse, frozen=True, kw_only=True):
     into: str = ''
     """The container into which it sets its loads: a load, or the step that picked that."""
     transfer: str = ''
-    """`to_robot` or `from_robot` if its command moves a load on the waiting robot; or `none`."""
+    """`to_robot` or `from_robot` if its command moves a load on the waiting robot; or `none`.
+    `first_picked` if a drop sets down only the load that the robot has held longest."""
     is_handed_over: bool = False
     """Set by the ledger on a pick whose receiver has taken the load from the hands."""
 

@@ -23,11 +23,14 @@ from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import (
     CARRY,
+    FIRST_PICKED,
     LAST_SEEN,
     PARCEL,
     UNDER_WAY,
+    UNNAMED,
     LastSeen,
     LoadEvent,
+    first_picked,
     named_load,
     open_picks,
 )
@@ -159,11 +162,30 @@ def _with_names(state: LedgerState, task: Task) -> TaskSpec:
 
 def _step_for_attempt(state: LedgerState, task: Task, index: int) -> Step:
     step = task.spec.steps[index]
+    if step.transfer == FIRST_PICKED:
+        return _with_first_picked(task, index)
     if step.kind not in FETCHERS:
         return step
     cargo = _taken_in(task, index)
     alone = msgspec.structs.replace(task, spec=step_spec(task.spec, step, index), cargo=cargo)
     return msgspec.structs.replace(step, parameters=spec_for_attempt(state, alone).parameters)
+
+
+def _with_first_picked(task: Task, index: int) -> Step:
+    """Return a drop that names the load of its pick."""
+    steps, step = task.spec.steps, task.spec.steps[index]
+    pick = first_picked(steps, index)
+    if pick is None:
+        return step
+    taken = _taken_in(task, pick)
+    name = taken.name if taken is not None else named_load(steps[pick].parameters)
+    try:
+        given = json.loads(step.parameters or '{}')
+    except (ValueError, RecursionError):
+        return step  # The skill says what is wrong with them.
+    if not (name and isinstance(given, dict)) or name.startswith(UNNAMED):
+        return step
+    return msgspec.structs.replace(step, parameters=json.dumps(given | {PARCEL: name}))
 
 
 def _taken_in(task: Task, index: int) -> Cargo | None:

@@ -16,7 +16,7 @@ from muster.core.ledger.loads.table import Location
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.state import Applied, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import IN_HANDS, UNNAMED, LoadEvent, in_words, open_picks
+from muster.core.loads import IN_HANDS, UNNAMED, LoadEvent, in_words, picks_to_drop
 from muster.core.stations import Action, Visit, steps_of, visits_of
 from muster.core.types import Cargo, StepStatus, TaskState
 
@@ -138,7 +138,7 @@ def _with_load(visit: Visit, task: Task) -> Visit:
         visit = replace(visit, is_begun=visit.action == 'take' or cargo is not None)
     if visit.loads or not visit.is_begun:
         return visit
-    held = open_picks(task.spec.steps, visit.step) if visit.action == 'put' else ()
+    held = picks_to_drop(task.spec.steps, visit.step) if visit.action == 'put' else ()
     moved = (name for name, one in newest_of(task).items() if one.step in (visit.step, *held))
     return replace(visit, loads=tuple(name for name in moved if not name.startswith(UNNAMED)))
 

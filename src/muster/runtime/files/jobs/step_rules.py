@@ -84,9 +84,10 @@ class StepRules(BaseModel):
     into: Word = ''
     """For a drop: the container at its stop into which the loads go. Give the container's name, or
     the `name` of the step that picked it."""
-    transfer: Literal['', 'to_robot', 'from_robot', 'none'] = ''
+    transfer: Literal['', 'to_robot', 'from_robot', 'first_picked', 'none'] = ''
     """For a command: whether the machine puts a load on the waiting robot, or takes one off it.
-    The commands `dispense` and `ingest` do by default."""
+    The commands `dispense` and `ingest` do by default. For a drop, `first_picked` sets down only
+    the load that the robot has held longest."""
 
     def rules(self) -> dict[str, Any]:
         """Return these fields as `Step` takes them."""
