@@ -22,7 +22,7 @@ const TYPES = {
 const blank = () => ({
   State: 1, Parts: 0, Part: '', Program: 0, Force: 0, Request: 0, Done: 0, Failed: 0, Cycles: 0,
   Life: 0, Door: true, Go: false, Over: false, Job: 0, JobDone: 0, refusal: 0,
-  quality: {}, answer: 'Good', halted: false,
+  quality: {}, answer: 'Good', halted: false, login_ms: 0,
 });
 const memory = fs.existsSync(file) ? JSON.parse(fs.readFileSync(file)) : blank();
 
@@ -100,7 +100,11 @@ async function main() {
     hostname: '127.0.0.1',
     port: Number(port),
     allowAnonymous: false,
-    userManager: { isValidUser: (name, word) => name === 'muster' && word === 'open sesame' },
+    userManager: {
+      isValidUserAsync: (name, word, answer) => setTimeout(
+        () => answer(null, name === 'muster' && word === 'open sesame'), memory.login_ms,
+      ),
+    },
     serverCertificateManager: manager('pki'),
     userCertificateManager: manager('users'),
   });

@@ -3,6 +3,7 @@
 
 """The link against node-opcua, encrypted and with a login. The team runs in virtual time."""
 
+import asyncio
 import json
 
 import pytest
@@ -14,7 +15,7 @@ from muster.cli.main import cli
 from muster.core.stations import StationCommand
 from muster.core.types import TaskState
 from muster.equipment.plant import Plant
-from muster.runtime.equipment_file import read_equipment
+from muster.runtime.equipment_file import ServerEntry, read_equipment
 
 pytestmark = pytest.mark.slow
 MAPPING = """\
@@ -216,6 +217,22 @@ def test_read_tries_the_login_and_the_mapping(press, tmp_path, change, state, wo
     assert (result.exit_code, found['state'], press['Cycles']) == (1, state, 0)
     assert words in found['errors'][0]
     assert 'not-the-word' not in result.output
+
+
+def test_a_login_may_take_longer_than_an_answer(press, tmp_path, monkeypatch):
+    from muster.equipment import opc_ua_session
+
+    monkeypatch.setattr(opc_ua_session, 'ANSWER_S', 1.0)
+    press.set(login_ms=1300)
+    session = opc_ua_session.Session(ServerEntry(**press.entry, login_s=30), tmp_path)
+
+    async def log_in():
+        async with session.connected():
+            node = session.node_id('nsu=urn:press;s=State')
+        await session.close()
+        return node
+
+    assert not asyncio.run(log_in()).is_null()
 
 
 def remap(cell, press, folder, fields):

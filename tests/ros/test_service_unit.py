@@ -6,6 +6,7 @@
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 from tests.service_units import unit_command
@@ -33,3 +34,4 @@ def test_the_service_leads_its_team_on_the_prepared_kernels(robots, wire, team_f
             robot.kill()
     assert 'data loaded' in log.read_text()
     assert not list(tmp_path.rglob('*.nbc'))
+    assert not list(Path(variables['ROS_HOME']).rglob('*.log'))
