@@ -271,7 +271,7 @@ def test_plain_kernels_count_as_far_more_work():
         assert Work().unit_s > 100 * compiled_s
 
 
-@pytest.mark.parametrize('seed', [7, 16])
+@pytest.mark.parametrize('seed', [3, 7, 16, 41])
 def test_bids_count_no_round_of_a_one_way_loop_where_robots_walk_across_its_lane(seed):
     drawn = draw_site(random.Random(seed), 3)
     graph, roadmap = graph_of(drawn.world), drawn.world.roadmap()

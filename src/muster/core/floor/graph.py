@@ -259,6 +259,7 @@ class FloorGraph:
         own = 2 * lanes + (along > 0)
         limits = np.array([rules.speed_limits.get(way) or 0.0 for way in ways])[own]
         is_against = np.array([way[::-1] in rules.one_way for way in ways], dtype=np.bool_)[own]
+        is_against &= ~np.tile(self._moves.in_corner, 2)
         return arcs[limits > 0], limits[limits > 0], arcs[is_against & (np.abs(along) > 0.05)]
 
     def room_along(self, level: str, a: Points, b: Points) -> Floats:

@@ -17,6 +17,9 @@ from muster.core.floor.spots import ROOM_M, Clearance, Ints, LanePieces, as_xy, 
 
 MOVE_M = 1.75
 """[m] of the longest move between two spots."""
+CORNER_M = 0.11
+"""[m] by which a spot in the corner of two lanes may be nearer to one of them. The spots of a lane
+lie up to 0.1 m farther apart than the row beside it is from the lane."""
 BATCH = 20_000
 """Points that are compared with the lanes at once, which bounds the memory for that."""
 
@@ -32,16 +35,19 @@ class Moves(NamedTuple):
     lanes: Ints
     cosines: Floats
     """By row: the move, the lane, and the cosine of the angle between them."""
+    in_corner: NDArray[np.bool_]
+    """By row: the move only touches the lane's floor in a corner, so its direction is free."""
 
     @classmethod
     def none(cls) -> Moves:
         numbers = np.zeros(0, np.intp)
-        return cls(numbers.reshape(0, 2), np.zeros(0), numbers, numbers, np.zeros(0))
+        return cls(numbers.reshape(0, 2), np.zeros(0), numbers, numbers, np.zeros(0), numbers > 0)
 
     @classmethod
     def on_lanes(cls, pieces: LanePieces, room: Clearance) -> Moves:
         count, clear_m = len(pieces.ends), least_along(room, *pieces.points[pieces.ends.T])
-        return cls(pieces.ends, clear_m, np.arange(count), pieces.lanes, np.ones(count))
+        rows = np.arange(count), pieces.lanes, np.ones(count), np.zeros(count, np.bool_)
+        return cls(pieces.ends, clear_m, *rows)
 
     def joined(self, other: Moves) -> Moves:
         """These moves, and then others."""
@@ -84,17 +90,25 @@ def moves_off_lanes(
         np.maximum.at(joins, apart[rows], numbers)
     is_kept &= meet | (joins >= 0)
     pairs, joins, a, b = pairs[is_kept], joins[is_kept], a[is_kept], b[is_kept]
-    rows, numbers = at_spot.nonzero()
-    is_sole = _counts(at_spot)[rows] == 1
-    sole = _table(rows[is_sole], numbers[is_sole], count, len(lanes))
-    ruling = (
-        _nearest_lanes(pieces, (a + b) / 2, len(lanes)) + sole[pairs[:, 0]] + sole[pairs[:, 1]]
-    )
     joined = np.flatnonzero(joins >= 0)
-    ruled, numbers = (ruling + _table(joined, joins[joined], *ruling.shape)).nonzero()
+    passed = _nearest_lanes(pieces, (a + b) / 2, len(lanes))
+    passed += _table(joined, joins[joined], *passed.shape)
+    sole, clear = _sole(at_spot), _sole(_nearest_lanes(pieces, points, len(lanes), CORNER_M))
+    ruling = passed + sole[pairs[:, 0]] + sole[pairs[:, 1]]
+    ruled, numbers = ruling.nonzero()
+    rows, directing = (passed + clear[pairs[:, 0]] + clear[pairs[:, 1]]).nonzero()
+    width = np.intp(len(lanes))
+    in_corner = ~np.isin(ruled * width + numbers, rows * width + directing)
     headings = np.diff(pieces.points[lanes])[:, 0]
     turns = (b - a)[ruled] / np.where(headings, headings, 1)[numbers]
-    return Moves(pairs, clear_m[is_kept], ruled, numbers, turns.real / np.abs(turns))
+    return Moves(pairs, clear_m[is_kept], ruled, numbers, turns.real / np.abs(turns), in_corner)
+
+
+def _sole(table: scipy.sparse.csr_array) -> scipy.sparse.csr_array:
+    """The entries that are alone in their row."""
+    rows, columns = table.nonzero()
+    is_sole = _counts(table)[rows] == 1
+    return _table(rows[is_sole], columns[is_sole], *table.shape)
 
 
 def _table(rows: Ints, columns: Ints, height: int, width: int) -> scipy.sparse.csr_array:
@@ -107,12 +121,14 @@ def _counts(table: scipy.sparse.csr_array) -> NDArray[np.intp]:
     return np.bincount(table.nonzero()[0], minlength=table.shape[0])
 
 
-def _nearest_lanes(pieces: LanePieces, points: Points, lanes: int) -> scipy.sparse.csr_array:
+def _nearest_lanes(
+    pieces: LanePieces, points: Points, lanes: int, slack_m: float = 0.03
+) -> scipy.sparse.csr_array:
     """For each point the nearest lane, and those that are as near."""
     rows, numbers = [np.zeros(0, np.intp)], [np.zeros(0, np.intp)]
     for first in range(0, len(points), BATCH):
         near, metres = pieces.near(points[first : first + BATCH])
-        is_as_near = metres < metres[:, :1] + 0.03
+        is_as_near = metres < metres[:, :1] + slack_m
         rows.append(first + is_as_near.nonzero()[0])
         numbers.append(pieces.lanes[near[is_as_near]])
     return _table(np.concatenate(rows), np.concatenate(numbers), len(points), lanes)

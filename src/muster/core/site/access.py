@@ -37,6 +37,8 @@ BESIDE_GOAL_M = 1.0
 CACHED_POSES = 4096
 CORNER_M = 0.35
 """[m] of clearance without which a route does not cut the corner between a pose and its lane."""
+ASIDE_M = 1.25
+"""[m] from a lane within which the traffic controller has its first row of spots."""
 
 
 class Link(NamedTuple):
@@ -226,7 +228,8 @@ class Access:
                 yield Link(place, metres + tolls[side], spot.foot, is_straight)
 
     def _across(self, pose: Pose2D, spot: Projection) -> Iterator[Projection]:
-        """Where a walk at a right angle to a one-way lane meets the lanes that branch off it.
+        """Where a walk at a right angle to a one-way lane meets the lanes that branch off it, or
+        the row of spots beside them.
 
         The traffic controller allows that walk, and it may save a whole round of a loop.
         """
@@ -241,13 +244,18 @@ class Access:
                 continue
             a, b = (complex(graph.poses[n].x, graph.poses[n].y) for n in ends)
             first, last = (round(((at - here) / (end - start)).real, 2) for at in (a, b))
-            if first * last > 0 or first == last:
-                continue
-            at = a + (b - a) * first / (first - last)
+            if first * last <= 0 and first != last:
+                turn = at = a + (b - a) * first / (first - last)
+            else:
+                junction, far = (a, b) if ends[0] in own else (b, a)
+                at = junction + (far - junction) * min(1.0, ASIDE_M / abs(b - a))
+                turn = at - (end - start) * ((at - here) / (end - start)).real
+                if abs(turn - at) > ASIDE_M or abs(turn - here) < abs(turn - at):
+                    continue
             foot = Pose2D(at.real, at.imag, 0.0, spot.foot.level)
             is_beside = ON_LANE_M < graph.gap(spot.foot, foot) <= self._access_m
             if is_beside and self._is_clear(pose, foot, CORNER_M):
-                yield Projection(abs(at - here), segment, abs(at - a), foot)
+                yield Projection(abs(turn - here) + abs(at - turn), segment, abs(at - a), foot)
 
     def _within_rules(self, links: Iterable[Link], pose: Pose2D, is_start: bool) -> Iterator[Link]:
         """The links that the rules allow, straight or by their foot, at their cost."""
