@@ -52,7 +52,7 @@ def _unfit(guests: Mapping[RobotId, Guest], now: float) -> Iterator[Cause]:
         if trouble == SILENT and guest.has_floor:
             label = f'I have taken {name} off the floor'
             remedies.append(Remedy(label, 'clear_floor', {'robot': name}))
-        elif record is not None and record.stop_reason:
+        elif record is not None and (record.is_stopped or record.stop_reason):
             remedies.append(Remedy(f'Release {name}', 'release_estop', {'robot': name}))
         text = f'{name} {trouble}{"" if guest.has_floor else NOWHERE}. {SEE_TO_IT}'
         yield Cause(_subject(name), text, tuple(remedies))
