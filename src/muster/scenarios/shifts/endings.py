@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 
+from muster.core.ledger.hand_over.meetings import parts_with
 from muster.core.ledger.task import Task
 from muster.core.types import TEAM, TaskState
 from muster.scenarios.checks.routes import AROUND_M, crosses_area
@@ -18,6 +19,11 @@ from muster.simulation.vehicles.faults import FORGETTING, VehicleTrouble
 
 def has_ended_well(task: Task, truth: Truth) -> bool:
     """Whether a task is done, or has ended for a reason that is not the team's fault."""
+    parts = parts_with(truth.run.ledger, task) or (task,)  # Those of a hand-over end together.
+    return any(_is_accounted_for(one, truth) for one in parts if one.state is task.state)
+
+
+def _is_accounted_for(task: Task, truth: Truth) -> bool:
     orders = truth.orders
     if task.state is TaskState.CANCELLED:
         is_given_up = orders.has('cancel', task.id) or task.spec.requester == TEAM
