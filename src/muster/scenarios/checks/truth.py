@@ -37,6 +37,8 @@ STALLS_S = 5.0
 MOST_WATCHED = 16
 DOCKED_S = 600.0
 """[s] for which a robot at a dock may wait for a swap, or for a coarse gauge to move."""
+ORIGIN_M = 0.2
+"""[m] from its start, or from the map's origin, within which a true pose looks like a reset."""
 HANDLING_S = 10.0
 """[s] that work on the spot may take beyond its ordered duration."""
 
@@ -56,7 +58,7 @@ class Fact(enum.Enum):
     STOPPED = enum.auto()
     DEFECTIVE = enum.auto()
     DISPLACED = enum.auto()
-    """It was moved by hand, and nobody has told it where it is."""
+    """It was moved by hand, or has restarted at an origin. Nobody has told it where it is."""
     UNTRIED = enum.auto()
     """A vehicle has not driven since it was defective or stalled, so its state is not known."""
     OFF_THE_FLOOR = enum.auto()
@@ -126,6 +128,7 @@ class Truth:
         """The attempts at each task that have failed on a body."""
         self.restarts: Counter[TaskId] = Counter()
         """Those that were stopped while a robot was cut off."""
+        self._starts = {name: one.pose for name, one in self.bodies.items()}
         self._shut_since: dict[str, float] = {}
         self._seen: dict[tuple[Fact, str], float] = {}
         self.has_failed_errand: dict[RobotId, bool] = {}
@@ -251,6 +254,9 @@ class Truth:
                 track.advance(self.now)
         track.share, track.battery = max(track.share, body.last.progress), body.battery.level
         check = body.executor.pose_check if body.executor else None
+        is_doubtful = name in self.orders.taken_from or bool(
+            check and not check.is_checked and self._is_at_an_origin(name)
+        )
         return {
             Fact.SILENT: not robot.is_up or robot.is_stalled,
             Fact.NO_RADIO: not robot.has_radio,
@@ -259,12 +265,17 @@ class Truth:
             Fact.FALLEN: body.has_fallen,
             Fact.STOPPED: body.is_stopped,
             Fact.DEFECTIVE: bool(body.defects) or not body.battery.level,
-            Fact.DISPLACED: name in self.orders.taken_from and (not check or bool(check.problem)),
+            Fact.DISPLACED: is_doubtful and (not check or bool(check.problem)),
             Fact.OFF_THE_FLOOR: name in self.orders.in_workshop,
             Fact.AT_WORK: work is not None,
             Fact.LOADED: bool(load),
             Fact.RUN_DOWN: body.battery.level < robot.config.own_motion.charge_below,
         }
+
+    def _is_at_an_origin(self, name: RobotId) -> bool:
+        at = self.bodies[name].pose
+        origins = Pose2D(0.0, 0.0, 0.0, at.level), self._starts[name]
+        return any(separation(at, one) < ORIGIN_M for one in origins)
 
     def _of_vehicle(self, name: RobotId) -> dict[Fact, bool]:
         assert self.run.fleet is not None
