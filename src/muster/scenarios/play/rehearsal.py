@@ -14,7 +14,6 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from pathlib import Path
 
 import msgspec
 
@@ -28,7 +27,7 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.robots.battery_traits import (
     TRAITS,
 )
-from muster.runtime.files.scenario_file import Stage, read_scenario, spot_of, stop_of
+from muster.runtime.files.scenario_file import Stage, spot_of, stop_of
 from muster.runtime.files.site_entries import seconds_since_1970
 from muster.runtime.files.world_file import Parcel, World
 from muster.scenarios.checks.orders import Orders
@@ -67,12 +66,6 @@ class RehearsalResult(RunResult, frozen=True, kw_only=True):
     fallbacks: tuple[Fallback, ...] = ()
     warnings: tuple[str, ...] = ()
     """The violations that would have failed a strict run."""
-
-
-def rehearse_one(job: tuple[Path, int]) -> RunResult:
-    """A scenario file, with a seed."""
-    file, seed = job
-    return Rehearsal(read_scenario(file), seed).run()
 
 
 class Rehearsal:
@@ -174,7 +167,8 @@ class Rehearsal:
             k for k, x in team.skills.items() if getattr(x, '__module__', '').startswith('muster.')
         }
         truth = Truth(self._run, self.record, team.skills.keys() - own)
-        self.referee = ProgressChecker(truth, observer, 'progress' in stage.team.model_fields_set)
+        has_own_times = 'progress' in stage.team.model_fields_set and not scenario.shift
+        self.referee = ProgressChecker(truth, observer, has_own_times)
         self._run.agenda.after(PERIOD_S, self._tick)
         self._director = Director(stage.scenario, RUN, random.Random(f'{seed}/director'))
         self.injector = self._run.injector
