@@ -11,14 +11,16 @@ from pydantic import BaseModel
 from tests.simulation.small_shifts import in_the_rooms
 
 from muster.client.models import MissionModel, TaskModel
+from muster.core.loads import TRANSFERS
 from muster.core.operations.table import OPERATIONS
+from muster.core.types import HAND_OVER
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal_fields import IGNORED
 from muster.scenarios.shifts import sweep
 from muster.scenarios.shifts.features import FEATURES, exercised, features_of, pairs_of
 from muster.scenarios.shifts.generator import Draft
-from muster.scenarios.shifts.run import run_shift
+from muster.scenarios.shifts.run import ShiftRun, run_shift
 from muster.scenarios.shifts.shift import Situation
 
 EXEMPT = {
@@ -89,6 +91,19 @@ def test_every_field_of_the_files_is_either_drawn_or_exempt(drafts):
 def test_a_full_sweep_draws_every_feature_and_every_operation(drafts):
     assert {name for one in drafts for name in one.shift.features} == {*FEATURES}
     assert {x.operation for one in drafts for x in one.shift.events} >= {*OPERATIONS, 'estop'}
+
+
+def test_a_full_sweep_draws_transfers_and_hand_overs(drafts):
+    specs = [order.to_spec(0.0) for one in drafts for order in one.orders]
+    assert {step.transfer for one in specs for step in one.steps} >= {*TRANSFERS}
+    assert HAND_OVER in {one.kind for one in specs}
+
+
+def test_a_drawn_shift_enforces_i15_and_i16_although_it_shortens_recovery(drafts):
+    shift = next(one.shift for one in drafts if one.shift.team['progress'])
+    run = ShiftRun(shift)
+    assert not run.referee.only_counts
+    assert not [one for one in run.team.checks.omissions if one.startswith(('I15', 'I16'))]
 
 
 def test_a_feature_counts_only_if_it_has_taken_effect(empty):

@@ -195,6 +195,24 @@ machine:
             - {step: cycle, value: bar, exists: true, above: 1, below: 9}
             - {step: cycle, value: bar, at_least: 6, at_most: 9}
             - {step: cycle, value: bar, equals: 5, not_equals: 4, one_of: [5, 6]}
+transfers:
+  moment: is in a later step
+  bays: {feeder: [west, machine], chute: [east, machine]}
+  team: {stations: {feeder: {reported: true}, chute: {reported: true}}}
+  shift: {scenario: {machines: {feeder: {cycle_s: 4}, chute: {cycle_s: 4}}}}
+  work:
+    steps:
+      - {kind: go_to, stops: [feeder]}
+      - {kind: command, station: feeder, command: dispense, transfer: to_robot}
+      - {kind: go_to, stops: [chute]}
+      - {kind: command, station: chute, command: ingest, transfer: from_robot}
+hand-over:
+  needs: [vehicles]
+  excludes: [door, building faults]  # A vehicle drives through no door.
+  share: 0.1
+  shows: ['work: hand-over']
+  moment: carries
+  events: [{at: 1, order: {kind: hand_over, stops: [$a, west_ramp, east_ramp, desk], labels: {feature: hand-over}}}]
 kitting:
   share: 0.12
   bays: {table: [west, table]}

@@ -42,6 +42,9 @@ def draw_world(
             if junction not in places:
                 add(junction, x, 0.0, f'{hall}_{column}' if column else '')
             add(name, x, side * PITCH_M, junction, kind=kind, yaw=round(side * math.pi / 2, 3))
+        if 'hand-over' in features:  # A junction without bays has room beside a vehicle.
+            add(f'{hall}_ramp', x := x + step_m, 0.0, junction)
+            junction = f'{hall}_ramp'
     lanes += [['west_bypass', 'east_bypass']] * has_loop
     if 'lift' in features:
         add('cabin', x + 4.0, 0.0, junction)

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from muster.core.ledger.hand_over.parts import PART
 from muster.core.types import RobotId, TaskId, TaskState, separation
 from muster.core.waits import WaitKind
 from muster.execution.pilot import STANDING
@@ -101,8 +102,10 @@ class SituationWatch:
             self.reached.update(self._work(name))
         self.reached.update(self._of_team())
         for task in truth.ledger.tasks.values():
-            if task.state is TaskState.DONE and LABEL in task.spec.labels:
-                truth.run.bites[f'work: {task.spec.labels[LABEL]}'] = 1
+            labels = task.spec.labels
+            is_whole = labels.get(PART, 'unload') == 'unload'
+            if task.state is TaskState.DONE and LABEL in labels and is_whole:
+                truth.run.bites[f'work: {labels[LABEL]}'] = 1
 
     def _faults(self, name: RobotId) -> Iterator[Situation]:
         truth, before = self._truth, self.moments[name]
