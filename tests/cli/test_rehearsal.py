@@ -19,9 +19,32 @@ from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.rehearsal import Rehearsal
-from muster.scenarios.play.rehearsal_fields import HONOURED, IGNORED, ignored_in
+from muster.scenarios.play.rehearsal_fields import IGNORED, ignored_in
 from muster.simulation.run import RunResult
 
+HONOURED = {
+    'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '
+    'sensors switched_off date handling loads machines strict shift',
+    'Handling': 'containers sight_m recognises_loads grasp_s release_s failed_grasps wrong_grasps '
+    'slips_per_m',
+    'MachineEntry': 'cycle_s values',
+    'LoadMove': 'at name to',
+    'RequestEntry': 'at operation arguments',
+    'Move': 'at robot to',
+    'Sensors': 'only_odometry pose_error_m pose_lag_s',
+    'BodyEntry': 'speed battery_j idle_w walking_w charge_w gauge_step taper_above dead_docks',
+    'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
+    'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
+    'again_after_s steps after robot parameters',
+    'StepEntry': 'kind stops duration_s parameters timeout_s answer_after_s name once optional '
+    'retries when inputs station command into transfer',
+    'ConditionModel': 'step status value equals not_equals above below at_least at_most one_of '
+    'exists',
+    'RoleEntry': 'name capabilities quantities',
+    'Fault': 'at target failure severity duration_s companions lane restart_after_s while_working '
+    'center period_s',
+}
+"""The fields of a scenario that a rehearsal plays, by model."""
 SKILLS = {
     **{kind: {} for kind in ('go_to', 'hold', 'open_door', 'charge', 'pick', 'drop')},
     'carry_parcel': {'stops': [2, 2]},
@@ -81,12 +104,13 @@ def models_in(annotation: Any) -> Iterator[type[BaseModel]]:
         yield from models_in(argument)
 
 
-def test_every_field_is_honoured_or_listed_as_ignored() -> None:
-    models = {one for root in (Team, World, Scenario) for one in models_in(root)}
-    assert {one.__name__ for one in models} == HONOURED.keys() | IGNORED.keys()
-    for model in models:
+def test_every_field_of_a_scenario_is_honoured_or_listed_as_ignored() -> None:
+    """`test_shift_coverage.py` requires more of team and world files: that shifts draw them."""
+    for model in set(models_in(Scenario)):
         listed = [*HONOURED[model.__name__].split(), *IGNORED.get(model.__name__, {})]
         assert sorted(listed) == sorted(model.model_fields), model.__name__
+    models = {x.__name__: x for root in (Team, World, Scenario) for x in models_in(root)}
+    assert all(fields.keys() <= models[x].model_fields.keys() for x, fields in IGNORED.items())
 
 
 def test_only_ignored_fields_that_are_set_are_named(tmp_path: Path) -> None:

@@ -1,9 +1,9 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Lists the fields of team, world and scenario files that a rehearsal honours and ignores.
+"""Lists the fields of team, world and scenario files that a rehearsal ignores.
 
-A test requires every field to be in one of the two tables, so a new field needs a decision.
+A test requires shifts to draw every other field of team and world files.
 """
 
 from __future__ import annotations
@@ -17,72 +17,6 @@ from muster.runtime.files.scenario_file import Stage
 from muster.runtime.files.team_file import Team
 from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.injector import FALLS, STOPS
-
-HONOURED: Mapping[str, str] = {
-    'StationEntry': 'capacity group reported count',
-    'Team': 'stations '
-    'team world robots skills motion coordination between_squads allocation tools costs '
-    'retention learning body witnesses help progress vda5050',
-    'Vda5050Entry': 'vehicles',
-    'VehicleEntry': 'name control capabilities quantities speed radius_m actions home charger '
-    'charge_below charge_to silent_s dialect stray_m most_loads',
-    'Dialect': 'preset instant_key schema_keys theta blocking horizon updates text_parameters '
-    'instant_actions unreliable',
-    'Help': 'when timeout_s',
-    'MemberEntry': 'name squad',
-    'BodyBounds': 'radius_m height_m pose_error_m pose_limit_m reaction_s deceleration',
-    'Retention': 'request_days most_open_tasks',
-    'RobotEntry': 'name squad start level home capabilities quantities motion battery max_speed '
-    'body',
-    'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below '
-    'charge_to charge_at_least sit_below swap_s swap_by_hand sits_on_floor',
-    'SkillEntry': 'requires stops duration_s power_w needs tools interruptible',
-    'Coordination': 'timing heartbeat_s election_min_s election_max_s report_s detection_s '
-    'work_wait_s load_wait_s retreat_m dead_spot_m idle leave_keeps_floor '
-    'lease_s clock_drift lease_grace_s seat_patience_s voters bid_timeout_s schedule_capacity',
-    'BetweenSquads': 'most_squads report_s detection_s lease_s dissolve_after_s fewest_robots '
-    'most_robots resize_after_s keep_partners least_voters',
-    'Allocation': 'weight_sum weight_max weight_latency duration_quantile stability_s '
-    'trade_budget_s aging_s promote_after_s allocator allocator_timeout_s',
-    'World': 'name bounds walls boxes doors places lanes zones access_m room_m levels lifts '
-    'one_way speed_limits maps planning_speed passing_m parcels people areas restrictions '
-    'layout',
-    'LayoutEdge': 'places',
-    'Wall': 'start end thickness level',
-    'Box': 'name center size yaw level',
-    'Door': 'name lane width is_open posts level automatic has_controller',
-    'Parcel': 'name place size carriers',
-    'Person': 'places speed rests_s',
-    'Place': 'x y yaw kind level',
-    'ZoneEntry': 'lanes width kind',
-    'Level': 'elevation',
-    'Lift': 'places wait_s travel_s width no_radio',
-    'SpeedLimit': 'speed lanes directed',
-    'Area': 'kind polygon level speed until cron duration_s time_zone max_silence_s',
-    'Restriction': 'lanes lifts stairs requires max_width_m',
-    'OccupancyMap': 'level resolution origin png',
-    'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '
-    'sensors switched_off date handling loads machines strict shift',
-    'Handling': 'containers sight_m recognises_loads grasp_s release_s failed_grasps wrong_grasps '
-    'slips_per_m',
-    'MachineEntry': 'cycle_s values',
-    'LoadMove': 'at name to',
-    'RequestEntry': 'at operation arguments',
-    'Move': 'at robot to',
-    'Sensors': 'only_odometry pose_error_m pose_lag_s',
-    'BodyEntry': 'speed battery_j idle_w walking_w charge_w gauge_step taper_above dead_docks',
-    'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
-    'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
-    'again_after_s steps after robot parameters',
-    'StepEntry': 'kind stops duration_s parameters timeout_s answer_after_s name once optional '
-    'retries when inputs station command into transfer',
-    'ConditionModel': 'step status value equals not_equals above below at_least at_most one_of '
-    'exists',
-    'RoleEntry': 'name capabilities quantities',
-    'Fault': 'at target failure severity duration_s companions lane restart_after_s while_working '
-    'center period_s',
-}
-"""Names of fields, by model."""
 
 _NO_PHYSICS = 'bodies have no physics'
 _NO_ADDRESSES = dict.fromkeys(('address', 'interface'), 'the network is simulated')
