@@ -344,7 +344,7 @@ def test_a_fall_ends_the_work_at_once() -> None:
 def test_two_bodies_at_one_exclusive_task_are_seen_at_once() -> None:
     referee = Referee(Agenda())
     referee.execution_began('r1', StartTask('t', 1, TaskSpec(kind='go_to')))
-    with pytest.raises(InvariantViolationError, match=r'I1 broken at 0\.000 s: r2 begins t'):
+    with pytest.raises(InvariantViolationError, match=r'I1 broken at 0\.000 s: r2 began t'):
         referee.execution_began('r2', StartTask('t', 2, TaskSpec(kind='go_to')))
 
 

@@ -30,6 +30,9 @@ class LoadState(msgspec.Struct, frozen=True):
     half_m: float = 0.0
     """From the middle of a load for two robots to its ends."""
 
+    def is_at(self, spot: Pose2D, error_m: float = 0.0) -> bool:
+        return separation(self.pose, spot) <= LIES_AT_M + self.half_m + error_m
+
 
 class LoadFrame(msgspec.Struct, frozen=True):
     """All loads on the site at one simulated time [s], by name."""
@@ -47,8 +50,21 @@ class _Rest:
     since: float
     until: float = math.inf
 
-    def is_at(self, spot: Pose2D) -> bool:
-        return separation(self.load.pose, spot) <= LIES_AT_M + self.load.half_m
+
+def ordered_load(step: Step) -> str:
+    """Return the load that a step names; empty if it names none, or takes it from a result."""
+    return '' if (name := named_load(step.parameters)).startswith('$') else name
+
+
+def own_loads(
+    name: str, source: Pose2D | None, came: Iterable[tuple[str, LoadState]], error_m: float = 0.0
+) -> set[str]:
+    """Return the loads of which a delivery must bring one. Simulations and records share this.
+
+    `name` is that of the order, if robots can recognise it. `came` says where loads have lain.
+    """
+    near = (one for one, load in came if source is None or load.is_at(source, error_m))
+    return {name} if name else set(near)
 
 
 class DeliveryLog:
@@ -87,12 +103,8 @@ class DeliveryLog:
                 rests = [one for one in rests if not one.load.carriers]
             for name, source, goal in _deliveries(task, places):
                 checked += 1
-                if name and knows_names:
-                    found = [one for one in rests if one.name == name and one.is_at(goal)]
-                else:
-                    found = [one for one in _arrivals(rests, source, goal) if one not in used]
-                    used.update(found[:1])
-                if not found:
+                name = name if knows_names else ''
+                if not _claim(rests, name, source, goal, used):
                     what, where = name or 'its load', f'({goal.x:.1f}, {goal.y:.1f})'
                     offences.append(Offence(f'{task.id} is done, but {what} never lay at {where}'))
         return Verdict(
@@ -104,14 +116,21 @@ class DeliveryLog:
         )
 
 
-def _arrivals(rests: list[_Rest], source: Pose2D | None, goal: Pose2D) -> Iterator[_Rest]:
-    came: set[str] = set()
+def _claim(
+    rests: list[_Rest], name: str, source: Pose2D | None, goal: Pose2D, used: set[_Rest]
+) -> bool:
+    """Find a delivery's load at its goal. Each arrival serves one delivery without a name."""
+    came: list[tuple[str, LoadState]] = []
     for rest in rests:
-        if (rest.name in came or source == goal) and rest.is_at(goal):
-            came.discard(rest.name)
-            yield rest
-        elif source is None or rest.is_at(source):
-            came.add(rest.name)
+        own = (rest.name, rest.load)
+        if rest.load.is_at(goal):
+            origins = [own] if source == goal else came
+            if rest.name in own_loads(name, source, origins) and (name or rest not in used):
+                used.update(() if name else (rest,))
+                return True
+            came = [one for one in came if one[0] != rest.name]
+        came.append(own)
+    return False
 
 
 def _deliveries(
@@ -126,6 +145,5 @@ def _deliveries(
             continue
         asked = [as_asked(one) if one.is_handed_over else one for one in steps]
         for pick in delivered_by(asked if is_needless_drop(steps, index) else steps, index):
-            name = named_load(steps[pick].parameters)
             source = None if CLEANUP_OF in spec.labels else next(iter(poses[pick]), None)
-            yield '' if name.startswith('$') else name, source, goal
+            yield ordered_load(steps[pick]), source, goal

@@ -22,6 +22,15 @@ _FINAL_EVENTS = {
 }
 
 
+def loss_of(state: TaskState | None, detail: str, may_be_open: bool) -> str:
+    """Judge an acknowledged task by its last entry in the ledger. Empty if nothing is wrong."""
+    if state is None:
+        return 'acknowledged, but not in the ledger'
+    if not (state.is_final or may_be_open):
+        return f'still {state.name} at the end: {detail}'.rstrip(': ')
+    return 'FAILED without a reason' if state is TaskState.FAILED and not detail else ''
+
+
 def check_nothing_lost(history: History) -> Verdict:
     """Check I2: every acknowledged task is in the ledger, final, with a reason if it failed, and
     stays so."""
@@ -44,16 +53,11 @@ def check_nothing_lost(history: History) -> Verdict:
     if not ledger and acknowledged:
         offences.append(Offence('the run ended without a ledger: no leader told it'))
     for task_id, answer in acknowledged.items() if ledger else ():
-        if task_id not in ledger:
-            offences.append(Offence(f'{task_id}: acknowledged, but not in the ledger', (answer,)))
-            continue
-        task = ledger[task_id]
-        if not (TaskState[task.state].is_final or is_cut_short):
-            offences.append(Offence(f'{task_id}: still {task.state} at the end', (answer,)))
-        elif task.state == TaskState.FAILED.name and not task.detail:
-            offences.append(Offence(f'{task_id}: FAILED without a reason', (answer,)))
-        told = finals.get(task_id)
-        if told and _FINAL_EVENTS[told.kind] != task.state:
+        task, told = ledger.get(task_id), finals.get(task_id)
+        state, detail = (TaskState[task.state], task.detail) if task else (None, '')
+        if loss := loss_of(state, detail, is_cut_short):
+            offences.append(Offence(f'{task_id}: {loss}', (answer,)))
+        if task and told and _FINAL_EVENTS[told.kind] != task.state:
             offences.append(
                 Offence(f'{task_id}: {told.kind}, but {task.state} in the ledger', (told,))
             )

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import pairwise
 
@@ -28,14 +28,7 @@ from muster.core.coordinator.execution.way_ahead import WAY_AHEAD
 from muster.core.coordinator.execution.way_home import WAY_HOME
 from muster.core.types import RobotId, TaskId
 from muster.invariants.commands import Commands
-from muster.invariants.record import (
-    COMMANDS_MEASURED,
-    PROCESS_EXITED,
-    History,
-    LedgerTask,
-    Record,
-    ledger_of,
-)
+from muster.invariants.record import COMMANDS_MEASURED, PROCESS_EXITED, History, Record, ledger_of
 from muster.invariants.verdict import Offence, Verdict
 
 _ERRANDS = (way_out_of(''), WAY_AHEAD, WAY_HOME)
@@ -50,16 +43,28 @@ class Execution:
     attempt: int
     robot: RobotId
     begin: float
-    end: float
-    """`inf` when the history never closes it."""
-    opened_by: Record
-    closed_by: Record | None
+    end: float = math.inf
+    opened_by: Record | None = None
+    closed_by: Record | None = None
     """The `execution_ended` or `execution_suspended`, or the exit of the killed process."""
 
-    @property
-    def was_cut(self) -> bool:
-        """The robot's process died at it."""
-        return self.closed_by is not None and self.closed_by.kind == PROCESS_EXITED
+
+class SingleExecution:
+    """The checker, which simulations and records share. It takes executions in order of time."""
+
+    def __init__(self) -> None:
+        self.under_way: dict[TaskId, list[Execution]] = {}
+
+    def begin(self, new: Execution, is_coalition: bool) -> list[Offence]:
+        """Return an offence for each other execution of the task that lasts into this one."""
+        others = [one for one in self.under_way.get(new.task_id, ()) if one.end > new.begin]
+        self.under_way[new.task_id] = [*others, new]
+        return [_overlap(one, new) for one in others if not _are_partners(one, new, is_coalition)]
+
+    def end(self, task_id: TaskId, robot: RobotId) -> None:
+        """Close an execution whose end was not known when it began."""
+        if others := [one for one in self.under_way.pop(task_id, ()) if one.robot != robot]:
+            self.under_way[task_id] = others
 
 
 def executions(history: History, command_timeout_s: float) -> list[Execution]:
@@ -113,19 +118,15 @@ def check_single_execution(history: History, command_timeout_s: float = 0.5) -> 
         if one.task_id not in ledger or ledger[one.task_id].exclusive:
             owner = one.robot if one.task_id.startswith(_ERRANDS) else ''
             by_task[one.task_id, owner].append(one)
-    offences = [
-        _overlap(earlier, later)
-        for task in by_task.values()
-        for earlier, later in _overlapping(task)
-        if not _are_partners(earlier, later, ledger)
-    ]
-    gaps = [
-        (later.begin - earlier.end, later.task_id)
-        for task in by_task.values()
-        for earlier, later in pairwise(task)
-        if later.opened_by.kind == 'execution_started'
-        and not _are_partners(earlier, later, ledger)
-    ]
+    offences, gaps = list[Offence](), list[tuple[float, TaskId]]()
+    for (task_id, _), task in by_task.items():
+        checker = SingleExecution()
+        is_coalition = task_id in ledger and ledger[task_id].robots_needed > 1
+        offences += (found for one in task for found in checker.begin(one, is_coalition))
+        for earlier, later in pairwise(task):
+            is_start = later.opened_by and later.opened_by.kind == 'execution_started'
+            if is_start and not _are_partners(earlier, later, is_coalition):
+                gaps.append((later.begin - earlier.end, task_id))
     count = sum(map(len, by_task.values()))
     evidence = f'{count} executions of {len(by_task)} exclusive tasks, {len(gaps)} handed over'
     if gaps:
@@ -168,33 +169,11 @@ def _as_commanded(
 
 
 def _execution(begun: Record, end: float, closed_by: Record | None) -> Execution:
-    return Execution(
-        task_id=begun.task_id,
-        attempt=begun.attempt,
-        robot=begun.robot,
-        begin=begun.at,
-        end=end,
-        opened_by=begun,
-        closed_by=closed_by,
-    )
+    return Execution(begun.task_id, begun.attempt, begun.robot, begun.at, end, begun, closed_by)
 
 
-def _are_partners(
-    earlier: Execution, later: Execution, ledger: Mapping[TaskId, LedgerTask]
-) -> bool:
-    """Two robots of one coalition, at the same attempt."""
-    task = ledger.get(later.task_id)
-    is_coalition = task is not None and task.robots_needed > 1
+def _are_partners(earlier: Execution, later: Execution, is_coalition: bool) -> bool:
     return is_coalition and earlier.attempt == later.attempt and earlier.robot != later.robot
-
-
-def _overlapping(task: list[Execution]) -> Iterable[tuple[Execution, Execution]]:
-    """Each execution, by begin, against all earlier ones that last into it."""
-    under_way: list[Execution] = []
-    for one in task:
-        under_way = [earlier for earlier in under_way if earlier.end > one.begin]
-        yield from ((earlier, one) for earlier in under_way)
-        under_way.append(one)
 
 
 def _overlap(earlier: Execution, later: Execution) -> Offence:

@@ -38,8 +38,6 @@ class Disk(Generic[Record]):
     def __init__(self, agenda: Agenda, rng: random.Random, bites: Counter[str]) -> None:
         self.records: list[Record] = []
         """Durable, oldest first."""
-        self.checkpoints = 0
-        """How often a checkpoint has taken the place of all records."""
         self.is_broken = False
         """Refuses every write."""
         self.has_refused = False
@@ -113,7 +111,6 @@ class Disk(Generic[Record]):
     def _keep(self, effect: Write[Record], records: tuple[Record, ...]) -> None:
         if effect.is_checkpoint:
             self.records = list(records)
-            self.checkpoints += 1
         else:
             self.records += records
         self.on_kept(records)

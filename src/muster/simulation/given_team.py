@@ -38,7 +38,6 @@ from muster.simulation.no_body import NoBody
 from muster.simulation.referees.checker import bodies_of
 from muster.simulation.referees.checks import Checks
 from muster.simulation.referees.crowd import Crowd
-from muster.simulation.referees.deliveries import DeliveryReferee
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.fairness import FairnessReferee
 from muster.simulation.referees.jobs import JobReferee
@@ -133,8 +132,6 @@ class GivenTeamRun(TeamRun):
             self.shared.referee.on_stall = partial(self.checks.report, 'I4', '')
             if self.traffic.crowd is not None:
                 self.traffic.crowd.on_stall = partial(self.checks.report, 'I10', '')
-        self._deliveries.proper_spot = self.proper_spot
-        self._deliveries.report_drop = partial(self.checks.report, 'I17')
         self.referee.on_began = self._began
         self._check_commit, self.referee.on_committed = self.referee.on_committed, self._committed
 
@@ -215,7 +212,7 @@ class GivenTeamRun(TeamRun):
         if self.leader:  # without one, the robots that are up may all be behind
             self.referee.check_at_end(self._newest(), may_be_open=True)
             self._mission_referee.check_missions()
-            self._deliveries.check()
+            self.checks.deliveries.check()
 
     def _choose_founders(self, robots: int) -> Mapping[RobotId, RobotProfile]:
         return next(iter(self._team.configs.values())).founders
@@ -236,13 +233,7 @@ class GivenTeamRun(TeamRun):
             {name: capacity_of(one.profile.quantities) for name, one in team.configs.items()},
         )
         judges = self.referee, energy, self.traffic
-        self._deliveries = DeliveryReferee(
-            self.agenda, self.terrain, self._newest, team.pose_error_m, self.bites
-        )
-        self.terrain.parcels.on_taken = self._load_taken
-        setting = Setting(
-            self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end), self._deliveries
-        )
+        setting = Setting(self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end))
         for name in names:
             config = team.configs[name]
             config = config if team.has_clients else replace(config, archive_s=0.0)
@@ -273,10 +264,6 @@ class GivenTeamRun(TeamRun):
             self._add(config, clock, body)
         if first.vehicles:
             self._add_vehicles(first)
-
-    def _load_taken(self, robot: RobotId, name: str) -> None:
-        body = self.terrain.bodies.get(robot)
-        self._deliveries.taken(body.work if isinstance(body, KinematicBody) else None, name)
 
     def _add_vehicles(self, config: CoordinatorConfig) -> None:
         site = self.agenda, self.terrain, self.traffic.crowd or Crowd(self.agenda)

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.core.coordinator.base.effects import ClearZone, Reroute, StartTask, StopTask
+from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.types import WITNESS, WITNESS_REPORT, TaskId
 from muster.simulation.bodies.base import SENSE_S, SimulatedBody
@@ -28,21 +28,6 @@ class NoBody(SimulatedBody):
 
     def start(self, effect: StartTask) -> None:
         raise AssertionError(f'the witness {self.robot} was told to begin {effect.task_id}')
-
-    def stop(self, effect: StopTask) -> None:
-        """It has begun nothing."""
-
-    def clear(self, effect: ClearZone) -> None:
-        """It enters no zone."""
-
-    def reroute(self, effect: Reroute) -> None:
-        """It has no route."""
-
-    def process_died(self) -> None:
-        """Nothing moves."""
-
-    def process_stalled(self) -> None:
-        """Nothing moves."""
 
     def _report(self) -> None:
         self.tell(BodySensed(WITNESS_REPORT))

@@ -133,9 +133,6 @@ def _play_once(performance: Performance, stage: Stage) -> tuple[Path, RunSummary
 
 
 def _footer(run: TeamRun, plan: RunPlan) -> str:
-    page = (
-        [shown_address(plan.dashboard_port, sys.stdout)] if plan.dashboard_port is not None else []
-    )
     port = plan.dashboard_port
     page = [shown_address(port, sys.stdout)] if port is not None else []
     domain = f'ROS_DOMAIN_ID={run.live.domain_id}'

@@ -101,19 +101,16 @@ class SimulatedBody(abc.ABC):
     def start(self, effect: StartTask) -> None:
         """Begin an attempt, unless a newer one of the task was seen or another is under way."""
 
-    @abc.abstractmethod
-    def stop(self, effect: StopTask) -> None:
+    def stop(self, effect: StopTask) -> None:  # noqa: B027
         """End an attempt."""
 
-    @abc.abstractmethod
-    def clear(self, effect: ClearZone) -> None:
+    def clear(self, effect: ClearZone) -> None:  # noqa: B027
         """Take note of the zone and the aisle slots that the body may use."""
 
     def grant_floor(self, effect: GrantFloor) -> None:  # noqa: B027
         """Take note of a grant of floor. Only a body that takes up room asks for any."""
 
-    @abc.abstractmethod
-    def reroute(self, effect: Reroute) -> None:
+    def reroute(self, effect: Reroute) -> None:  # noqa: B027
         """Take note of closed and blocked lanes."""
 
     def switch_site(self, effect: SwitchSite) -> None:  # noqa: B027
@@ -127,12 +124,10 @@ class SimulatedBody(abc.ABC):
         self._silent_since = None
         self._report()
 
-    @abc.abstractmethod
-    def process_died(self) -> None:
+    def process_died(self) -> None:  # noqa: B027
         """Nobody commands the body any more; no later process will go on with its work."""
 
-    @abc.abstractmethod
-    def process_stalled(self) -> None:
+    def process_stalled(self) -> None:  # noqa: B027
         """No commands come: the body stops after its time-out, unless they come again."""
 
     def process_resumed(self) -> None:

@@ -13,7 +13,7 @@ import random
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.core.coordinator.base.effects import ClearZone, Reroute, StartTask, StopTask
+from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import BodySensed, Event, SkillEnded, SkillProgressed
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outcome, Pose2D, RobotId, TaskId
@@ -108,12 +108,6 @@ class Body(SimulatedBody):
                 self._rng.uniform(*STOP_S),
                 lambda: self._end(work, Outcome.STOPPED, effect.reason),
             )
-
-    def clear(self, effect: ClearZone) -> None:
-        """Its site has no zones."""
-
-    def reroute(self, effect: Reroute) -> None:
-        """It follows no route."""
 
     def process_died(self) -> None:
         self.tell = lambda event: None

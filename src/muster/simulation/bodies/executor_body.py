@@ -56,7 +56,6 @@ from muster.simulation.bodies.base import (
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.bodies.watched_skill import SkillWatch
-from muster.simulation.referees.deliveries import DeliveryReferee
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.referee import Referee
 from muster.simulation.referees.traffic import TrafficReferee
@@ -87,7 +86,6 @@ class Setting:
     traffic: TrafficReferee
     on_ended: Callable[[StartTask, SkillStep], None] = lambda start, last: None
     """Called with the last step of every attempt."""
-    deliveries: DeliveryReferee | None = None
 
 
 class ExecutorBody(SimulatedBody):

@@ -173,7 +173,7 @@ class KinematicBody(ExecutorBody):
             return skills
         return {kind: partial(self._pacing.skill, one) for kind, one in skills.items()}
 
-    def _moves_loads(self, spec: TaskSpec) -> bool:
+    def moves_loads(self, spec: TaskSpec) -> bool:
         """Return whether a task's skill is known to work the simulated hands. A stand-in does so
         only among scripted loads, so that older scenarios keep their results."""
         skill = self._installed.get(spec.kind)
@@ -182,7 +182,7 @@ class KinematicBody(ExecutorBody):
         return isinstance(skill, OwnHands) or skill in (*HANDS.values(), CarryTogether)
 
     def _stand_in(self, spec: TaskSpec, world: World) -> Skill:
-        if self._moves_loads(spec):
+        if self.moves_loads(spec):
             given = json.loads(spec.parameters or '{}')
             known = {x: given[x] for x in (PARCEL, NOT_PARCELS, LAST_SEEN) if x in given}
             skill = HANDS[spec.kind, len(spec.stops)]
@@ -207,9 +207,6 @@ class KinematicBody(ExecutorBody):
         return pace.spec
 
     def _end(self, last: SkillStep) -> None:
-        work, referee = self._work, self._setting.deliveries
-        if referee and work and self.executor and self._moves_loads(work.spec):
-            referee.ended(work, last, self.executor.world, self.robot)
         self.watch.on_end(last)
         if last.outcome is Outcome.SUCCEEDED:
             self._terrain.parcels.take_away(self.robot)

@@ -18,6 +18,7 @@ from muster.core.types import Request, RobotId
 from muster.execution.skills import SkillStep
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.referees.checker import Checker, Report, Run, bodies_of
+from muster.simulation.referees.deliveries import DeliveryChecker
 from muster.simulation.referees.machines import MachineChecker
 from muster.simulation.referees.places import PlaceChecker
 from muster.simulation.referees.referee import InvariantViolationError
@@ -27,6 +28,7 @@ from muster.simulation.referees.stops import StopChecker
 STRICT_VARIABLE = 'MUSTER_STRICT'
 """With the value 1, this environment variable makes runs strict."""
 CHECKERS: Mapping[str, Callable[[Run, Report], Checker]] = {
+    'I17': DeliveryChecker,
     'I19': StopChecker,
     'I20': PlaceChecker,
     'I21': MachineChecker,
@@ -46,6 +48,7 @@ class Checks:
         self._checkers = [
             build(run, partial(self.report, name)) for name, build in CHECKERS.items()
         ]
+        self.deliveries = next(x for x in self._checkers if isinstance(x, DeliveryChecker))
         self.places = next(one for one in self._checkers if isinstance(one, PlaceChecker))
         self.rules = next(one for one in self._checkers if isinstance(one, RuleChecker))
         run.shared.on_request = self._requested

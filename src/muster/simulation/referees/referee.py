@@ -24,10 +24,13 @@ from muster.core.coordinator.base.replica import Replica, decode_records
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.commands import AwardTasks, Command, TradeTasks, decode_command
 from muster.core.ledger.ledger import Ledger
-from muster.core.ledger.receipts import REFUSED_BEFORE, REUSED
+from muster.core.ledger.receipts import REUSED
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER
 from muster.core.raft import Entry, EntryKind
-from muster.core.types import GroupId, MusterError, RequestId, Response, RobotId, TaskId, TaskState
+from muster.core.types import GroupId, MusterError, RequestId, Response, RobotId, TaskId
+from muster.invariants.exactly_once import Intake
+from muster.invariants.nothing_lost import loss_of
+from muster.invariants.single_execution import Execution, SingleExecution
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.agreement import Agreement
 
@@ -74,17 +77,14 @@ class Referee:
         self._hosts: dict[RobotId, Host] = {}
         self._groups: dict[GroupId, _Group] = {}
         self._noted: dict[RobotId, Mapping[GroupId, Replica]] = {}
-        self._executing: dict[TaskId, dict[RobotId, StartTask]] = {}
+        self._executing, self._intake = SingleExecution(), Intake()
         self._executed_by: dict[TaskId, RobotId] = {}
-        self.together = 0
-        """Executions that began while another robot was at the same attempt."""
         self.on_committed: Callable[[GroupId, Command | None, Ledger], None] = lambda *_: None
         """Called with everything that a group agrees on, and its ledger with it."""
         self.on_began: Callable[[RobotId, StartTask], None] = lambda *_: None
         self.on_stall: Callable[[str], None] = partial(self._fail, 'I4')
         self.reused: set[RequestId] = set()
         """Ids that were sent with other work too, which is to be refused."""
-        self._answers: dict[RequestId, Response] = {}
         self._sent: defaultdict[RobotId, deque[float]] = defaultdict(deque)
         """When each robot has sent its envelopes, of the last seconds."""
 
@@ -114,29 +114,19 @@ class Referee:
 
     def works_on(self, robot: RobotId, start: StartTask) -> None:
         """I1: nobody else is at it, but for the rest of the same attempt's crew."""
-        if not start.spec.exclusive:
-            return
-        at_it = self._executing.setdefault(start.task_id, {})
-        for other, begun in at_it.items():
-            if begun.attempt != start.attempt or start.spec.robots_needed == 1:
-                self._fail(
-                    'I1',
-                    f'{robot} begins {start.task_id} (attempt {start.attempt}) while {other} is '
-                    f'at it (attempt {begun.attempt})',
-                )
-        self.together += bool(at_it)
-        at_it[robot] = start
+        if start.spec.exclusive:
+            new = Execution(start.task_id, start.attempt, robot, self._agenda.now)
+            for offence in self._executing.begin(new, start.spec.robots_needed > 1):
+                self._fail('I1', offence.text)
 
     def execution_ended(self, robot: RobotId, start: StartTask) -> None:
-        self._executing.get(start.task_id, {}).pop(robot, None)
+        self._executing.end(start.task_id, robot)
 
     def answered(self, response: Response) -> None:
         """I3: a request has one answer, whoever gives it, however often it is asked."""
         if response.reason.startswith(REUSED) and response.request_id in self.reused:
             return
-        before = self._answers.setdefault(response.request_id, response)
-        is_from_receipt = response.reason == REFUSED_BEFORE and not before.accepted
-        if before != response and not is_from_receipt:
+        if before := self._intake.answered(response):
             self._fail('I3', f'request {response.request_id}: first {before}, then {response}')
 
     def sends(self, robot: RobotId) -> None:
@@ -206,21 +196,16 @@ class Referee:
 
     def acknowledged(self) -> list[Response]:
         """Answers that promise a task."""
-        return [one for one in self._answers.values() if one.accepted and one.task_id]
+        return [one for one in self._intake.answers.values() if one.accepted and one.task_id]
 
     def check_at_end(self, ledger: Ledger, may_be_open: bool = False) -> None:
         """I2: every task that was ever acknowledged is there, and has come to an end, unless a
         time limit has cut the run short."""
         for answer in self.acknowledged():
             task = ledger.tasks.get(answer.task_id)
-            if ledger.has_forgotten(answer.task_id):
-                continue
-            if task is None:
-                self._fail('I2', f'{answer.task_id} was acknowledged, and is in no ledger')
-            elif not (task.state.is_final or may_be_open):
-                self._fail('I2', f'{task.id} is {task.state.name} at the end: {task.detail}')
-            elif task.state is TaskState.FAILED and not task.detail:
-                self._fail('I2', f'{task.id} has failed without a reason')
+            loss = loss_of(task.state if task else None, task.detail if task else '', may_be_open)
+            if loss and not ledger.has_forgotten(answer.task_id):
+                self._fail('I2', f'{answer.task_id}: {loss}')
 
     def _check_awards(self, group: GroupId, entry: Entry, ledger: Ledger) -> None:
         """I6: a body has stopped exclusive work before anyone is awarded it."""
@@ -232,12 +217,12 @@ class Referee:
         for award in command.awards:
             if ledger.tasks[award.task_id].attempt != award.attempt:
                 continue
-            for other, begun in self._executing.get(award.task_id, {}).items():
+            for begun in self._executing.under_way.get(award.task_id, ()):
                 if _is_before(begun.attempt, award.attempt):
                     self._fail(
                         'I6',
                         f'{award.task_id} is awarded to {award.robot} (attempt {award.attempt}) '
-                        f'while {other} is still at it (attempt {begun.attempt})',
+                        f'while {begun.robot} is still at it (attempt {begun.attempt})',
                     )
 
     def _check_ledger(self, robot: RobotId, group: _Group, replica: Replica) -> None:
