@@ -5,8 +5,11 @@
 
 from __future__ import annotations
 
+import pytest
+
 from muster.core.ledger.commands import FailTask, ForgetTasks, SubmitTask
-from muster.core.types import TaskState
+from muster.core.ledger.ledger import outline_of
+from muster.core.types import ProtocolError, TaskState
 
 from .stage import Stage, name, spec
 
@@ -33,6 +36,19 @@ def test_the_newest_that_ended_stay_and_all_still_count() -> None:
     assert stage.ledger.has_forgotten(name(1))
     assert not stage.ledger.has_forgotten(name(4))
     assert not stage.ledger.has_forgotten(name(6))
+
+
+def test_an_outline_has_the_tasks_and_their_count_but_no_answers() -> None:
+    stage = Stage()
+    for _ in range(3):
+        stage.submit()
+    done(stage, 1)
+    stage.do(ForgetTasks(keep=0, before=LATER, remember_s=LATER))
+    outline = outline_of(stage.ledger.encode())
+    assert (outline.tasks_made, outline.open_tasks()) == (3, stage.ledger.open_tasks())
+    assert stage.ledger.answer_to('q1') and not outline.answer_to('q1')
+    with pytest.raises(ProtocolError):
+        outline_of(stage.ledger.encode()[:-1])
 
 
 def test_no_id_is_given_twice() -> None:

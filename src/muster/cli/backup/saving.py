@@ -24,7 +24,7 @@ from muster.client.jobs.history_backup import save_history
 from muster.client.jobs.link import RETURN_S
 from muster.client.ros.files import file_client
 from muster.client.ros.team_link import Job, TeamLink, until
-from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.ledger import Ledger, outline_of
 from muster.core.model_versions import ModelFile
 from muster.runtime.backup import ledger_copies
 from muster.runtime.backup.file import LEDGER, SITES, Backup, named_files
@@ -32,17 +32,17 @@ from muster.runtime.backup.ledger_copies import Piece, PieceQuery
 
 
 def save(link: TeamLink, backup: Backup, patience_s: float) -> Job[Ledger]:
-    """Fill a backup, and return its ledger. The manifest lists what no robot could give.
+    """Fill a backup, and return its ledger's outline. The manifest lists what no robot could give.
 
     Raises
     ------
     NoTeamError, FailedError
         the ledger, the archives or the present site could not be read.
     """
-    manifest, ledger = backup.manifest, Ledger()
+    manifest = backup.manifest
     manifest.team, manifest.made_at = (yield from link.found()).team, time.time()
     whole = yield from _read_ledger(link, patience_s)
-    ledger.restore(whole.data)
+    ledger = outline_of(whole.data)
     manifest.index, manifest.term = whole.index, whole.term
     backup.add(LEDGER, whole.data)
     with_files = yield from save_history(link, backup, ledger, patience_s + RETURN_S)

@@ -13,6 +13,7 @@ makes retries safe.
 from __future__ import annotations
 
 from itertools import repeat
+from typing import TypeVar
 
 import msgspec
 
@@ -44,13 +45,21 @@ from muster.core.ledger.jobs.section import SECTION as STATIONS
 from muster.core.ledger.loads.section import SECTION as LOADS
 from muster.core.ledger.receipts import work_digest
 from muster.core.ledger.section import DUTY, SHARED, Field
-from muster.core.ledger.state import Applied, Change, LedgerContents, LedgerState, RosterEntry
-from muster.core.types import UNREADABLE, ProtocolError
+from muster.core.ledger.state import (
+    Applied,
+    Change,
+    Forgotten,
+    LedgerContents,
+    LedgerState,
+    RosterEntry,
+)
+from muster.core.ledger.task import Task
+from muster.core.types import UNREADABLE, Duty, ProtocolError
 
 __all__ = ['Applied', 'Change', 'Ledger', 'RosterEntry']
 
 _ENCODER = msgspec.msgpack.Encoder()
-_DECODER = msgspec.msgpack.Decoder(LedgerContents)
+_Stored = TypeVar('_Stored')
 SECTIONS = (
     task_section.SECTION,
     forgetting.SECTION,
@@ -148,9 +157,28 @@ class Ledger(LedgerState):
         ProtocolError
             `data` is no such thing, or is of a newer release; nothing was changed.
         """
-        SNAPSHOT.check(version_of(data, 'msgpack'), 'the snapshot', ProtocolError)
-        try:
-            contents = _DECODER.decode(data)
-        except UNREADABLE as error:
-            raise ProtocolError(f'not a snapshot of a ledger: {error}') from error
-        self.become(contents)
+        self.become(_decoded(data, LedgerContents))
+
+
+class _Outline(msgspec.Struct):
+    tasks: tuple[Task, ...]
+    forgotten: Forgotten = Forgotten()
+    duty: Duty = Duty()
+
+
+def outline_of(data: bytes) -> Ledger:
+    """Return a ledger with only the tasks and the duty of a snapshot, or raise ProtocolError.
+
+    Answers, receipts and loads, which take most of the memory of an old ledger, are not decoded.
+    """
+    outline, ledger = _decoded(data, _Outline), Ledger()
+    ledger.become(msgspec.structs.replace(ledger.contents(), **msgspec.structs.asdict(outline)))
+    return ledger
+
+
+def _decoded(data: bytes, kind: type[_Stored]) -> _Stored:
+    SNAPSHOT.check(version_of(data, 'msgpack'), 'the snapshot', ProtocolError)
+    try:
+        return msgspec.msgpack.decode(data, type=kind)
+    except UNREADABLE as error:
+        raise ProtocolError(f'not a snapshot of a ledger: {error}') from error

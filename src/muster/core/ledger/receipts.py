@@ -13,7 +13,7 @@ import hashlib
 import struct
 import zlib
 from functools import lru_cache
-from itertools import islice, takewhile
+from itertools import chain, islice, takewhile
 
 import msgspec
 
@@ -111,22 +111,18 @@ class Receipts:
     def __init__(self, packed: bytes = b'') -> None:
         self._of_tasks: dict[bytes, bytes] = {}
         self._others: dict[bytes, bytes] = {}
-        self._packed = packed
-        """Unpacked at its first use. A backup has none, and saves seven times this memory."""
-
-    def _unpack(self) -> None:
-        packed, self._packed = self._packed, b''
         for start in range(0, len(packed) - _SIZE + 1, _SIZE):
             self._keep(packed[start : start + _SIZE])
 
     def pack(self) -> bytes:
         """All receipts, for a snapshot."""
-        return self._packed or b''.join((*self._of_tasks.values(), *self._others.values()))
+        packed = bytearray()  # `join` would take four times the receipts' size besides.
+        for receipt in chain(self._of_tasks.values(), self._others.values()):
+            packed += receipt
+        return bytes(packed)
 
     def find(self, request_id: RequestId) -> tuple[Response, int] | None:
         """The answer to a request and the digest of its work; None if there is no receipt."""
-        if self._packed:
-            self._unpack()
         if not (self._of_tasks or self._others):
             return None
         key = _key(request_id)
@@ -140,13 +136,11 @@ class Receipts:
 
     def add(self, answer: Response, work: int, at: float) -> None:
         """Keep a receipt, dated `at` [s, team time]."""
-        self._unpack()
         number = task_number(answer.task_id) if answer.accepted else -1
         self._keep(_key(answer.request_id) + _FIELDS.pack(work % 2**32, number, _minute(at)))
 
     def expire(self, before: float) -> None:
         """Drop receipts dated before this time [s], and the oldest of too many."""
-        self._unpack()
         minute = _minute(before)
         for table, most in ((self._of_tasks, MOST_OF_TASKS), (self._others, MOST_OTHERS)):
             for key in list(islice(table, max(len(table) - most, 0))):
