@@ -11,18 +11,25 @@ import sys
 import tempfile
 import time
 import tracemalloc
+from collections import Counter
+from collections.abc import Iterator
 from contextlib import closing
+from itertools import zip_longest
 from pathlib import Path
+from statistics import mean
 
 from harness import Report, exit_status, parser, publish
 from month_member import CONVEYORS, Member
 from month_plant import Plant
-from month_steps import longest_step_s
+from month_steps import BACKLOGS, backlog_steps_s, longest_step_s
 
 from muster.core.time_steps import DAY_S
+from muster.core.warm_up import warm
 from muster.runtime.storage.archive import FILE_NAME
 
 ORDERS, QUICK_ORDERS, DAYS = 100_000, 1200, 30
+SHORT = 50
+"""Orders of the backlog with which a long one is compared."""
 PRESS_EVERY = 10
 """Rounds."""
 RENEWAL_S = 5.0
@@ -39,27 +46,43 @@ AIMS = dict.fromkeys(COUNTS, 0) | {
 def main() -> int:
     options = parser(__doc__)
     options.add_argument('--orders', type=int, help=f'in the month; by default {ORDERS}')
+    options.add_argument('--waiting', type=int, help='only time the steps, with so many orders')
     given = options.parse_args()
+    if given.waiting is not None and given.waiting < SHORT:
+        options.error(f'--waiting must be at least {SHORT}')
     if given.orders is not None and given.orders < DAYS * len(CONVEYORS):
         options.error(f'--orders must be at least {DAYS * len(CONVEYORS)}')
     orders = given.orders or (QUICK_ORDERS if given.quick else ORDERS)
-    report = Report('month', f'{orders:,} orders in {DAYS} days', ('figure', 'value', 'at most'))
+    title = 'Steps with a backlog' if given.waiting else f'{orders:,} orders in {DAYS} days'
+    report = Report('month', title, ('figure', 'value', 'at most'))
+    waiting = given.waiting or (500 if given.quick else 5000)
     for measure in (
-        lambda folder: step_figures(folder, 500 if given.quick else 5000),
+        lambda folder: backlog_figures(folder, waiting),
+        lambda folder: step_figures(folder, waiting),
         lambda folder: idle_figures(folder, 3600.0),
         lambda folder: month_figures(folder, orders),
-    ):
+    )[: 1 if given.waiting else None]:
         with tempfile.TemporaryDirectory() as folder:
             report.figures |= measure(Path(folder))
     for name, value in report.figures.items():
         report.row(name, value, AIMS.get(name, ''))
     publish(report, given.json)
-    return exit_status([f'{name} is not 0' for name in COUNTS if report.figures[name]])
+    return exit_status([f'{name} is not 0' for name in COUNTS if report.figures.get(name)])
 
 
 def step_figures(folder: Path, waiting: int) -> dict[str, float]:
-    short_s, long_s = longest_step_s(folder, 50), longest_step_s(folder, waiting)
+    short_s, long_s = longest_step_s(folder, SHORT), longest_step_s(folder, waiting)
     return {f'step_{waiting}_vs_50': long_s / short_s, f'step_{waiting}_ms': 1000 * long_s}
+
+
+def backlog_figures(folder: Path, waiting: int) -> dict[str, float]:
+    warm()
+    return {
+        f'{kind}_{name}_{count}_ms': 1000 * seconds
+        for kind in BACKLOGS
+        for count in (SHORT, waiting)
+        for name, seconds in backlog_steps_s(folder, kind, count).items()
+    }
 
 
 def idle_figures(folder: Path, seconds: float) -> dict[str, float]:
@@ -79,31 +102,49 @@ def idle_figures(folder: Path, seconds: float) -> dict[str, float]:
         return {'idle_archive_mb_a_day': (archive_mb() - before) * DAY_S / seconds}
 
 
-def month_figures(folder: Path, orders: int) -> dict[str, float]:
-    rounds, cpu_s, memory_mb, backup_mb = orders // len(CONVEYORS), {}, {}, []
-    early, late = (4, 5, 6), (28, 29, 30)
-    with closing(Member(folder)) as member:
-        plant = Plant(member, rounds)
-        upsets = dict.fromkeys((2, 9, 17, 26), plant.restart)
-        upsets |= {12: plant.rename, 20: plant.correct_clock}
-        for day in range(1, DAYS + 1):
-            today = range(rounds * (day - 1) // DAYS, rounds * day // DAYS)
+class Month:
+    """One plant's days, and the processor time that an order took on each."""
+
+    def __init__(self, folder: Path, orders: int) -> None:
+        folder.mkdir()
+        self.member, self._rounds = Member(folder), orders // len(CONVEYORS)
+        self.plant, self.cpu_s = Plant(self.member, self._rounds), Counter()
+        self._upsets = dict.fromkeys((2, 9, 17, 26), self.plant.restart)
+        self._upsets |= {12: self.plant.rename, 20: self.plant.correct_clock}
+
+    def play(self, day: int) -> Iterator[None]:
+        """Yield after each round."""
+        today = range(self._rounds * (day - 1) // DAYS, self._rounds * day // DAYS)
+        for number in today:
             began = time.process_time()
-            for number in today:
-                plant.play_round(DAY_S / len(today))
-                if not number % PRESS_EVERY:
-                    plant.run_press()
-            cpu_s[day] = (time.process_time() - began) / (len(today) * len(CONVEYORS))
+            self.plant.play_round(DAY_S / len(today))
+            if not number % PRESS_EVERY:
+                self.plant.run_press()
+            self.cpu_s[day] += (time.process_time() - began) / (len(today) * len(CONVEYORS))
+            yield
+        if day in self._upsets:
+            self.plant.run_press(self._upsets[day])
+        if day == 14:
+            self.plant.restore()
+
+
+def month_figures(folder: Path, orders: int) -> dict[str, float]:
+    """A computer's speed drifts with its load. So a second plant plays its early days in turns
+    with the late days of the first."""
+    memory_mb, backup_mb = {}, []
+    early, late = (4, 5, 6), (28, 29, 30)
+    month, young = Month(folder / 'month', orders), Month(folder / 'young', orders)
+    with closing(month.member) as member, closing(young.member):
+        for day in range(1, DAYS + 1):
+            beside = young.play(day - DAYS + early[-1]) if day > DAYS - early[-1] else ()
+            for _ in zip_longest(month.play(day), beside):
+                pass
             if day in early + late:
                 memory_mb[day] = reachable_mb(member.replica)
             if day in (1, DAYS):
                 backup_mb.append(peak_mb(member.back_up))
-            if day in upsets:
-                plant.run_press(upsets[day])
-            if day == 14:
-                plant.restore()
-        verdict = plant.verdict()
-    early_s, late_s = (sum(map(cpu_s.get, days)) / len(days) for days in (early, late))
+        verdict = month.plant.verdict()
+    early_s, late_s = mean(map(young.cpu_s.get, early)), mean(map(month.cpu_s.get, late))
     early_mb, late_mb = (max(map(memory_mb.get, days)) for days in (early, late))
     return verdict | {
         'order_cpu_late_vs_early': late_s / early_s,

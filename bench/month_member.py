@@ -24,7 +24,7 @@ from muster.core.coordinator.status.stations import due_review
 from muster.core.ledger import commands
 from muster.core.ledger.features import SUPPORTED
 from muster.core.ledger.history import HistoryRecorder
-from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.ledger import outline_of
 from muster.core.types import Instant
 from muster.runtime.backup.file import LEDGER, reading, writing
 from muster.runtime.configure import coordinator_config
@@ -128,9 +128,9 @@ class Member:
     def back_up(self) -> Path:
         """Do what `muster backup` does, without its transport."""
         self.write()
-        path, data, ledger = self._folder / 'backup.zip', self.ledger.encode(), Ledger()
+        path, data = self._folder / 'backup.zip', self.ledger.encode()
         with writing(path) as backup:
-            ledger.restore(data)
+            ledger = outline_of(data)
             backup.manifest.team, backup.manifest.index = TEAM, self.replica.applied_index
             backup.add(LEDGER, data)
             for _ in save_history(LocalLink({ROBOT: self.archive.find}), backup, ledger, 10.0):

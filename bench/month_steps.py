@@ -18,9 +18,17 @@ from month_plant import carry
 
 from muster.core import types
 from muster.core.hierarchy.host import Host
+from muster.core.ledger.commands import SubmitTask
+from muster.core.ledger.receipts import task_name
 from muster.testing import VirtualTeam
 
 ROUNDS, ROUND_S = 7, 2.5
+BACKLOGS = {
+    'robot': lambda number: (),
+    'predecessor': lambda number: (task_name(1),) if number else (),
+    'chain': lambda number: (task_name(number),) if number else (),
+}
+"""The predecessors of each order, by what the orders wait for."""
 
 
 @contextmanager
@@ -43,6 +51,26 @@ def timed_steps():
         for name in ('step', 'tick', 'boards'):
             stack.enter_context(patch.object(Host, name, timed(getattr(Host, name))))
         yield times
+
+
+def backlog_steps_s(folder: Path, kind: str, waiting: int) -> dict[str, float]:
+    """Return the longest step while an order is added and the first is cancelled, and the time of
+    a snapshot. The backlog is put into the ledger directly."""
+    stops = (types.Stop('press'),), (types.Stop('store'),)
+    with VirtualTeam(write_team(folder), seed=1, start=START, loads={}) as team:
+        team.run_until(team.client.stations)
+        ledger = team.simulation.ledger
+        for n in range(waiting):
+            spec = types.TaskSpec(kind='go_to', stops=stops[n % 2], predecessors=BACKLOGS[kind](n))
+            ledger.apply(SubmitTask(f'{n:032x}', spec, team.now))
+        with timed_steps() as times:
+            team.client.submit('go_to', ['yard'])
+            team.run(ROUND_S)
+            team.client.cancel(task_name(1))
+            team.run(ROUND_S)
+            began = time.thread_time()
+            ledger.encode()
+            return {'step': max(times), 'snapshot': time.thread_time() - began}
 
 
 def longest_step_s(folder: Path, waiting: int) -> float:
