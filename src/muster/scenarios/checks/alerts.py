@@ -182,7 +182,9 @@ class Alerts:
         true = {one for name, one in self._waits.true_at if name == robot}
         if condition is Condition.WAITING and wait and robot in self._truth.bodies:
             return wait.after(None, 0.0) in true
-        is_late = condition is Condition.NOT_EVACUATED and bool(true)
+        levels = {one.level for one in self._truth.run.terrain.places_of('evacuation')}
+        has_no_place = self._truth.tracks[robot].pose.level not in levels
+        is_late = condition is Condition.NOT_EVACUATED and (bool(true) or has_no_place)
         return is_late or self._causes.is_in_state(robot, condition)
 
     def _task_blocker(self, name: str, facts: Facts) -> set[str]:
