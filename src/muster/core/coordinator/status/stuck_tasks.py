@@ -32,6 +32,7 @@ from muster.core.progress.obstructions import Obstructions
 from muster.core.progress.recovery import STALL_S
 from muster.core.remedies import Remedy
 from muster.core.types import Pause, RobotId, RobotProfile, TaskId, TaskState
+from muster.core.vehicles.config import VEHICLE
 from muster.core.waits import LANE_MARK, Wait, WaitKind
 
 CODE = 'tasks_blocked'
@@ -196,7 +197,8 @@ def _of_robots(
     ]
     parked = {x for x in ledger.vehicles if x not in robots.hindered and not ledger.held_by(x)}
     unsuited = parked & explanation.refusals.keys()
-    unsuited.update(ledger.vehicles if task.spec.robots_needed > 1 else ())
+    needs_hands = task.hand_over and VEHICLE not in task.spec.capabilities
+    unsuited.update(ledger.vehicles if task.spec.robots_needed > 1 or needs_hands else ())
     able, duty = [name for name in able if name not in unsuited], ledger.duty
     out = [x for x in able if x in robots.hindered or x not in robots.present or x in duty.at_home]
     free = [name for name in able if name not in out]
