@@ -245,3 +245,13 @@ def test_a_pair_that_cannot_turn_round_swaps_roles(goal, told):
         for _ in range(4):
             desk.wait(1)
     assert desk.answer().carrying is told
+
+
+def test_a_failed_search_blames_who_stands_at_its_goal_before_who_is_near_its_start():
+    crowd = Crowd(STREET)
+    crowd.add('behind', 0, is_working=True)
+    crowd.add('at_goal', 16 + 1.15j, is_working=True)
+    crowd.add('me', 6, 16)
+    crowd.run(0.5)
+    planner, me = crowd.controller.dispatcher._planner, crowd.controller.walkers['me']
+    assert planner.likely_blocker(me, planner.query(me), ()) == 'at_goal'

@@ -183,10 +183,10 @@ class Planner:
         )
 
     def likely_blocker(self, walker: Walker, query: Query, route: Sequence[Step]) -> RobotId:
-        """The nearest robot that will not make room, for one whose search has failed. Those on
-        the route that it would take alone count first."""
+        """For a search that has failed, the robot that will not make room and is nearest to its
+        start or a goal. Those on the route that it would take alone count first."""
         fixed = self._fixed(walker)
-        return _nearest(self.table.touched(route, fixed) or fixed, query.start)
+        return _nearest(self.table.touched(route, fixed) or fixed, query.start, *query.goals)
 
     # Distances
 
@@ -260,6 +260,6 @@ class Planner:
         return Way.along(a, b, query.room_m, network.clear_m[arcs // 2])
 
 
-def _nearest(steps: Sequence[Step], point: complex) -> RobotId:
-    step = min(steps, key=lambda one: abs(one.b - point), default=None)
+def _nearest(steps: Sequence[Step], *points: complex) -> RobotId:
+    step = min(steps, key=lambda one: min(abs(one.b - at) for at in points), default=None)
     return step.robot if step else ''
