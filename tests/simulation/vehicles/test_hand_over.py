@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from tests.simulation.vehicles.yard import YARD, Yard
 
+from muster.core.coordinator.planning.meeting_spots import spot_beside
 from muster.core.coordinator.vehicles import courtesy, guest
 from muster.core.ledger.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.task import Task
@@ -18,14 +19,16 @@ from muster.core.types import (
     Cancel,
     Interrupt,
     Patch,
+    Pose2D,
     SetEvacuation,
     Step,
+    Stop,
     TaskSpec,
     TaskState,
     separation,
 )
 from muster.execution.skills import installed_skills
-from muster.runtime.files.world_file import Parcel
+from muster.runtime.files.world_file import Area, Parcel, World
 from muster.simulation.faults import Crash
 from muster.simulation.vehicles.faults import (
     FATAL_ERROR,
@@ -312,3 +315,16 @@ def test_a_vehicle_that_no_arm_can_reach_over_is_refused() -> None:
     yard = HandOverYard(seconds=7.0, vehicles={'cart': {'home': 'nw', 'radius_m': 1.0}})
     yard.run()
     assert yard.operators.answers['order'].reason.startswith('stops[1]:')
+
+
+def test_a_humanoid_meets_its_vehicle_on_the_side_away_from_a_keep_out_area() -> None:
+    def spot_on(site: World) -> Pose2D:
+        yard = HandOverYard(world=site)
+        spot = spot_beside(yard.robots['robot_1'].config, yard.ledger, Stop('s'), Stop('sw'))
+        assert spot is not None
+        return spot
+
+    usual = spot_on(SITE)
+    corners = [(usual.x + x, usual.y + y) for x, y in ((-1.3, 0), (-1.1, 0), (-1.2, -0.2))]
+    areas = {'spill': Area(kind='keep_out', polygon=corners)}
+    assert spot_on(SITE.model_copy(update={'areas': areas})).x > usual.x + 0.5

@@ -31,14 +31,16 @@ OFF_SPOT_M = 0.3
 """[m] by which a robot may come to rest beside its spot."""
 DIRECTIONS = 24
 RING_M = 0.1
+ROOM_M = 2.5
+"""[m] from a spot within which a keep-out area and the waiting vehicle may bar the way to it."""
 LOADING_S = 3.0
 
 
 def spot_beside(
     config: CoordinatorConfig, ledger: LedgerState, place: Stop, towards: Stop
 ) -> Pose2D | None:
-    """The nearest spot beside a place that leaves the lanes free for any vehicle, on the side of
-    `towards` if there is a choice; None if none is within reach.
+    """The nearest spot beside a place that leaves the lanes free for any vehicle, or None if none is
+    within reach. It prefers those far from keep-out areas, and then the side of `towards`.
 
     It faces past the vehicle, so that a robot that gives up sets its parcel on the floor.
     """
@@ -61,8 +63,15 @@ def spot_beside(
             and roadmap.is_clear(centre, spot, 0.0)
         ]
         if free:
-            return min(free, key=lambda spot: separation(spot, other))
+            return min(free, key=lambda spot: (-_room_m(config, spot), separation(spot, other)))
     return None
+
+
+def _room_m(config: CoordinatorConfig, spot: Pose2D) -> float:
+    """The distance to the nearest keep-out area, up to `ROOM_M`."""
+    level, at = config.roadmap.on_level(spot).level, complex(spot.x, spot.y)
+    areas = (x for x in config.roadmap.rules.local.areas if not x.speed and level in x.regions)
+    return min([ROOM_M, *(one.regions[level].least_distance([at]) for one in areas)])
 
 
 def _around(centre: Pose2D, metres: float, angle: float) -> Pose2D:
