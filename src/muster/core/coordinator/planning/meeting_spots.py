@@ -39,7 +39,7 @@ LOADING_S = 3.0
 def spot_beside(
     config: CoordinatorConfig, ledger: LedgerState, place: Stop, towards: Stop
 ) -> Pose2D | None:
-    """The nearest spot beside a place that leaves the lanes free for any vehicle, or None if none is
+    """The nearest spot beside a place that leaves the lanes free for any vehicle; None if none is
     within reach. It prefers those far from keep-out areas, and then the side of `towards`.
 
     It faces past the vehicle, so that a robot that gives up sets its parcel on the floor.
