@@ -80,8 +80,17 @@ def test_all_successors_of_a_cancelled_task_fail():
 
 @pytest.mark.parametrize('others', [NEVER, {'capabilities': ('arms',)}], ids=['later', 'unable'])
 def test_tasks_that_cannot_be_done_hide_no_other(others):
-    team = team_with([*[others] * 400, {}, *[others] * 200])
-    team.run_until(lambda: team.task(task_name(401)).is_held, 10.0)
+    team = team_with([*[others] * 270, {}, *[others] * 270])
+    team.run_until(lambda: team.task(task_name(271)).is_held, 10.0)
+
+
+def test_tasks_for_which_there_was_no_room_keep_their_turn():
+    team = team_with([*[{}] * 400, *[{'priority': 150}] * 5, *[{}] * 200])
+    robot = team['r1']
+    for count in range(1, 6):
+        team.run_until(lambda count=count: len(robot.started) == count, 3.0)
+        team.end('r1', *robot.started[-1])
+    assert {one for one, _ in robot.started[:5]} == set(map(task_name, range(401, 406)))
 
 
 @pytest.mark.parametrize('is_inherited', [False, True])

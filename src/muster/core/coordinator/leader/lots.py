@@ -116,11 +116,13 @@ class Lots:
             self._declined.intersection_update(map(attrgetter('id'), waiting))
         if len(self._declined) == len(waiting):
             self._declined.clear()
+        most = self._affordable(robots)
+        # A round through a long backlog takes too long for the first tasks to wait for it.
         by_turn = itertools.chain(
+            waiting[: most // 2 if self._shortlist.is_partial else 0],
             (task for task in waiting if task.id not in self._declined),
             (task for task in waiting if task.id in self._declined),
         )
-        most = self._affordable(robots)
         chosen: set[TaskId] = set()
         for task in by_turn:
             if len(chosen) >= most:

@@ -42,6 +42,8 @@ class Shortlist:
         self._window: list[TaskId] = []
         self._passed = ''
         """The youngest task that the window has passed."""
+        self.is_partial = False
+        """The backlog was long at the last look."""
         self.is_through = False
         """The window has reached the end of a long backlog, and stays there until `rewind`."""
 
@@ -59,7 +61,8 @@ class Shortlist:
         wanted : tasks that stay in the window, because they have not had their turn.
         """
         ledger, waiting = self._ledger, self._ledger.index.waiting
-        if not is_long(ledger):
+        self.is_partial = is_long(ledger)
+        if not self.is_partial:
             self._window, self._passed, self.is_through = [], '', False
             return ledger.waiting_tasks()
         self._window = [one for one in self._window if one in wanted and one in waiting]
