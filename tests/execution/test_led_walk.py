@@ -174,6 +174,14 @@ def test_a_skill_gets_some_time_to_pass_an_obstacle():
         assert not obstacles.skill_steers
 
 
+def test_a_person_who_leaves_and_passes_the_same_spot_again_is_no_obstacle():
+    obstacles, body = stopped()
+    obstacles.while_not_led(view(HERE, neighbours=(pose(HERE + 3j),)), 15)
+    assert obstacles.while_not_led(body, 20) is None
+    assert not obstacles.is_on(LINE, body)
+    assert obstacles.points(body, True, 9, 20) is None
+
+
 @pytest.mark.parametrize(('goal', 'seconds'), [(9, 120), (8, 30)])
 def test_an_obstacle_is_avoided_for_longer_on_the_way_to_the_same_goal(goal, seconds):
     obstacles, body = stopped()

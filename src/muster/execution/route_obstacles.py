@@ -79,7 +79,11 @@ class RouteObstacles:
         metres = abs(complex(view.pose.x, view.pose.y) - stood_at)
         if metres > PASSED_M or now - since > SKILL_STEERS_S:
             self._met = None
-        is_there = any(abs(at - thing) < MOVED_M for at in _sensed(view))
+        gap_m = min((abs(at - thing) for at in _sensed(view)), default=math.inf)
+        spot = _coarse(thing, view)
+        if gap_m > BESIDE_M and metres < AHEAD_M:  # It has left. Whoever passes there next is new.
+            self._seen.discard(spot)
+        is_there = gap_m < MOVED_M and spot in self._seen.points
         if is_there and metres < AHEAD_M and now - since > REPORTS_S:
             return Pose2D(thing.real, thing.imag, 0.0, view.pose.level)
         return None

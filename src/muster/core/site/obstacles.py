@@ -27,6 +27,11 @@ class ObstacleMemory:
         self._met_at[known] = now
         self.points = tuple(self._met_at)[-self._most :]
 
+    def discard(self, gone: Pose2D) -> None:
+        """Forget one that is seen to have gone."""
+        self._met_at.pop(gone, None)
+        self.points = tuple(at for at in self.points if at != gone)
+
     def forget(self, until: float, here: Pose2D | None = None) -> None:
         """Forget those that were last met up to some time, or on which the body now stands."""
         if self.points:
