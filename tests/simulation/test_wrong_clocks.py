@@ -38,6 +38,17 @@ def test_a_correction_reaches_every_squad_and_its_ledger(by_s):
 
 
 @pytest.mark.parametrize('squads', [1, 2])
+def test_an_operator_gives_a_date_to_a_team_whose_clocks_have_none(squads):
+    run = TeamRun(0, 4, 60.0, (), squads, has_operators=False, has_zones=False)
+    run.begin()
+    run.agenda.run(5.0)
+    run.operators.ask(SetTime('set', to := 57 * YEAR_S))
+    run.agenda.run(15.0)
+    for robot in run.robots.values():
+        assert robot.host.time.of(robot.now()).node == pytest.approx(to + 10.0, abs=2.0)
+
+
+@pytest.mark.parametrize('squads', [1, 2])
 @pytest.mark.parametrize('restarts', [False, True])
 def test_a_task_that_is_already_awarded_keeps_its_wait(squads, restarts):
     faults = () if restarts else (WrongClock(1e6, 1.0, 'robot_1', 0.0),)

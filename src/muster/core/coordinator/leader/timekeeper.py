@@ -127,7 +127,11 @@ class Timekeeper:
         """Apply the corrections that the ledger has recorded."""
         time, ledger = self._time, self._ledger
         if time.epoch is None:  # the team has only now begun to compare its clocks
-            if self._reports or time.is_checked(ledger):
+            step = ledger.time_steps[-1] if ledger.time_steps else None
+            if step and max(time.now.node, step.before) < EARLIEST_DATE <= step.after:
+                # An operator has given a date to a team whose clocks have none.
+                time.set(step.after + max(time.now.node - step.before, 0.0), ledger.time_epoch)
+            elif self._reports or time.is_checked(ledger):
                 time.epoch = ledger.time_epoch
         elif time.epoch != ledger.time_epoch:
             steps = (one for one in ledger.time_steps if one.number > time.epoch)
