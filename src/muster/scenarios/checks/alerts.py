@@ -21,6 +21,7 @@ from muster.scenarios.checks.causes import (
     BROKER,
     CRATES,
     LEADER,
+    PERSON,
     Causes,
     named_in,
     only_if,
@@ -117,11 +118,9 @@ class Alerts:
                 is_true = self._is_in(name, facts.condition, facts.wait)
                 return only_if(is_true and self._is_near(name, facts.near), name)
             case 'floor_blocked' if cause.where is not None:
-                found, is_obstacle = (
-                    self._causes.barrier(cause.where),
-                    cause.subject.kind == 'obstacle',
-                )
-                return {x for x in found if x == name or (is_obstacle and x.startswith(CRATES))}
+                things = (CRATES, PERSON) if cause.subject.kind == 'obstacle' else ()
+                found = self._causes.barrier(cause.where)
+                return {x for x in found if x == name or x.startswith(things)}
             case 'tasks_blocked':
                 return self._task_blocker(name, facts)
             case 'battery_low':  # It explains only why its robot waits for a working dock.

@@ -35,7 +35,7 @@ from muster.simulation.referees.geometry import to_path
 TIME, LEADER, PAUSE = '<time>', '<leader>', '<pause>'
 EVACUATION, BROKER = '<evacuation>', '<broker>'
 """Blockers without a name of their own. A wait for `TIME` ends by itself."""
-CRATES = '<crates>'
+CRATES, PERSON = '<crates>', '<person>'
 AT_THING_M = 4.0
 """[m] from crates, a door or a lift within which a body may be held up by it."""
 AT_PLACE_M = 5.0
@@ -45,7 +45,7 @@ IN_THE_WAY_M = 3.0
 BACKS_OFF_M = 8.0
 """[m] that a vehicle may have backed off from the lane that it needs."""
 SENSED_M = 1.5
-"""[m] within which a teammate that a robot senses may count as an obstacle."""
+"""[m] within which a teammate or a person may count as an obstacle."""
 OF_ITS_TASK = {WaitKind.PARTNER, WaitKind.CONFIRMATION, WaitKind.HELP}
 OF_ITS_TASK |= {WaitKind.STATION, WaitKind.OUTCOME}
 STATES = {
@@ -187,12 +187,13 @@ class Causes:
         return any(self._truth.held(x, *STATES[condition]) for x in (robot, ''))
 
     def barrier(self, at: Pose2D) -> set[str]:
-        """The crates, doors and lifts that may be blocking a route at some spot."""
+        """The crates, people, doors and lifts that may be blocking a route at some spot."""
         truth, found = self._truth, []
         for within_s in (STALE_S, UNSEEN_S):
             broken = truth.subjects(Fact.BROKEN, within_s=within_s)
             crates = map(_crates_name, truth.crates_near(at, AT_PLACE_M, within_s))
             found.append({*crates, *(x for x in broken if self._is_at(x, at, AT_PLACE_M))})
+            found[-1] |= only_if(truth.has_person_stood(at, SENSED_M, within_s), PERSON)
         truth.exemptions[Exemption.UNSEEN_REPAIR] += bool(found[1] and not found[0])
         return found[1]
 
@@ -339,11 +340,12 @@ class Causes:
         return any(separation(here, at) <= metres for at in spots)
 
     def _obstacles(self, robot: RobotId) -> set[str]:
-        """Crates nearby, a wall that has stopped the body, or a teammate that it senses."""
+        """Crates nearby, a wall that has stopped the body, or somebody whom it senses."""
         truth, here = self._truth, self._truth.tracks[robot].pose
         sensed = truth.tracks.keys() - {robot} if truth.run.terrain.shows_neighbours else ()
         return {
             *map(_crates_name, truth.crates_near(here, AT_THING_M)),
+            *only_if(truth.has_person_stood(here, SENSED_M), PERSON),
             *only_if(truth.now - truth.bodies[robot].bumped_at < STALE_S, robot),
             *(one for one in sensed if separation(here, truth.tracks[one].pose) < SENSED_M),
         }

@@ -122,6 +122,9 @@ class Truth:
         """When a body last got on with each open task, or else when it was first seen."""
         self.crates: dict[Pose2D, float] = {}
         """When crates last lay at each spot."""
+        self._people: dict[Pose2D, float] = {}
+        """When a person last stood still at each spot. People stop for robots, and rest."""
+        self._people_at: set[Pose2D] = set()
         self.disturbed_at = -math.inf
         """When any fault or order was last in force."""
         self.failures: Counter[TaskId] = Counter()
@@ -146,6 +149,9 @@ class Truth:
             self.omit('I15 and I16', f'for waiting tasks behind the oldest {MOST_WATCHED}')
         self.advanced_at = {one: self.advanced_at.get(one, self.now) for one in self.tasks}
         self.crates |= dict.fromkeys(run.terrain.obstacles, self.now)
+        before, self._people_at = self._people_at, set(run.terrain.person_poses())
+        self._people = {at: x for at, x in self._people.items() if self.now - x <= UNSEEN_S}
+        self._people |= dict.fromkeys(before & self._people_at, self.now)
         facts = [*self._of_site(), *self._of_orders()]
         for name, track in self.tracks.items():
             states = self._of_robot(name) if name in self.bodies else self._of_vehicle(name)
@@ -184,7 +190,16 @@ class Truth:
 
     def crates_near(self, pose: Pose2D, metres: float, within_s: float = STALE_S) -> list[Pose2D]:
         """The crates that have lately lain near a pose."""
-        recent = (at for at, seen in self.crates.items() if self.now - seen <= within_s)
+        return self._near(self.crates, pose, metres, within_s)
+
+    def has_person_stood(self, pose: Pose2D, metres: float, within_s: float = STALE_S) -> bool:
+        """Whether somebody has lately stood still near a pose."""
+        return bool(self._near(self._people, pose, metres, within_s))
+
+    def _near(
+        self, seen: dict[Pose2D, float], pose: Pose2D, metres: float, within_s: float
+    ) -> list[Pose2D]:
+        recent = (at for at, then in seen.items() if self.now - then <= within_s)
         return [at for at in recent if separation(at, pose) < metres]
 
     def spots_of(self, name: RobotId) -> list[Pose2D]:

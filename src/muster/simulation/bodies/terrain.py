@@ -122,7 +122,7 @@ class Terrain:
             and self._is_there(name)
         ]
         if self.obstacles or self._people_levels:
-            others = (*self._outlines(), *self._person_poses())
+            others = (*self._outlines(), *self.person_poses())
             near += (at for at in others if separation(here, at) <= SENSING_M)
         return tuple(near)
 
@@ -135,7 +135,7 @@ class Terrain:
         others = (
             x.pose for name, x in self.bodies.items() if name != robot and self._is_there(name)
         )
-        for at in (*others, *self._outlines(), *self._person_poses()):
+        for at in (*others, *self._outlines(), *self.person_poses()):
             if separation(here, at) <= SENSING_M:
                 is_solid |= np.abs(probes - complex(at.x, at.y)) <= ROUND_M
         hits = np.flatnonzero(is_solid.any(axis=1))
@@ -163,7 +163,7 @@ class Terrain:
             return is_in_view and not floor.between(*np.array(((here.x, here.y), (at.x, at.y))))
 
         things = [
-            *(('person', at) for at in self._person_poses()),
+            *(('person', at) for at in self.person_poses()),
             *(('dock', at) for at in self.places_of(DOCK)),
             *((_kind_of(name), at) for name, at in self.objects(robot).items()),
         ]
@@ -176,7 +176,7 @@ class Terrain:
                 x, y = at.x - metres * math.sin(at.yaw), at.y + metres * math.cos(at.yaw)
                 yield Pose2D(x, y, 0.0, at.level)
 
-    def _person_poses(self) -> Iterator[Pose2D]:
+    def person_poses(self) -> Iterator[Pose2D]:
         for (x, y, yaw), level in zip(
             self._people.poses.tolist(), self._people_levels, strict=True
         ):
