@@ -60,7 +60,7 @@ def backlog_steps_s(folder: Path, kind: str, waiting: int) -> dict[str, float]:
     with VirtualTeam(write_team(folder), seed=1, start=START, loads={}) as team:
         team.run_until(team.client.stations)
         ledger = team.simulation.ledger
-        for n in range(waiting):
+        for n in range(waiting - 1):
             spec = types.TaskSpec(kind='go_to', stops=stops[n % 2], predecessors=BACKLOGS[kind](n))
             ledger.apply(SubmitTask(f'{n:032x}', spec, team.now))
         with timed_steps() as times:
