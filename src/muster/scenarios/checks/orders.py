@@ -36,6 +36,8 @@ class Orders:
         """Those that people have moved or taken off the site."""
         self.taken_from: dict[RobotId, list[Pose2D]] = {}
         """Where people have picked each robot up, until they have told the team where it is."""
+        self.sent_at: dict[str, float] = {}
+        """When each operation was last sent."""
         self._run, run.on_located = run, self._located
         self._sent: dict[tuple[str, str], dict[RequestId, RequestId]] = {}
         """By operation and subject: each request, and the later one that was to end it."""
@@ -43,6 +45,7 @@ class Orders:
     def note(self, request: Request) -> None:
         """Take a request that was sent, perhaps not for the first time."""
         operation = operation_of(request).name
+        self.sent_at[operation] = self._run.agenda.now
         subject = getattr(request, 'robot', '') or getattr(request, 'task_id', '')
         subject = lane_name(request.a, request.b) if isinstance(request, SetLane) else subject
         if request.request_id not in (sent := self._sent.setdefault((operation, subject), {})):

@@ -342,6 +342,8 @@ class Truth:
                 yield Fact.NOT_DUE, task.id
             if (wait := ledger.job_wait(task.id)) is not None:
                 yield Fact.UNAVAILABLE, wait.blocked_by
+        if self.now - self.orders.sent_at.get('evacuate', -math.inf) <= PERIOD_S:
+            yield Fact.EVACUATING, ''  # It may have begun and ended between two looks.
         recorded = (
             (Fact.TEAM_PAUSED, 'pause', [''] * bool(duty.pause)),
             (Fact.TEAM_PAUSED, 'hold', [''] * bool(duty.pause)),
