@@ -252,6 +252,13 @@ class CarefulOperator(Operator):
         if code != 'left_team':
             super()._visit(code)
 
+    def _swap_battery(self, robot: str) -> None:
+        """A robot that is on its way to a seat gets there first."""
+        coordinator = self._run.robots[robot].coordinator
+        stop = coordinator and coordinator._performer.state.last_stop
+        if stop and (stop.has_arrived or not stop.is_wanted):
+            super()._swap_battery(robot)
+
     def _follow(self, remedy: Remedy) -> None:
         if remedy.operation != 'confirm' or remedy.arguments.get('outcome', 'repeat') == 'repeat':
             super()._follow(remedy)
