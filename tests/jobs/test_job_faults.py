@@ -134,6 +134,12 @@ def test_missions_with_rules_survive_random_faults(tmp_path, seed):
     check_seed(tmp_path, seed)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize('seed', [11, 14], ids=['no_station_left', 'current_step_removed'])
+def test_missions_survive_amendments_that_remove_steps(tmp_path, seed):
+    check_seed(tmp_path, seed)
+
+
 def test_the_referee_catches_a_ledger_that_forgets_a_start(tmp_path, monkeypatch):
     begin_step = review.begin_step
 

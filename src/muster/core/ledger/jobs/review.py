@@ -147,6 +147,8 @@ class _Review:
         """Return whether the first station of a task is as empty or as faulty as it was, so that
         its line needs no look. That is the case for most lines most of the time."""
         job, steps = self._state.job_records[task_id], self._state.tasks[task_id].spec.steps
+        if not job.visits:  # It needs no station any more, and has yet to leave its line.
+            return False
         first, wait = job.visits[0], job.wait
         if wait is None or wait.blocked_by != first.wanted or wait.detail in (IN_USE, NOT_THERE):
             return False
