@@ -73,7 +73,8 @@ class JobReferee:
         allowed = {last if start.repeat else following}
         if attempt != start.attempt:
             # The earlier attempt may have got as far as the next step without beginning it.
-            reached = range(last, min(following + 1, len(steps)))
+            # An amendment may have removed the step at which it was.
+            reached = range(min(last, len(steps) - 1), min(following + 1, len(steps)))
             allowed = {_next_on_body(steps, one) for one in _restarts(steps, reached)}
             self._bites['missions taken over after their first step'] += index > 0
         # A step that the ledger has ended is passed, or replaced by a walk to its stop.
