@@ -80,7 +80,7 @@ def test_what_a_robot_does_in_its_next_life_is_not_ended_by_its_last_death():
     story = Story().began(1, 't1', 'a').began(6, 't2', 'a', life=2).exited(4, 'a')
     by_task = {one.task_id: one for one in executions(story.history, 0.5)}
     assert by_task['t1'].end == 4.5
-    assert by_task['t1'].closed_by.kind == 'process_exited'
+    assert by_task['t1'].was_cut
     assert math.isinf(by_task['t2'].end)
 
 

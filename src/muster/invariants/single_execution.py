@@ -48,6 +48,11 @@ class Execution:
     closed_by: Record | None = None
     """The `execution_ended` or `execution_suspended`, or the exit of the killed process."""
 
+    @property
+    def was_cut(self) -> bool:
+        """The robot's process died at it."""
+        return self.closed_by is not None and self.closed_by.kind == PROCESS_EXITED
+
 
 class SingleExecution:
     """The checker, which simulations and records share. It takes executions in order of time."""
