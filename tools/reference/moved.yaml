@@ -41,3 +41,5 @@ allocation.md#backlogs: allocation.md#batches
 allocation.md#across-squads: allocation.md#batches
 architecture.md#the-table-of-operations: architecture.md#requests
 progress.md#alerts: reference/alerts.md
+deploying.md#measure-the-links: guides/network.md#2-measure-the-links
+leases.md#ended-tasks: machine-access.md#the-rules
