@@ -54,8 +54,8 @@ def timed_steps():
 
 
 def backlog_steps_s(folder: Path, kind: str, waiting: int) -> dict[str, float]:
-    """Return the longest step while an order is added and the first is cancelled, and the time of
-    a snapshot. The backlog is put into the ledger directly."""
+    """Return the longest step while an order is added and the first is cancelled, and the longest
+    slice of a snapshot. The backlog is put into the ledger directly."""
     stops = (types.Stop('press'),), (types.Stop('store'),)
     with VirtualTeam(write_team(folder), seed=1, start=START, loads={}) as team:
         team.run_until(team.client.stations)
@@ -68,9 +68,12 @@ def backlog_steps_s(folder: Path, kind: str, waiting: int) -> dict[str, float]:
             team.run(ROUND_S)
             team.client.cancel(task_name(1))
             team.run(ROUND_S)
-            began = time.thread_time()
-            ledger.encode()
-            return {'step': max(times), 'snapshot': time.thread_time() - began}
+            moments = [
+                time.thread_time(),
+                *(time.thread_time() for _ in ledger.encode_in_slices()),
+            ]
+            slices = (end - start for start, end in itertools.pairwise(moments))
+            return {'step': max(times), 'snapshot': max(slices)}
 
 
 def longest_step_s(folder: Path, waiting: int) -> float:

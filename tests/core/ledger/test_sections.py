@@ -162,6 +162,25 @@ def test_a_snapshot_holds_every_field_and_replaces_it():
     assert copy.encode() == Ledger().encode() and not copy.open_tasks()
 
 
+def test_a_snapshot_in_slices_shows_the_ledger_as_it_was_at_the_start(monkeypatch):
+    monkeypatch.setattr('muster.core.ledger.ledger.SLICE_ROWS', 1)
+    ledger = populated()
+    whole, slices = msgspec.msgpack.encode(ledger.contents()), ledger.encode_in_slices()
+    assert next(slices) is None
+    rename(ledger)
+    assert [*filter(None, slices)] == [whole] != [ledger.encode()]
+
+
+@pytest.mark.parametrize('count', [15, 16, 1001, 2**16])
+def test_a_snapshot_with_tables_of_any_length_is_plain_messagepack(count):
+    ledger, rows = Ledger(), range(count)
+    contents = msgspec.structs.replace(
+        ledger.contents(), tasks=tuple(rows), job_records={str(n): n for n in rows}
+    )
+    ledger.contents = lambda: contents
+    assert ledger.encode() == msgspec.msgpack.encode(contents)
+
+
 def test_a_rename_leaves_no_old_name():
     def naming(name):
         return {path for path, value in leaves(ledger.contents()) if name in str(value)}

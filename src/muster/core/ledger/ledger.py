@@ -12,7 +12,9 @@ makes retries safe.
 
 from __future__ import annotations
 
-from itertools import repeat
+import itertools
+from collections.abc import Iterator
+from struct import pack
 from typing import TypeVar
 
 import msgspec
@@ -58,6 +60,9 @@ from muster.core.types import UNREADABLE, Duty, ProtocolError
 
 __all__ = ['Applied', 'Change', 'Ledger', 'RosterEntry']
 
+SLICE_ROWS = 1000
+"""Rows of a snapshot that are encoded in one step."""
+_LONG = ('tasks', 'job_records', 'loads')
 _ENCODER = msgspec.msgpack.Encoder()
 _Stored = TypeVar('_Stored')
 SECTIONS = (
@@ -123,7 +128,7 @@ class Ledger(LedgerState):
     def contents(self) -> LedgerContents:
         """Return the stored fields, without the optional ones that are empty."""
         stored = {one.name: one.write(getattr(self, one.name)) for one in _STORED}
-        digests = tuple(map(self.work_digests.get, self.requests, repeat(0)))
+        digests = tuple(map(self.work_digests.get, self.requests, itertools.repeat(0)))
         stored['work_digests'] = digests if any(digests) else msgspec.UNSET
         return LedgerContents(
             **{name: x for name, x in stored.items() if name not in _OPTIONAL or x != _EMPTY[name]}
@@ -138,16 +143,30 @@ class Ledger(LedgerState):
         self.rebuild_indexes()
 
     def encode(self) -> bytes:
-        """All that the ledger holds, as a snapshot.
+        """All that the ledger holds, as a snapshot."""
+        return next(filter(None, self.encode_in_slices()))
 
-        No other thread runs during a call of the encoder, so each task gets a call of its own.
-        The driver can then send heartbeats meanwhile.
+    def encode_in_slices(self) -> Iterator[bytes | None]:
+        """Yield None after each slice of the long tables, and then the snapshot.
+
+        It shows the ledger as it was at the first call of `next`, however that changes later,
+        because the rows of those tables are immutable.
         """
-        contents, encode, raw = self.contents(), _ENCODER.encode, msgspec.Raw
-        parts: dict[str, object] = {'tasks': [raw(encode(one)) for one in contents.tasks]}
-        if contents.job_records:
-            parts['job_records'] = {k: raw(encode(x)) for k, x in contents.job_records.items()}
-        return encode(msgspec.structs.replace(contents, **parts))
+        contents = self.contents()
+        fields = {k: x for k, x in msgspec.structs.asdict(contents).items() if x}
+        parts: dict[str, object] = {
+            k: msgspec.Raw(_ENCODER.encode(x)) for k, x in fields.items() if k not in _LONG
+        }
+        for name in filter(fields.__contains__, _LONG):
+            table = fields[name]
+            kind, rows = type(table), iter(table.items() if isinstance(table, dict) else table)
+            pieces = [_header(kind, len(table))]
+            while part := kind(itertools.islice(rows, SLICE_ROWS)):
+                pieces.append(_ENCODER.encode(part)[len(_header(kind, len(part))) :])
+                if len(part) == SLICE_ROWS:
+                    yield None
+            parts[name] = msgspec.Raw(b''.join(pieces))
+        yield _ENCODER.encode(msgspec.structs.replace(contents, **parts))
 
     def restore(self, data: bytes) -> None:
         """Become what `encode` wrote, in place.
@@ -174,6 +193,14 @@ def outline_of(data: bytes) -> Ledger:
     outline, ledger = _decoded(data, _Outline), Ledger()
     ledger.become(msgspec.structs.replace(ledger.contents(), **msgspec.structs.asdict(outline)))
     return ledger
+
+
+def _header(kind: type, length: int) -> bytes:
+    """Return the bytes that begin a MessagePack map or array."""
+    short, long = (0x80, 0xDE) if kind is dict else (0x90, 0xDC)
+    if length < 16:
+        return bytes([short | length])
+    return pack('>BH', long, length) if length < 2**16 else pack('>BI', long + 1, length)
 
 
 def _decoded(data: bytes, kind: type[_Stored]) -> _Stored:

@@ -14,7 +14,7 @@ from __future__ import annotations
 import itertools
 import math
 import random
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import TypeAlias
 
@@ -301,6 +301,8 @@ class Replica:
         self._under_way: dict[str, int] = {}
         self._term_of_proposals = 0
         self._compact_every = config.compact_every
+        self._snapshot: tuple[int, Iterator[bytes | None]] | None = None
+        """The index and the remaining slices of the snapshot that is being encoded."""
         self.has_parted = False
         """It has left for good: the team does not count on it."""
         self._farewell = next(
@@ -551,6 +553,7 @@ class Replica:
             self._propose_all(now)
         if not self.raft.has_news():
             return False
+        self._continue_snapshot()
         ready = self.raft.ready()
         if ready.records:
             self._write(ready)
@@ -581,9 +584,17 @@ class Replica:
                 if index == 0 or index > self.applied_index
             }
         is_long = self.applied_index - self.raft.log.snapshot.index >= self._compact_every
-        if is_long and not self.has_left:
-            self.raft.compact(self.applied_index, self.ledger.encode(), self._compact_every // 4)
+        if is_long and self._snapshot is None and not self.has_left:
+            self._snapshot = self.applied_index, self.ledger.encode_in_slices()
+            self._continue_snapshot()
         return True
+
+    def _continue_snapshot(self) -> None:
+        """Encode one more slice, so that no step takes longer with the backlog."""
+        if self._snapshot is not None and (data := next(self._snapshot[1])):
+            (index, _), self._snapshot = self._snapshot, None
+            if index > self.raft.log.snapshot.index:  # The leader may have sent a newer one.
+                self.raft.compact(index, data, self._compact_every // 4)
 
     def _send(self, recipient: RobotId, message: RaftMessage) -> None:
         """An answer that acknowledges nothing but what is committed only says that this robot
