@@ -26,7 +26,8 @@ from muster.runtime.storage.wal import WriteAheadLog
 from .served_team import ServedTeam
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.soak, pytest.mark.timeout(600)]
-WAITING, WINDOW = 10_000, 100
+WAITING, WINDOW = 99_000, 100
+"""The default limit is 100,000 open tasks."""
 MORE = 600
 """Orders that are sent to the running team. It takes a snapshot among them."""
 PLACES = ('west', 'middle', 'east', 'far')
@@ -49,7 +50,7 @@ def write_logs(team: ServedTeam) -> None:
             log.checkpoint(records)
 
 
-def test_ten_thousand_waiting_tasks_cause_no_election(tmp_path: Path, domain_id: int) -> None:
+def test_a_backlog_at_the_default_limit_causes_no_election(tmp_path: Path, domain_id: int) -> None:
     """A bare node sends them: a client would spend its time on reading the list of tasks."""
     answered: set[str] = set()
     told: list[TeamStatus] = []

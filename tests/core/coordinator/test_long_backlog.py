@@ -10,12 +10,15 @@ import sys
 import pytest
 
 from muster.core.allocation.config import AuctionConfig
+from muster.core.ledger import ledger as ledger_module
 from muster.core.ledger.commands import SubmitTask
+from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.shortlist import SEARCHED, WHOLE
 from muster.core.ledger.receipts import task_name
 from muster.core.types import Cancel, Stop, TaskSpec, TaskState
 
 from .team import Team, team_at_work
+from .test_rescue import FALLEN
 
 NEVER = {'earliest_start_s': 9e9}
 BACKLOGS = {
@@ -101,3 +104,70 @@ def test_an_urgent_task_in_the_middle_goes_first(is_inherited):
     )
     team.run_until(lambda: bool(team['r1'].started), 3.0)
     assert team['r1'].started[0][0] == task_name(401)
+
+
+def test_a_snapshot_is_spread_over_steps_and_survives_a_restart(monkeypatch):
+    monkeypatch.setattr(ledger_module, 'SLICE_ROWS', 20)
+
+    def longest(count):
+        team = team_with([NEVER] * count)
+        team.run(3.0)
+        replica = team['r1'].machine.replica
+        replica._compact_every = 1
+
+        def work(team):
+            for number in range(count):
+                team.ask(Cancel(f'cancel {number}', task_name(number + 1)))
+                team.run(0.01)
+                if replica.raft.log.snapshot.index:
+                    return
+
+        calls = most_calls_of_a_step(team, work)
+        snapshot, expected = Ledger(), replica.ledger.encode()
+        snapshot.restore(replica.raft.log.snapshot.data)
+        assert len(snapshot.open_tasks()) > len(replica.ledger.open_tasks())
+        team.run(0.1)
+        team.kill('r1')
+        team.boot('r1')
+        team.run_until(lambda: team['r1'].machine.replica.is_settled)
+        before = Ledger()
+        before.restore(expected)
+        assert team['r1'].machine.ledger.tasks == before.tasks
+        return calls
+
+    assert longest(4 * SEARCHED) < 1.2 * longest(2 * SEARCHED)
+
+
+def troubled_team(backlog: list[dict], trouble: str) -> Team:
+    team = team_at_work(3, auction=AuctionConfig(schedule_capacity=1))
+    for name in team.robots:
+        for number, fields in enumerate(backlog):
+            spec = TaskSpec(kind='go_to', stops=(Stop('shelf'),), **fields)
+            team[name].machine.ledger.apply(SubmitTask(str(number), spec, team.instant.node - 5))
+    follower = team.others(team.leader)[0]
+    if trouble == 'no leader':
+        team.loses = lambda *_: True
+    elif trouble == 'fall':
+        team[follower].report = FALLEN
+    else:
+        team[team.leader].machine.ledger.files[follower] = {"skill 'dance'": 1}
+    return team
+
+
+@pytest.mark.parametrize('trouble', ['no leader', 'fall', 'other files'])
+def test_in_trouble_too_twice_the_backlog_makes_no_step_longer(trouble):
+    def longest(count):
+        backlog = [{'exclusive': False, **BACKLOGS['fan'](n)} for n in range(1, count)]
+        team = troubled_team([NEVER, *backlog], trouble)
+        team.run(6.0 if trouble == 'no leader' else 2.0)
+        assert bool(team['r1'].reports('alone')) == (trouble == 'no leader')
+        return most_calls_of_a_step(team, lambda team: team.run(0.3))
+
+    assert longest(8 * SEARCHED) < 1.2 * longest(4 * SEARCHED)
+
+
+def test_without_a_leader_a_shared_task_is_found_among_many_exclusive_ones():
+    backlog = [{}] * SEARCHED + [{'exclusive': False}] + [{}] * SEARCHED
+    team = troubled_team(backlog, 'no leader')
+    team.run_until(lambda: team['r1'].reports('task_begun_alone'))
+    assert team['r1'].reports('task_begun_alone')[0].task_id == task_name(SEARCHED + 1)

@@ -26,7 +26,8 @@ SCHEDULE = 'schedule'
 """The label that names the schedule which has made a task."""
 OWN, URGENT, TIMED, RESTORED = 'own', 'urgent', 'timed', 'restored'
 """A task is the team's own; has a high priority; has a deadline; may have been done."""
-HAND_OVER = 'hand_over'
+HAND_OVER, LOADED, TOGETHER = 'hand_over', 'loaded', 'together'
+"""A task is a part of a hand-over; has reports of loads; may take several robots at once."""
 UNDONE = (TaskState.FAILED, TaskState.CANCELLED)
 
 Age: TypeAlias = tuple[int, TaskId]
@@ -42,6 +43,7 @@ class TaskIndex:
     def __init__(self) -> None:
         self.tasks: dict[TaskId, Task] = {}
         self.open: dict[TaskId, Task] = {}
+        self.ended: dict[TaskId, Task] = {}
         self.counts: Counter[TaskState] = Counter()
         self.waiting: dict[TaskId, _Turn] = {}
         """The tasks that an auction may offer."""
@@ -79,7 +81,8 @@ class TaskIndex:
             self.open[task_id] = task
             is_linked = spec.predecessors or spec.starts_with or spec.requester == TEAM
             is_pressing = spec.deadline_s or spec.priority >= HIGH_PRIORITY
-            if is_linked or is_pressing or spec.labels or task.is_interrupted:
+            is_special = task.is_interrupted or task.loads or task.group or spec.robots_needed > 1
+            if is_linked or is_pressing or is_special or spec.labels:
                 self._mark(task)
             if task.state is TaskState.PENDING and not (task.is_interrupted or is_withheld):
                 self._queue(task)
@@ -87,8 +90,9 @@ class TaskIndex:
                 if task.is_at_work(robot):
                     self.held.setdefault(robot, {})[task_id] = None
                     self.paths.pop(robot, None)
-        elif was_open:
-            del self.open[task_id]
+        else:
+            self.open.pop(task_id, None)
+            self.ended[task_id] = task
         if spec.predecessors or task_id in self.successors or self.inheritance.found:
             self._follow_links(old if was_open else None, task)
 
@@ -135,6 +139,7 @@ class TaskIndex:
 
     def _withdraw(self, task: Task) -> None:
         self.counts[task.state] -= 1
+        self.ended.pop(task.id, None)
         for robot in task.crew:
             self.held.get(robot, {}).pop(task.id, None)
             self.paths.pop(robot, None)
@@ -202,6 +207,10 @@ def _marks(task: Task) -> Iterator[str]:
         yield TIMED
     if task.hand_over:
         yield HAND_OVER
+    if task.loads:
+        yield LOADED
+    if task.group or spec.robots_needed > 1:
+        yield TOGETHER
     if task.may_have_been_done:
         yield RESTORED
     for name in (SCHEDULE, CLEANUP_OF):

@@ -31,6 +31,7 @@ from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leaderless.deeds import Deeds
 from muster.core.ledger.commands import CreditTask
+from muster.core.ledger.ranking.shortlist import Shortlist
 from muster.core.ledger.task import Task, digest, wants_credit
 from muster.core.types import Instant, Outcome, RobotId, Severity, TaskId, TaskSpec, TaskState
 
@@ -69,6 +70,8 @@ class Alone:
         self._at_it: TaskId = ''
         self._priced_at = -math.inf
         self._failed: set[TaskId] = set()
+        self._shortlist = Shortlist(replica.ledger)
+        self._offered: set[TaskId] = set()
         self._attempts: dict[TaskId, int] = {}
         self._done = replica.owed
         self._deeds = Deeds(config.me, replica.ledger, outbox)
@@ -252,9 +255,10 @@ class Alone:
         horizon = now.node + self._config.auction.lookahead_s
         done = {one for one, claim in consensus.claims.items() if claim.is_over and claim.winner}
         tasks = self._ledger.tasks
-        return [
+        self._shortlist.rewind()
+        offered = [
             task.id
-            for task in self._ledger.waiting_tasks()
+            for task in self._shortlist.tasks(horizon, self._offered)
             if not task.spec.exclusive
             and not task.group
             and task.id not in self._failed
@@ -263,6 +267,9 @@ class Alone:
                 one in done or tasks[one].state is TaskState.DONE for one in task.spec.predecessors
             )
         ]
+        claims = consensus.claims
+        self._offered = {one for one in offered if one not in claims or not claims[one].is_over}
+        return offered
 
     def _price(self, path: Sequence[TaskId], lots: Sequence[TaskId]) -> Sequence[Price | None]:
         tasks = self._ledger.tasks

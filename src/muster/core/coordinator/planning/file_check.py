@@ -30,6 +30,7 @@ from muster.core.coordinator.planning.unknown import UnknownWork, missing_capabi
 from muster.core.ledger.commands import DescribeRobot
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.ranking.shortlist import front_of
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId
 
@@ -89,7 +90,7 @@ def skill_to_learn(ledger: Ledger, robot: RobotId) -> str:
     others = [files for files in ledger.files.values() if files != own]
     if own is None or not others:
         return ''
-    kinds = {kind for task in ledger.waiting_tasks() for kind in kinds_of(task.spec)}
+    kinds = {kind for task in front_of(ledger) for kind in kinds_of(task.spec)}
     needed = map(skill_entry, sorted(kinds))
     return next((one for one in needed if one not in own and any(one in f for f in others)), '')
 

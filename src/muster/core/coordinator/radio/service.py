@@ -22,6 +22,7 @@ from muster.core.floor.messages import FloorGrant, FloorReport
 from muster.core.ledger.commands import SetRadio
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.task_index import LOADED
 from muster.core.loads import IN_HANDS
 from muster.core.progress.alerts import DEAD_SPOT, KEEPS_RESTARTING, Line
 from muster.core.remedies import Remedy
@@ -130,7 +131,8 @@ class RadioService:
 
 def _has_left_a_load(robot: RobotId, ledger: Ledger) -> bool:
     """Return whether a robot last reported the load of an open task to be in its hands."""
-    reports = (x for task in ledger.open_tasks() for x in task.loads or () if x.robot == robot)
+    tasks = ledger.index.marked(LOADED)
+    reports = (x for task in tasks for x in task.loads or () if x.robot == robot)
     return any(one.event in IN_HANDS for one in {x.name: x for x in reports}.values())
 
 

@@ -65,7 +65,7 @@ class Rescue:
         return not any(
             _is_about(task.spec, (robot,))
             and (not task.state.is_final or now.node - task.ended_at < AGAIN_S)
-            for task in self._ledger.tasks.values()
+            for task in (*self._ledger.index.marked(OWN), *self._ledger.index.ended.values())
         )
 
 

@@ -17,6 +17,7 @@ from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.requests.company import count_missing
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
+from muster.core.ledger.task_index import TOGETHER
 from muster.core.types import GroupId, RobotId, RobotProfile, TaskId
 
 Crews: TypeAlias = Mapping[GroupId, Mapping[RobotId, RobotProfile]]
@@ -40,7 +41,7 @@ def task_that_needs(
 
 def _companies(ledger: Ledger) -> Iterator[tuple[Task, ...]]:
     """What takes several robots at one moment. Any other task can follow its robot."""
-    for task in ledger.open_tasks():
+    for task in ledger.index.marked(TOGETHER):
         mates = ledger.setting_out_with(task)
         if len(mates) > 1 and mates[0].id == task.id:
             yield mates

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Chooses the waiting tasks that one step of a leader considers.
+"""Chooses the waiting tasks that one step considers.
 
 A short backlog is taken whole. Of a long one, a step takes the oldest, the most urgent and the
 newest tasks. A window passes over the rest, so that tasks which nobody can do hide no others.
@@ -35,7 +35,7 @@ def front_of(ledger: LedgerState, each: int = PART) -> Sequence[Task]:
 
 
 class Shortlist:
-    """Kept by a leader for one term."""
+    """Kept by a leader for one term, and by a robot for its work without a leader."""
 
     def __init__(self, ledger: LedgerState) -> None:
         self._ledger = ledger
