@@ -13,9 +13,9 @@ from muster.core.progress.failures import RepeatedFailures
 from muster.core.progress.headway import Headway
 
 
-def stalled_s(states):
+def stalled_s(states, counts_aims=True):
     """The time without progress after each aim, pose and share. They come a second apart."""
-    headway = Headway()
+    headway = Headway(counts_aims)
     return [
         headway.note(*state, now) or headway.seconds(now) for now, state in enumerate(states, 10)
     ]
@@ -107,3 +107,11 @@ def test_a_walk_back_is_progress_but_a_stride_onto_trodden_floor_is_not(step):
     for now, at in enumerate([0, *[0.9, 0.55, 0.2, 0.55] * 5, 1.0]):
         headway.note('pacing', pose(at), 0, 1000 + now)
     assert headway.since == 1000
+
+
+def test_a_new_aim_need_not_count_but_the_walk_to_it_does():
+    regrasps = [(n // 2, pose(0.1 * n), 0.5) for n in range(6)]
+    assert stalled_s(regrasps) == [0, 1, 0, 1, 0, 1]
+    assert stalled_s(regrasps, counts_aims=False) == [0, 1, 2, 3, 4, 5]
+    shuttle = [(n, pose(2 * (n % 2)), 0) for n in range(9)]
+    assert not any(stalled_s(shuttle, counts_aims=False))

@@ -26,14 +26,19 @@ STANDS_M = 0.3
 
 
 class Headway:
-    """Belongs to one robot. Times are work time."""
+    """Belongs to one robot. Times are work time.
 
-    def __init__(self) -> None:
+    Without `counts_aims`, a new aim is no progress by itself: it only lets the floor and the work
+    count anew.
+    """
+
+    def __init__(self, counts_aims: bool = True) -> None:
         self.since = math.inf
         """When the robot last made progress; infinite while none is expected of it. Set it to
         infinity when the robot has nothing to do."""
         self.aimed_at = math.inf
         """When it turned to its present aim."""
+        self._counts_aims = counts_aims
         self._aim: object = None
         self._aims_here: set[object] = set()
         """Those that it has had since it came to stand where it does."""
@@ -62,10 +67,11 @@ class Headway:
             if len(self._aims_here) >= MOST_REMEMBERED:
                 self._aims_here.clear()
             self._aims_here.add(aim)
-            self._aim, self._best = aim, share
-            self._stride.update(pose, now, restart=True)
-            self.since = self.aimed_at = now
+            self._aim, self._best, self.aimed_at = aim, share, now
             self._track.clear()
+            if self._counts_aims or self.since == math.inf:
+                self._stride.update(pose, now, restart=True)
+                self.since = now
         if share > self._best:
             self._best, self.since = share, self.since if waits else now
         if math.isfinite(pose.x + pose.y) and self._stride.has_left(pose):

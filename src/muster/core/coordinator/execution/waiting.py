@@ -56,8 +56,10 @@ class Waiting:
         self._failed: dict[Errand | None, Wait] = {}
         """Why the last attempt at each open errand has failed."""
         self._headway = Headway()
-        self._across_retries = Headway()
-        """For this one, the next attempt after a failure is no progress."""
+        self._in_task = Headway(counts_aims=False)
+        """For this one, neither a new goal nor the next attempt after a failure is progress. It
+        only names the skill as a cause, and ends no work."""
+        self._task_id = ''
         self._goals: Strip | None = None
         self._goal: object = None
         self._immobile_since = math.inf
@@ -83,7 +85,7 @@ class Waiting:
         """Keep the cause of a failed errand, because no task will show it."""
         self._failed.pop(running.errand, None)
         if running.errand is not None or outcome is not Outcome.TASK_FAILED:
-            self._across_retries.since = math.inf
+            self._in_task.since = math.inf
         if running.errand is not None and outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED):
             wait = self.wait
             if wait is None or wait.kind not in (WaitKind.OBSTACLE, WaitKind.DOOR, WaitKind.LIFT):
@@ -178,7 +180,9 @@ class Waiting:
             share = now  # A gauge stands still for minutes. A dead dock raises `battery_low`.
         waits = bool(goals and self.body.wait)
         self._headway.note(aim, report.pose, share, now, waits)
-        self._across_retries.note((running.task_id, goal), report.pose, share, now, waits)
+        if running.task_id != self._task_id:
+            self._task_id, self._in_task.since = running.task_id, math.inf
+        self._in_task.note(goal, report.pose, share, now, waits)
         running.worked_s = 0.0 if goals else now - self._headway.aimed_at
         stalled_s = now - self._headway.since
         if running.is_charging:
@@ -206,7 +210,7 @@ class Waiting:
             self._obstructed_at = now
         elif stalled_s > STALL_S and (wait is None or now - self._obstructed_at < REPLAN_S):
             wait = next((x for x in (last, cause) if x and x.kind is not WaitKind.SKILL), None)
-        if wait is not None or max(stalled_s, self._across_retries.seconds(now)) < QUIET_S:
+        if wait is not None or max(stalled_s, self._in_task.seconds(now)) < QUIET_S:
             return wait
         return Wait(WaitKind.SKILL, running.spec.kind)
 
