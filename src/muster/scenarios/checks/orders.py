@@ -36,20 +36,19 @@ class Orders:
         """Those that people have moved or taken off the site."""
         self.taken_from: dict[RobotId, list[Pose2D]] = {}
         """Where people have picked each robot up, until they have told the team where it is."""
-        self.sent_at: dict[str, float] = {}
-        """When each operation was last sent."""
         self._run, run.on_located = run, self._located
         self._sent: dict[tuple[str, str], dict[RequestId, RequestId]] = {}
         """By operation and subject: each request, and the later one that was to end it."""
+        self._unanswered: dict[RequestId, tuple[str, str]] = {}
 
     def note(self, request: Request) -> None:
         """Take a request that was sent, perhaps not for the first time."""
         operation = operation_of(request).name
-        self.sent_at[operation] = self._run.agenda.now
         subject = getattr(request, 'robot', '') or getattr(request, 'task_id', '')
         subject = lane_name(request.a, request.b) if isinstance(request, SetLane) else subject
         if request.request_id not in (sent := self._sent.setdefault((operation, subject), {})):
             sent[request.request_id] = ''
+            self._unanswered[request.request_id] = operation, subject
             for ended in (self._sent.get((one, subject), {}) for one in ENDS.get(operation, ())):
                 answered = filter(self._run.ledger.answer_to, ended)
                 ended |= dict.fromkeys(answered, request.request_id)
@@ -58,6 +57,12 @@ class Orders:
         """Whether an order about a robot, a task or a lane may be in force."""
         ends = self._sent.get((operation, subject), {}).values()
         return not all(x and x.accepted for x in (self._run.ledger.answer_to(y) for y in ends))
+
+    def take_accepted(self) -> list[tuple[str, str]]:
+        """Return the operation and subject of each order accepted since the last call."""
+        answers = filter(None, map(self._run.ledger.answer_to, list(self._unanswered)))
+        answered = [(self._unanswered.pop(one.request_id), one.accepted) for one in answers]
+        return [order for order, is_accepted in answered if is_accepted]
 
     def _located(self, robot: RobotId) -> None:
         known = self.taken_from.get(robot)

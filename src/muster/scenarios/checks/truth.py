@@ -342,8 +342,6 @@ class Truth:
                 yield Fact.NOT_DUE, task.id
             if (wait := ledger.job_wait(task.id)) is not None:
                 yield Fact.UNAVAILABLE, wait.blocked_by
-        if self.now - self.orders.sent_at.get('evacuate', -math.inf) <= PERIOD_S:
-            yield Fact.EVACUATING, ''  # It may have begun and ended between two looks.
         recorded = (
             (Fact.TEAM_PAUSED, 'pause', [''] * bool(duty.pause)),
             (Fact.TEAM_PAUSED, 'hold', [''] * bool(duty.pause)),
@@ -361,7 +359,9 @@ class Truth:
                 [k for k, x in self.tasks.items() if x.is_interrupted],
             ),
         )
+        accepted = self.orders.take_accepted()  # These may have ended again between two looks.
         for fact, operation, subjects in recorded:
+            yield from ((fact, one) for kind, one in accepted if kind == operation)
             yield from ((fact, one) for one in subjects if self.orders.has(operation, one))
         for ends in ledger.closed_lanes:
             if not {*ends}.isdisjoint(duty.sites.former_names.values() if duty.sites else ()):
