@@ -173,7 +173,7 @@ class SimulatedRobot:
     _charged_s: float = 0.0
     """The part of its counted work that has taken time."""
     _busy_until: float = 0.0
-    _lives: int = 0
+    lives: int = 0
     _wall_set_by_s: float = 0.0
     _backlog: list[Event] = field(default_factory=list)
     _unheard: list[Reply | Report | Warn] = field(default_factory=list)
@@ -242,7 +242,7 @@ class SimulatedRobot:
         """Start the process from what is on the disk."""
         if self.host is not None or self.applicant is not None or self.is_away:
             return
-        self._lives += 1
+        self.lives += 1
         for one in self.shared.robots.values():
             one.is_known_dead = False
         self.clock = replace(self.clock, skew_s=self.clock.skew_s + self._wall_set_by_s)
@@ -251,23 +251,23 @@ class SimulatedRobot:
         self._charged_s = self._busy_until = 0.0
         if self._keyring is not None:
             self._doorkeeper = Doorkeeper(self._keyring)
-        rng = random.Random(f'{self.seed}/{self.name}/{self._lives}')
+        rng = random.Random(f'{self.seed}/{self.name}/{self.lives}')
         own = self.disks['']
         if not own.records:
             self.stored_stops = NO_STOPS
         if self.contacts and not belongs(own.records):
             own.records.clear()
             self.applicant = Applicant(self.config, self.contacts, rng, self.now())
-            self._tick(self._lives)
+            self._tick(self.lives)
             return
         records = {group: tuple(disk.records) for group, disk in self.disks.items()}
-        secret = f'{self.name}/{self._lives}'
+        secret = f'{self.name}/{self.lives}'
         stops = StopKeeper(self.name, stoppable(self.config), secret, self.stored_stops)
         config = replace(self.config, stops=stops, follows_crash=self.has_crashed)
         self.host = Host(config, self.groups, records, rng, self.now())
         self.shared.referee.booted(self.name, self.host)
         self._perform(self.host.start())
-        life = self._lives
+        life = self.lives
         link = ProcessLink(lambda: self.now().steady, self._lease_remaining_s)
         self.body.process_started(partial(self._from_body, life), link)
         if self.shared.broker is not None:
@@ -331,7 +331,7 @@ class SimulatedRobot:
             return
         self.is_stalled = False
         self.body.process_resumed()
-        self._tick(self._lives)
+        self._tick(self.lives)
         backlog, self._backlog = self._backlog, []
         for event in backlog:
             self._step(event)
@@ -416,7 +416,7 @@ class SimulatedRobot:
         return self.host.coordinator.body_lease_s(now) if self.host is not None else 0.0
 
     def _from_body(self, life: int, event: Event) -> None:
-        if life == self._lives:
+        if life == self.lives:
             self._step(event)
 
     def _ask_to_join(self, applicant: Applicant, event: Event | None) -> None:
@@ -432,11 +432,11 @@ class SimulatedRobot:
             self.boot()
 
     def _durable(self, life: int, group: GroupId, sequence: int) -> None:
-        if life == self._lives:
+        if life == self.lives:
             self._step(Persisted(sequence, group))
 
     def _refused(self, life: int, group: GroupId) -> None:
-        if life == self._lives:
+        if life == self.lives:
             self._step(StorageFailed('the disk refuses to write', group))
 
     def _step(self, event: Event) -> None:
@@ -449,7 +449,7 @@ class SimulatedRobot:
             return
         agenda = self.shared.agenda
         if agenda.now < self._busy_until:
-            agenda.at(self._busy_until, partial(self._from_body, self._lives, event))
+            agenda.at(self._busy_until, partial(self._from_body, self.lives, event))
             return
         try:
             self._perform(self.host.step(event, self.clock.read(agenda.now)))
@@ -458,11 +458,11 @@ class SimulatedRobot:
         self._set_alarm()
 
     def _tick(self, life: int) -> None:
-        if self.applicant is not None and life == self._lives:
+        if self.applicant is not None and life == self.lives:
             self._alarm = 0.0
             self._ask_to_join(self.applicant, None)
             self._set_alarm()
-        if self.host is None or life != self._lives or self.is_stalled:
+        if self.host is None or life != self.lives or self.is_stalled:
             return
         self._alarm = 0.0
         self._perform(self.host.tick(self.now()))
@@ -489,7 +489,7 @@ class SimulatedRobot:
 
     def _arm(self, at: float) -> None:
         self._alarm = at
-        self.shared.agenda.at(at, partial(self._ring, self._lives, at))
+        self.shared.agenda.at(at, partial(self._ring, self.lives, at))
 
     def _ring(self, life: int, at: float) -> None:
         """As on a robot, there is no tick for something that has been done meanwhile."""
@@ -510,7 +510,7 @@ class SimulatedRobot:
                     self._send(effect)
                 case Persist():
                     self.shared.referee.writes(self.name, effect)
-                    life, group = self._lives, effect.group
+                    life, group = self.lives, effect.group
                     self.disks[group].write(
                         effect,
                         partial(self._durable, life, group),
@@ -540,7 +540,7 @@ class SimulatedRobot:
                 case Search():
                     self._search(effect)
                 case Allocate():
-                    self.shared.agenda.after(0.0, partial(self._allocate, self._lives, effect))
+                    self.shared.agenda.after(0.0, partial(self._allocate, self.lives, effect))
                 case Warn():
                     if effect.is_active and effect.code == 'battery_low':
                         self.body.warned_of_battery()
@@ -563,16 +563,16 @@ class SimulatedRobot:
 
     def _allocate(self, life: int, effect: Allocate) -> None:
         """An allocator takes no virtual time, so that a run repeats on any computer."""
-        if life == self._lives:
+        if life == self.lives:
             self._step(self.allocator.run(effect))
 
     def _search(self, effect: Search) -> None:
         """Search for a fixed number of steps, and be done when the time for it is over. Compiled
         or not, the answer is the same; compiled, a run takes a fraction of the time."""
-        life = self._lives
+        life = self.lives
 
         def come_back() -> None:
-            if life == self._lives:
+            if life == self.lives:
                 with kernel.running(compiled=kernel.can_compile()):
                     plan = improve(
                         effect.problem,

@@ -36,6 +36,8 @@ class Orders:
         """Those that people have moved or taken off the site."""
         self.taken_from: dict[RobotId, list[Pose2D]] = {}
         """Where people have picked each robot up, until they have told the team where it is."""
+        self.to_confirm: set[RobotId] = set()
+        """Robots that have restarted at an origin, until people have told them where they are."""
         self._run, run.on_located = run, self._located
         self._sent: dict[tuple[str, str], dict[RequestId, RequestId]] = {}
         """By operation and subject: each request, and the later one that was to end it."""
@@ -65,6 +67,7 @@ class Orders:
         return [order for order, is_accepted in answered if is_accepted]
 
     def _located(self, robot: RobotId) -> None:
+        self.to_confirm.discard(robot)
         known = self.taken_from.get(robot)
 
         def forget() -> None:

@@ -25,7 +25,9 @@ class Track:
         self.stalled_s = 0.0
         """[s] that it has spent on this work since it last got on."""
         self.advanced_at = 0.0
-        self.moved_at = 0.0
+        self.moved_at = self.heard_at = 0.0
+        self.lives = 1
+        """How often its process has been started."""
         self.worked_s = 0.0
         """[s] of this attempt that have counted as work on the spot."""
         self.share = self.battery = 0.0

@@ -37,8 +37,9 @@ STALLS_S = 5.0
 MOST_WATCHED = 16
 DOCKED_S = 600.0
 """[s] for which a robot at a dock may wait for a swap, or for a coarse gauge to move."""
-ORIGIN_M = 0.2
-"""[m] from its start, or from the map's origin, within which a true pose looks like a reset."""
+ORIGIN_M, ORIGIN_RAD = 0.2, 0.1
+"""[m] and [rad] from its start, or from the map's origin, within which a true pose looks like that
+of odometry after a reset."""
 HANDLING_S = 10.0
 """[s] that work on the spot may take beyond its ordered duration."""
 
@@ -163,8 +164,9 @@ class Truth:
         for name in run.robots:
             facts += [(Fact.CUT_OFF, name)] * (run.links.linked_s(name) <= PERIOD_S)
         self._seen |= dict.fromkeys(facts, self.now)
-        for name in (x for x in self.tracks if not self.holds(x, Fact.SILENT, Fact.CUT_OFF)):
-            self.tracks[name].heard_pose = self.tracks[name].pose
+        for name, track in self.tracks.items():
+            if not self.holds(name, Fact.SILENT, Fact.CUT_OFF):
+                track.heard_pose, track.heard_at = track.pose, self.now
         is_starting = run.links.changed_at <= PERIOD_S and self.now < STALLS_S
         if not is_starting and (run.terrain.obstacles or any(x not in ROUTINE for x, _ in facts)):
             self.disturbed_at = self.now
@@ -269,9 +271,8 @@ class Truth:
                 track.advance(self.now)
         track.share, track.battery = max(track.share, body.last.progress), body.battery.level
         check = body.executor.pose_check if body.executor else None
-        is_doubtful = name in self.orders.taken_from or bool(
-            check and not check.is_checked and self._is_at_an_origin(name)
-        )
+        # A body that was carried off but doubts nothing has no excuse.
+        is_carried_off = name in self.orders.taken_from and (not check or bool(check.problem))
         return {
             Fact.SILENT: not robot.is_up or robot.is_stalled,
             Fact.NO_RADIO: not robot.has_radio,
@@ -280,17 +281,26 @@ class Truth:
             Fact.FALLEN: body.has_fallen,
             Fact.STOPPED: body.is_stopped,
             Fact.DEFECTIVE: bool(body.defects) or not body.battery.level,
-            Fact.DISPLACED: is_doubtful and (not check or bool(check.problem)),
+            Fact.DISPLACED: self._has_restarted_at_an_origin(name) or is_carried_off,
             Fact.OFF_THE_FLOOR: name in self.orders.in_workshop,
             Fact.AT_WORK: work is not None,
             Fact.LOADED: bool(load),
             Fact.RUN_DOWN: body.battery.level < robot.config.own_motion.charge_below,
         }
 
-    def _is_at_an_origin(self, name: RobotId) -> bool:
-        at = self.bodies[name].pose
-        origins = Pose2D(0.0, 0.0, 0.0, at.level), self._starts[name]
-        return any(separation(at, one) < ORIGIN_M for one in origins)
+    def _has_restarted_at_an_origin(self, name: RobotId) -> bool:
+        """Whether a robot still stands at an origin where the team may not have known it to be."""
+        track, lives = self.tracks[name], self.run.robots[name].lives
+        if lives > track.lives and track.moved_at > max(0.0, track.heard_at - STALE_S):
+            self.orders.to_confirm.add(name)
+        at, track.lives = track.pose, max(lives, track.lives)
+        if not any(
+            separation(at, one) < ORIGIN_M
+            and abs(math.remainder(at.yaw - one.yaw, math.tau)) < ORIGIN_RAD
+            for one in (Pose2D(0.0, 0.0, 0.0, at.level), self._starts[name])
+        ):
+            self.orders.to_confirm.discard(name)
+        return name in self.orders.to_confirm
 
     def _of_vehicle(self, name: RobotId) -> dict[Fact, bool]:
         assert self.run.fleet is not None
