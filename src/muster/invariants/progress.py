@@ -3,10 +3,13 @@
 
 """I4: work is awarded within a bounded time, that of a dead robot too.
 
-The clock of a waiting task runs only while the team could award it: a majority of the robots
-lives, and a capable one that is fit and not sent home has room in its schedule. It also stands
-while a lane is closed, and once the site has changed: whether a way leads to the task is then
-more than a history tells. It runs in work time, the slower of the recorder's steady clock and
+`Waits` times and judges the waits of every run. In virtual time, the referees tell it which waits
+the team could end; the rest of this module reads that from a recorded history.
+
+There, the clock of a waiting task runs only while the team could award it: a majority of the
+robots lives, and a capable one that is fit and not sent home has room in its schedule. It also
+stands while a lane is closed, and once the site has changed: whether a way leads to the task is
+then more than a history tells. It runs in work time, the slower of the recorder's steady clock and
 simulated time: leases and elections go by the one, and faults and busy bodies by the other.
 
 A task that is given back or refused because a robot blocks it waits until that one is back. This
@@ -16,7 +19,7 @@ counts only while an injected fault has felled, killed, frozen, blinded or cut o
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Hashable, Iterable
 from dataclasses import dataclass, field
 
 from muster.core.types import ConfigurationError, RobotId, TaskId
@@ -58,7 +61,22 @@ class ProgressBounds:
                 raise ConfigurationError(f'{name} is {getattr(self, name)}, but must be positive')
 
 
-@dataclass
+class Waits:
+    """Counts the time in which the team could have ended each wait, and compares it to a bound."""
+
+    def __init__(self) -> None:
+        self.lasted_s: dict[Hashable, float] = {}
+
+    def elapse(self, seconds: float, avoidable: Iterable[Hashable]) -> None:
+        """Let time pass for some waits. The others stand still."""
+        for key in avoidable:
+            self.lasted_s[key] = self.lasted_s.get(key, 0.0) + seconds
+
+    def is_overdue(self, key: Hashable, bound_s: float) -> bool:
+        return self.lasted_s.setdefault(key, 0.0) > bound_s
+
+
+@dataclass(eq=False)
 class _Wait:
     """A task that nobody works on."""
 
@@ -66,8 +84,6 @@ class _Wait:
     since: Record
     is_orphan: bool
     """It was the work of a robot that died."""
-    lasted_s: float = 0.0
-    """[s] of that time in which the team could have awarded it."""
     blocker: RobotId = ''
     """The robot that was in its way."""
 
@@ -131,7 +147,7 @@ class _Replay:
         self._ledger = ledger
         self._team = _Team()
         self._waits: dict[TaskId, _Wait] = {}
-        self._awards: list[_Wait] = []
+        self._timer, self._awards = Waits(), list[_Wait]()
         self._offences: list[Offence] = []
         self._steps: dict[str, Callable[[Record], None]] = {
             'task_submitted': self._submitted,
@@ -167,10 +183,8 @@ class _Replay:
         alive = self._team.alive.intersection(self._bounds.robots) - self._team.offline
         if 2 * len(alive) <= len(self._bounds.robots) or self._team.closed_lanes:
             return
-        for wait in self._waits.values():
-            is_blocked = self._team.is_down(wait.blocker, node_time)
-            if not is_blocked and self._is_awardable(wait.task_id, node_time):
-                wait.lasted_s += seconds
+        free = (x for x in self._waits.values() if not self._team.is_down(x.blocker, node_time))
+        self._timer.elapse(seconds, (x for x in free if self._is_awardable(x.task_id, node_time)))
 
     def apply(self, record: Record) -> None:
         step = self._steps.get(record.kind)
@@ -190,11 +204,9 @@ class _Replay:
             ('re-award', orphans, self._bounds.reaward_s),
         ):
             if waits:
-                worst = max(waits, key=lambda wait: wait.lasted_s)
-                evidence += (
-                    f'; longest {name} {worst.lasted_s:.2f} s ({worst.task_id}, '
-                    f'bound {bound:.2f} s)'
-                )
+                worst = max(waits, key=self._timer.lasted_s.__getitem__)
+                took = f'{self._timer.lasted_s[worst]:.2f} s'
+                evidence += f'; longest {name} {took} ({worst.task_id}, bound {bound:.2f} s)'
         if blocked := sum(bool(wait.blocker) for wait in self._awards):
             evidence += f'; {blocked} not timed while a disabled robot was in the way'
         return Verdict(
@@ -311,14 +323,12 @@ class _Replay:
 
     def _judge(self, wait: _Wait, award: Record | None) -> None:
         bound = self._bounds.reaward_s if wait.is_orphan else self._bounds.award_s
-        if wait.lasted_s <= bound:
+        if not self._timer.is_overdue(wait, bound):
             return
         why = f'after the death of {wait.since.subject}' if wait.is_orphan else wait.since.kind
         ended = 'was awarded' if award is not None else 'was still not awarded'
-        self._offences.append(
-            Offence(
-                f'{wait.task_id} ({why}) {ended} after {wait.lasted_s:.2f} s in which a capable '
-                f'robot had room; bound {bound:.2f} s',
-                (wait.since,) if award is None else (wait.since, award),
-            )
+        text = (
+            f'{wait.task_id} ({why}) {ended} after {self._timer.lasted_s[wait]:.2f} s in which a '
+            f'capable robot had room; bound {bound:.2f} s'
         )
+        self._offences.append(Offence(text, (wait.since, award) if award else (wait.since,)))

@@ -1,11 +1,15 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""I9: teammates do not touch, judged by the true positions that a simulator recorded."""
+"""I9: teammates do not touch.
+
+`Contacts` judges the true distances of bodies, as they arise in virtual time or from a film.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import combinations, pairwise
 from typing import Any
 
 import msgspec
@@ -49,6 +53,38 @@ class Separation(msgspec.Struct, frozen=True):
     """The nearest pair, and then every other pair that touched."""
 
 
+class Contacts:
+    """Follows pairs of round bodies. Those that are put down on each other must part first.
+
+    Parameters
+    ----------
+    parted_m : [m] of clearance at which a contact has ended.
+    """
+
+    def __init__(self, parted_m: float = 0.0) -> None:
+        self.radii: dict[RobotId, float] = {}
+        """[m] A body that is missing has the usual size."""
+        self.touching: dict[frozenset[RobotId], bool] = {}
+        """The pairs that have not parted yet, and whether they were put down so."""
+        self.nearest: dict[frozenset[RobotId], Approach] = {}
+        self._parted_m = parted_m
+
+    def touch_m(self, a: RobotId, b: RobotId) -> float:
+        """[m] between the centres of two bodies that touch."""
+        return self.radii.get(a, TOUCH_M / 2) + self.radii.get(b, TOUCH_M / 2)
+
+    def see(self, a: RobotId, b: RobotId, metres: float, at: float, is_put: bool = False) -> bool:
+        """Take the distance between two centres, and return whether a contact begins with it."""
+        pair, touch_m = frozenset((a, b)), self.touch_m(a, b)
+        if metres >= touch_m + self._parted_m and self.touching.pop(pair, False):
+            del self.nearest[pair]
+        if pair not in self.nearest or metres < self.nearest[pair].metres:
+            self.nearest[pair] = Approach((a, b), metres, at, touch_m)
+        if is_new := metres < touch_m and pair not in self.touching:
+            self.touching[pair] = is_put
+        return is_new
+
+
 def measure_separation(
     robots: Sequence[RobotId],
     times: NDArray[Any],
@@ -57,24 +93,21 @@ def measure_separation(
 ) -> Separation:
     """Compare all pairs of bodies, up to the first frame with an invalid position.
 
-    `positions` has the shape (frames, robots, 2). Bodies that overlap at the start count only
-    once they have parted, as in the deterministic simulation. A robot that `radii` lacks has the
-    usual size.
+    `positions` has the shape (frames, robots, 2).
     """
     frames = int(np.isfinite(positions).all(axis=(1, 2)).cumprod().sum())
     if not frames:
         return Separation()
     points = positions[:frames, :, 0] + 1j * positions[:frames, :, 1]
-    radius = [(radii or {}).get(robot, TOUCH_M / 2) for robot in robots]
-    found = []
-    for index, robot in enumerate(robots):
-        for other in range(index + 1, len(robots)):
-            gaps = np.abs(points[:, index] - points[:, other])
-            pair, touch_m = (robot, robots[other]), radius[index] + radius[other]
-            parted = int(np.argmax(gaps >= touch_m))
-            frame = parted + int(gaps[parted:].argmin())
-            found.append(Approach(pair, float(gaps[frame]), float(times[frame]), touch_m))
-    found.sort(key=lambda one: one.clearance_m)
+    contacts = Contacts()
+    contacts.radii.update(radii or {})
+    for (a, one), (b, other) in combinations(zip(robots, points.T, strict=True), 2):
+        gaps = np.abs(one - other)
+        changes = np.flatnonzero(np.diff(gaps < contacts.touch_m(a, b))) + 1
+        for first, end in pairwise((0, *changes.tolist(), frames)):
+            frame = first + int(gaps[first:end].argmin())  # No other frame of these can matter.
+            contacts.see(a, b, float(gaps[frame]), float(times[frame]), is_put=not first)
+    found = sorted(contacts.nearest.values(), key=lambda one: one.clearance_m)
     nearest = (*found[:1], *(one for one in found[1:] if one.clearance_m < 0.0))
     return Separation(frames, float(times[frames - 1]), nearest)
 

@@ -16,7 +16,7 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 
 from muster.core.types import Pose2D, RobotId, separation
-from muster.invariants.separation import TOUCH_M as TOUCH_M
+from muster.invariants.separation import TOUCH_M, Contacts
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.geometry import point_of, to_path
@@ -90,14 +90,12 @@ class Crowd:
         self._is_there = is_there
         self._agenda = agenda
         self._poses: dict[RobotId, Pose2D] = {}
-        self._wider_m: dict[RobotId, float] = {}
-        """By how much the radius of a body exceeds that of a usual robot."""
+        self._contacts = Contacts(APART_M - TOUCH_M)
         self._radii: dict[RobotId, float] = {}
         """Of the robots."""
         self.outlines = Outlines(self._poses, self._radii)
         self._hitting: set[tuple[RobotId, str]] = set()
         """The robots that touch an outline or a wall, each with what it touches."""
-        self._touching: set[frozenset[RobotId]] = set()
         self._working: set[RobotId] = set()
         self._walks: dict[RobotId, _Walk] = {}
         """Of the bodies that want to walk."""
@@ -105,18 +103,16 @@ class Crowd:
     def appears(self, robot: RobotId, at: Pose2D, radius_m: float | None = None) -> None:
         """A body is put on the floor. It may overlap others until they have parted."""
         if radius_m is not None:
-            self._wider_m[robot] = radius_m - TOUCH_M / 2
+            self._contacts.radii[robot] = radius_m
         self._poses[robot] = at
-        for other in self._poses:
-            if other != robot and self._between(robot, other) < TOUCH_M:
+        for other, pose in self._poses.items():
+            facts = robot, other, separation(at, pose), self._agenda.now
+            if other != robot and self._contacts.see(*facts, is_put=True):
                 self.exemptions[Exemption.OVERLAP_AT_START] += 1
-                self._touching.add(frozenset((robot, other)))
 
     def measures(self, robot: RobotId, radius_m: float) -> None:
         """A robot that is about to appear has some radius."""
-        self._radii[robot] = radius_m
-        if radius_m != TOUCH_M / 2:
-            self._wider_m[robot] = radius_m - TOUCH_M / 2
+        self._radii[robot] = self._contacts.radii[robot] = radius_m
 
     def is_guided(self, robot: RobotId, wall: str) -> None:
         """A robot has moved while the team could control its floor.
@@ -140,27 +136,23 @@ class Crowd:
     def moved(self, robot: RobotId, at: Pose2D) -> None:
         """A body has walked, or was carried, to a pose."""
         self._poses[robot] = at
-        reach_m = math.inf if self._touching or self._wider_m else max(APART_M, self.least_gap_m)
+        contacts = self._contacts
+        reach_m = max(APART_M, self.least_gap_m) + 2 * max(contacts.radii.values(), default=0.0)
         for other, pose in self._poses.items():
-            if abs(pose.x - at.x) > reach_m or other == robot:
+            if other == robot or (abs(pose.x - at.x) > reach_m and not contacts.touching):
                 continue
-            metres = self._between(robot, other)
-            own = (self._wider_m.get(x, 0.0) for x in (robot, other) if x in self._radii)
-            gap_m = metres + sum(own) if self._wider_m else metres
+            metres = separation(at, pose)
+            vehicles = (x for x in (robot, other) if x not in self._radii and x in contacts.radii)
+            gap_m = metres - sum(contacts.radii[x] - TOUCH_M / 2 for x in vehicles)
             if gap_m < self.least_gap_m and self._is_there(other):
                 self.least_gap_m = gap_m
-            if metres > APART_M and not self._touching:
+            if not contacts.see(robot, other, metres, self._agenda.now):
                 continue
-            pair = frozenset((robot, other))
-            if metres > APART_M:
-                self._touching.discard(pair)
-            elif metres < TOUCH_M and not self._is_there(other):
-                self.exemptions[Exemption.TAKEN_AWAY] += pair not in self._touching
-                self._touching.add(pair)  # it may appear there
-            elif metres < TOUCH_M and pair not in self._touching:
-                self._touching.add(pair)
+            if self._is_there(other):
                 self.contacts += 1
                 self._found('I9', f'{robot} walks into {other} at ({at.x:.1f}, {at.y:.1f})')
+            else:
+                self.exemptions[Exemption.TAKEN_AWAY] += 1
 
     def strives(
         self, robot: RobotId, at: Pose2D, path: Sequence[Pose2D], is_working: bool
@@ -189,11 +181,6 @@ class Crowd:
         if stood_s > STANDSTILL_S:
             where = f'({at.x:.1f}, {at.y:.1f})'
             self.on_stall(f'{robot} has stood or paced at {where} for {stood_s:.0f} s')
-
-    def _between(self, one: RobotId, other: RobotId) -> float:
-        """[m] between the centres of two robots that would leave the same gap as these bodies."""
-        wider_m = self._wider_m.get(one, 0.0) + self._wider_m.get(other, 0.0)
-        return separation(self._poses[one], self._poses[other]) - wider_m
 
     def _is_behind_work(self, at: Pose2D, path: Sequence[Pose2D]) -> bool:
         workers = (self._poses[robot] for robot in self._working)

@@ -9,7 +9,8 @@ and nothing about who can talk or work has changed since.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable
+from collections.abc import Hashable, Iterable, Iterator
+from typing import TypeVar
 
 from muster.core.allocation.capabilities import shortfall, slots, unfilled
 from muster.core.allocation.config import AUCTION
@@ -20,8 +21,12 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskState
+from muster.invariants.progress import Waits
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
+Key = TypeVar('Key', bound=Hashable)
+Able = tuple[frozenset[RobotId], frozenset[RobotId]]
+"""Robots that can talk to each other, and those of them who can work."""
 CHECK_S = 0.25
 PROMPT_S = 1.0
 """[s] A confirmation that is planned to take at most this long is checked as overdue at once."""
@@ -52,33 +57,40 @@ class ProgressReferee:
         self._vehicles = config.vehicles
         """They have no lease, so their tasks stay with them however long they are silent."""
         self._period_s = CHECK_S * config.poll_scale
-        self._able: tuple[frozenset[RobotId], frozenset[RobotId]] | None = None
-        self._stuck_since: dict[Hashable, float] = {}
+        self._waits = Waits()
+        self._situation: object = None
         self._is_time_lost = False
         """The team's time may have jumped (docs/architecture.md): all robots were off, or one was
         elected before it was told the time. Earliest starts may be far off now."""
 
     def check(self) -> None:
         """Look once, and again a period later."""
-        now = self._shared.agenda.now
+        for text in self._stalls():
+            self._shared.referee.on_stall(text)
+        self._shared.agenda.after(self._period_s, self.check)
+
+    def _stalls(self) -> Iterator[str]:
         running = [robot for robot in self._shared.robots.values() if robot.is_up]
         self._is_time_lost |= not running or any(map(_has_brought_its_clock, running))
-        able = None if self.is_suspended else self._who_is_able()
-        if able is None or able != self._able:
-            self._stuck_since.clear()
-        self._able = able
-        if able is not None:
-            ledger = self._newest_ledger(able[0])
-            stuck = self._standstills(ledger, *able)
-            self._stuck_since = {key: self._stuck_since.get(key, now) for key in stuck}
-            for key, since in self._stuck_since.items():
-                late_s = now - since - self._longer_wait_s(key, ledger)
-                self.worst_s = max(self.worst_s, late_s)
-                if late_s > self.bound_s:
-                    helpers = f'{", ".join(sorted(able[1]))} could have helped'
-                    text = f'{stuck[key]} since {since:.2f} s, though {helpers}'
-                    self._shared.referee.on_stall(text)
-        self._shared.agenda.after(self._period_s, self.check)
+        if self.is_suspended or (able := self._who_is_able()) is None:
+            self._situation = None
+            return
+        ledger = self._newest_ledger(able[0])
+        stuck = self._standstills(ledger, *able)
+        for key, since in self._time(able, stuck):
+            longer_s = self._longer_wait_s(key, ledger)
+            self.worst_s = max(self.worst_s, self._waits.lasted_s[key] - longer_s)
+            if self._waits.is_overdue(key, self.bound_s + longer_s):
+                helpers = ', '.join(sorted(able[1]))
+                yield f'{stuck[key]} since {since:.2f} s, though {helpers} could have helped'
+
+    def _time(self, situation: object, stuck: Iterable[Key]) -> list[tuple[Key, float]]:
+        """Return when each wait began. All begin anew when the situation changes."""
+        self._waits.elapse(self._period_s, self._waits.lasted_s)
+        known = self._waits.lasted_s if situation == self._situation else {}
+        lasted_s = {key: known.get(key, 0.0) for key in stuck}
+        self._situation, self._waits.lasted_s = situation, dict(lasted_s.items())
+        return [(key, self._shared.agenda.now - seconds) for key, seconds in lasted_s.items()]
 
     def _longer_wait_s(self, key: Hashable, ledger: Ledger) -> float:
         """[s] for which a task may stay with a robot that is cut off, beyond the usual bound."""
@@ -99,15 +111,12 @@ class ProgressReferee:
             and not (self._is_time_lost and _has_earliest_start(task, ledger))
         }
 
-    def _who_is_able(self) -> tuple[frozenset[RobotId], frozenset[RobotId]] | None:
-        """Robots that can talk to each other, with a quorum among them, and those of them who can
-        work; None when there are no such."""
+    def _who_is_able(self) -> Able | None:
+        """None unless those who can talk to each other have a quorum."""
         group = max(self._groups(), key=len, default=[])
         return self._talking_and_fit(group) if group and self._could_decide(group) else None
 
-    def _talking_and_fit(
-        self, group: Iterable[SimulatedRobot]
-    ) -> tuple[frozenset[RobotId], frozenset[RobotId]]:
+    def _talking_and_fit(self, group: Iterable[SimulatedRobot]) -> Able:
         fit = frozenset(robot.name for robot in group if not robot.body.unfit_reason)
         return frozenset(robot.name for robot in group), fit
 
@@ -127,9 +136,6 @@ class ProgressReferee:
             return []
         if any(map(_has_unnoticed_disk_fault, robots)):
             return []
-        if not network.partitions:
-            everybody = [robot for robot in robots if robot.takes_part and robot.has_radio]
-            return [everybody] if everybody else []
         sides: dict[tuple[bool, ...], list[SimulatedRobot]] = {}
         for robot in robots:
             if robot.takes_part and robot.has_radio:

@@ -10,7 +10,7 @@ gets. A robot whose squad can decide nothing any more belongs to another one soo
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Iterator
 from operator import attrgetter
 
 from muster.core.coordinator.base.replica import Replica
@@ -21,11 +21,8 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.raft.membership import Membership
 from muster.core.types import GroupId, RobotId, TaskState
-from muster.simulation.referees.progress import ProgressReferee
+from muster.simulation.referees.progress import Able, ProgressReferee
 from muster.simulation.robot import SimulatedRobot, Surroundings
-
-Able = tuple[frozenset[RobotId], frozenset[RobotId]]
-"""Robots that can talk to each other, and those of them who can work."""
 
 
 class SquadProgress(ProgressReferee):
@@ -123,8 +120,6 @@ class AdoptionProgress(ProgressReferee):
     def __init__(self, shared: Surroundings, groups: tuple[UpperGroup, ...]) -> None:
         super().__init__(shared)
         self._upper = groups
-        self._sides: list[frozenset[RobotId]] = []
-        self._stranded_since: dict[RobotId, float] = {}
         times = groups[0].membership
         config = next(iter(shared.robots.values())).config
         elections = 3 * (1 + station.PACE) * self.election_max_s
@@ -139,24 +134,13 @@ class AdoptionProgress(ProgressReferee):
         """Until the squad is lost and dissolved, the robot has found the leader above, and is
         admitted."""
 
-    def check(self) -> None:
-        """Look once, and again a period later."""
-        now = self._shared.agenda.now
+    def _stalls(self) -> Iterator[str]:
         sides = self._groups()
         names = [frozenset(robot.name for robot in side) for side in sides]
-        if names != self._sides:
-            self._stranded_since.clear()
-        self._sides = names
-        stranded = {robot for side in sides for robot in self._stranded(side)}
-        self._stranded_since = {
-            robot: self._stranded_since.get(robot, now) for robot in sorted(stranded)
-        }
-        for robot, since in self._stranded_since.items():
+        for robot, since in self._time(names, sorted(x for y in sides for x in self._stranded(y))):
             squad = self._shared.robots[robot].squad
-            if now - since > self.bound_s + self._shared.longer_wait_s(squad, ''):
-                text = f'{robot} is left alone in {squad} since {since:.2f} s'
-                self._shared.referee.on_stall(text)
-        self._shared.agenda.after(self._period_s, self.check)
+            if self._waits.is_overdue(robot, self.bound_s + self._shared.longer_wait_s(squad, '')):
+                yield f'{robot} is left alone in {squad} since {since:.2f} s'
 
     def _stranded(self, side: list[SimulatedRobot]) -> list[RobotId]:
         """Those whose squad is no more, or has no quorum, where others could take them in."""

@@ -39,8 +39,8 @@ from muster.core.vehicles.messages import (
     VehicleState,
 )
 from muster.core.vehicles.work import CARRY
+from muster.invariants.separation import TOUCH_M
 from muster.simulation.agenda import Agenda
-from muster.simulation.referees.crowd import TOUCH_M
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.vehicles.fleet import Fleet
 
