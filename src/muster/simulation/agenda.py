@@ -9,7 +9,16 @@ from __future__ import annotations
 import heapq
 from collections.abc import Callable
 
+import msgspec
+
 from muster.core import kernel
+
+
+class Span(msgspec.Struct, frozen=True):
+    """When a fault begins and how long it lasts [s]."""
+
+    at: float
+    lasts_s: float
 
 
 class Agenda:

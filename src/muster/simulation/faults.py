@@ -9,11 +9,12 @@ Schedules are plain data, so that a failing one can be printed, and shrunk by le
 from __future__ import annotations
 
 import random
+from collections.abc import Callable
+from functools import partial
 from typing import TypeAlias
 
-import msgspec
-
 from muster.core.types import GroupId, RobotId
+from muster.simulation.agenda import Span
 from muster.simulation.vehicles.faults import VehicleFault
 
 STOLEN = 0.2
@@ -45,22 +46,22 @@ CLOCK_ERRORS_S = (-1.8e9, -86_400.0, 3600.0, 5e6, 3.2e8)
 FILE_CHANGES = ('skill', 'requirement', 'place', 'tool', 'dock', 'capability', 'cost')
 
 
-class Crash(msgspec.Struct, frozen=True, tag='crash'):
+class _OfRobot(Span, frozen=True):
+    robot: RobotId
+
+
+class Crash(Span, frozen=True, tag='crash'):
     """Processes die in the same instant, losing what their disks had not synced; they restart
     together."""
 
-    at: float
-    lasts_s: float
     robots: tuple[RobotId, ...]
     in_mid_write: bool = False
     """Wait, for a second at most, until one of their disks is writing."""
 
 
-class Partition(msgspec.Struct, frozen=True, tag='partition'):
+class Partition(Span, frozen=True, tag='partition'):
     """Robots on either side cannot hear the other."""
 
-    at: float
-    lasts_s: float
     side: tuple[RobotId, ...]
     is_one_way: bool = False
     """Those of `side` are still heard by the others."""
@@ -68,20 +69,16 @@ class Partition(msgspec.Struct, frozen=True, tag='partition'):
     """They hear both sides, and are heard by both."""
 
 
-class DeafLink(msgspec.Struct, frozen=True, tag='deaf_link'):
+class DeafLink(Span, frozen=True, tag='deaf_link'):
     """One direction of one link is dead: `listener` does not hear `sender`."""
 
-    at: float
-    lasts_s: float
     sender: RobotId
     listener: RobotId
 
 
-class BadWeather(msgspec.Struct, frozen=True, tag='bad_weather'):
+class BadWeather(Span, frozen=True, tag='bad_weather'):
     """The whole network loses, doubles and delays messages, and so reorders them."""
 
-    at: float
-    lasts_s: float
     loss: float
     """[0..1]"""
     duplication: float
@@ -92,12 +89,10 @@ class BadWeather(msgspec.Struct, frozen=True, tag='bad_weather'):
     """Whose messages it hits, both ways; everybody's if empty."""
 
 
-class ThinNetwork(msgspec.Struct, frozen=True, tag='thin_network'):
+class ThinNetwork(Span, frozen=True, tag='thin_network'):
     """Robots share a channel that carries so much. What does not get through at once waits, and
     what would wait too long is lost."""
 
-    at: float
-    lasts_s: float
     bytes_per_s: float
     queue_s: float = 0.5
     """Longest that anything waits."""
@@ -105,171 +100,112 @@ class ThinNetwork(msgspec.Struct, frozen=True, tag='thin_network'):
     """Whose messages go through it, both ways; everybody's if empty."""
 
 
-class SlowDisk(msgspec.Struct, frozen=True, tag='slow_disk'):
+class SlowDisk(Span, frozen=True, tag='slow_disk'):
     """Every sync of these robots takes `sync_s`."""
 
-    at: float
-    lasts_s: float
     robots: tuple[RobotId, ...]
     sync_s: float
 
 
-class DiskFailure(msgspec.Struct, frozen=True, tag='disk_failure'):
+class DiskFailure(_OfRobot, frozen=True, tag='disk_failure'):
     """The disk of this robot refuses every write, until it is mended and the process restarted."""
 
-    at: float
-    lasts_s: float
-    robot: RobotId
 
-
-class Stall(msgspec.Struct, frozen=True, tag='stall'):
+class Stall(_OfRobot, frozen=True, tag='stall'):
     """The process is frozen (SIGSTOP, swapping) and goes on later as if nothing had happened."""
 
-    at: float
-    lasts_s: float
-    robot: RobotId
 
-
-class BodyFault(msgspec.Struct, frozen=True, tag='body_fault'):
+class BodyFault(_OfRobot, frozen=True, tag='body_fault'):
     """The robot falls, and stands again `lasts_s` later."""
 
-    at: float
-    lasts_s: float
-    robot: RobotId
 
-
-class Visit(msgspec.Struct, frozen=True, tag='visit'):
+class Visit(_OfRobot, frozen=True, tag='visit'):
     """A robot that nobody knows is started and asks to be admitted; `lasts_s` later an operator
     has it leave."""
 
-    at: float
-    lasts_s: float
-    robot: RobotId
 
-
-class Replacement(msgspec.Struct, frozen=True, tag='replacement'):
+class Replacement(_OfRobot, frozen=True, tag='replacement'):
     """An operator has the robot leave. `lasts_s` later, once it has left, another machine is
     started under its name, which knows nothing."""
 
-    at: float
-    lasts_s: float
-    robot: RobotId
 
-
-class Revocation(msgspec.Struct, frozen=True, tag='revocation'):
+class Revocation(_OfRobot, frozen=True, tag='revocation'):
     """The robot's keys are revoked, as if it had been stolen, and it goes on talking. `lasts_s`
     later it is given the new ones."""
 
-    at: float
-    lasts_s: float
-    robot: RobotId
 
-
-class TeamPause(msgspec.Struct, frozen=True, tag='team_pause'):
+class TeamPause(Span, frozen=True, tag='team_pause'):
     """An operator has the team pause, and go on `lasts_s` after that was granted."""
 
-    at: float
-    lasts_s: float
     is_hold: bool
     """Robots stop what they are at."""
 
 
-class HomeStay(msgspec.Struct, frozen=True, tag='home_stay'):
+class HomeStay(_OfRobot, frozen=True, tag='home_stay'):
     """An operator sends the robot home, and calls it back `lasts_s` after that was granted."""
 
-    at: float
-    lasts_s: float
-    robot: RobotId
 
-
-class Pinning(msgspec.Struct, frozen=True, tag='pinning'):
+class Pinning(Span, frozen=True, tag='pinning'):
     """An operator has a robot or a whole squad stay where it is, or the robot go to another squad
     and stay there, and lets them change `lasts_s` after that was granted."""
 
-    at: float
-    lasts_s: float
     name: RobotId | GroupId
     squad: GroupId = ''
 
 
-class LostLog(msgspec.Struct, frozen=True, tag='lost_log'):
+class LostLog(_OfRobot, frozen=True, tag='lost_log'):
     """The robot dies, and starts `lasts_s` later with an empty data folder or a backup."""
 
-    at: float
-    lasts_s: float
-    robot: RobotId
     is_restored: bool = False
     """It is restarted for a backup first, and loses what it writes afterwards."""
 
 
-class OldRelease(msgspec.Struct, frozen=True, tag='old_release'):
+class OldRelease(_OfRobot, frozen=True, tag='old_release'):
     """From the start of the run the robot has no ledger features, as in release 0.1. It is stopped
     at `at`, and started with all of them `lasts_s` later."""
 
-    at: float
-    lasts_s: float
-    robot: RobotId
 
-
-class OtherFiles(msgspec.Struct, frozen=True, tag='other_files'):
+class OtherFiles(Span, frozen=True, tag='other_files'):
     """Robots are restarted with edited files, and `lasts_s` later with the original ones."""
 
-    at: float
-    lasts_s: float
     robots: tuple[RobotId, ...]
     change: str
     """One of `FILE_CHANGES`."""
 
 
-class ReusedId(msgspec.Struct, frozen=True, tag='reused_id'):
+class ReusedId(Span, frozen=True, tag='reused_id'):
     """An operator submits a task, and `lasts_s` after its answer other work under the same id."""
 
-    at: float
-    lasts_s: float
 
-
-class WrongClock(msgspec.Struct, frozen=True, tag='wrong_clock'):
+class WrongClock(_OfRobot, frozen=True, tag='wrong_clock'):
     """All robots are restarted, this one with its wall clock off by `by_s`. The clock is set right
     `lasts_s` later. In a run with this fault, the other wall clocks show a real date."""
 
-    at: float
-    lasts_s: float
-    robot: RobotId
     by_s: float
 
 
-class LostMajority(msgspec.Struct, frozen=True, tag='lost_majority'):
+class LostMajority(Span, frozen=True, tag='lost_majority'):
     """All other robots are taken away, and an operator has the survivors go on without them, as
     `muster recover` does. At least `lasts_s` later the others are switched on again. They must be
     turned away, and then join as new members."""
 
-    at: float
-    lasts_s: float
     survivors: tuple[RobotId, ...]
     are_wiped: bool = False
     """The others return with empty data folders."""
 
 
-class LateConfirmation(msgspec.Struct, frozen=True, tag='late_confirmation'):
+class LateConfirmation(Span, frozen=True, tag='late_confirmation'):
     """An operator submits a mission that needs a confirmation, and lets its robot wait `lasts_s`
     for that."""
 
-    at: float
-    lasts_s: float
 
-
-class SilentBuilding(msgspec.Struct, frozen=True, tag='silent_building'):
+class SilentBuilding(Span, frozen=True, tag='silent_building'):
     """The controllers of doors and lifts report nothing."""
 
-    at: float
-    lasts_s: float
 
-
-class LiftRecall(msgspec.Struct, frozen=True, tag='lift_recall'):
+class LiftRecall(Span, frozen=True, tag='lift_recall'):
     """A lift is in fire mode: it takes no calls, goes to `level` and stands open there."""
 
-    at: float
-    lasts_s: float
     lift: str
     level: str
 
@@ -326,81 +262,66 @@ def draw_schedule(
         if at + lasts_s >= quiet_from_s:
             break
         faults.append(_draw(rng, robots, round(at, 3), round(lasts_s, 3)))
+    part = partial(_draw_part, rng, quiet_from_s)
     if len(robots) > 2 and rng.random() < 0.3:
-        at = rng.uniform(0.2, 0.4) * quiet_from_s
-        faults += _draw_scattering(rng, robots, round(at, 3), round(0.45 * quiet_from_s, 3))
+        faults += _draw_scattering(rng, robots, part(0.2, 0.4), part(0.45))
     if squads > 1 and rng.random() < 0.6:
-        at = round(rng.uniform(0.2, 0.7) * quiet_from_s, 3)
-        faults.append(_draw_loss_of_squad(rng, robots, squads, at, quiet_from_s))
+        faults.append(_draw_loss_of_squad(rng, robots, squads, part(0.2, 0.7), quiet_from_s))
     if len(robots) > 2 and rng.random() < 0.5:
-        at = round(rng.uniform(0.7, 1.0) * quiet_from_s, 3)
+        at = part(0.7, 1.0)
         absences.append(_draw_absence(rng, robots, at, round(until_s - at, 3)))
     if len(robots) > 1 and rng.random() < 0.3:
-        at = round(rng.uniform(0.1, 0.6) * quiet_from_s, 3)
-        bytes_per_s = rng.choice((1500.0, 3000.0, 5000.0)) * len(robots)
-        faults.append(ThinNetwork(at, round(0.3 * quiet_from_s, 3), bytes_per_s))
+        span = part(0.1, 0.6), part(0.3)
+        faults.append(ThinNetwork(*span, rng.choice((1500.0, 3000.0, 5000.0)) * len(robots)))
     if squads == 1 and len(robots) > 2 and rng.random() < 0.5:
-        faults += _draw_turnover(rng, robots, quiet_from_s)
+        faults += _draw_turnover(rng, robots, part)
     if squads > 1 and rng.random() < 0.5:
-        at = round(rng.uniform(0.1, 0.8) * quiet_from_s, 3)
-        faults.append(_draw_loss_of_majority(rng, robots, squads, at, until_s))
+        faults.append(_draw_loss_of_majority(rng, robots, squads, part(0.1, 0.8), until_s))
     if len(robots) > 2 and rng.random() < STOLEN:
-        at = round(rng.uniform(0.1, 0.7) * quiet_from_s, 3)
-        lasts_s = round(rng.uniform(0.05, 0.3) * quiet_from_s, 3)
-        faults.append(Revocation(at, lasts_s, rng.choice(robots)))
+        faults.append(Revocation(part(0.1, 0.7), part(0.05, 0.3), rng.choice(robots)))
     if rng.random() < STEERED:
-        at = round(rng.uniform(0.1, 0.6) * quiet_from_s, 3)
-        lasts_s = round(rng.uniform(0.05, 0.3) * quiet_from_s, 3)
+        at, lasts_s = part(0.1, 0.6), part(0.05, 0.3)
         faults.append(TeamPause(at, lasts_s, rng.random() < 0.5))
         faults.append(HomeStay(round(0.7 * at, 3), lasts_s, rng.choice(robots)))
     if squads > 1 and rng.random() < 0.5:
-        at = round(rng.uniform(0.1, 0.6) * quiet_from_s, 3)
-        lasts_s = round(rng.uniform(0.05, 0.3) * quiet_from_s, 3)
+        span = part(0.1, 0.6), part(0.05, 0.3)
         name = rng.choice((rng.choice(robots), f'squad_{rng.randint(1, squads)}'))
-        faults.append(Pinning(at, lasts_s, name))
+        faults.append(Pinning(*span, name))
     if squads > 1 and rng.random() < SENT:
-        faults += _draw_moves(rng, robots, squads, quiet_from_s)
+        for robot in rng.sample(robots, rng.randint(1, 3)):  # It may be sent to its own squad.
+            span = part(0.1, 0.9), part(0.05, 0.5)
+            faults.append(Pinning(*span, robot, f'squad_{rng.randint(1, squads)}'))
     is_fixed = squads == 1 and not any(isinstance(one, Visit | Replacement) for one in faults)
     if is_fixed and len(robots) > 1 and rng.random() < WIPED:
-        at = round(rng.uniform(0.1, 0.6) * quiet_from_s, 3)
-        lasts_s = round(rng.uniform(0.01, 0.15) * quiet_from_s, 3)
-        faults.append(LostLog(at, lasts_s, rng.choice(robots), rng.random() < 0.5))
+        span = part(0.1, 0.6), part(0.01, 0.15)
+        faults.append(LostLog(*span, rng.choice(robots), rng.random() < 0.5))
     if rng.random() < UPGRADED:
         for robot in rng.sample(robots, min(len(robots), 2)):
-            at = round(rng.uniform(0.1, 0.8) * quiet_from_s, 3)
-            faults.append(OldRelease(at, round(0.05 * quiet_from_s, 3), robot))
-    faults += _draw_mistakes(rng, robots, quiet_from_s)
+            faults.append(OldRelease(part(0.1, 0.8), part(0.05), robot))
+    span = part(0.1, 0.6), part(0.1, 0.3)
+    if rng.random() < MISTAKEN:
+        some = tuple(sorted(rng.sample(robots, rng.randint(1, len(robots)))))
+        faults.append(OtherFiles(*span, some, rng.choice(FILE_CHANGES)))
+    if rng.random() < MISTAKEN:
+        faults.append(ReusedId(*span))
     if len(robots) > 2 and rng.random() < MISTIMED:
-        at = round(rng.uniform(0.3, 0.6) * quiet_from_s, 3)
-        lasts_s = round(0.3 * quiet_from_s, 3)
-        faults.append(WrongClock(at, lasts_s, rng.choice(robots), rng.choice(CLOCK_ERRORS_S)))
+        span = part(0.3, 0.6), part(0.3)
+        faults.append(WrongClock(*span, rng.choice(robots), rng.choice(CLOCK_ERRORS_S)))
     if rng.random() < UNCONFIRMED:
-        at = round(rng.uniform(0.02, 0.3) * quiet_from_s, 3)
-        faults.append(LateConfirmation(at, round(0.7 * quiet_from_s, 3)))
+        faults.append(LateConfirmation(part(0.02, 0.3), part(0.7)))
     is_fixed &= not any(isinstance(one, LostLog | OldRelease) for one in faults)
     if is_fixed and len(robots) > 2 and rng.random() < RECOVERED:
-        at = round(rng.uniform(0.2, 0.7) * quiet_from_s, 3)
+        at = part(0.2, 0.7)
         survivors = tuple(sorted(rng.sample(robots, rng.randint(1, len(robots) // 2))))
         faults.append(LostMajority(at, round(quiet_from_s - at, 3), survivors, rng.random() < 0.5))
     if 1 < squads <= len(robots) // 3 and rng.random() < REPLACED:
-        at = round(rng.uniform(0.1, 0.7) * quiet_from_s, 3)
-        faults.append(Replacement(at, round(0.2 * quiet_from_s, 3), rng.choice(robots)))
+        faults.append(Replacement(part(0.1, 0.7), part(0.2), rng.choice(robots)))
     return (*faults, *absences)
 
 
-def _draw_mistakes(
-    rng: random.Random, robots: tuple[RobotId, ...], quiet_from_s: float
-) -> list[Fault]:
-    """Operators edit the files of some robots or of all, and reuse a request id."""
-    faults: list[Fault] = []
-    at = round(rng.uniform(0.1, 0.6) * quiet_from_s, 3)
-    lasts_s = round(rng.uniform(0.1, 0.3) * quiet_from_s, 3)
-    if rng.random() < MISTAKEN:
-        some = tuple(sorted(rng.sample(robots, rng.randint(1, len(robots)))))
-        faults.append(OtherFiles(at, lasts_s, some, rng.choice(FILE_CHANGES)))
-    if rng.random() < MISTAKEN:
-        faults.append(ReusedId(at, lasts_s))
-    return faults
+def _draw_part(rng: random.Random, whole_s: float, least: float, most: float = 0.0) -> float:
+    """[s] a share of some time: a fixed one, or a random one between two bounds."""
+    return round((rng.uniform(least, most) if most else least) * whole_s, 3)
 
 
 def _draw_loss_of_squad(
@@ -432,35 +353,20 @@ def _draw_squad(
 
 
 def _draw_turnover(
-    rng: random.Random, robots: tuple[RobotId, ...], quiet_from_s: float
+    rng: random.Random, robots: tuple[RobotId, ...], part: Callable[[float, float], float]
 ) -> list[Fault]:
     """Robots that come and go. Some are there all the time: a name goes on to another machine only
     once the first has left, which takes a quorum."""
-    times = [round(rng.uniform(0.1, 0.7) * quiet_from_s, 3) for _ in range(rng.randint(1, 4))]
+    times = [part(0.1, 0.7) for _ in range(rng.randint(1, 4))]
     names = rng.sample(robots, len(robots) // 2)
     faults: list[Fault] = []
     for number, at in enumerate(times):
-        lasts_s = round(rng.uniform(0.1, 0.3) * quiet_from_s, 3)
+        lasts_s = part(0.1, 0.3)
         if names and rng.random() < 0.5:
             faults.append(Replacement(at, lasts_s, names.pop()))
         else:
             faults.append(Visit(at, lasts_s, f'guest_{number}'))
     return faults
-
-
-def _draw_moves(
-    rng: random.Random, robots: tuple[RobotId, ...], squads: int, quiet_from_s: float
-) -> list[Fault]:
-    """An operator sends robots to squads, be it to their own, while all work."""
-    return [
-        Pinning(
-            round(rng.uniform(0.1, 0.9) * quiet_from_s, 3),
-            round(rng.uniform(0.05, 0.5) * quiet_from_s, 3),
-            robot,
-            f'squad_{rng.randint(1, squads)}',
-        )
-        for robot in rng.sample(robots, rng.randint(1, 3))
-    ]
 
 
 def _draw(rng: random.Random, robots: tuple[RobotId, ...], at: float, lasts_s: float) -> Fault:

@@ -7,52 +7,40 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
-import msgspec
-
 from muster.core.types import RobotId
+from muster.simulation.agenda import Span
 
 
-class BrokerOutage(msgspec.Struct, frozen=True, tag='broker_outage'):
+class BrokerOutage(Span, frozen=True, tag='broker_outage'):
     """The broker dies, and starts again without its retained messages."""
 
-    at: float
-    lasts_s: float
 
-
-class BrokerCut(msgspec.Struct, frozen=True, tag='broker_cut'):
+class BrokerCut(Span, frozen=True, tag='broker_cut'):
     """These members or vehicles cannot reach the broker."""
 
-    at: float
-    lasts_s: float
     clients: tuple[RobotId, ...]
 
 
-class BrokerWeather(msgspec.Struct, frozen=True, tag='broker_weather'):
+class BrokerWeather(Span, frozen=True, tag='broker_weather'):
     """Messages to and from the broker are lost and delayed."""
 
-    at: float
-    lasts_s: float
     loss: float
     """[0..1]"""
     delay_s: float = 0.0
     """Mean of the extra latency."""
 
 
-class VehicleTrouble(msgspec.Struct, frozen=True, tag='vehicle_trouble'):
+class VehicleTrouble(Span, frozen=True, tag='vehicle_trouble'):
     """A vehicle stops for a reason of its own."""
 
-    at: float
-    lasts_s: float
     vehicle: RobotId
     kind: str
     """One of `TROUBLES` or `ORDER_TROUBLES`."""
 
 
-class VehicleHalt(msgspec.Struct, frozen=True, tag='vehicle_halt'):
+class VehicleHalt(Span, frozen=True, tag='vehicle_halt'):
     """An operator pauses a vehicle, or stops it in an emergency, and later lets it go on."""
 
-    at: float
-    lasts_s: float
     vehicle: RobotId
     is_emergency: bool = False
 
