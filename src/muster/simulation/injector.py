@@ -86,7 +86,7 @@ class FaultInjector:
         self._agenda, self._robots = shared.agenda, shared.robots
         if any(isinstance(one, faults.Revocation) for one in self.schedule):
             self._locksmith = Locksmith(shared.robots, self.keys)
-        self.foreman = Foreman(shared.agenda, shared.robots, shared.bites)
+        self.foreman = Foreman(shared)
         self.maintenance = Maintenance(shared, self.schedule)
         self.mistakes = Mistakes(shared)
         self.clocks = ClockSetter(shared, self.schedule)
@@ -156,12 +156,6 @@ class FaultInjector:
                 self.repairs.lose_majority(fault)
             case faults.LateConfirmation():
                 self.confirmer.submit(fault)
-            case faults.TeamPause():
-                self.foreman.pause(fault)
-            case faults.HomeStay():
-                self.foreman.send_home(fault)
-            case faults.Pinning():
-                self.foreman.pin(fault)
             case faults.OtherFiles():
                 return self.mistakes.edit_files(fault)
             case faults.ReusedId():
@@ -180,8 +174,8 @@ class FaultInjector:
             case VehicleHalt(is_emergency=True):
                 self.stop_vehicle(fault.vehicle)
                 return partial(self._release_vehicle, fault.vehicle)
-            case VehicleHalt():
-                self.foreman.pause_vehicle(fault)
+            case faults.TeamPause() | faults.HomeStay() | faults.Pinning() | VehicleHalt():
+                self.foreman.give(fault)
             case Failure(failure='blocked_aisle' | 'jammed_door'):
                 return self._block(fault)
             case Failure():

@@ -67,6 +67,7 @@ from muster.core.types import (
     Instant,
     Leave,
     Request,
+    RequestId,
     Response,
     RobotId,
     StrangerError,
@@ -118,6 +119,15 @@ class Surroundings:
     """Adds a line to the trace."""
     longer_wait_s: Callable[[str, TaskId], float] = lambda holder, task_id: 0.0
     """See `Absences.wait_s`."""
+    answers: dict[RequestId, Response] = field(default_factory=dict)
+    """The newest that any robot has given to each request."""
+
+    def ask_all(self, request: Request) -> Response | None:
+        """Return the answer to a request. If there is none yet, send it to every robot."""
+        if (answer := self.answers.get(request.request_id)) is None:
+            for robot in self.robots.values():
+                robot.request(request)
+        return answer
 
     def replicas(self, group: GroupId) -> list[Replica]:
         """The copies of one group's ledger, on all robots that are up."""

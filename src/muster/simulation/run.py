@@ -234,7 +234,7 @@ class TeamRun:
         guests = tuple(fault.robot for fault in self.faults if isinstance(fault, Visit))
         timing = timing or self._stream('timing').choice((LAN, WIFI))
         self._has_zones, self._has_levels = has_zones or has_levels, has_levels
-        self._turnover = Turnover(self.agenda, self.robots, self.bites, self._newest)
+        self._turnover = Turnover(self.shared, self._newest)
         self._repairs = RepairShop(self.shared, self._turnover.is_in_a_path)
         self._build((*names, *guests), timing)
         if self.traffic.crowd is not None:
@@ -530,8 +530,7 @@ class TeamRun:
         verdict = response.task_id if response.accepted else f'refused: {response.reason}'
         self._tell(f'{robot} answers {response.request_id}: {verdict}')
         self.operators.answered(response)
-        self._turnover.answered(response)
-        self.injector.foreman.answered(response)
+        self.shared.answers[response.request_id] = response
         self.injector.mistakes.answered(response)
 
     def _on_report(self, robot: RobotId, report: Report) -> None:

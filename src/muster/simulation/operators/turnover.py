@@ -5,19 +5,16 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Callable
 from functools import partial
 
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Leave, RequestId, Response, RobotId, separation
-from muster.simulation.agenda import Agenda
+from muster.core.types import Leave, RobotId, separation
 from muster.simulation.bodies.executor_body import ExecutorBody
 from muster.simulation.faults import Replacement, Visit
-from muster.simulation.robot import SimulatedRobot
+from muster.simulation.operators.workload import REPEAT_S
+from muster.simulation.robot import SimulatedRobot, Surroundings
 
-REPEAT_S = 1.0
-"""Between an operator's attempts."""
 CLEAR_M = 1.5
 """[m] from walking robots at which a body may be put on the floor (docs/traffic.md)."""
 
@@ -30,22 +27,10 @@ class Turnover:
     ledger : tells the newest that there is.
     """
 
-    def __init__(
-        self,
-        agenda: Agenda,
-        robots: dict[RobotId, SimulatedRobot],
-        bites: Counter[str],
-        ledger: Callable[[], Ledger],
-    ) -> None:
-        self._agenda = agenda
-        self._robots = robots
-        self._bites = bites
+    def __init__(self, shared: Surroundings, ledger: Callable[[], Ledger]) -> None:
+        self._shared, self._agenda, self._robots = shared, shared.agenda, shared.robots
         self._ledger = ledger
-        self._answers: dict[RequestId, bool] = {}
         self._asked = 0
-
-    def answered(self, response: Response) -> None:
-        self._answers[response.request_id] = response.accepted
 
     def visit(self, visit: Visit) -> None:
         """Start a robot that nobody knows, for some time."""
@@ -84,14 +69,10 @@ class Turnover:
         """Ask until it is answered, and wait until the robot has left."""
         ledger = self._ledger()
         if robot in ledger.duty.left or (ledger.members and robot not in ledger.members):
-            self._bites['robots gone'] += 1
+            self._shared.bites['robots gone'] += 1
             then()
             return
-        answer = self._answers.get(request.request_id)
-        if answer is None:
-            for one in self._robots.values():
-                one.request(request)
-        elif not answer:
+        if (answer := self._shared.ask_all(request)) is not None and not answer.accepted:
             self._asked += 1
             request = Leave(f'leave_{self._asked}', robot)
         self._agenda.after(REPEAT_S, partial(self._see_off, robot, request, then))

@@ -97,8 +97,7 @@ class Operators:
             self._send(request, is_repeat=False)
 
     def _ask(self, request_id: RequestId) -> None:
-        request = self._draw(request_id)
-        self._send(request, is_repeat=False)
+        self.ask(self._draw(request_id))
 
     def _send(self, request: Request, is_repeat: bool) -> None:
         is_answered = request.request_id in self.answers
