@@ -18,46 +18,20 @@ import msgspec
 from muster.simulation import shrink
 from muster.simulation.crew import results_of
 from muster.simulation.faults import Fault
-from muster.simulation.run import RunResult, TeamRun
+from muster.simulation.run import RunResult, TeamRun, Totals
 
-COUNTED = (
-    'events',
-    'executions',
-    'handovers',
-    'elections',
-    'charges',
-    'dock_waits',
-    'passages',
-)
-"""What is added up over all runs."""
 CROWDED = 0.15
 """Share of the runs that are among shelves, with bodies that take up room."""
 WITH_ROLLOUTS = 0.15
 """Share of the runs in which models are rolled out."""
 
 
-class CampaignResult(msgspec.Struct, frozen=True, kw_only=True):
+class CampaignResult(Totals, frozen=True, kw_only=True):
     """What many runs came to."""
 
     runs: int
     failure: RunResult | None
     """The first failing run by seed, shrunk; None when every promise held in every run."""
-    events: int
-    executions: int
-    handovers: int
-    elections: int
-    charges: int
-    dock_waits: int
-    tasks: dict[str, int]
-    bites: dict[str, int]
-    worst_wait_s: float
-    passages: int = 0
-    unchecked: tuple[str, ...] = ()
-    """The invariants that some run did not check, or only in part."""
-    exemptions: dict[str, int] = {}
-    """How often a referee left each kind of case unjudged."""
-    situations: dict[str, int] = {}
-    """Of shifts: the number of runs that reached each declared situation."""
     missed: tuple[str, ...] = ()
     """The situations that a sweep had to reach, and did not."""
     pairs: dict[str, int] = {}
@@ -119,7 +93,7 @@ def sum_up(
     on_progress: Callable[[int, RunResult], None] = lambda done, result: None,
 ) -> CampaignResult:
     """What runs have come to, up to the first that failed."""
-    totals: dict[str, Any] = dict.fromkeys(COUNTED, 0)
+    totals: dict[str, Any] = {x.name: 0 for x in msgspec.structs.fields(Totals) if x.type is int}
     counts: dict[str, Any] = {x: Counter() for x in ('tasks', 'bites', 'exemptions', 'situations')}
     done, worst, failure, unchecked = 0, 0.0, None, dict[str, None]()
     for done, result in enumerate(results, start=1):

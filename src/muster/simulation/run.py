@@ -137,7 +137,34 @@ Disturbance = TypeVar('Disturbance')
 """Kept because earlier releases exported it."""
 
 
-class RunResult(msgspec.Struct, frozen=True, kw_only=True):
+class Totals(msgspec.Struct, frozen=True, kw_only=True):
+    """The figures that are added up over many runs."""
+
+    events: int
+    executions: int
+    handovers: int
+    elections: int
+    charges: int
+    """Visits to docks."""
+    dock_waits: int
+    """Those for which a robot had to wait until others had left."""
+    passages: int = 0
+    """Ways through, or into, parts of the roadmap with room for one robot."""
+    tasks: dict[str, int]
+    """Number of tasks by state, at the end."""
+    bites: dict[str, int]
+    """What the faults did."""
+    exemptions: dict[str, int] = {}
+    """How often each `Exemption` applied."""
+    situations: dict[str, int] = {}
+    """The number of shifts that reached each `Situation`."""
+    worst_wait_s: float
+    """Longest that a task stood still while the team could have moved it."""
+    unchecked: tuple[str, ...] = ()
+    """The invariants that a run did not check, or only in part."""
+
+
+class RunResult(Totals, frozen=True, kw_only=True):
     """What a run came to."""
 
     seed: int
@@ -147,33 +174,11 @@ class RunResult(msgspec.Struct, frozen=True, kw_only=True):
     violation: str
     """Empty when every promise held."""
     trace: tuple[str, ...]
-    events: int
-    executions: int
-    handovers: int
-    elections: int
-    charges: int
-    """Visits to docks."""
-    dock_waits: int
-    """Those for which a robot had to wait until others had left."""
-    tasks: dict[str, int]
-    """Number of tasks by state, at the end."""
-    bites: dict[str, int]
-    """What the faults did."""
-    worst_wait_s: float
-    """Longest that a task stood still while the team could have moved it."""
     squads: int = 1
     sent_per_robot_s: float = 0.0
     """Envelopes, over the whole run."""
-    passages: int = 0
-    """Ways through, or into, parts of the roadmap with room for one robot."""
     has_jobs: bool = False
     """It had missions and a schedule."""
-    exemptions: dict[str, int] = {}
-    """How often each `Exemption` applied."""
-    situations: dict[str, int] = {}
-    """Of a shift: 1 for each `Situation` that it reached."""
-    unchecked: tuple[str, ...] = ()
-    """The invariants that the run did not check, or only in part."""
 
 
 class TeamRun:
