@@ -34,7 +34,7 @@ class CampaignResult(Totals, frozen=True, kw_only=True):
     """The first failing run by seed, shrunk; None when every promise held in every run."""
     missed: tuple[str, ...] = ()
     """The situations that a sweep had to reach, and did not."""
-    pairs: dict[str, int] = {}
+    pairs: dict[str, int] = msgspec.field(default_factory=dict)
     """Of shifts: the number of runs in which each possible pair of features took effect."""
 
 

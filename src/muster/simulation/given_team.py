@@ -137,6 +137,8 @@ class GivenTeamRun(TeamRun):
 
     def _committed(self, group: GroupId, command: Command | None, ledger: Ledger) -> None:
         self._check_commit(group, command, ledger)
+        if group == self._top and self.fleet is not None:
+            self._vehicle_referee.committed(command, ledger)
         self._mission_referee.committed(command, ledger)
         if group == self._top:
             self.checks.committed(ledger)
@@ -275,15 +277,7 @@ class GivenTeamRun(TeamRun):
         self.fleet.cannot_move = self._blocked_spots
         self.fleet.has_leader = lambda: bool(self.leader)
         self.shared.broker = self.fleet.links
-        referee = VehicleReferee(self.agenda, config, self.fleet, self.bites)
-        check_traffic = self.referee.on_committed
-
-        def committed(group: GroupId, command: Command | None, ledger: Ledger) -> None:
-            check_traffic(group, command, ledger)
-            if group == self._top:
-                referee.committed(command, ledger)
-
-        self.referee.on_committed = committed
+        self._vehicle_referee = VehicleReferee(self.agenda, config, self.fleet, self.bites)
 
     def _blocked_spots(self) -> Iterator[Pose2D]:
         """Where the robots that cannot move are, and where the team takes them to be."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.types import WITNESS, WITNESS_REPORT, TaskId
-from muster.simulation.bodies.base import SENSE_S, SimulatedBody
+from muster.simulation.bodies.base import SimulatedBody
 
 
 class NoBody(SimulatedBody):
@@ -21,10 +21,6 @@ class NoBody(SimulatedBody):
     @property
     def doing(self) -> tuple[TaskId, float]:
         return '', 0.0
-
-    def sense(self) -> None:
-        self._report()
-        self._agenda.after(SENSE_S, self.sense)
 
     def start(self, effect: StartTask) -> None:
         raise AssertionError(f'the witness {self.robot} was told to begin {effect.task_id}')

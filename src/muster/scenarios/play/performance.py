@@ -12,7 +12,6 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 import msgspec
-from rich import box
 from rich.table import Table
 from rich.text import Text
 
@@ -40,7 +39,7 @@ from muster.scenarios.play.ground_truth import (
 )
 from muster.scenarios.play.judgement import judge_folder, plain
 from muster.scenarios.play.player import Player
-from muster.scenarios.play.report import report
+from muster.scenarios.play.report import report, titled_table
 from muster.scenarios.play.summary import RunFacts, RunSummary, progress_bounds
 from muster.scenarios.runs.preflight import check_stage
 from muster.scenarios.runs.team_run import NEVER_RESTARTED, RunPlan, TeamRun, new_folder
@@ -200,9 +199,8 @@ def _facts(performance: Performance, stage: Stage, scenario: Scenario) -> RunFac
 
 
 def _series(summaries: list[tuple[Path, RunSummary]]) -> Table:
-    table = Table(title='Runs', title_justify='left', box=box.SIMPLE_HEAD, pad_edge=False)
-    for heading in ('run', 'seed', 'verdict', 'tasks done', 'lasted', 'killed', 'failover'):
-        table.add_column(heading)
+    headings = 'run', 'seed', 'verdict', 'tasks done', 'lasted', 'killed', 'failover'
+    table = titled_table('Runs', *headings)
     for folder, summary in summaries:
         done = sum(task.state == 'DONE' and not task.is_own for task in summary.tasks)
         kills = [

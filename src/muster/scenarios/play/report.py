@@ -57,7 +57,7 @@ def report(summary: RunSummary) -> Iterable[RenderableType]:
 
 
 def _tasks(summary: RunSummary) -> Table:
-    table = _table('Tasks')
+    table = titled_table('Tasks')
     for heading in ('task', 'what', 'state', 'robot'):
         table.add_column(heading, no_wrap=True)
     for heading in ('attempts', 'waited', 'took'):
@@ -78,7 +78,7 @@ def _tasks(summary: RunSummary) -> Table:
 
 
 def _faults(summary: RunSummary) -> Table:
-    table = _table('Faults')
+    table = titled_table('Faults')
     for heading in ('at', 'robot', 'failure', 'took effect', 'measured'):
         table.add_column(heading, justify='right' if heading == 'at' else 'left')
     for fault in summary.faults:
@@ -89,9 +89,7 @@ def _faults(summary: RunSummary) -> Table:
 
 
 def _apart(lines: Iterable[ApartLine]) -> Table:
-    table = _table('Done without a leader')
-    for heading in ('robot', 'task', 'outcome'):
-        table.add_column(heading)
+    table = titled_table('Done without a leader', 'robot', 'task', 'outcome')
     for line in lines:
         style = '' if line.became == 'counts' else 'yellow'
         table.add_row(line.robot, line.task_id, Text(line.why, style=style))
@@ -99,9 +97,9 @@ def _apart(lines: Iterable[ApartLine]) -> Table:
 
 
 def _verdicts(verdicts: Iterable[Verdict]) -> Table:
-    table = _table('Invariants, from the recorded events')
-    for heading in ('', 'invariant', 'verdict', 'evidence'):
-        table.add_column(heading)
+    table = titled_table(
+        'Invariants, from the recorded events', '', 'invariant', 'verdict', 'evidence'
+    )
     for verdict in verdicts:
         told = _verdict_word(verdict)
         table.add_row(
@@ -143,8 +141,9 @@ def _return_line(back: Return) -> Text:
     return Text(f'Return: {back.robot} was away for {back.away_s:.1f} s, {ending}')
 
 
-def _table(title: str) -> Table:
-    return Table(title=title, title_justify='left', box=box.SIMPLE_HEAD, pad_edge=False)
+def titled_table(title: str, *headings: str) -> Table:
+    """An empty table in the style of the report."""
+    return Table(*headings, title=title, title_justify='left', box=box.SIMPLE_HEAD, pad_edge=False)
 
 
 def _seconds(duration: float | None) -> str:

@@ -93,9 +93,10 @@ class SimulatedBody(abc.ABC):
         """The route ahead."""
         return ()
 
-    @abc.abstractmethod
     def sense(self) -> None:
         """Report the state of the body, now and every `SENSE_S`."""
+        self._report()
+        self._agenda.after(SENSE_S, self.sense)
 
     @abc.abstractmethod
     def start(self, effect: StartTask) -> None:
