@@ -125,11 +125,30 @@ class SimulatedBody(abc.ABC):
         self._silent_since = None
         self._report()
 
-    def process_died(self) -> None:  # noqa: B027
+    def process_died(self) -> None:
         """Nobody commands the body any more; no later process will go on with its work."""
+        self.tell = lambda event: None
+        self.process_stalled()
 
-    def process_stalled(self) -> None:  # noqa: B027
+    def process_stalled(self) -> None:
         """No commands come: the body stops after its time-out, unless they come again."""
+        if self._silent_since is None:
+            self._silent_since = self._agenda.now
+            self._if_still_silent(COMMAND_TIMEOUT_S, self._halt)
+
+    def _if_still_silent(self, after_s: float, act: Callable[[], None]) -> None:
+        since = self._silent_since
+        self._agenda.after(after_s, lambda: act() if self._silent_since == since else None)
+
+    def _halt(self) -> None:  # noqa: B027
+        """The body has missed its commands."""
+
+    def _note_end(self, start: StartTask) -> None:
+        """Tell the checkers that the body no longer works on an attempt."""
+        if is_charge(start):
+            self._energy.charge_ended(self.robot, start.spec.stops[0].place)
+        elif not is_errand(start):
+            self._referee.execution_ended(self.robot, start)
 
     def process_resumed(self) -> None:
         """Commands come again, perhaps before the body has noticed that there were none."""

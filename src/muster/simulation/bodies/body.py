@@ -110,22 +110,14 @@ class Body(SimulatedBody):
             )
 
     def process_died(self) -> None:
-        self.tell = lambda event: None
-        self.process_stalled()
+        super().process_died()
         work, since = self._work, self._silent_since
         if work is not None and since is not None:
             self._agenda.at(since + COMMAND_TIMEOUT_S, lambda: self._miss_commands(work))
 
-    def process_stalled(self) -> None:
-        if self._silent_since is not None:
-            return
-        work, since = self._work, self._agenda.now
-        self._silent_since = since
-        if work is not None:
-            self._agenda.after(
-                COMMAND_TIMEOUT_S,
-                lambda: self._miss_commands(work) if self._silent_since == since else None,
-            )
+    def _halt(self) -> None:
+        if self._work is not None:
+            self._miss_commands(self._work)
 
     def process_started(
         self, tell: Callable[[Event], None], link: ProcessLink = ProcessLink()
@@ -179,10 +171,7 @@ class Body(SimulatedBody):
             return
         self._work = None
         self.battery.rest()
-        if is_charge(work.start):
-            self._energy.charge_ended(self.robot, work.start.spec.stops[0].place)
-        elif not is_errand(work.start):
-            self._referee.execution_ended(self.robot, work.start)
+        self._note_end(work.start)
         self.tell(SkillEnded(work.start.task_id, work.start.attempt, outcome, detail))
 
     def _miss_commands(self, work: _Work) -> None:

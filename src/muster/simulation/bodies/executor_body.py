@@ -46,7 +46,6 @@ from muster.execution.values import HELP_CAUSES
 from muster.runtime.brake import STOPPED
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import (
-    COMMAND_TIMEOUT_S,
     SENSE_S,
     ProcessLink,
     SimulatedBody,
@@ -225,21 +224,11 @@ class ExecutorBody(SimulatedBody):
         super().process_started(tell, link)
 
     def process_died(self) -> None:
-        self.tell = lambda event: None
-        self.process_stalled()
+        super().process_died()
         self.executor = self._work = self._ending = None
         self._authority = Authority()
         self._terrain.building.lose(self.robot)
         self._traffic.told(self.robot, RouteConditions())
-
-    def process_stalled(self) -> None:
-        def time_out(since: float) -> None:
-            if self._silent_since == since:
-                self._halt()
-
-        if self._silent_since is None:
-            self._silent_since = self._agenda.now
-            self._agenda.after(COMMAND_TIMEOUT_S, partial(time_out, self._silent_since))
 
     def process_resumed(self) -> None:
         super().process_resumed()
@@ -328,7 +317,6 @@ class ExecutorBody(SimulatedBody):
         self._wake(period_s)
 
     def _halt(self) -> None:
-        """The body has missed its commands."""
         self._catch_up()
         self._vacate()
         self._obey(SkillStep(progress=self.last.progress))
@@ -403,13 +391,9 @@ class ExecutorBody(SimulatedBody):
 
     def _vacate(self) -> None:
         start, self._occupying = self._occupying, None
-        if start is None:
-            return
-        self._traffic.lays_down(self.robot)
-        if is_charge(start):
-            self._energy.charge_ended(self.robot, start.spec.stops[0].place)
-        elif not is_errand(start):
-            self._referee.execution_ended(self.robot, start)
+        if start is not None:
+            self._traffic.lays_down(self.robot)
+            self._note_end(start)
 
     def _watch_zone(self) -> None:
         zones = self.executor.zones if self.executor is not None else self._zones
