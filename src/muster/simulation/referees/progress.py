@@ -114,18 +114,11 @@ class ProgressReferee:
     def _who_is_able(self) -> Able | None:
         """None unless those who can talk to each other have a quorum."""
         group = max(self._groups(), key=len, default=[])
-        return self._talking_and_fit(group) if group and self._could_decide(group) else None
+        return self._talking_and_fit(group) if group and could_decide(group) else None
 
     def _talking_and_fit(self, group: Iterable[SimulatedRobot]) -> Able:
         fit = frozenset(robot.name for robot in group if not robot.body.unfit_reason)
         return frozenset(robot.name for robot in group), fit
-
-    def _could_decide(self, group: Iterable[SimulatedRobot]) -> bool:
-        """By all that any of them knows of who votes."""
-        names = {robot.name for robot in group}
-        hosts = [robot.host for robot in group if robot.host is not None]
-        known = {host.coordinator.replica.raft.membership for host in hosts}
-        return len(hosts) == len(names) and all(one.has_quorum(names) for one in known)
 
     def _groups(self) -> list[list[SimulatedRobot]]:
         """Robots that can talk to each other; none unless all is well with network and disks."""
@@ -227,6 +220,14 @@ class ProgressReferee:
     def _capabilities(self, robot: RobotId, ledger: Ledger) -> tuple[str, ...]:
         lost = self._shared.robots[robot].body.lost_capabilities
         return tuple(one for one in ledger.members[robot].capabilities if one not in lost)
+
+
+def could_decide(group: list[SimulatedRobot]) -> bool:
+    """Whether some robots are a quorum, by all that any of them knows of who votes."""
+    names = {robot.name for robot in group}
+    hosts = [robot.host for robot in group if robot.host is not None]
+    known = {host.coordinator.replica.raft.membership for host in hosts}
+    return len(hosts) == len(names) and all(one.has_quorum(names) for one in known)
 
 
 def has_ample_charge(robot: SimulatedRobot, tasks: Iterable[Task]) -> bool:

@@ -21,7 +21,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.raft.membership import Membership
 from muster.core.types import GroupId, RobotId, TaskState
-from muster.simulation.referees.progress import Able, ProgressReferee
+from muster.simulation.referees.progress import Able, ProgressReferee, could_decide
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 
@@ -38,13 +38,8 @@ class SquadProgress(ProgressReferee):
 
     def _who_is_able(self) -> Able | None:
         for side in self._groups():
-            mine = [robot for robot in side if robot.squad == self._squad]
-            if (
-                mine
-                and self._could_decide(mine)
-                and can_decide(side, self._upper)
-                and not is_dissolved(self._squad, side, self._upper)
-            ):
+            mine = _deciding(self._squad, side, self._upper)
+            if mine and can_decide(side, self._upper):
                 return self._talking_and_fit(mine)
         return None
 
@@ -77,7 +72,7 @@ class TeamProgress(ProgressReferee):
     def _standstills(
         self, ledger: Ledger, group: frozenset[RobotId], fit: frozenset[RobotId]
     ) -> dict[Hashable, str]:
-        self._able_now = dict(self._able_squads(group, fit))
+        self._able_now = dict(self._able_squads(group))
         return super()._standstills(ledger, group, fit)
 
     def _should_move(
@@ -100,18 +95,11 @@ class TeamProgress(ProgressReferee):
             if all(mate.state is TaskState.PENDING for mate in mates)
         )
 
-    def _able_squads(
-        self, group: frozenset[RobotId], fit: frozenset[RobotId]
-    ) -> list[tuple[GroupId, Able]]:
-        found = []
+    def _able_squads(self, group: frozenset[RobotId]) -> list[tuple[GroupId, Able]]:
         robots = [self._shared.robots[robot] for robot in sorted(group)]
-        for squad in sorted({robot.squad for robot in robots}):
-            mine = [robot for robot in robots if robot.squad == squad]
-            is_over = is_dissolved(squad, robots, self._upper)
-            if mine and self._could_decide(mine) and not is_over:
-                names = frozenset(robot.name for robot in mine)
-                found.append((squad, (names, names & fit)))
-        return found
+        squads = sorted({robot.squad for robot in robots})
+        crews = ((squad, _deciding(squad, robots, self._upper)) for squad in squads)
+        return [(squad, self._talking_and_fit(mine)) for squad, mine in crews if mine]
 
 
 class AdoptionProgress(ProgressReferee):
@@ -161,6 +149,14 @@ class AdoptionProgress(ProgressReferee):
                 crews = {unit: crew for unit, crew in crews.items() if unit not in able}
                 stranded += [robot.name for crew in crews.values() for robot in crew]
         return stranded
+
+
+def _deciding(
+    squad: GroupId, side: list[SimulatedRobot], groups: tuple[UpperGroup, ...]
+) -> list[SimulatedRobot]:
+    """The robots of a squad among some that can talk, if that squad could decide with them."""
+    mine = [robot for robot in side if robot.squad == squad]
+    return mine if could_decide(mine) and not is_dissolved(squad, side, groups) else []
 
 
 def has_quorum(crew: list[SimulatedRobot]) -> bool:

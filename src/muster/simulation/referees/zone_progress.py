@@ -60,7 +60,7 @@ class TeamZoneProgress(ZoneProgress, TeamProgress):
     ) -> dict[Hashable, str]:
         found = super()._standstills(ledger, group, fit)
         heard = {(one.robot, one.names) for one in ledger.reservations.values()}
-        for squad, (talking, well) in self._able_squads(group, fit):
+        for squad, (talking, well) in self._able_squads(group):
             for one in self._newest_of(squad, talking).reservations.values():
                 is_unheard = one.is_waiting and (one.robot, one.names) not in heard
                 if is_unheard and one.robot in well:
