@@ -191,10 +191,6 @@ class GivenTeamRun(TeamRun):
         for robot in self.robots.values():
             robot.slowness = rng.choice(SLOWNESS)
 
-    def note(self, text: str) -> None:
-        """Add a line to the trace."""
-        self._tell(text)
-
     def _omissions(self) -> tuple[str, ...]:
         return self.checks.omissions
 

@@ -228,7 +228,7 @@ class TeamRun:
             self.bites,
             self._on_response,
             self._on_report,
-            note=self._tell,
+            note=self.note,
         )
         if has_aisles:
             has_zones = has_levels = False
@@ -283,7 +283,7 @@ class TeamRun:
     def result(self, violation: str) -> RunResult:
         """Return what the run has come to, with a verdict."""
         if violation:
-            self._tell(violation)
+            self.note(violation)
         ends = self._newest().count_tasks()
         states = Counter({state.name: count for state, count in ends.items()})
         exemptions = self.traffic.crowd.exemptions if self.traffic.crowd else Counter()
@@ -533,7 +533,7 @@ class TeamRun:
     def _on_response(self, robot: RobotId, response: Response) -> None:
         self.referee.answered(response)
         verdict = response.task_id if response.accepted else f'refused: {response.reason}'
-        self._tell(f'{robot} answers {response.request_id}: {verdict}')
+        self.note(f'{robot} answers {response.request_id}: {verdict}')
         self.operators.answered(response)
         self.shared.answers[response.request_id] = response
         self.injector.mistakes.answered(response)
@@ -550,9 +550,10 @@ class TeamRun:
         words = [report.kind, report.task_id, report.subject, report.detail]
         if report.attempt:
             words.insert(2, f'attempt {report.attempt}')
-        self._tell(f'{robot} {" ".join(filter(None, words))}')
+        self.note(f'{robot} {" ".join(filter(None, words))}')
 
-    def _tell(self, text: str) -> None:
+    def note(self, text: str) -> None:
+        """Add a line to the trace."""
         self.trace.append(f'{self.agenda.now:9.4f} {text}')
 
     def _sent_per_robot_s(self) -> float:

@@ -30,29 +30,29 @@ class Verdict(Protocol[AnyFault]):
 Result = TypeVar('Result', bound=Verdict[object])
 
 
-def shrink_failure(result: Result, run: Callable[[tuple[Any, ...]], Result]) -> Result:
-    """The same failure with as few faults as possible; the run itself if it does not repeat.
-
-    `run` makes the run again with the faults that it is given.
-    """
-    promise = promise_of(result)
-    smallest = result
-
-    def still_fails(faults: tuple[object, ...]) -> bool:
-        nonlocal smallest
-        again = run(faults)
-        if promise_of(again) == promise:
-            smallest = again
-            return True
-        return False
-
-    shrink_schedule(result.faults, still_fails)
-    return smallest
-
-
 def promise_of(result: Verdict[object]) -> str:
     """Which promise was broken."""
     return result.violation.split(' at ')[0]
+
+
+def shrink_failure(
+    result: Result,
+    run: Callable[[tuple[Any, ...]], Result | None],
+    symptom: Callable[[Result], str] = promise_of,
+) -> Result:
+    """The same failure with as few faults as possible; the run itself if it does not repeat.
+
+    `run` makes the run again with the faults that it is given, or returns None to give up.
+    """
+
+    def still_fails(faults: tuple[object, ...]) -> bool:
+        nonlocal result
+        if (again := run(faults)) is not None and symptom(again) == symptom(result):
+            result = again
+        return result is again
+
+    shrink_schedule(result.faults, still_fails)
+    return result
 
 
 def shrink_schedule(

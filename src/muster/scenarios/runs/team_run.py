@@ -239,7 +239,7 @@ class TeamRun:
             when a process ends meanwhile, or it takes too long; the message names the log to read.
         """
         deadline = time.monotonic() + READY_S
-        while not self._is_ready():
+        while self._what_is_missing():
             if self.dead:
                 raise FailedError('\n'.join(self.dead.values()))
             if time.monotonic() > deadline:
@@ -249,9 +249,6 @@ class TeamRun:
                 )
             self.work()
             show()
-
-    def _is_ready(self) -> bool:
-        return not self._what_is_missing()
 
     def _what_is_missing(self) -> str:
         team = self.observer.team

@@ -21,7 +21,7 @@ from muster.simulation.campaign import CampaignResult, sum_up
 from muster.simulation.crew import results_of
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.run import RunResult
-from muster.simulation.shrink import shrink_schedule
+from muster.simulation.shrink import shrink_failure
 
 SHRINK_S = 300.0
 """[s] of processor time after which shrinking makes do with what it has found."""
@@ -101,18 +101,13 @@ def as_played(shift: Shift, result: RunResult) -> Shift:
 
 def shrink_shift(shift: Shift, result: RunResult) -> tuple[Shift, RunResult]:
     """The same kind of failure with as few events as `SHRINK_S` allows."""
-    symptom, deadline = symptom_of(result.violation), time.process_time() + SHRINK_S
+    deadline = time.process_time() + SHRINK_S
 
-    def still_fails(events: tuple[Event, ...]) -> bool:
-        nonlocal result
-        if time.process_time() > deadline:
-            return False
-        again = run_shift(replace(shift, events=events, backlog=(), situations=()))
-        if symptom_of(again.violation) == symptom:
-            result = again
-        return result is again
+    def run(events: tuple[Event, ...]) -> RunResult | None:
+        smaller = replace(shift, events=events, backlog=(), situations=())
+        return run_shift(smaller) if time.process_time() <= deadline else None
 
-    shrink_schedule(as_played(shift, result).events, still_fails)
+    result = shrink_failure(result, run, lambda one: symptom_of(one.violation))
     return as_played(shift, result), result
 
 

@@ -159,13 +159,8 @@ class KinematicBody(ExecutorBody):
         super().fall()
 
     def process_stalled(self) -> None:
-        def set_down(since: float | None) -> None:
-            if self._silent_since == since:
-                self._hands.let_go()
-
         super().process_stalled()
-        since = self._silent_since
-        self._agenda.after(SETS_DOWN_S, lambda: set_down(since))
+        self._if_still_silent(SETS_DOWN_S, self._hands.let_go)
 
     def _skills(self) -> Mapping[str, SkillFactory]:
         skills = {**dict.fromkeys(self._config.skills, self._stand_in), **self._installed}
@@ -285,12 +280,9 @@ class KinematicBody(ExecutorBody):
             watts > 0 and self._silent_since is None and self.executor is not None,
         )
         is_at_work = self._occupying is not None and step.outcome is None
-        self._traffic.strives(
-            self.robot,
-            self.pose,
-            path=step.path if is_at_work and is_able and self._waits_for_bodies() else (),
-            is_working=is_at_work and not step.path,
-        )
+        if (crowd := self._traffic.crowd) is not None:
+            path = step.path if is_at_work and is_able and self._waits_for_bodies() else ()
+            crowd.strives(self.robot, self.pose, path, is_working=is_at_work and not step.path)
         return math.inf if command == self.legs.velocity == STANDING else self.period_s
 
     def _waits_for_bodies(self) -> bool:

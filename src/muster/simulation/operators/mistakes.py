@@ -17,10 +17,10 @@ from muster.core.ledger.receipts import REUSED
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import RequestId, Response, Stop, Submit, TaskSpec
 from muster.simulation.faults import OtherFiles, ReusedId
+from muster.simulation.operators.workload import REPEAT_S
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
-REPEAT_S = 1.0
 MOST_ACCEPTED = 12
 """Rounds in which a reused id may be answered as accepted: late copies of the first request are
 answered under the same id."""

@@ -38,7 +38,6 @@ class EnergyReferee:
         skills: Mapping[str, SkillProfile],
         docks: tuple[str, ...],
     ) -> None:
-        self.charges = 0
         self.own: dict[RobotId, MotionProfile] = {}
         """Of robots that are unlike the others."""
         self._warned: set[RobotId] = set()
@@ -49,7 +48,6 @@ class EnergyReferee:
         self._skills = skills
         self._docks = {dock: roadmap.places[dock] for dock in docks}
         self._at_dock: dict[str, RobotId] = {}
-        """Robots of squads that have none: they need not get to one."""
 
     def motion_of(self, robot: RobotId) -> MotionProfile:
         return self.own.get(robot, self._motion)
@@ -106,7 +104,6 @@ class EnergyReferee:
 
     def charge_began(self, robot: RobotId, dock: str) -> None:
         """Nobody else is there."""
-        self.charges += 1
         other = self._at_dock.setdefault(dock, robot)
         if other != robot:
             self._fail(f'{robot} goes to {dock}, but {other} is there')

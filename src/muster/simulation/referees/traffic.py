@@ -10,7 +10,7 @@ says who has what."""
 from __future__ import annotations
 
 import random
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.planning.needed_tools import tools_for
@@ -111,13 +111,6 @@ class TrafficReferee:
             self.routes.moved(robot, at)
         if self.crowd is not None:
             self.crowd.moved(robot, at)
-
-    def strives(
-        self, robot: RobotId, at: Pose2D, path: Sequence[Pose2D], is_working: bool
-    ) -> None:
-        """See `Crowd.strives`."""
-        if self.crowd is not None:
-            self.crowd.strives(robot, at, path, is_working)
 
     def stands(self, robot: RobotId) -> None:
         if robot in self._walking.values():
