@@ -16,6 +16,7 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.types import RobotId
+from muster.simulation.agenda import Span
 from muster.simulation.faults import (
     BadWeather,
     Crash,
@@ -27,61 +28,49 @@ from muster.simulation.faults import (
 )
 
 
-class DiskHang(msgspec.Struct, frozen=True, tag='disk_hang'):
+class DiskHang(Span, frozen=True, tag='disk_hang'):
     """Syncs of these members begin and do not end before this is over."""
 
-    at: float
-    lasts_s: float
     members: tuple[RobotId, ...]
 
 
-class DiskLoss(msgspec.Struct, frozen=True, tag='disk_loss'):
+class DiskLoss(Span, frozen=True, tag='disk_loss'):
     """The disk of this member loses the end of what it had acknowledged. Somebody repairs its log,
     which then says that it has forgotten promises, and starts the process again."""
 
-    at: float
-    lasts_s: float
     member: RobotId
     kept: float
     """[0..1] of its records."""
 
 
-class ClockDrift(msgspec.Struct, frozen=True, tag='clock_drift'):
+class ClockDrift(Span, frozen=True, tag='clock_drift'):
     """The steady clock of this member runs at another rate."""
 
-    at: float
-    lasts_s: float
     member: RobotId
     share: float
     """[-1..1] of the drift that the group is configured for."""
 
 
-class MembershipChange(msgspec.Struct, frozen=True, tag='membership_change'):
+class MembershipChange(Span, frozen=True, tag='membership_change'):
     """Somebody asks whoever leads to exchange members, until it is begun or he loses patience."""
 
-    at: float
-    lasts_s: float
     kind: str
     """One of `CHANGES`."""
     draw: int
     """Decides who, by what the group is at that moment."""
 
 
-class Transfer(msgspec.Struct, frozen=True, tag='transfer'):
+class Transfer(Span, frozen=True, tag='transfer'):
     """Somebody asks whoever leads to hand over to another voter."""
 
-    at: float
-    lasts_s: float
     draw: int
     """Decides to whom."""
 
 
-class Absence(msgspec.Struct, frozen=True, tag='absence'):
+class Absence(Span, frozen=True, tag='absence'):
     """A voter dies for good when all else is over, if the others can do without: they must come
     together without it."""
 
-    at: float
-    lasts_s: float
     draw: int
     """Decides who."""
 
@@ -139,19 +128,20 @@ class _Draw:
     ) -> None:
         self._rng = rng
         self._members = members
+        one, some, side, share = self._one, self._some, self._side, self._share
         kinds: list[tuple[int, Callable[[float, float], GroupFault]]] = [
-            (5, self._crash),
+            (5, lambda at, s: Crash(at, s, some(), in_mid_write=rng.random() < 0.7)),
             (3, self._weather),
-            (4, self._slow_disk),
-            (4, self._disk_hang),
-            (1, self._broken_disk),
-            (3, self._stall),
-            (2, self._drift),
+            (4, lambda at, s: SlowDisk(at, s, some(), share(0.02, 0.4))),
+            (4, lambda at, s: DiskHang(at, s, some())),
+            (1, lambda at, s: DiskFailure(at, s, one())),
+            (3, lambda at, s: Stall(at, s, one())),
+            (2, lambda at, s: ClockDrift(at, s, one(), rng.choice((-1.0, 1.0)))),
             (7 if changes_members else 0, self._change),
-            (3, self._transfer),
-            (3, self._partition),
+            (3, lambda at, s: Transfer(at, s, rng.getrandbits(32))),
+            (3, lambda at, s: Partition(at, s, side())),
             (2, self._bridge),
-            (2, self._one_way),
+            (2, lambda at, s: Partition(at, s, side(), is_one_way=True)),
             (1, self._deaf_link),
         ]
         self._weights = [weight for weight, _ in kinds]
@@ -173,48 +163,21 @@ class _Draw:
     def _share(self, low: float, high: float) -> float:
         return round(self._rng.uniform(low, high), 3)
 
-    def _crash(self, at: float, lasts_s: float) -> GroupFault:
-        return Crash(at, lasts_s, self._some(), in_mid_write=self._rng.random() < 0.7)
-
     def _weather(self, at: float, lasts_s: float) -> GroupFault:
         delay_s = self._rng.choice((0.0, 0.02, 0.1, 1.0))
         return BadWeather(at, lasts_s, self._share(0.05, 0.4), self._share(0.0, 0.4), delay_s)
-
-    def _slow_disk(self, at: float, lasts_s: float) -> GroupFault:
-        return SlowDisk(at, lasts_s, self._some(), self._share(0.02, 0.4))
-
-    def _disk_hang(self, at: float, lasts_s: float) -> GroupFault:
-        return DiskHang(at, lasts_s, self._some())
-
-    def _broken_disk(self, at: float, lasts_s: float) -> GroupFault:
-        return DiskFailure(at, lasts_s, self._one())
-
-    def _stall(self, at: float, lasts_s: float) -> GroupFault:
-        return Stall(at, lasts_s, self._one())
-
-    def _drift(self, at: float, lasts_s: float) -> GroupFault:
-        return ClockDrift(at, lasts_s, self._one(), self._rng.choice((-1.0, 1.0)))
 
     def _change(self, at: float, lasts_s: float) -> GroupFault:
         kind = self._rng.choices(tuple(CHANGES), tuple(CHANGES.values()))[0]
         return MembershipChange(at, lasts_s, kind, self._rng.getrandbits(32))
 
-    def _transfer(self, at: float, lasts_s: float) -> GroupFault:
-        return Transfer(at, lasts_s, self._rng.getrandbits(32))
-
     def _side(self) -> tuple[RobotId, ...]:
         return (LEADER,) if self._rng.random() < 0.4 else self._several(left_out=1)
-
-    def _partition(self, at: float, lasts_s: float) -> GroupFault:
-        return Partition(at, lasts_s, self._side())
 
     def _bridge(self, at: float, lasts_s: float) -> GroupFault:
         bridge = self._one()
         side = tuple(one for one in self._side() if one != bridge)
         return Partition(at, lasts_s, side, bridges=(bridge,))
-
-    def _one_way(self, at: float, lasts_s: float) -> GroupFault:
-        return Partition(at, lasts_s, self._side(), is_one_way=True)
 
     def _deaf_link(self, at: float, lasts_s: float) -> GroupFault:
         sender, listener = self._rng.sample(self._members, 2)
