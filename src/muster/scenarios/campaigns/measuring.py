@@ -42,7 +42,7 @@ class Usage:
 
 
 class Times(NamedTuple):
-    """[s] of one task, on the scenario's clock; None: never."""
+    """[s] of one task; None: never."""
 
     arrived: float
     started: float | None = None
@@ -71,7 +71,7 @@ class Record:
     """All that was seen of a run."""
 
     tasks: Sequence[Times]
-    """Those that arrived."""
+    """Those that arrived, on the scenario's clock."""
     undone: float
     """Share of all tasks."""
     end: float

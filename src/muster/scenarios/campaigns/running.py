@@ -69,15 +69,6 @@ class Outcome:
     """The first violation that would have failed a strict run."""
 
 
-@dataclass(frozen=True)
-class _Times:
-    """[s] of one task; 0: never."""
-
-    arrived: float
-    started: float = 0.0
-    done: float = 0.0
-
-
 def run_job(job: Job) -> Outcome:
     """Make a run in a temporary folder."""
     with scratch_folder() as folder:
@@ -102,7 +93,7 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     embody(run, stage.team, job.plan.learned)
     batteries = [one.body.battery for one in run.robots.values()]
     levels = [one.level for one in batteries]
-    seen: dict[str, _Times] = {}
+    seen: dict[str, Times] = {}
     ended: set[str] = set()
     spent_j = 0.0
     activity, plan = ActivitySampler(run, stage.world), job.plan
@@ -130,7 +121,7 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
             spent_j += max(levels[index] - battery.level, 0.0) * battery.capacity_j
             levels[index] = battery.level
         for request in itertools.islice(asked_at, len(seen), None):
-            seen[request] = _Times(just_now(asked_at[request]))
+            seen[request] = Times(just_now(asked_at[request]))
         for task in run.ledger.tasks.values():
             request = task.request_id
             if request in seen and request not in ended:
@@ -138,7 +129,8 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
                     ended.add(request)
                 is_done, known = task.state is TaskState.DONE, seen[request]
                 started = known.started or just_now(task.started_at or task.awarded_at * is_done)
-                seen[request] = _Times(known.arrived, started, just_now(task.ended_at * is_done))
+                done = just_now(task.ended_at * is_done)
+                seen[request] = Times(known.arrived, started or None, done or None)
         run.agenda.after(SAMPLE_S, sample)
 
     run.agenda.after(SAMPLE_S, sample)
@@ -190,9 +182,9 @@ def _in_pybullet(job: Job, stage: Stage, folder: Path) -> Outcome:
 
     times = {}
     for task in ledger.values():
-        done = task.ended_at_s if task.state == TaskState.DONE.name else 0.0
-        started = task.started_at_s or (task.awarded_at_s if done else 0.0)
-        times[task.request_id.rpartition('/')[2]] = _Times(task.submitted_at_s, started, done)
+        done = task.ended_at_s if task.state == TaskState.DONE.name else None
+        started = task.started_at_s or (task.awarded_at_s if done else None)
+        times[task.request_id.rpartition('/')[2]] = Times(task.submitted_at_s, started, done)
     team = stage.team
     spent_j = sum(
         one.spent * team.motion_of(team.robot(one.robot)).battery_j
@@ -208,7 +200,7 @@ def _in_pybullet(job: Job, stage: Stage, folder: Path) -> Outcome:
 def _measured(
     job: Job,
     stage: Stage,
-    times: Mapping[str, _Times],
+    times: Mapping[str, Times],
     end: float,
     spent_j: float,
     violation: str,
