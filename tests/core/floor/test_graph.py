@@ -21,6 +21,7 @@ from muster.core.floor.work import SliceSpentError, Work
 from muster.core.site.rules import RouteConditions
 from muster.core.types import OBSTACLE, Blocker
 from muster.simulation.floors.generator import draw_site
+from muster.simulation.referees.geometry import to_segment
 
 from .desk import graph_of, strip
 
@@ -280,3 +281,17 @@ def test_bids_count_no_round_of_a_one_way_loop_where_robots_walk_across_its_lane
         walked = graph.distances(graph.metres((), '', 0.55), [graph.spot_at[graph.point(goal)]])
         bid = [roadmap.distance(graph.pose('ground', at), goal) for at in graph.spots]
         assert np.abs(bid - walked)[np.isfinite(walked)].max() < 12  # A round has 38 m.
+
+
+def test_no_move_in_a_corner_leads_back_along_a_one_way_lane():
+    world = draw_site(random.Random(3), 3).world
+    graph, points = graph_of(world), {x: complex(at.x, at.y) for x, at in world.places.items()}
+    ends = np.array(graph.spots)[graph._moves.ends]
+    allowed = np.isfinite(graph.metres((), '', 0.55))
+    arcs = np.stack((ends, ends[:, ::-1]), axis=1).reshape(-1, 2)[allowed]
+    lanes = [(points[a], points[b]) for a, b in world.lanes]
+    for a, b in arcs:
+        gaps = [to_segment((a + b) / 2, *one) for one in lanes]
+        own = [one for one, gap in zip(world.lanes, gaps, strict=True) if gap < min(gaps) + 0.01]
+        for start, end in (map(points.get, one) for one in own if one in world.one_way):
+            assert ((b - a) / (end - start)).real * abs(end - start) > -0.1
