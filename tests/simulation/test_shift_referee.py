@@ -3,6 +3,7 @@
 
 """The referee of shifts notices planted bugs, and believes nothing that the team says."""
 
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -25,6 +26,7 @@ from muster.execution.skills import SkillStep
 from muster.scenarios.checks import finding
 from muster.scenarios.checks.causes import Causes
 from muster.scenarios.checks.track import Track
+from muster.scenarios.checks.truth import Fact
 from muster.scenarios.shifts.run import ShiftRun, run_shift
 from muster.scenarios.shifts.shift import Event, Happening
 from muster.scenarios.shifts.shift_file import read_shift
@@ -223,6 +225,45 @@ def test_a_skill_that_fails_again_and_again_on_one_spot_is_named_as_the_cause(mo
     result = run_shift(in_the_rooms(order(1.0, 'west', 'r1')))
     assert not result.violation
     assert (len(began), result.tasks['DONE']) == (3, 1)
+
+
+def test_a_skill_that_tries_ever_new_spots_is_named_as_the_cause_and_goes_on(monkeypatch):
+    walk, stated = GoTo.step, []
+
+    def step(self, body):
+        spot = Pose2D(-2.0 + body.now_s // 10 % 6 / 10, -1.8)
+        return SkillStep(path=(spot,)) if run.elapsed_s < 40 else walk(self, body)
+
+    monkeypatch.setattr(GoTo, 'step', step)
+    run = ShiftRun(in_the_rooms(order(1.0, 'west', 'r1')))
+    run.team.agenda.at(38.0, lambda: stated.extend(run.referee.waits.stated.values()))
+    assert not run.run().violation
+    assert [(one.kind, one.blocked_by) for one in stated] == [(WaitKind.SKILL, 'go_to')]
+    assert run.team.ledger.tasks['task_0001'].attempt == 1
+
+
+def test_any_accepted_order_is_seen_although_it_ends_between_two_looks():
+    run, seen = ShiftRun(in_the_rooms(seconds=8.0)), []
+    for at, name, robot in (
+        (5.1, 'pause_robot', 'r1'),
+        (5.5, 'resume_robot', 'r1'),
+        (5.1, 'pause_robot', 'nobody'),
+    ):
+        asked = OPERATIONS[name].build(f'{name} {robot}', robot=robot)
+        run.team.agenda.at(at, partial(run.team.operators.ask, asked))
+    run.team.agenda.at(5.95, lambda: seen.extend(run.team.ledger.duty.paused))
+    run.run()
+    assert (seen, run.referee.truth.subjects(Fact.PAUSED)) == ([], {'r1'})
+
+
+def test_a_robot_that_doubts_its_pose_at_its_start_is_not_believed():
+    run = ShiftRun(in_the_rooms(seconds=5.0))
+    run.run()
+    truth = run.referee.truth
+    check = truth.bodies['r1'].executor.pose_check
+    check.is_checked, check.problem = False, 'it has restarted'
+    truth.update()
+    assert not truth.holds('r1', Fact.DISPLACED)
 
 
 def test_work_goes_on_under_its_first_names_after_a_rename_and_a_stop_of_all():
