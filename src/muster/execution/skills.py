@@ -54,6 +54,8 @@ class Sight:
     """[s] when the image was taken. A new value means a new image."""
     things: tuple[tuple[str, Pose2D], ...] = ()
     """The kind of each detection, such as `parcel`, and its pose in the map frame."""
+    age_s: float = 0.0
+    """[s] from when the image was taken until its detections arrived."""
 
 
 @dataclass(frozen=True)

@@ -64,7 +64,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     except ConfigurationError as error:
         print(error, file=sys.stderr)
         return os.EX_CONFIG
-    with executor_for(node) as executor:
+    with executor_for(node, has_coroutines=True) as executor:
         renewal.start()
         autostart(node)
         while not (stopping.is_set() or node.refusal or change):
@@ -99,14 +99,14 @@ def _parser() -> argparse.ArgumentParser:
         action='append',
         default=[],
         metavar='ROBOT',
-        help='another robot with the same ladders: each request goes to the robot that is likely '
-        'to answer first; may be repeated',
+        help='another robot with the same ladders: each request goes to a robot with the best '
+        'rung; may be repeated',
     )
     parser.add_argument(
         '--balance',
         choices=BALANCES,
         default=Terms.balance,
-        help='how to choose among those robots: in turn (round_robin), by fewest open requests '
+        help='how to choose among equal rungs: in turn (round_robin), by fewest open requests '
         '(least_loaded), by equal load (weighted), or by the earliest predicted answer '
         '(predicted, the default)',
     )

@@ -4,6 +4,7 @@
 """Rungs with other output types, and the options of their execution providers."""
 
 import numpy as np
+import onnx
 import onnxruntime
 import pytest
 import yaml
@@ -52,7 +53,23 @@ def test_options_reach_their_provider(tmp_path, monkeypatch):
     file = write_casts(tmp_path, 'float', providers=['TensorRT'], provider_options=options)
     Respondent(file).close()
     given = {'trt_engine_cache_enable': 'True', 'trt_max_workspace_size': '1024'}
+    prefix = seen[0][names[0]].pop('trt_engine_cache_prefix')
     assert seen == [{names[0]: given, names[1]: {}}]
+
+    graph = 'g (float[1, 1] x) => (float[1, 1] y) { y = Mul(x, w) }'
+    for weight in (1, 2, 1):
+        model = write_onnx(tmp_path / 'float.onnx', graph, w=np.full((1, 1), weight, np.float32))
+        (tmp_path / 'weights').unlink(missing_ok=True)
+        onnx.save(
+            onnx.load(model),
+            model,
+            save_as_external_data=True,
+            location='weights',
+            size_threshold=0,
+        )
+        Respondent(file).close()
+    first, retrained, again = (one[names[0]]['trt_engine_cache_prefix'] for one in seen[1:])
+    assert prefix != first == again != retrained
 
 
 def test_options_of_a_provider_that_is_not_listed_are_refused(tmp_path):

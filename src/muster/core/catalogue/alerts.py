@@ -231,6 +231,14 @@ MEMBER_ALERTS = {
         'Remove the cause that it names, such as a full disk; the robot then fetches the version '
         'by itself',
     ),
+    'camera_failed': AlertKind(
+        'A [camera ladder](docs/cameras.md) cannot use its topic, its pictures or its calibration',
+        'Mend what it names, in the driver or the ladder file',
+    ),
+    'input_unstamped': AlertKind(
+        "A detector's stamps are zero or from another clock, so its delay is not known",
+        "Stamp each message with the time of its picture, by the robot's clock",
+    ),
     'model_silent': AlertKind(
         "A ladder that limits the robot's speed is silent, and its safe speed applies",
         "Restart the robot's inference node",
@@ -278,7 +286,7 @@ MEMBER_ALERTS = {
         level='critical',
     ),
     'sensor_failed': AlertKind(
-        'A range sensor or a detector is silent or has no valid data, and the robot stands',
+        'A range sensor or a detector is silent, late or has no valid data, and the robot stands',
         'Check the sensor and its driver',
     ),
     'sensor_ignored': AlertKind(

@@ -7,10 +7,12 @@ from __future__ import annotations
 
 import hashlib
 import re
+import zipfile
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+import numpy as np
 import yaml
 
 from muster.core.model_versions import LADDER_FILE, Version
@@ -18,7 +20,8 @@ from muster.core.rollout.comparison import MEASURES
 from muster.core.rollout.plans import DATA_ONLY, MAX_VERSION_BYTES, version_of
 from muster.core.types import ConfigurationError
 from muster.models.rollout.store import describe, read_range
-from muster.models.serving.ladder_file import LadderFile, locate, read_ladder
+from muster.models.serving.ladder_file import LadderFile, locate, locate_sample, read_ladder
+from muster.models.vision.decoders import DECODERS
 from muster.runtime.files.yaml_file import read_yaml
 
 DATA_SUFFIXES = ('.onnx', '.npz')
@@ -80,6 +83,8 @@ def make_package(ladder_file: Path, scratch: Path) -> Package:
         for field, path in named.items():
             name = re.sub(r'[^A-Za-z0-9_.-]|^[.-]', '_', path.name)
             entry[field] = _add(sources, _in_one_file(path, scratch), name)
+    if sample := locate_sample(ladder_file, ladder):
+        content['sample'] = _add(sources, _as_arrays(sample, scratch), 'sample.npz')
     described = {name: describe(path, name) for name, path in sources.items()}
     for entry in content['rungs']:
         if entry['model'] in described:
@@ -106,6 +111,8 @@ def read_received(ladder_file: Path, version: Version) -> LadderFile:
     """
     ladder = read_yaml(ladder_file, LadderFile)
     names = {file.name for file in version.files}
+    if ladder.sample and ladder.sample not in names:
+        raise ConfigurationError(f'its sample {ladder.sample} is not a file of the version')
     for rung in ladder.rungs:
         for name in filter(None, ('' if rung.is_remote else rung.model, rung.trained_on)):
             _require_data(f'rung {rung.name!r}', name)
@@ -125,6 +132,17 @@ def require_own_code(ladder: LadderFile, own: LadderFile) -> None:
                 f'compare of {output} is {measure!r}; choose {", ".join(MEASURES)}, or a function '
                 'that the ladder file on the robots names too'
             )
+    decoder, own_decoder = (one.decoder.name if one.decoder else '' for one in (ladder, own))
+    if decoder not in ('', own_decoder, *DECODERS):
+        raise ConfigurationError(
+            f'the decoder is {decoder!r}; choose {", ".join(DECODERS)}, or the one that the '
+            'ladder file on the robots names'
+        )
+    if ladder.camera != own.camera:
+        raise ConfigurationError(
+            'a roll-out cannot change the `camera`: give it the same settings as in the ladder '
+            'file on the robots'
+        )
     best, known = ladder.rungs[0], own.rungs[0]
     if best.is_remote and (best.model, best.server.api_key_variable) != (
         known.model,
@@ -171,6 +189,17 @@ def _add(sources: dict[str, Path], path: Path, name: str) -> str:
     while not sources.setdefault(name, path).samefile(path):
         name = f'_{name}'
     return name
+
+
+def _as_arrays(sample: Path, scratch: Path) -> Path:
+    """A sample as an `.npz` file. A picture file becomes one array of its bytes."""
+    if sample.suffix == '.npz':
+        return sample
+    data = np.load(sample) if sample.suffix == '.npy' else np.fromfile(sample, np.uint8)
+    undated = zipfile.ZipInfo('picture.npy')  # The same sample must give the same version.
+    with zipfile.ZipFile(scratch / 'sample.npz', 'w') as file, file.open(undated, 'w') as member:
+        np.save(member, data)
+    return scratch / 'sample.npz'
 
 
 def _in_one_file(model: Path, scratch: Path) -> Path:

@@ -149,7 +149,8 @@ def changed_fallbacks(
 
 
 def _identity(rung: LoadedRung) -> object:
-    return describe(rung.path, '')[0].sha256, rung.entry.providers, rung.entry.provider_options
+    entry, sha256 = rung.entry, describe(rung.path, '')[0].sha256
+    return sha256, entry.providers, entry.provider_options, entry.size
 
 
 def _ask(ladder: Respondent, rung: str, inputs: tuple[Values, ...], caller: str) -> Call:

@@ -345,7 +345,8 @@ class VersionManager:
             if _id(version) == self.acting.id:
                 self._on_change(change)
 
-        loaded = LoadedVersion(_id(version), Respondent(file, changed, cache))
+        respondent = Respondent(file, changed, cache, self._own_file.parent)
+        loaded = LoadedVersion(_id(version), respondent)
         if version is not None and loaded.respondent.left_out:
             loaded.respondent.close()
             raise ConfigurationError(loaded.respondent.left_out[0])

@@ -18,10 +18,10 @@ them. Afterwards no rung is (`Governor.is_safe`), unless one has only just taken
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
 
-from muster.models.selection.ladder import Ladder
+from muster.models.selection.ladder import Ladder, Rung
 from muster.models.selection.slowness import Slowness
 
 SAFE = 'safe answer'
@@ -30,6 +30,11 @@ LATE = 'it did not answer in time'
 """The flaw of a call that was given up."""
 UNUSABLE, DEGRADED = 'unusable', 'degraded'
 """Values of `Change.at_load`: a rung is left out, or lacks something that is not installed."""
+TIGHT_PATIENCE = 5.0
+TRIAL_S, FEWEST_TRIALS = 2.5, 3
+"""A trial ends after so many seconds of computing, but no fewer calls."""
+MEMORY_S, FEWEST_CALLS, MOST_CALLS = 5.0, 8, 100
+"""Likewise for the calls from which the computer's slowness is judged."""
 PAUSE_PERIODS = 1.5
 """Without a request, from which on the caller has paused."""
 
@@ -42,14 +47,14 @@ class Caution:
     """Share of the deadline that the slow calls of a rung in charge may take. Larger: better
     answers, and more of them late."""
     most_to_rise: float = 0.5
-    """The same for a rung that is to take charge. The gap between both keeps the governor from
-    going up and down."""
+    """The same for a rung that is to take charge soon. One that needs more waits for
+    `TIGHT_PATIENCE` times as long, which keeps the governor from going up and down."""
     patience_s: float = 2.0
     """From a change to the first trial of a better rung, and from a failure of a rung to its next
     trial; doubled each time that it fails again."""
     most_patience_s: float = 120.0
     trial_calls: int = 25
-    """Good answers in a row that a rung owes before it takes charge."""
+    """Good answers in a row that a rung owes before it takes charge; fewer for a slow model."""
 
 
 @dataclass(frozen=True)
@@ -89,7 +94,7 @@ class Governor:
         """Outputs so far that were flawed other than by being late."""
         self.last_rejection = ''
         self._caution = caution
-        self._slowness = Slowness()
+        self._slowness = _slowness_for(ladder)
         self._patience = [caution.patience_s] * len(ladder.rungs)
         self._barred_until = [-math.inf] * len(ladder.rungs)
         self._changed_at = now
@@ -133,6 +138,19 @@ class Governor:
             return None
         return self._fall(now, f'only {power_w:.3g} W are left for it')
 
+    def deadline_s(self, rung: int) -> float:
+        """[s] that a rung may take. The safe answer has the ladder's own deadline."""
+        rungs = self.ladder.rungs
+        return self.ladder.deadline_s * (rungs[rung].every if rung < len(rungs) else 1)
+
+    def update_rungs(self, rungs: Sequence[Rung], now: float) -> Change | None:
+        """Take the times that real inputs have shown."""
+        self.ladder = replace(self.ladder, rungs=rungs)
+        self._slowness = _slowness_for(self.ladder)
+        if self.is_safe or self._fits(self.rung, self._caution.most_of_deadline):
+            return None
+        return self._fall(now, f'its usual input takes {1e3 * rungs[self.rung].typical_s:.0f} ms')
+
     def observe(self, rung: int, took_s: float, scale: float = 1.0) -> None:
         """Learn how slow the computer is from a call for which its rung is not to be blamed."""
         if not self.ladder.rungs[rung].is_remote:
@@ -140,11 +158,12 @@ class Governor:
 
     def is_held_back(self) -> bool:
         """Whether a better rung is passed over only because recent calls were slow."""
-        most_s = self._caution.most_to_rise * self.ladder.deadline_s
         return any(
             self._is_affordable(rung)
-            and self.ladder.rungs[rung].typical_s <= most_s < self._expected_s(rung)
+            and self.ladder.rungs[rung].typical_s <= share * self.deadline_s(rung)
+            and not self._fits(rung, share)
             for rung in range(self.rung)
+            for share in (self._caution.most_to_rise, self._caution.most_of_deadline)
         )
 
     def record(
@@ -161,8 +180,8 @@ class Governor:
         self.observe(rung, took_s, scale)
         if flaw and flaw != LATE:
             self.rejected, self.last_rejection = self.rejected + 1, flaw
-        if not flaw and took_s > self.ladder.deadline_s:
-            flaw = f'an answer took {1e3 * took_s:.3g} ms of {1e3 * self.ladder.deadline_s:.3g}'
+        if not flaw and took_s > self.deadline_s(rung):
+            flaw = f'an answer took {1e3 * took_s:.3g} ms of {1e3 * self.deadline_s(rung):.3g}'
         if flaw or rung == self.rung:
             self.flaws[rung] = flaw
         if rung != self.rung:
@@ -173,7 +192,7 @@ class Governor:
         self._is_new, self._was_good = False, True
         if now > self._changed_at + self._patience[rung]:
             self._patience[rung] = self._caution.patience_s
-        if self._expected_s(rung) > self._caution.most_of_deadline * self.ladder.deadline_s:
+        if not self._fits(rung, self._caution.most_of_deadline):
             return self._fall(now, f'the computer is {self.slowness:.3g} times slower than usual')
         return None
 
@@ -221,7 +240,10 @@ class Governor:
         """A better rung that should be called now beside the one in charge; None for none."""
         if now < self._changed_at + self._caution.patience_s:
             return None
-        found = next(self._candidates(range(self.rung), now, self._caution.most_to_rise), None)
+        caution = self._caution
+        has_waited = now >= self._changed_at + TIGHT_PATIENCE * caution.patience_s
+        share = caution.most_of_deadline if has_waited else caution.most_to_rise
+        found = next(self._candidates(range(self.rung), now, share), None)
         last = len(self.ladder.rungs) - 1
         if found is None and self.is_safe and now >= self._barred_until[last]:
             # Without calls there is no telling whether the computer has recovered.
@@ -240,7 +262,8 @@ class Governor:
             self._bar(rung, now)
             return None
         self._trials_passed += 1
-        if self._trials_passed < self._caution.trial_calls:
+        calls = max(FEWEST_TRIALS, TRIAL_S / self.ladder.rungs[0].typical_s)
+        if self._trials_passed < min(calls, self._caution.trial_calls):
             return None
         return self._change(rung, now, f'{self._trials_passed} answers on trial were good')
 
@@ -257,11 +280,13 @@ class Governor:
         return self._change(next(self._candidates(below, now, within), below[-1]), now, why)
 
     def _candidates(self, rungs: range, now: float, most_of_deadline: float) -> Iterator[int]:
-        most_s = most_of_deadline * self.ladder.deadline_s
         for rung in rungs:
             is_free = now >= self._barred_until[rung]
-            if is_free and self._is_affordable(rung) and self._expected_s(rung) <= most_s:
+            if is_free and self._is_affordable(rung) and self._fits(rung, most_of_deadline):
                 yield rung
+
+    def _fits(self, rung: int, share: float) -> bool:
+        return self._expected_s(rung) <= share * self.deadline_s(rung)
 
     def _expected_s(self, rung: int) -> float:
         """Only its calls can tell whether a server is in time."""
@@ -269,7 +294,8 @@ class Governor:
         return 0.0 if one.is_remote else one.typical_s * self._slowness.factor
 
     def _is_affordable(self, rung: int) -> bool:
-        return self.ladder.rungs[rung].energy_j <= self._power_w * self.ladder.period_s
+        one = self.ladder.rungs[rung]
+        return one.energy_j <= self._power_w * self.ladder.period_s * one.every
 
     def _bar(self, rung: int, now: float) -> None:
         if now < self._barred_until[rung]:
@@ -289,3 +315,10 @@ class Governor:
 
     def _name(self, rung: int) -> str:
         return SAFE if rung == len(self.ladder.rungs) else self.ladder.rungs[rung].name
+
+
+def _slowness_for(ladder: Ladder) -> Slowness:
+    """A slow model's calls are few, so fewer are remembered. One slow call alone never counts."""
+    local = next((one for one in ladder.rungs if not one.is_remote), ladder.rungs[0])
+    calls = round(min(max(FEWEST_CALLS, MEMORY_S / local.typical_s), MOST_CALLS))
+    return Slowness(calls, min(0.95, 1.0 - 1.01 / calls))

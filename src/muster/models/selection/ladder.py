@@ -25,6 +25,8 @@ class Rung:
     """[0..1] of its speed that the robot may use while this rung answers; 0: it stands."""
     is_remote: bool = False
     """It runs on another computer, so its times say nothing about this one."""
+    every: int = 1
+    """It is called once in so many periods, and has as many deadlines."""
 
 
 @dataclass(frozen=True)

@@ -28,6 +28,8 @@ class Bounds:
     stuck_calls: int = 50
     """Equal answers in a row, to questions that differ, from which on a model counts as stuck; 0:
     never."""
+    is_padded: bool = False
+    """A detector may pad an empty result, so that none of its values is positive."""
 
 
 class Examiner:
@@ -65,12 +67,17 @@ class Examiner:
                 )
         return ''
 
+    def _is_empty(self, answer: Sequence[Values]) -> bool:
+        if not all(one.size for one in answer):
+            return True
+        return self._bounds.is_padded and not any((one > 0).any() for one in answer)
+
     def _stuck(self, rung: int, question: Sequence[Values], answer: Sequence[Values]) -> str:
         asked = [one.tobytes() for one in question]
         answered = [one.tobytes() for one in answer]
         asked_before, answered_before = self._last.get(rung, (asked, []))
         self._last[rung] = asked, answered
-        if answered != answered_before:
+        if answered != answered_before or self._is_empty(answer):
             self._repeats[rung] = 0
             return ''
         self._repeats[rung] += asked != asked_before

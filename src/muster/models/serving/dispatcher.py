@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Calls the rungs of one ladder, judges their outputs, and tells the governor whose fault a
-failure is. Neither a bad input nor an unusually large one is held against a rung.
+failure is. Neither a bad input nor an unusually large one is held against a rung. The usual size
+is that of the ladder's sample, and later the median of the last requests.
 
 A bad input is recognised as follows.
 
@@ -12,12 +13,14 @@ A bad input is recognised as follows.
 - Too long, or an index out of range: The network fails on it, but still passes its probe input.
 - A Python rung raises, or an output is non-finite: The rung still serves another input, and no
   lower rung serves this one. Ladders with `last_good_s` demote on any non-finite output.
-- Too large for the deadline: No rung is predicted to be in time.
+- Too large for the deadline: Real calls have shown that no rung would be in time.
 """
 
 from __future__ import annotations
 
+import statistics
 import time
+from collections import deque
 from collections.abc import Callable, Sequence
 
 from muster.models.selection.governor import LATE, Change, Governor
@@ -41,6 +44,8 @@ FITS = 0.8
 """Share of the deadline that a large input may be predicted to take."""
 MOST_SLOWNESS = 3.0
 """Applied to large inputs. The slowness of quick models is mostly a fixed cost per call."""
+SIZES, FEWEST_SIZES = 9, 5
+"""Requests from which the usual size is taken, and the least number that says anything."""
 NEWS = 0.1
 """Weight of the newest call in a rung's measured time."""
 
@@ -88,6 +93,12 @@ class Dispatcher:
         self._asked: set[int] = set()
         """The recurrent rungs that have had the current input."""
         self._until = 0.0
+        self.answered_by = 0
+        """The rung whose outputs `serve` has last returned; it may have lost its charge since."""
+        self._is_dynamic = not all(one.is_static for one in rungs)
+        self._sizes: deque[int] = deque(maxlen=SIZES)
+        sampled = (one.loaded.timings[0][0] for one in rungs if one.loaded.is_sampled)
+        self._usual_size = next(sampled, 0)
 
     def admit(self, inputs: Arrays) -> bool:
         """Whether an input is finite; if so, `serve` must follow. A network in another process
@@ -138,6 +149,17 @@ class Dispatcher:
                 self._put(rung, inputs, WARMING)
         return outputs, detour
 
+    def note_size(self, inputs: Arrays) -> None:
+        """Learn the usual size, and the times for it, from an input that was not refused."""
+        if not self._is_dynamic:
+            return
+        self._sizes.append(elements(inputs))
+        if len(self._sizes) >= FEWEST_SIZES:
+            self._usual_size = statistics.median_low(self._sizes)
+            if sum(one.adopt_size(self._usual_size) for one in self._rungs):
+                rungs = [one.rung for one in self._rungs]
+                self._tell(self._governor.update_rungs(rungs, time.monotonic()))
+
     def serve_by(self, rung: int, inputs: Arrays, until: float, caller: str) -> tuple[Arrays, str]:
         """One rung's outputs, or why they are bad. Neither is held against the rung."""
         self._caller, self._until = caller, until
@@ -165,9 +187,11 @@ class Dispatcher:
             return 0.0
         # Only calls can show that the computer is no longer slow.
         rung = governor.rung
-        reply, took_s = self._call(rung, self._sample, time.monotonic() + self._deadline_s)
+        reply, took_s = self._call(
+            rung, self._sample, time.monotonic() + governor.deadline_s(rung)
+        )
         if reply is not None:
-            governor.observe(rung, took_s, self._rungs[rung].scale(elements(self._sample)))
+            governor.observe(rung, took_s, self._scale(rung, self._sample, took_s))
         return took_s
 
     def predicted_s(self, rung: int, size: int) -> float:
@@ -176,13 +200,24 @@ class Dispatcher:
 
     def _is_large(self, rung: int, size: int) -> bool:
         one = self._rungs[rung]
+        if size <= LARGE_SCALE * self._usual_size:
+            return False
         scale = one.scale(size)
         return scale > LARGE_SCALE and scale * one.rung.typical_s > LARGE_SHARE * self._deadline_s
 
     def _fits(self, rung: int, size: int) -> bool:
-        if not self._is_large(rung, size):
+        one = self._rungs[rung]
+        if not self._is_large(rung, size) or not (one.is_measured or one.is_known(size)):
             return True
         return self.predicted_s(rung, size) <= FITS * self._deadline_s
+
+    def _scale(self, rung: int, inputs: Arrays, took_s: float) -> float:
+        """How many typical calls an input is worth. A size that was never timed says nothing about
+        the computer."""
+        one, size = self._rungs[rung], elements(inputs)
+        if inputs and one.is_known(size):
+            return one.scale(size)
+        return max(took_s, 1e-9) / one.rung.typical_s if inputs else one.scale(0)
 
     def _detour(self, size: int) -> int | None:
         """The rung for an input that the one in charge might not serve in time."""
@@ -201,7 +236,8 @@ class Dispatcher:
                 return rung
         fastest = min(usable, key=lambda rung: self._rungs[rung].expected_s(size))
         least_s = self._rungs[fastest].expected_s(size) * min(self._governor.slowness, 1.0)
-        if least_s > self._deadline_s and self._is_large(fastest, size):
+        is_shown = self._rungs[fastest].is_measured and self._rungs[fastest].is_known(size)
+        if is_shown and least_s > self._deadline_s and self._is_large(fastest, size):
             raise InputError(
                 f'{size} values would take about {1e3 * least_s:.0f} ms, but the deadline is '
                 f'{1e3 * self._deadline_s:.0f} ms; send a smaller input, or raise deadline_s'
@@ -222,7 +258,7 @@ class Dispatcher:
             del self._open[rung]
             return reply, reply.ended_at - call.sent_at
         took_s = time.monotonic() - call.sent_at
-        self._governor.observe(rung, took_s, self._rungs[rung].scale(elements(inputs)))
+        self._governor.observe(rung, took_s, self._scale(rung, inputs, took_s))
         self._open[rung] = OVERRUN
         return None, took_s
 
@@ -275,7 +311,7 @@ class Dispatcher:
         if not one.model.is_ready():
             return False
         self._choose_state(rung)
-        one.model.ask(one.to_model(inputs), 2.0 * self._deadline_s)
+        one.model.ask(one.to_model(inputs), 2.0 * self._governor.deadline_s(rung))
         self._open[rung] = state
         return True
 
@@ -295,7 +331,7 @@ class Dispatcher:
         if reply is None:
             waited_s = time.monotonic() - call.sent_at
             # Asked in the place of another, it may have had too little time.
-            if is_wanted and waited_s >= self._deadline_s - self._reserve_s:
+            if is_wanted and waited_s >= self._governor.deadline_s(rung) - self._reserve_s:
                 self._open[rung] = GIVEN_UP
                 self._record(rung, self._rungs[rung].inputs_of(call), waited_s, LATE)
             return None
@@ -331,6 +367,7 @@ class Dispatcher:
             shapes = ', '.join(str(values.shape) for values in inputs)
             raise InputError(f'rung {one.rung.name!r} cannot take this input of {shapes}: {flaw}')
         self._record(rung, inputs, took_s, flaw)
+        self.answered_by = rung
         return () if flaw else one.from_model(reply.values)
 
     def _flaw(self, rung: int, inputs: Arrays, reply: Reply) -> str:
@@ -369,7 +406,10 @@ class Dispatcher:
             one.measured_s += (NEWS if one.largest_served else 1.0) * (took_s - one.measured_s)
             if size > one.largest_served:
                 one.largest_served = size
+            if inputs and took_s <= self._deadline_s:
+                one.learn(size, took_s, self._governor.slowness)
             if took_s > self._deadline_s and self._is_large(rung, size):
-                self._governor.observe(rung, took_s, one.scale(size))
+                self._governor.observe(rung, took_s, self._scale(rung, inputs, took_s))
                 return
-        self._tell(self._governor.record(rung, took_s, time.monotonic(), flaw, one.scale(size)))
+        scale = self._scale(rung, inputs, took_s)
+        self._tell(self._governor.record(rung, took_s, time.monotonic(), flaw, scale))

@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Iterator
+from difflib import get_close_matches
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -15,10 +17,13 @@ from muster.core.types import ConfigurationError
 from muster.models.selection.ladder import Ladder, Rung
 from muster.models.selection.training import Training
 from muster.models.serving.training_file import read_training
+from muster.models.vision.pipeline import PipelineSettings
+from muster.models.vision.settings import SIZE, CameraSource, DecoderEntry, PreprocessEntry
 from muster.runtime.files.share import is_file
 from muster.runtime.files.yaml_file import Strict, read_yaml
 
 GR00T = 'gr00t://'
+ENGINE_BUILD_S = 1800.0
 
 
 class ServerEntry(Strict):
@@ -73,9 +78,23 @@ class RungEntry(Strict):
     provider_options: dict[str, dict[str, bool | int | float | str]] = Field(default_factory=dict)
     """Options for ONNX Runtime, by provider as it is spelled under `providers`."""
     load_s: float = Field(default=60.0, gt=0, allow_inf_nan=False)
-    """[s] that loading the model may take. Building a TensorRT engine can take many minutes."""
+    """[s] that loading the model may take, and with `providers` the first call of each shape. With
+    TensorRT, which builds an engine then, the default is 1,800."""
     threads: int = Field(default=1, ge=1, le=256)
     """Threads of ONNX Runtime for one call."""
+    size: str | None = Field(default=None, pattern=SIZE)
+    """This rung's resolution, such as `320x240`; by default that of `preprocess`."""
+    every: int = Field(default=1, ge=1, le=100)
+    """With a `camera`, this rung takes a picture only once in so many periods, and has as many
+    deadlines for it."""
+    recall: float | None = Field(default=None, ge=0, le=1)
+    """[0..1] Share of the objects that it finds, as `muster model ladder` has measured it."""
+
+    @property
+    def build_s(self) -> float:
+        """`load_s`, or its default."""
+        builds = any('tensorrt' in one.lower() for one in self.providers)
+        return ENGINE_BUILD_S if builds and 'load_s' not in self.model_fields_set else self.load_s
 
     @property
     def is_remote(self) -> bool:
@@ -106,8 +125,8 @@ class LadderFile(Strict):
     """By output name, the [measure](docs/rollouts.md#comparing-outputs) with which a roll-out
     compares it."""
     stuck_calls: int = Field(default=50, ge=0)
-    """A model that gives the same output for this many different inputs is stuck. 0: no check, as
-    detectors need."""
+    """A model that gives the same output for this many different inputs is stuck, unless that
+    output is empty. 0: no check, which is the default with a `decoder`."""
     safe_speed_factor: float = Field(default=0.0, ge=0, le=1)
     """[0..1] Share of its speed that the robot may use while no model works."""
     reuse_s: float = Field(default=0.0, ge=0, allow_inf_nan=False)
@@ -126,10 +145,21 @@ class LadderFile(Strict):
     """[W] Power budget; costlier rungs are skipped, except the last. 0: no limit."""
     slows_body: bool | None = None
     """Whether the robot obeys this ladder's speed factors; by default only if the file sets
-    `safe_speed_factor` or a `speed_factor` below 1."""
+    `safe_speed_factor`, `min_recall`, a `speed_factor` below 1, or a camera's `neighbours`."""
     workers: int = Field(default=0, ge=0, le=64)
     """Most [workers](docs/inference.md#the-inference-node) in the inference node; 0: the
     processors divided by `threads`."""
+    sample: str = ''
+    """A [real input](docs/inference.md#samples) on which the rungs are tried and timed: an `.npz`
+    file with one array for each input, or a picture. It is located like a model."""
+    min_recall: float = Field(default=0.0, ge=0, le=1)
+    """[0..1] A rung whose `recall` is lower counts as blind, and gets `safe_speed_factor`."""
+    preprocess: PreprocessEntry | None = None
+    """Makes it a [picture ladder](docs/cameras.md), whose input is a picture file."""
+    decoder: DecoderEntry | None = None
+    """Makes its output a table of detections."""
+    camera: CameraSource | None = None
+    """Has the inference node feed it from a topic."""
     rungs: tuple[RungEntry, ...] = Field(min_length=1)
     """Models, best first."""
 
@@ -139,13 +169,35 @@ class LadderFile(Strict):
         if self.slows_body is not None:
             return self.slows_body
         has_factors = any(rung.speed_factor < 1.0 for rung in self.rungs)
-        return has_factors or 'safe_speed_factor' in self.model_fields_set
+        guards = bool(self.min_recall or (self.camera and self.camera.neighbours))
+        return has_factors or guards or 'safe_speed_factor' in self.model_fields_set
+
+    @property
+    def max_age_s(self) -> float:
+        """That of `camera`, or its default."""
+        usual_s = 2.0 * (self.period_s + self.deadline_s) * max(one.every for one in self.rungs)
+        return (self.camera and self.camera.max_age_s) or usual_s
+
+    def is_blind(self, rung: RungEntry) -> bool:
+        """Whether a rung finds too little to be relied on."""
+        return rung.recall is not None and rung.recall < self.min_recall
+
+    def speed_factor_of(self, rung: RungEntry) -> float:
+        return min(rung.speed_factor, self.safe_speed_factor if self.is_blind(rung) else 1.0)
+
+    def pipeline_of(self, rung: RungEntry, folder: Path) -> PipelineSettings | None:
+        """What a rung does around its model, if this is a picture ladder in that folder."""
+        if self.preprocess is None:
+            return None
+        preprocess = self.preprocess.model_copy(update={'size': rung.size or self.preprocess.size})
+        return PipelineSettings(preprocess, self.decoder, folder)
 
     @property
     def stands_in_s(self) -> float:
         """[s] without a good output after which no rung is in charge: `last_good_s`, or else
         long enough for one missing output. Only `last_good_s` lets an old output stand in."""
-        return max(0.1, 2 * self.period_s) if self.last_good_s is None else self.last_good_s
+        period_s = self.period_s * max(one.every for one in self.rungs)
+        return max(0.1, 2 * period_s) if self.last_good_s is None else self.last_good_s
 
 
 def read_ladder(path: Path) -> tuple[LadderFile, tuple[Path, ...]]:
@@ -166,6 +218,9 @@ def read_ladder(path: Path) -> tuple[LadderFile, tuple[Path, ...]]:
             f'{path.name}: only the first rung may be a server, and it needs a rung on the robot '
             'below it'
         )
+    if flaw := next(_picture_flaws(ladder), ''):
+        raise ConfigurationError(f'{path.name}: {flaw}')
+    locate_sample(path, ladder)
     for rung in ladder.rungs:
         if unused := set(rung.provider_options) - set(rung.providers):
             raise ConfigurationError(
@@ -179,6 +234,40 @@ def read_ladder(path: Path) -> tuple[LadderFile, tuple[Path, ...]]:
     except ConfigurationError as error:
         raise ConfigurationError(f'{path.name}: {error}') from error
     return ladder, tuple(locate(path, rung, 'model', rung.model) for rung in ladder.rungs)
+
+
+def _picture_flaws(ladder: LadderFile) -> Iterator[str]:
+    camera, decoder = ladder.camera, ladder.decoder
+    for rung in ladder.rungs:
+        if rung.size and ladder.preprocess is None:
+            yield f'rung {rung.name!r} has a size, which needs `preprocess`; add that'
+        if rung.every > 1 and camera is None:
+            yield f'rung {rung.name!r} has `every`, which needs a `camera`; add that'
+        if ladder.preprocess and (rung.is_remote or rung.trained_on or ladder.state):
+            yield 'a ladder with `preprocess` can have no server, trained_on or state; remove it'
+    if all(map(ladder.is_blind, ladder.rungs)):
+        yield f'every rung has a recall below min_recall ({ladder.min_recall:g}); lower that'
+    if decoder and ladder.preprocess is None:
+        yield 'a decoder needs `preprocess`; add that, with the size of the input'
+    if camera is None:
+        return
+    if decoder is None or ladder.preprocess is None:
+        yield 'a camera needs `preprocess` and a `decoder`; `muster model ladder` writes both'
+        return
+    if ladder.last_good_s or ladder.reuse_s:
+        yield 'a camera gives only new results; remove last_good_s and reuse_s'
+    if ladder.preprocess.channels == 'rgbd' and not camera.depth:
+        yield "the channels are rgbd, so name the camera's `depth` topic"
+    if camera.needs_positions and decoder.name == 'classes':
+        yield 'a classifier gives no positions; remove neighbours and sightings from the camera'
+    for label in set(camera.neighbours) - set(decoder.labels):
+        near = get_close_matches(label, decoder.labels, 3, 0.0)
+        yield f'neighbours names {label!r}, which is no label; the nearest are {", ".join(near)}'
+
+
+def locate_sample(path: Path, ladder: LadderFile) -> Path | None:
+    """Where the sample of a ladder file is. Raises ConfigurationError if it is missing."""
+    return locate(path, None, 'sample', ladder.sample) if ladder.sample else None
 
 
 def read_trainings(path: Path, ladder: LadderFile) -> tuple[Training | None, ...]:
@@ -197,8 +286,9 @@ def read_trainings(path: Path, ladder: LadderFile) -> tuple[Training | None, ...
     )
 
 
-def locate(ladder_file: Path, rung: RungEntry, field: str, place: str) -> Path:
-    if field == 'model' and rung.is_remote:
+def locate(ladder_file: Path, rung: RungEntry | None, field: str, place: str) -> Path:
+    owner = 'the ladder' if rung is None else f'rung {rung.name!r}'
+    if field == 'model' and rung and rung.is_remote:
         return Path(place)  # it has no file
     package, colon, inside = place.partition(':')
     if not colon:
@@ -210,16 +300,14 @@ def locate(ladder_file: Path, rung: RungEntry, field: str, place: str) -> Path:
             spec = None
         if spec is None or not spec.submodule_search_locations:
             raise ConfigurationError(
-                f'{ladder_file.name}: rung {rung.name!r} needs the Python package {package!r}, '
+                f'{ladder_file.name}: {owner} needs the Python package {package!r}, '
                 'which is not installed'
             )
         found = Path(spec.submodule_search_locations[0]) / inside
-        if field == 'model' and rung.sha256:
+        if field == 'model' and rung and rung.sha256:
             # A package keeps the weights of its earlier releases as NAME.HASH.SUFFIX.
             earlier = found.parent / f'{found.stem}.{rung.sha256[:8]}{found.suffix}'
             found = earlier if is_file(earlier) else found
     if not is_file(found):
-        raise ConfigurationError(
-            f'{ladder_file.name}: `{field}` of rung {rung.name!r} is not there: {found}'
-        )
+        raise ConfigurationError(f'{ladder_file.name}: `{field}` of {owner} is not there: {found}')
     return found

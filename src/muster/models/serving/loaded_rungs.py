@@ -32,6 +32,8 @@ if TYPE_CHECKING:
 
 FALLBACK_SHARE, FALLBACK_CALLS = 0.25, 3.0
 """A server leaves the rung below it this share of the deadline, and time for so many calls."""
+NOISE_SHARE, NOISE_S = 0.05, 0.02
+"""Times that differ by less than this share of the deadline, or these seconds, say nothing."""
 EARLY_ELEMENTS = 10_000
 """Size of an input from which checking it takes longer than a message to another process."""
 OTHER_ANSWERS = (
@@ -60,21 +62,25 @@ class LoadedRung:
         typical_s = entry.typical_s or loaded.typical_s
         self.power_w = 0.0 if entry.is_remote else file.processor_w * entry.threads
         energy_j = entry.energy_j or typical_s * self.power_w
-        self.rung = Rung(entry.name, typical_s, energy_j, entry.speed_factor, entry.is_remote)
+        factor = file.speed_factor_of(entry)
+        self.rung = Rung(entry.name, typical_s, energy_j, factor, entry.is_remote, entry.every)
         self.measured_s = loaded.typical_s
         """[s] Moving average of its calls."""
         self.largest_served = 0
         """Elements of the largest input that it has served in time."""
         self.inputs: Shapes = loaded.inputs
         """In the ladder's order."""
-        self.is_static = entry.is_remote or all(map(all, loaded.inputs))
-        """It has no dynamic axis."""
+        self.is_static = entry.is_remote or bool(file.preprocess) or all(map(all, loaded.inputs))
+        """Its time does not depend on the size of its input."""
         is_large = self.is_static and loaded.timings[0][0] >= EARLY_ELEMENTS and not model.state
         self.may_start_early = is_large and isinstance(model, Seat) and path.suffix != '.py'
         """It may be given an input that is still being checked: it keeps no state."""
-        self._curve = LatencyCurve(loaded.timings)
+        self._curve = LatencyCurve(loaded.timings, min(NOISE_SHARE * file.deadline_s, NOISE_S))
         # A typical call has one row. Where other axes are dynamic, only the curve tells its time.
-        is_relative = all(all(shape[1:]) for shape in loaded.inputs)
+        is_relative = self.is_static or all(all(shape[1:]) for shape in loaded.inputs)
+        self._learns = not is_relative
+        self.is_measured = is_relative or loaded.is_sampled
+        """It has been timed on an input of a real shape."""
         self._unit_s = max(self._curve.seconds(0), 1e-9) if is_relative else typical_s
         self._input_order: list[int] = []
         self._output_order: list[int] = []
@@ -89,6 +95,29 @@ class LoadedRung:
     def expected_s(self, elements: int) -> float:
         """[s] of a call on an idle computer."""
         return self.rung.typical_s * self.scale(elements)
+
+    def is_known(self, elements: int) -> bool:
+        """Whether `expected_s` is a prediction for this size, and not only an upper bound."""
+        return self.is_static or self._curve.is_known(elements)
+
+    def learn(self, elements: int, took_s: float, slowness: float) -> None:
+        """Take note of a real call that was in time."""
+        if self._learns:
+            is_first = not self._curve.is_known(elements)
+            self._curve.learn(elements, took_s / max(slowness, 1.0) if is_first else took_s)
+            self.is_measured = True
+
+    def adopt_size(self, elements: int) -> bool:
+        """Make a call of this size the typical one. Returns whether that changes its time."""
+        if not self._learns or self.entry.typical_s or not self.is_known(elements):
+            return False
+        seconds = max(self._curve.seconds(elements), 1e-9)
+        # Short times are mostly a fixed cost, which `slowness` covers.
+        if abs(seconds - self._unit_s) <= max(0.1 * seconds, NOISE_SHARE * self._file.deadline_s):
+            return False
+        energy_j = self.entry.energy_j or seconds * self.power_w
+        self._unit_s, self.rung = seconds, replace(self.rung, typical_s=seconds, energy_j=energy_j)
+        return True
 
     def follow(self, ladder: Signature) -> None:
         """Match tensors by name where the model has the ladder's names in another order."""
@@ -136,17 +165,19 @@ def load_rungs(
     trainings: Sequence[Training | None],
     cache: ModelCache,
     left_out: list[str],
+    sample: Path | None = None,
+    folder: Path = Path(),
 ) -> Iterator[LoadedRung]:
     """The rungs on the robot that can be used. The others are left out with a warning, and
     listed."""
     local = [one for one in zip(file.rungs, paths, trainings, strict=True) if not one[0].is_remote]
     models: Iterable[Seat | OwnModel] = cache.take(
-        (_load_of(file, one, path), one.in_process) for one, path, _ in local
+        (load_of(file, one, path, sample, folder), one.in_process) for one, path, _ in local
     )
     if not file.memory_mb:
         models = list(models)  # They load at the same time.
     for model, (entry, path, training) in zip(models, local, strict=True):
-        loaded = _hide_state(model, model.load(entry.load_s), file)
+        loaded = _hide_state(model, model.load(entry.build_s), file)
         trouble = loaded.trouble or (training.misfit(loaded.inputs) if training else '')
         if trouble:
             _log.warning('rung %r is left out: %s', entry.name, trouble)
@@ -180,14 +211,26 @@ def remote_rung(
     return LoadedRung(file, entry, Path(entry.model), training, model, loaded)
 
 
-def _load_of(file: LadderFile, rung: RungEntry, path: Path) -> Load:
+def load_of(
+    file: LadderFile, rung: RungEntry, path: Path, sample: Path | None, folder: Path
+) -> Load:
+    """Describe how a rung is loaded. `folder` is where the user's decoder is."""
     options = tuple(
         (provider, name, str(value))
         for provider, values in rung.provider_options.items()
         for name, value in values.items()
     )
     return Load(
-        path, rung.sha256, file.priority, rung.providers, rung.threads, file.deadline_s, options
+        path,
+        rung.sha256,
+        file.priority,
+        rung.providers,
+        rung.threads,
+        file.deadline_s * rung.every,
+        options,
+        None if file.state else sample,
+        file.pipeline_of(rung, folder),
+        rung.build_s if rung.providers else 0.0,
     )
 
 
@@ -212,10 +255,13 @@ def _hide_state(model: Seat | OwnModel, loaded: Loaded, file: LadderFile) -> Loa
 def _examiner(file: LadderFile, signature: Signature) -> Examiner:
     """Judges outputs that come in the order of a signature."""
 
+    is_checked = file.decoder is None or 'stuck_calls' in file.model_fields_set
+    stuck_calls = file.stuck_calls if is_checked else 0
+
     def bounds(name: str) -> Bounds:
         least = file.least.get(name, -math.inf) if isinstance(file.least, dict) else file.least
         most = file.most.get(name, math.inf) if isinstance(file.most, dict) else file.most
-        return Bounds(least, most, file.stuck_calls)
+        return Bounds(least, most, stuck_calls, 'detections' in file.compare.values())
 
     is_named = isinstance(file.least, dict) or isinstance(file.most, dict)
     by_output = [(f'its output {one.name}', bounds(one.name)) for one in signature.outputs]

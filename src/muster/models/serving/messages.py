@@ -20,6 +20,7 @@ from muster.models.selection.latency import Timings
 from muster.models.selection.signature import Signature
 from muster.models.selection.verdict import Shapes, Values
 from muster.models.serving.shared_arrays import Layout
+from muster.models.vision.pipeline import PipelineSettings
 
 PACKET_BYTES = 65536
 """At most."""
@@ -39,6 +40,10 @@ class Load:
     """Of its ladder. Only ladders with equal deadlines share a process."""
     provider_options: tuple[tuple[str, str, str], ...] = ()
     """The provider, the name and the value of each."""
+    sample: Path | None = None
+    pipeline: PipelineSettings | None = None
+    build_s: float = 0.0
+    """[s] that the first call of each shape may take, since a provider may build an engine."""
 
 
 @dataclass(frozen=True)
@@ -64,6 +69,8 @@ class Loaded:
     provider: str = ''
     warning: str = ''
     """Why it does not run as its rung asks."""
+    is_sampled: bool = False
+    """It was timed on a real input."""
 
 
 class Fault(IntEnum):

@@ -21,11 +21,12 @@ import numpy as np
 
 from muster.core.types import ConfigurationError
 from muster.models.selection.signature import NUMBERS, InputError
-from muster.models.selection.verdict import Values
+from muster.models.selection.verdict import Shapes, Values
 from muster.models.serving.messages import Fault, Load, Loaded, Reply
 from muster.models.serving.network import DenseNetwork, load_network
 from muster.models.serving.onnx_network import OnnxNetwork
 from muster.models.serving.profiling import elements, input_specs, made_up, profile
+from muster.models.serving.sample_file import read_sample
 
 Fingerprint = tuple[list[bytes], int | None]
 """What a network answers, and the checksum of its weights."""
@@ -43,8 +44,10 @@ SCALES = 1.0, -1.0, 0.1, -0.1, 0.3, -0.3, 3.0, -3.0
 """Probes are one question times each of these. A single one leaves half of the neurons silent,
 and hides their weights."""
 OPEN_SIZES = 1, 64
-"""That are tried where a model takes any size. Networks that halve pictures time and again fail
-with small ones."""
+"""That are tried for a probe where a model takes any size and has no sample. Networks that halve
+pictures time and again fail with small ones."""
+PROBING_S = 1.0
+"""[s] after which a model that is being loaded gets no further scales."""
 RELOADED = 'its weights had changed in memory; it has been loaded again'
 
 
@@ -72,43 +75,68 @@ class Model:
             load.model, load.sha256, load.providers, load.threads, load.provider_options
         )
         has_weights = self._has_weights = load.model.suffix != '.py'
+        self._sample = self._read_sample()
         self._probe = self._try(has_weights)
         self._expected: deque[tuple[float, Fingerprint]] = deque()
         """By scale of the probe, the next one first."""
+        until = time.monotonic() + PROBING_S
         # Programs have no weights, and may remember questions.
-        for scale in SCALES if has_weights else ():
+        for scale in SCALES if has_weights and self._probe else ():
             with suppress(Exception):  # some networks take no negative numbers
                 self._expected.append((scale, self._fingerprint(scale)))
+            if time.monotonic() > until:
+                break
         if not self.is_intact():  # a few throw dice
             self._expected.clear()
         self._check_at = time.monotonic() + RECHECK_S / len(SCALES)
 
+    def _read_sample(self) -> tuple[Values, ...]:
+        path = self._load.sample
+        return read_sample(path, input_specs(self._network, self.inputs)) if path else ()
+
     def _try(self, has_weights: bool) -> tuple[Values, ...]:
-        """A question that it can take."""
+        """Return a small input that it can take; none if only a real one can show its shape."""
+        name, specs = self._load.model.name, input_specs(self._network, self.inputs)
+        if self._sample:
+            if trouble := self._fails_with(self._sample):
+                raise ConfigurationError(f'{name} fails on its sample: {trouble}')
+            # A provider might build a second engine for the second shape.
+            small = self._sample if self._load.providers else _cropped(self._sample, self.inputs)
+            is_whole = elements(small) == elements(self._sample)
+            return self._sample if is_whole or self._fails_with(small) else small
         for size in OPEN_SIZES:
-            question = made_up(input_specs(self._network, self.inputs), 1, size, has_weights)
-            try:
-                tuple(self._network(question))
-                self._probe_size = size
+            question = made_up(specs, 1, size, has_weights)
+            if not (trouble := self._fails_with(question)):
                 return question
-            except Exception as error:  # whatever a model throws is its own failure
-                shapes = ' and '.join(str(one.shape) for one in question)
-                trouble = f'{type(error).__name__}: {error}'
+        if has_weights and any(0 in shape[1:] for shape in self.inputs):
+            return ()
+        shapes = ' and '.join(str(one.shape) for one in question)
         raise ConfigurationError(
-            f'{self._load.model.name} fails when it is tried with numbers of the shape {shapes}: '
-            f'{trouble}'
+            f'{name} fails when it is tried with numbers of the shape {shapes}: {trouble}'
         )
+
+    def _fails_with(self, question: Sequence[Values]) -> str:
+        try:
+            tuple(self._network(question))
+        except Exception as error:  # whatever a model throws is its own failure
+            return f'{type(error).__name__}: {error}'
+        return ''
 
     def loaded(self) -> Loaded:
         """What it takes, and how long a call does."""
-        return profile(self._network, self.inputs, self._probe_size, self._has_weights)
+        real, network = self._sample, self._network
+        return profile(network, self.inputs, real or self._probe, bool(real), self._has_weights)
+
+    @property
+    def _usual(self) -> tuple[Values, ...]:
+        return self._sample or self._probe
 
     def answer(self, question: Sequence[Values]) -> Reply:
         if self._trouble or self._news:
             trouble, self._news = self._trouble or self._news, ''
             return Reply(time.monotonic(), trouble=trouble)
         try:
-            values = tuple([np.asarray(one) for one in self._network(question or self._probe)])
+            values = tuple([np.asarray(one) for one in self._network(question or self._usual)])
         except Exception as error:  # the library's own errors have no common base
             return self._failure(question, error)
         if not values:
@@ -117,6 +145,8 @@ class Model:
             if one.dtype.kind not in NUMBERS:
                 return Reply(time.monotonic(), trouble='there are other things than numbers in it')
         self._largest = max(self._largest, elements(question))
+        if not self._probe:
+            self._probe = tuple(one.copy() for one in question)
         return Reply(time.monotonic(), values)
 
     def bind(self, inputs: Sequence[Values], outputs: Sequence[Values]) -> None:
@@ -153,11 +183,7 @@ class Model:
     def _handles_probe(self) -> bool:
         if self._expected:
             return self._passes_next_probe()
-        try:
-            tuple(self._network(self._probe))
-        except Exception:  # whatever a model throws is its own failure
-            return False
-        return True
+        return not (self._probe and self._fails_with(self._probe))
 
     def look_after(self) -> None:
         """Load it again if need be. Call it when nobody waits."""
@@ -199,3 +225,11 @@ class Model:
         )
         checksum = network.checksum() if isinstance(network, DenseNetwork) else None
         return [np.asarray(one).tobytes() for one in answer], checksum
+
+
+def _cropped(sample: Sequence[Values], shapes: Shapes) -> tuple[Values, ...]:
+    """Return the start of each dynamic axis, which uses the same weights in less time."""
+    return tuple(
+        one[(*(slice(own or OPEN_SIZES[-1]) for own in shape), ...)].copy()
+        for one, shape in zip(sample, shapes, strict=True)
+    )

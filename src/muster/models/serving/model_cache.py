@@ -23,6 +23,7 @@ from muster.models.serving.model import Model
 from muster.models.serving.model_process import ModelProcess, Seat
 from muster.models.serving.network import has_weights_beside
 from muster.models.serving.own_model import OwnModel
+from muster.models.serving.picture_model import open_model
 from muster.models.serving.priority import take_priority
 
 Key = tuple[str, Load]
@@ -116,7 +117,7 @@ class ModelCache:
         model = self._own.get(key)
         self.hits.note(model is not None)
         if model is None:
-            model = self._own[key] = Model(load)
+            model = self._own[key] = open_model(load)
         return model
 
 

@@ -15,12 +15,13 @@ from dataclasses import dataclass
 
 from muster.models.selection.hits import Hits
 from muster.models.selection.state import RecurrentState
-from muster.models.selection.verdict import Values
+from muster.models.selection.verdict import Shapes, Values
 from muster.models.serving.messages import Load, Loaded, Reply
 from muster.models.serving.model_line import ModelLine
 
 HUNG_S = 1.0
 """[s] without a reply after which a process is replaced."""
+MOST_SHAPES = 256
 AGAIN_S = 1.0
 """[s] for which nobody must have needed a model, to need it again."""
 SLOW_S = 5.0
@@ -63,6 +64,8 @@ class ModelProcess:
         self._calls: deque[Call] = deque()
         """That are open, in their order. It is at the first."""
         self._started_at = time.monotonic()
+        self._built: deque[Shapes] = deque(maxlen=MOST_SHAPES)
+        """The input shapes that this process has been given."""
         self._loaded: Loaded | None = None
         self._trouble = ''
         """Why it could not be loaded again."""
@@ -136,6 +139,9 @@ class ModelProcess:
 
     def ask(self, question: tuple[Values, ...], patience_s: float = 0.0) -> Call:
         """Have a question answered, after those that were put before. Only while it `is_ready`."""
+        if self._model.build_s and (shapes := tuple(x.shape for x in question)) not in self._built:
+            patience_s = max(patience_s, self._model.build_s)
+            self._built.append(shapes)
         call = Call(question, time.monotonic(), None, patience_s)
         if self.is_resting or self._loaded is None:  # by another thread, since `is_ready`
             call.reply = Reply(call.sent_at, trouble='its process ended')
@@ -185,6 +191,8 @@ class ModelProcess:
                 self._send(self._calls[0])
         else:
             self._loaded, self._trouble = message, ''
+            self._built.clear()
+            self._built.append(message.inputs)
 
     def _send(self, call: Call) -> None:
         call.sent_at = time.monotonic()

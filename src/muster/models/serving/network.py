@@ -19,6 +19,7 @@ from muster.core.types import ConfigurationError
 from muster.models.selection.signature import Signature, TensorSpec, converted
 from muster.models.selection.verdict import Shapes, Values
 from muster.models.serving.onnx_network import OnnxNetwork
+from muster.models.serving.onnx_network import has_weights_beside as has_weights_beside
 
 Network = Callable[[Sequence[Values]], tuple[Values, ...]]
 """One array for each input and output of the model, in their order."""
@@ -142,12 +143,6 @@ class DenseNetwork:
             values = values @ inner + offset
             values = np.where(values > 0.0, values, np.expm1(np.minimum(values, 0.0)))
         return (values @ weight + bias,)
-
-
-def has_weights_beside(data: bytes) -> bool:
-    """False only if an ONNX file has no external weights. It does not parse the file, which would
-    hold up a control loop; `onnx_weights` finds the weights themselves."""
-    return b'\n\x08location' in data
 
 
 def open_bytes(data: bytes, name: str, folder: Path = Path()) -> tuple[Network, Shapes]:

@@ -5,7 +5,11 @@
 
 from __future__ import annotations
 
+import hashlib
+import os
+import re
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -21,6 +25,9 @@ from muster.models.serving.stale_outputs import StaleOutputGuard
 BESIDE = 'session.model_external_initializers_file_folder_path'
 SUFFIX = 'ExecutionProvider'
 CPU = f'CPU{SUFFIX}'
+CACHE_PREFIX = 'trt_engine_cache_prefix'
+LOCATION = b'\n\x08location'
+"""The key of an external tensor's file, as protobuf writes it."""
 FATAL = 4
 """ONNX Runtime's log severity at which a failed call is raised without also being printed."""
 
@@ -67,6 +74,7 @@ class OnnxNetwork:
         usable = [installed[_short(one)] for one in providers if _short(one) in installed]
         usable = list(dict.fromkeys([*usable, CPU]))
         problems = [f'{one} is not installed' for one in providers if _short(one) not in installed]
+        provider_options = _with_cache_prefix(provider_options, data, folder)
         while True:
             settings = [_settings(one, threads, provider_options) for one in usable]
             try:
@@ -113,6 +121,14 @@ class OnnxNetwork:
             self._tables = [(place, sizes[one.name]) for place, one in inputs if one.name in sizes]
         is_openvino = any(_short(one) == 'openvino' for one in active)
         self._guard = StaleOutputGuard(self._run) if is_openvino else None
+
+    def declared_outputs(self) -> tuple[TensorSpec, ...]:
+        """The outputs with their declared types. Raises ConfigurationError if one is no array."""
+        return tuple(_spec(x, _dtype(x.name, x.type)) for x in self._session.get_outputs())
+
+    def abandon(self, is_abandoned: bool = True) -> None:
+        """Have the running call and all later ones fail, or end that. Any thread may call it."""
+        self._quiet.terminate = is_abandoned
 
     def __deepcopy__(self, memo: dict[int, Any]) -> OnnxNetwork:
         """Copies share it, as they would a function: a session cannot be copied."""
@@ -162,6 +178,39 @@ def _settings(
     """OpenVINO has a thread pool of its own."""
     usual = {'num_of_threads': str(threads)} if _short(provider) == 'openvino' else {}
     return usual | {name: value for of, name, value in options if _short(of) == _short(provider)}
+
+
+def _with_cache_prefix(
+    options: Sequence[tuple[str, str, str]], data: bytes, folder: Path
+) -> Sequence[tuple[str, str, str]]:
+    """Add the model's hash to the names of TensorRT's cached engines.
+
+    ONNX Runtime names them after the graph alone, so a retrained model would run the old engine.
+    """
+    given = {name: (of, value) for of, name, value in options if _short(of) == 'tensorrt'}
+    if 'trt_engine_cache_enable' not in given:
+        return options
+    digest = hashlib.sha256(data)
+    if has_weights_beside(data):
+        for path in external_files(data, folder):
+            with suppress(OSError), path.open('rb') as file:  # ONNX Runtime reports it
+                while piece := file.read(1 << 20):
+                    digest.update(piece)
+    provider, prefix = given.get(CACHE_PREFIX, (given['trt_engine_cache_enable'][0], ''))
+    return (*options, (provider, CACHE_PREFIX, f'{prefix}{digest.hexdigest()[:16]}'))
+
+
+def has_weights_beside(data: bytes) -> bool:
+    """False only if an ONNX file has no external weights. It does not parse the file, which would
+    hold up a control loop; `onnx_weights` finds the weights themselves."""
+    return LOCATION in data
+
+
+def external_files(data: bytes, folder: Path) -> list[Path]:
+    """The files that an ONNX file names for its weights."""
+    found = re.finditer(re.escape(LOCATION) + rb'\x12([\x01-\x7f])', data)
+    names = {data[one.end() : one.end() + one[1][0]] for one in found}
+    return [folder / os.fsdecode(name) for name in sorted(names) if b'\0' not in name]
 
 
 def _spec(tensor: Any, dtype: str) -> TensorSpec:

@@ -1,8 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Measures a freshly loaded model with made-up inputs: its signature, its time by input size, and
-whether requests can be batched."""
+"""Measures a freshly loaded model: its signature, its time, and whether requests can be batched.
+
+A model is timed on its ladder's sample. Without one, a made-up probe gives a first estimate, which
+the first real calls replace. That probe is only enlarged along one axis, rows or a sequence, where
+every size is a real one.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,11 @@ from muster.models.serving.network import Network, Program
 from muster.models.serving.onnx_network import CPU, OnnxNetwork
 
 TRIES = 20
-"""Calls that tell how long one takes. Slow models get `FEW_TRIES`, or as many as `BUDGET_S`."""
+"""Calls that tell how long one takes. Slow models get `FEW_TRIES`, or as many as `BUDGET_S`. The
+slowest get as many as `LONGEST_S`."""
+LONGEST_S = 1.0
+UNTIMED_S = 1e-3
+"""[s] that a model is taken to need until a real input shows it."""
 FEW_TRIES = 3
 BUDGET_S = 0.3
 GROWTH = 4, 16, 64, 256
@@ -75,31 +83,71 @@ def made_up(
     return tuple(inputs)
 
 
-def profile(network: Network, shapes: Shapes, size: int, has_weights: bool) -> Loaded:
-    """Measure a network that is known to take one row with dynamic axes of this size."""
+def profile(
+    network: Network, shapes: Shapes, probe: Sequence[Values], is_real: bool, has_weights: bool
+) -> Loaded:
+    """Measure a network on an input that it is known to take; there may be none."""
+    if not probe:
+        loaded = described(network, shapes, ())
+        return replace(loaded, typical_s=UNTIMED_S, timings=((0, UNTIMED_S),))
     specs = input_specs(network, shapes)
-    probe = made_up(specs, 1, size, has_weights)
-    seconds = _timed(network, probe, TRIES, time.monotonic)
-    outputs = [np.asarray(one) for one in network(probe)]
-    loaded = Loaded(
-        statistics.median(seconds),
-        inputs=shapes,
-        outputs=tuple(one.shape for one in outputs),
+    seconds = statistics.median(_timed(network, probe, TRIES, time.monotonic))
+    idle_s = _idle_s(network, probe)
+    size = _open_size(specs, probe)
+    can_grow = not is_real and all(spec.shape[1:].count(0) <= 1 for spec in specs)
+    batch = _rows_of(probe) if is_real else made_up(specs, 3, size, has_weights)
+    is_batchable = _is_batchable(network, specs, batch)
+    return replace(
+        described(network, shapes, network(probe), is_batchable),
+        typical_s=seconds,
         timings=(
-            (elements(probe), _idle_s(network, probe)),
-            *_larger(network, specs, size, has_weights),
+            (elements(probe), idle_s),
+            *(_larger(network, specs, size, has_weights) if can_grow else ()),
         ),
-        is_batchable=_is_batchable(network, specs, size, has_weights),
+        is_sampled=is_real,
     )
+
+
+def described(
+    network: Network, shapes: Shapes, outputs: Sequence[Values], is_batchable: bool = False
+) -> Loaded:
+    """Describe a network, except for its time. Without outputs, its declaration counts."""
+    seen = [np.asarray(one) for one in outputs]
     declared = network.signature.outputs if isinstance(network, OnnxNetwork | Program) else ()
-    signature = Signature(specs, tuple(_output_specs(declared, outputs, loaded.is_batchable)))
+    specs = tuple(_output_specs(declared, seen, is_batchable))
+    if isinstance(network, OnnxNetwork) and not seen:
+        specs = network.declared_outputs()
+    loaded = Loaded(
+        inputs=shapes,
+        outputs=tuple(one.shape for one in seen or specs),
+        signature=Signature(input_specs(network, shapes), specs),
+        is_batchable=is_batchable,
+    )
     if isinstance(network, OnnxNetwork):
-        loaded = replace(
-            loaded, has_names=True, provider=network.provider, warning=network.warning
-        )
-    elif isinstance(network, Program):
-        loaded = replace(loaded, has_names=network.has_names)
-    return replace(loaded, signature=signature)
+        return replace(loaded, has_names=True, provider=network.provider, warning=network.warning)
+    return replace(loaded, has_names=isinstance(network, Program) and network.has_names)
+
+
+def typical_seconds(
+    call: Network, inputs: Sequence[Values], network: Network, threads: int
+) -> float:
+    """[s] of a call around a network on an idle computer; see `_idle_s`."""
+    clock = _clock_of(network) if threads == 1 else time.monotonic
+    return statistics.median(_timed(call, inputs, TRIES, clock))
+
+
+def _open_size(specs: Sequence[TensorSpec], probe: Sequence[Values]) -> int:
+    """The size that a made-up probe has along its dynamic axes, other than the first."""
+    axes = (
+        zip(x.shape[1:], one.shape[1:], strict=True) for x, one in zip(specs, probe, strict=True)
+    )
+    return next((size for pairs in axes for own, size in pairs if not own), 1)
+
+
+def _rows_of(sample: Sequence[Values]) -> tuple[Values, ...]:
+    """Three differing rows like a sample's first."""
+    rows = (np.atleast_1d(one)[:1] for one in sample)
+    return tuple(np.concatenate((np.zeros_like(one), np.flip(one), one)) for one in rows)
 
 
 def _output_specs(
@@ -116,17 +164,21 @@ def _output_specs(
 def _idle_s(network: Network, inputs: Sequence[Values]) -> float:
     """[s] of a call on an idle computer. Robots are busiest while they start, so processor time
     is taken where the call neither sleeps nor waits for a device."""
+    return min(_timed(network, inputs, FEW_TRIES, _clock_of(network)))
+
+
+def _clock_of(network: Network) -> Callable[[], float]:
     is_on_cpu = isinstance(network, OnnxNetwork) and network.provider == CPU
-    return min(
-        _timed(network, inputs, FEW_TRIES, time.thread_time if is_on_cpu else time.monotonic)
-    )
+    return time.thread_time if is_on_cpu else time.monotonic
 
 
 def _timed(
     network: Network, inputs: Sequence[Values], tries: int, clock: Callable[[], float]
 ) -> list[float]:
     seconds: list[float] = []
-    while len(seconds) < tries and (len(seconds) < FEW_TRIES or sum(seconds) < BUDGET_S):
+    while len(seconds) < tries and sum(seconds) < (
+        BUDGET_S if seconds[FEW_TRIES - 1 :] else LONGEST_S
+    ):
         began_at = clock()
         network(inputs)
         seconds.append(clock() - began_at)
@@ -154,14 +206,11 @@ def _larger(
             return
 
 
-def _is_batchable(
-    network: Network, specs: Sequence[TensorSpec], size: int, has_weights: bool
-) -> bool:
+def _is_batchable(network: Network, specs: Sequence[TensorSpec], batch: Sequence[Values]) -> bool:
     """Compare a call of three rows with a call of their last. A dynamic first axis may also be
     time, or be summed over."""
     if not specs or not all(spec.shape[:1] == (0,) for spec in specs):
         return False
-    batch = made_up(specs, 3, size, has_weights)
     for one in batch:
         if not one.any():
             one[1] = 1  # rows must differ to show that they are mixed

@@ -33,7 +33,12 @@ from muster.models.selection.signature import (
 from muster.models.selection.training import Training
 from muster.models.selection.verdict import Shapes, Values, in_rows, misfit
 from muster.models.serving.dispatcher import Dispatcher
-from muster.models.serving.ladder_file import LadderFile, read_ladder, read_trainings
+from muster.models.serving.ladder_file import (
+    LadderFile,
+    locate_sample,
+    read_ladder,
+    read_trainings,
+)
 from muster.models.serving.loaded_rungs import (
     LoadedRung,
     load_rungs,
@@ -68,7 +73,7 @@ class Answer:
     values: tuple[Values, ...]
     """One array for each output of the model; none with a safe answer."""
     rung: str
-    """What is in charge, or the faster rung that served a large input."""
+    """The rung that has computed the values; without new ones, what is in charge."""
     speed_factor: float
     """[0..1] of its speed that the robot may use."""
     is_old: bool = False
@@ -104,6 +109,7 @@ class Respondent:
         recovers while there are no requests.
     cache : of the process's ladders, which then share what they have in common. It is closed after
         them.
+    code_folder : where the file of the user's decoder is; by default beside the ladder file.
 
     Raises
     ------
@@ -117,8 +123,11 @@ class Respondent:
         ladder_file: Path,
         on_change: Callable[[Change], None] = lambda change: None,
         cache: ModelCache | None = None,
+        code_folder: Path | None = None,
     ) -> None:
         file, paths = read_ladder(ladder_file)
+        self._sample = locate_sample(ladder_file, file)
+        self._code_folder = code_folder or ladder_file.parent
         try:
             self._start(file, paths, read_trainings(ladder_file, file), on_change, cache)
         except _NoLadderError as error:
@@ -148,7 +157,9 @@ class Respondent:
             room_bytes = 1e6 * file.memory_mb or math.inf
             self._cache.add_room(room_bytes)
             ends.callback(self._cache.remove_room, room_bytes)
-            for rung in load_rungs(file, paths, trainings, self._cache, self.left_out):
+            for rung in load_rungs(
+                file, paths, trainings, self._cache, self.left_out, self._sample, self._code_folder
+            ):
                 self._rungs.append(rung)
                 ends.callback(rung.model.close)
                 self._make_room(0)
@@ -249,6 +260,11 @@ class Respondent:
         return self.file.safe_speed_factor if rung is None else rung.rung.speed_factor
 
     @property
+    def deadline_s(self) -> float:
+        """[s] that the next request may take: the ladder's deadline, times the rung's `every`."""
+        return self.governor.deadline_s(self.governor.rung)
+
+    @property
     def is_batchable(self) -> bool:
         """Whether requests that differ only in their number of rows can be joined."""
         return all(one.loaded.is_batchable for one in self._rungs)
@@ -310,12 +326,12 @@ class Respondent:
         empty if it does not answer."""
         rung = [one.rung.name for one in self._rungs].index(name)
         with self._lock:
-            until = time.monotonic() + max(self.file.deadline_s, HUNG_S)
+            until = time.monotonic() + max(self.governor.deadline_s(rung), HUNG_S)
             return self._dispatcher.serve_by(rung, values, until, caller)
 
     def ask_models(self, values: tuple[Values, ...], caller: str = '') -> Answer:
         """`ask` what `read` has returned, whatever is remembered."""
-        until = time.monotonic() + self.file.deadline_s
+        until = time.monotonic() + self.deadline_s
         with self._lock:
             try:
                 return self._serve(values, until, caller)
@@ -377,8 +393,11 @@ class Respondent:
         entry = rung.entry
         if isinstance(rung.model, Seat):
             entry = entry.model_copy(update={'sha256': rung.model.process.sha256})
-        file = self.file.model_copy(update={'rungs': (entry,), 'last_good_s': 0.0, 'reuse_s': 0.0})
+        file = self.file.model_copy(
+            update={'rungs': (entry,), 'last_good_s': 0.0, 'reuse_s': 0.0, 'workers': 1}
+        )
         copy = Respondent.__new__(Respondent)
+        copy._sample, copy._code_folder = self._sample, self._code_folder
         copy._start(file, [rung.path], [rung.training], lambda _: None, None, self._signature)
         return copy
 
@@ -395,6 +414,7 @@ class Respondent:
         if governor.is_suspended:
             self._tell(governor.resume(time.monotonic()))
         found, detour = self._dispatcher.serve(values, until, caller)
+        self._dispatcher.note_size(values)
         if not found:
             if detour is not None:
                 return self._stand_in(
@@ -408,7 +428,7 @@ class Respondent:
             return self._stand_in(values, 'no model gave an output in time')
         if self.file.last_good_s:
             self._last = time.monotonic(), tuple([one.shape for one in values]), found
-        rung = self._rungs[governor.rung if detour is None else detour].rung
+        rung = self._rungs[self._dispatcher.answered_by].rung
         return Answer(found, rung.name, rung.speed_factor, False, self._names)
 
     def _stand_in(self, values: tuple[Values, ...], reason: str) -> Answer:
@@ -435,13 +455,18 @@ class Respondent:
             self._recovery.start()
         self._on_change(change)
 
+    def _idle_s(self) -> float:
+        """A camera's next picture is sure to come, and a call in between would delay it."""
+        period_s = self.file.period_s * self.deadline_s / self.file.deadline_s
+        return max(IDLE_S, 1.5 * period_s if self.file.camera else 0.0)
+
     def _recover(self) -> None:
         """Run trials in the gaps between requests, until the best rung is in charge again."""
         pause_s = IDLE_S
         while not self._is_closed.wait(pause_s):
             pause_s = IDLE_S
             # Checked before the lock too, so that a running control loop never waits for it.
-            if time.monotonic() < self._asked_at + IDLE_S:
+            if time.monotonic() < self._asked_at + self._idle_s():
                 continue
             with self._lock:
                 if self._is_closed.is_set() or not self.governor.rung:

@@ -16,7 +16,7 @@ import psutil
 from muster.core.types import ConfigurationError
 from muster.models.selection.verdict import Values
 from muster.models.serving.messages import ENDED_AT, PACKET_BYTES, SAME, Answered, Load, Loaded
-from muster.models.serving.model import Model
+from muster.models.serving.picture_model import open_model
 from muster.models.serving.priority import BackgroundPauses, take_priority
 from muster.models.serving.shared_arrays import Layout, SharedArrays
 from muster.runtime.processes.child_process import run_child
@@ -35,7 +35,7 @@ def _answer(
     load: Load, packets: socket.socket, questions: SharedArrays, answers: SharedArrays
 ) -> None:
     try:
-        model = Model(load)
+        model = open_model(load)
     except ConfigurationError as error:
         packets.send(pickle.dumps(Loaded(trouble=str(error))))
         return

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from rclpy.executors import Executor
+from rclpy.executors import Executor, SingleThreadedExecutor
 from rclpy.lifecycle import LifecycleNode, TransitionCallbackReturn
 from rclpy.node import Node
 
@@ -17,9 +17,10 @@ from muster.ros.base.parameters import AUTOSTART, switch
 
 
 @contextmanager
-def executor_for(node: Node) -> Iterator[Executor]:
-    """An executor for one node; at the end both are gone."""
-    executor = new_executor()
+def executor_for(node: Node, has_coroutines: bool = False) -> Iterator[Executor]:
+    """An executor for one node; at the end both are gone. The fastest executor polls a waiting
+    coroutine without a pause, so a node that has some gets the standard one."""
+    executor = SingleThreadedExecutor() if has_coroutines else new_executor()
     executor.add_node(node)
     try:
         yield executor

@@ -23,3 +23,8 @@ class Stamps:
         self._have_advanced |= self._stamp not in (None, new)
         self._stamp, self._content = new, content
         return is_same and self._have_advanced and any(new)
+
+
+def seconds(stamp: Time) -> float:
+    """A stamp as one number."""
+    return float(stamp.sec + 1e-9 * stamp.nanosec)

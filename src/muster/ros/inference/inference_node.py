@@ -12,12 +12,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from copy import copy
 from functools import partial
 from pathlib import Path
 from typing import Any, cast
 
-from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
+from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus
 from muster_msgs.msg import BodyLimits
 from muster_msgs.srv import Infer, InferTensors
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
@@ -33,16 +32,17 @@ from muster.models.serving.model_cache import ModelCache
 from muster.models.serving.respondent import BAD_INPUT, Respondent
 from muster.models.serving.worker_pool import gives_way
 from muster.ros.base import names, qos
-from muster.ros.base.diagnostics import Level
 from muster.ros.base.nodes import BaseLifecycleNode
 from muster.ros.base.parameters import AUTOSTART, declare
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.faults.simulated_radio import SimulatedRadio
+from muster.ros.inference.diagnostics import cache_status, ladder_status, sharing_status
 from muster.ros.inference.model_desk import ModelDesk
 from muster.ros.inference.model_exchange import ModelExchange
 from muster.ros.inference.model_news import ModelNews
 from muster.ros.inference.model_parts import ask_parts
+from muster.ros.inference.served_ladder import ServedLadder
 from muster.ros.inference.tensors import arguments, as_float32, with_types
 
 PERIOD_S = 1.0
@@ -83,6 +83,8 @@ class InferenceNode(BaseLifecycleNode):
         self._data = data
         self._desks: dict[str, ModelDesk] = {}
         self._exchanges: dict[str, ModelExchange] = {}
+        self._ladders: dict[str, ServedLadder] = {}
+        """While the node is active."""
         self._cache: ModelCache | None = None
 
     def on_configure(self, state: LifecycleState) -> TransitionCallbackReturn:
@@ -111,6 +113,7 @@ class InferenceNode(BaseLifecycleNode):
             for change in desk.respondent.changes_at_load:
                 self._news.tell(self._robot, name, change)
         self._limits = self.create_publisher(BodyLimits, names.LIMITS, qos.COMMANDS)
+        self._statuses = self.create_publisher(DiagnosticStatus, names.LADDERS, qos.DIAGNOSTICS)
         self._diagnostics = self.create_publisher(
             DiagnosticArray, names.of_team(self, names.DIAGNOSTICS), qos.DIAGNOSTICS
         )
@@ -126,9 +129,23 @@ class InferenceNode(BaseLifecycleNode):
             self.create_service(Infer, names.INFER, infer, qos_profile=qos.REQUESTS),
         )
         self._radio = SimulatedRadio(self, self._robot)
-        if self._colleagues:
-            for name in self._desks:
-                self._share(name, (self._robot, *self._colleagues))
+        for name, desk in self._desks.items():
+            # A camera's pictures reach the robot's own models without a service call.
+            own = () if desk.respondent.file.camera else (self._robot,)
+            exchange = self._share(name, (*own, *self._colleagues)) if self._colleagues else None
+            tell = partial(self._news.tell, self._robot, name)
+            self._ladders[name] = ServedLadder(
+                self, self._robot, desk, exchange, self._limits, self._statuses, tell
+            )
+        self._heard = [
+            self.create_subscription(
+                DiagnosticStatus,
+                names.of_team(self, f'/{robot}/{names.LADDERS}'),
+                partial(self._carry_status, robot),
+                qos.SENSORS,
+            )
+            for robot in self._colleagues
+        ]
         self._timer = steady_timer(self, PERIOD_S, self._report)
         return super().on_activate(state)
 
@@ -136,7 +153,10 @@ class InferenceNode(BaseLifecycleNode):
         for service in self._served:
             self.destroy_service(service)
         self.destroy_timer(self._timer)
+        for subscription in self._heard:
+            self.destroy_subscription(subscription)
         self._radio.destroy()
+        self._end_ladders()
         while self._exchanges:
             self._exchanges.popitem()[1].close()
         return super().on_deactivate(state)
@@ -167,9 +187,23 @@ class InferenceNode(BaseLifecycleNode):
         self._exchanges[ladder] = exchange
         return exchange
 
+    def _carry_status(self, robot: str, status: DiagnosticStatus) -> None:
+        self._radio.carry(robot, 0, partial(self._note_rung, robot, status))
+
+    def _note_rung(self, robot: str, status: DiagnosticStatus) -> None:
+        ladder = self._ladders.get(status.name)
+        for one in status.values:
+            if one.key == 'rung' and ladder is not None and ladder.exchange is not None:
+                ladder.exchange.note_rung(robot, ladder.desk.rank_of(one.value))
+
+    def _end_ladders(self) -> None:
+        while self._ladders:
+            self._ladders.popitem()[1].close()
+
     def _end_models(self) -> None:
+        self._end_ladders()
         while self._desks:
-            self._desks.popitem()[1].pool.close()
+            self._desks.popitem()[1].close()
         if self._cache is not None:
             self._cache.close()
             self._cache = None
@@ -231,22 +265,30 @@ class InferenceNode(BaseLifecycleNode):
         if file.state and request.asked_by:
             response.reason = f'{ladder} is recurrent, so it serves only its own robot'
             return response
+        served, asked_at, robot = self._ladders.get(ladder), steady_now(), self._robot
+        feed, exchange = (served.feed, served.exchange) if served else (None, None)
         try:
             positional, named = arguments(request.inputs)
             inputs = desk.respondent.read(*positional, **named)
         except InputError as error:
             response.reason = f'{BAD_INPUT}{error}'
             response.speed_factor = desk.respondent.speed_factor if file.limits_speed else 1.0
-            return response
-        exchange = self._exchanges.get(ladder)
-        if exchange is not None and not (request.asked_by or file.state):
-            response = await exchange.answer(
-                request, request.within_s or file.deadline_s, is_untyped
-            )
-            response.speed_factor = response.speed_factor if file.limits_speed else 1.0
-            return response
-        within_s = request.within_s or (math.inf if is_untyped else file.deadline_s)
-        return await desk.answer(request, inputs, within_s, caller)
+        else:
+            if exchange is not None and not (request.asked_by or file.state or feed):
+                exchange.note_rung(robot, desk.rank)
+                within_s = request.within_s or file.deadline_s
+                robot, response = await exchange.answer(request, within_s, is_untyped)
+                if response.outputs and robot != self._robot:  # Older releases tell it only so.
+                    exchange.note_rung(robot, desk.rank_of(response.rung))
+                response.speed_factor = response.speed_factor if file.limits_speed else 1.0
+            else:
+                usual_s = math.inf if is_untyped else desk.respondent.deadline_s
+                is_guest = feed is not None and feed.is_working
+                within_s = request.within_s or usual_s
+                response = await desk.answer(request, inputs, within_s, caller, is_guest)
+        if served is not None and not request.asked_by:
+            served.note(robot, response, asked_at)
+        return response
 
     async def _answer_elsewhere(
         self, request: InferTensors.Request, is_untyped: bool
@@ -260,7 +302,7 @@ class InferenceNode(BaseLifecycleNode):
                     reason=f'{MOST_LADDERS} ladders are asked for already'
                 )
             exchange = self._share(request.ladder, self._colleagues)
-        answer = await exchange.answer(request, request.within_s or ELSEWHERE_S, is_untyped)
+        _, answer = await exchange.answer(request, request.within_s or ELSEWHERE_S, is_untyped)
         if answer.is_safe and not answer.reason.startswith(BAD_INPUT):
             others = ', '.join(self._colleagues)
             answer.reason = f'no ladder {request.ladder!r} here, and no answer from {others}'
@@ -274,73 +316,19 @@ class InferenceNode(BaseLifecycleNode):
         """Tell the robot what it may still do, and people how the models are."""
         message = DiagnosticArray()
         message.header.stamp = self.get_clock().now().to_msg()
-        for name, desk in self._desks.items():
-            respondent = desk.respondent
-            message.status.append(_status(self._robot, name, respondent, desk.pool.workers))
-            if not respondent.file.limits_speed:
-                continue
-            limits = BodyLimits(source=f'{names.INFERENCE_NODE}/{name}')
-            limits.speed_factor = respondent.speed_factor
-            if limits.speed_factor < 1.0:
-                limits.reason = f'{name} is answered by: {respondent.governor.name}'
-            qos.try_publish(self._limits, limits)
+        for name, ladder in self._ladders.items():
+            desk = ladder.desk
+            desk.lender.tidy()
+            if ladder.feed is not None:
+                ladder.feed.look_after()
+            told = ladder.report()
+            status = ladder_status(self._robot, name, desk.respondent, desk.pool.workers)
+            status.values = [*status.values, *(one for one in told.values if one.key != 'rung')]
+            if told.level > status.level:
+                status.level, status.message = told.level, told.message
+            message.status.append(status)
         for name, exchange in self._exchanges.items():
-            message.status.append(_shared(self._robot, name, exchange))
+            message.status.append(sharing_status(self._robot, name, exchange))
         if self._cache is not None:
-            message.status.append(_models(self._robot, self._cache))
+            message.status.append(cache_status(self._robot, self._cache))
         qos.try_publish(self._diagnostics, message)
-
-
-def _models(robot: str, cache: ModelCache) -> DiagnosticStatus:
-    """What all ladders have loaded."""
-    processes = cache.processes
-    shared = sum(len(one.seats) > 1 for one in processes)
-    memory_mb = sum(one.memory_bytes for one in processes) / 1e6
-    words = f'{len(processes)} models have a process, {shared} of them for several ladders'
-    values = {'memory_mb': f'{memory_mb:.0f}', 'found_loaded': f'{cache.hits.rate:.3g}'}
-    return _told(robot, 'models', Level.OK, words, values)
-
-
-def _shared(robot: str, name: str, exchange: ModelExchange) -> DiagnosticStatus:
-    """Who has answered the questions of this robot."""
-    counts = exchange.answered_by
-    words = f'{counts.total() - counts[""]} of {counts.total()} questions were answered'
-    values = {f'by {who}' if who else 'unanswered': str(counts[who]) for who in sorted(counts)}
-    return _told(robot, f'{name} shared', Level.OK, words, values)
-
-
-def _status(robot: str, name: str, respondent: Respondent, workers: int) -> DiagnosticStatus:
-    governor = copy(respondent.governor)  # its own thread may change the rung meanwhile
-    level, words = Level.OK, f'{governor.name} answers'
-    if governor.is_safe:
-        level, words = Level.ERROR, 'no model answers: the robot does what is safe without one'
-    elif governor.rung:
-        level = Level.WARN
-        place = f'rung {governor.rung + 1} of {len(governor.ladder.rungs)}'
-        words = f'{governor.name} answers, {place}'
-    values = {'rung': governor.name, 'slowness': f'{governor.slowness:.3g}'}
-    values['workers'] = str(workers)
-    if (in_charge := respondent.in_charge) is not None:
-        values['answer_ms'] = f'{1e3 * in_charge.measured_s:.3g}'
-        if energy_j := in_charge.entry.energy_j or in_charge.measured_s * in_charge.power_w:
-            values['answer_j'] = f'{energy_j:.3g}'
-        if in_charge.loaded.provider:
-            values['provider'] = in_charge.loaded.provider
-    for rung, flaw in zip(governor.ladder.rungs[: governor.rung], governor.flaws, strict=False):
-        if flaw:
-            values[f'{rung.name} failed'] = flaw
-    if respondent.memory.hits.wanted:
-        values['reused'] = f'{respondent.memory.hits.rate:.3g}'
-    return _told(robot, name, level, words, values)
-
-
-def _told(
-    robot: str, name: str, level: Level, words: str, values: dict[str, str]
-) -> DiagnosticStatus:
-    return DiagnosticStatus(
-        level=bytes([level]),
-        name=f'{robot}: {name}',
-        message=words,
-        hardware_id=robot,
-        values=[KeyValue(key=key, value=value) for key, value in values.items()],
-    )

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Any
 
@@ -29,12 +29,14 @@ from muster.models.selection.sharing.colleague import Told
 from muster.models.serving.respondent import BAD_INPUT
 from muster.ros.base import names, qos
 from muster.ros.base.steady import steady_now
-from muster.ros.base.steady_timer import steady_timer
+from muster.ros.base.steady_timer import WakeTimer
 from muster.ros.faults.simulated_radio import SimulatedRadio
 from muster.ros.inference.tensors import as_float32, with_types
 
-TICK_S = 0.002
-"""[s] between two looks at whether an answer is late, while there are open questions."""
+OnAnswer = Callable[[RobotId, InferTensors.Response], None]
+"""Told who has answered, which is empty for nobody, and the answer."""
+IDLE_S = 3600.0
+"""[s] A timer that is kept costs less than a new one for each question."""
 NOBODY = 'no robot gave an output in time'
 
 
@@ -81,36 +83,53 @@ class ModelExchange:
         """Of this robot, by number, while they are open."""
         self._untyped: set[int] = set()
         """Those of them that `infer` can carry."""
-        self._settled: dict[int, Future[InferTensors.Response]] = {}
-        """Where their answers are awaited."""
+        self._settled: dict[int, OnAnswer] = {}
         self._answers: dict[int, InferTensors.Response] = {}
         self._pending: dict[tuple[int, RobotId], tuple[Client[Any, Any], Future[Any]] | None] = {}
         """Answers that are awaited; None until the question is through the radio."""
-        self._timer = steady_timer(node, TICK_S, self._tick)
-        self._timer.cancel()
+        self._timer = WakeTimer(node, self._tick)
 
     def close(self) -> None:
         """Ask nobody any more. What is open gets the safe answer."""
-        self._node.destroy_timer(self._timer)
+        self._timer.destroy()
         for settled in self._settled.values():
-            settled.set_result(InferTensors.Response(is_safe=True, rung=SAFE))
+            settled('', InferTensors.Response(is_safe=True, rung=SAFE))
         for client in self._clients.values():
             self._node.destroy_client(client)
         for untyped in self._untyped_clients.values():
             self._node.destroy_client(untyped)
 
-    async def answer(
-        self, request: InferTensors.Request, within_s: float, is_untyped: bool = False
-    ) -> InferTensors.Response:
-        """To a question of this robot; the safe answer when nobody is in time. `is_untyped`: its
-        caller takes the outputs as float32, by position."""
-        number, deeds = self._caller.put(within_s, steady_now())
-        settled: Future[InferTensors.Response] = Future()
-        self._settled[number] = settled
+    def note_rung(self, robot: RobotId, rank: int) -> None:
+        """A robot serves by the rung at this place in the ladder."""
+        self._caller.note_rung(robot, rank, steady_now())
+
+    def can_borrow(self, within_s: float, better_than: int) -> bool:
+        """Whether a robot with a better rung is likely to be in time."""
+        return self._caller.can_borrow(within_s, steady_now(), better_than)
+
+    def ask(
+        self,
+        request: InferTensors.Request,
+        within_s: float,
+        on_answer: OnAnswer,
+        better_than: int | None = None,
+        is_untyped: bool = False,
+    ) -> None:
+        """Put a question of this robot; it gets the safe answer when nobody is in time.
+        `is_untyped`: its caller takes the outputs as float32, by position."""
+        number, deeds = self._caller.put(within_s, steady_now(), better_than)
+        self._settled[number] = on_answer
         self._requests[number] = request
         if is_untyped and all(one.dtype == 'float32' for one in request.inputs):
             self._untyped.add(number)
         self._perform(deeds)
+
+    async def answer(
+        self, request: InferTensors.Request, within_s: float, is_untyped: bool = False
+    ) -> tuple[RobotId, InferTensors.Response]:
+        """`ask`, and wait for what `on_answer` would be told."""
+        settled: Future[tuple[RobotId, InferTensors.Response]] = Future()
+        self.ask(request, within_s, lambda *told: settled.set_result(told), None, is_untyped)
         answer = await settled
         assert answer is not None
         return answer
@@ -130,12 +149,9 @@ class ModelExchange:
                     del self._requests[number]
                     self._untyped.discard(number)
                     nobody = InferTensors.Response(is_safe=True, rung=SAFE, reason=NOBODY)
-                    self._settled.pop(number).set_result(self._answers.pop(number, nobody))
-        is_idle = math.isinf(self._caller.due_at)
-        if is_idle:
-            self._timer.cancel()
-        elif self._timer.is_canceled():
-            self._timer.reset()
+                    self._settled.pop(number)(robot, self._answers.pop(number, nobody))
+        due_at = self._caller.due_at
+        self._timer.set(due_at - steady_now() if math.isfinite(due_at) else IDLE_S)
 
     def _put(self, number: int, robot: RobotId, within_s: float) -> None:
         client: Client[Any, Any] = self._clients[robot]

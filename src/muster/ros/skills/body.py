@@ -7,39 +7,33 @@ from __future__ import annotations
 
 import math
 from collections import deque
-from collections.abc import Callable, Collection, Iterator
-from contextlib import suppress
+from collections.abc import Callable, Collection
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from geometry_msgs.msg import PoseArray
-from muster_msgs.msg import BodyLimits, SensedObjects
+from muster_msgs.msg import BodyLimits
 from nav_msgs.msg import Odometry
 from rclpy.lifecycle import LifecycleNode
-from rclpy.subscription import Subscription
 from sensor_msgs.msg import BatteryState, Temperature
 from std_msgs.msg import Bool, String
 
 from muster.core.health.handicaps import Handicap, Handicaps
-from muster.core.types import LEVEL_MARK, Pose2D, RobotReport, separation
-from muster.execution.skills import HELD, BodyView, Sight, Twist2D
+from muster.core.types import Pose2D, RobotReport, separation
+from muster.execution.skills import BodyView, Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
-from muster.ros.base.stamps import Stamps
+from muster.ros.base.stamps import Stamps, seconds
 from muster.ros.base.steady import steady_now
 from muster.ros.base.work_time import WorkTime
 from muster.ros.skills.battery import BatteryGauge
-from muster.ros.skills.detector_watch import PERIOD_S, DetectorWatch
+from muster.ros.skills.detections import Detections
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
 from muster.ros.skills.locator import Locator
 from muster.ros.skills.transform_tree import TransformError
 
 NEIGHBOURS_S = 2.0
 """[s] for which a message on `neighbours` shows that the robot senses others."""
-DETECTORS = (names.NEIGHBOURS, names.OBJECTS, names.IS_HOLDING)
-GRACE_S = 2.0
-"""[s] for which the body stands and waits for a silent detector, before it is unfit."""
 MOTION_S = 0.25
 """[s] of poses that show whether the body moves."""
 STILL_M_S, STILL_RAD_S = 0.12, 0.15
@@ -115,26 +109,20 @@ class Body:
         self._is_fallen = False
         self._is_holding = False
         self._is_sitting = False
-        self._neighbours: tuple[Pose2D, ...] = ()
-        self._neighbours_at = -math.inf
-        self._objects: dict[str, Pose2D] = {}
-        self._held: tuple[str, ...] = ()
         self._most_loads, self._has_own_hands = 1, False
         self._sources: set[str] = set()
         """The detectors' topics that have ever had a publisher."""
-        self._watches = {topic: DetectorWatch() for topic in DETECTORS}
-        self._sensing_timeout_s = sensing_timeout_s
-        self._sight: Sight | None = None
+        self.detections = Detections(
+            node, self.localisation, levels, self.time, sensing_timeout_s, fuse.guard
+        )
+        self.detections.level = level
+        self._watches = self.detections.watches
         self.handicaps = Handicaps()
         self._node = node
-        self._fuse = fuse
-        self._detector: Subscription | None = None
         sources: tuple[tuple[type, str, Callable[[Any], None]], ...] = (
             (Odometry, names.ODOMETRY, self._on_odometry),
             (BatteryState, names.BATTERY, self._on_battery),
             (Temperature, names.COMPUTER_TEMPERATURE, self._on_computer_temperature),
-            (PoseArray, names.NEIGHBOURS, self._on_neighbours),
-            (SensedObjects, names.OBJECTS, self._on_objects),
             (Bool, names.IS_FALLEN, self._on_fallen),
             (Bool, names.IS_HOLDING, self._on_holding),
             (Bool, names.IS_SITTING, self._on_sitting),
@@ -166,15 +154,10 @@ class Body:
             self._sources.add(topic)
         return topic in self._sources
 
-    def _silent(self, grace_s: float = 0.0) -> list[str]:
-        now, limit_s = self.time(), max(self._sensing_timeout_s(), PERIOD_S) + grace_s
-        return [topic for topic, watch in self._watches.items() if watch.silent_s(now) > limit_s]
-
     @property
     def detector_problem(self) -> str:
         """Why the robot cannot rely on its detectors; empty if it can."""
-        topics = ', '.join(map(self._node.resolve_topic_name, self._silent(GRACE_S)))
-        return topics and f'no new valid data on {topics}: check the driver and its frame'
+        return self.detections.problem
 
     def sensed_age(self) -> float:
         """[s] since the newest odometry; inf before the first."""
@@ -191,14 +174,7 @@ class Body:
     def look(self, looks: bool) -> None:
         """Whether pictures are to be looked at from now on: detectors work for those alone who
         listen."""
-        if looks and self._detector is None:
-            on_sightings = self._fuse.guard(self._on_sightings)
-            self._detector = self._node.create_subscription(
-                SensedObjects, names.SIGHTINGS, on_sightings, qos.SENSORS
-            )
-        elif not looks and self._detector is not None:
-            self._node.destroy_subscription(self._detector)
-            self._detector = self._sight = None
+        self.detections.look(looks)
 
     @property
     def is_localised(self) -> bool:
@@ -245,6 +221,7 @@ class Body:
         if level != self._pose.level:
             self.locator.change_level(level)
         self._pose = Pose2D(self._pose.x, self._pose.y, self._pose.yaw, level)
+        self.detections.level = level
 
     def view(self, now_s: float) -> BodyView:
         """What a skill sees; `now_s` is node time.
@@ -253,26 +230,27 @@ class Body:
         at.
         """
         bodily = self.handicaps.together(self.work_time(), without=names.HEALTH)
-        silent = self._silent()
+        seen = self.detections
+        silent = seen.failed()
         return BodyView(
             now_s=now_s,
             pose=self._pose,
             velocity=self._velocity,
             battery=self.battery.charge,
             is_fallen=self._is_fallen,
-            neighbours=() if names.NEIGHBOURS in silent else self._neighbours,
-            objects={} if names.OBJECTS in silent else self._objects,
-            sight=self._sight,
+            neighbours=seen.neighbours(silent),
+            objects={} if names.OBJECTS in silent else seen.objects,
+            sight=seen.sight,
             is_holding=self._is_holding,
-            held=self._held,
+            held=seen.held,
             most_loads=self._most_loads,
             has_own_hands=self._has_own_hands,
-            recognises_loads=bool(self._objects) or self._has_source(names.OBJECTS),
+            recognises_loads=bool(seen.objects) or self._has_source(names.OBJECTS),
             senses_holding=self._is_holding or self._has_source(names.IS_HOLDING),
             is_sitting=self._is_sitting,
             sensed_age_s=self.sensed_age(),
             lost_capabilities=bodily.lost_capabilities,
-            senses_others=self.work_time() - self._neighbours_at < NEIGHBOURS_S,
+            senses_others=self.time() - seen.neighbours_at < NEIGHBOURS_S,
             pose_sigma_m=self.locator.sigma_m,
             pose_time_s=self._track[-1][0] if self._track else None,
             fault=self.lost or (self.detector_problem if silent else ''),
@@ -339,7 +317,9 @@ class Body:
             level = level if level in self.levels else self._pose.level
             self._pose = Pose2D(pose.x, pose.y, pose.yaw, level)
             self._velocity = velocity
-            self._extend_track(message.header.stamp.sec + 1e-9 * message.header.stamp.nanosec)
+            self._extend_track(stamp_s := seconds(message.header.stamp))
+            self.detections.level = level
+            self.detections.note_pose(self._pose, message.child_frame_id, stamp_s)
             self._sensed_at = self.time()
 
     def _extend_track(self, stamp_s: float) -> None:
@@ -355,44 +335,12 @@ class Body:
         if message.data in self.levels:
             self.change_level(message.data)
 
-    def _things(self, message: SensedObjects) -> Iterator[tuple[str, Pose2D]]:
-        """An object on another level than the robot has `@` and that level after its name."""
-        for one in message.objects:
-            name, _, level = one.name.rpartition(LEVEL_MARK)
-            if not name or level not in self.levels:
-                name, level = one.name, self._pose.level
-            if all(map(math.isfinite, (one.x, one.y, one.yaw))):
-                yield name, Pose2D(one.x, one.y, one.yaw, level)
-
     def _on_battery(self, message: BatteryState) -> None:
         self.battery.read(message, self.time(), self._battery_scale())
         self.battery_temperature = float(message.temperature)
 
     def _on_computer_temperature(self, message: Temperature) -> None:
         self.computer_temperature = message.temperature
-
-    def _on_neighbours(self, message: PoseArray) -> None:
-        poses: list[Pose2D | None] = []
-        with suppress(TransformError):
-            frame = message.header.frame_id
-            poses = [self.localisation.in_map(one, frame) for one in message.poses]
-            self._neighbours_at = -math.inf if None in poses else self.work_time()
-            if None not in poses:
-                reading = [
-                    (one.position.x, one.position.y, one.orientation.z) for one in message.poses
-                ]
-                self._watches[names.NEIGHBOURS].hear(reading, self.time(), message.header.stamp)
-        self._neighbours = tuple(pose for pose in poses if pose is not None)
-
-    def _on_objects(self, message: SensedObjects) -> None:
-        things = dict(self._things(message))
-        self._held = tuple(name.removeprefix(HELD) for name in things if name.startswith(HELD))
-        self._objects = {name.removeprefix(HELD): at for name, at in things.items()}
-        self._watches[names.OBJECTS].hear(self._objects, self.time(), message.stamp)
-
-    def _on_sightings(self, message: SensedObjects) -> None:
-        taken_s = message.stamp.sec + 1e-9 * message.stamp.nanosec
-        self._sight = Sight(taken_s, tuple(self._things(message)))
 
     def _on_fallen(self, message: Bool) -> None:
         self._is_fallen = message.data

@@ -9,13 +9,14 @@ import math
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
+from diagnostic_msgs.msg import DiagnosticStatus
 from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.remedies import Remedy
 from muster.core.types import ConfigurationError
 from muster.models.serving.ladder_file import LadderFile
-from muster.ros.base import names
+from muster.ros.base import names, qos
 from muster.ros.base.publisher_check import PublisherCheck
 from muster.ros.skills.body import Body
 from muster.ros.skills.range_sensors import RangeSensors
@@ -30,6 +31,9 @@ REMEDIES = {
     'sensor_ignored': 'the robot walks without this sensor: {}',
     'sensor_failed': 'the robot stands: {}',
     'model_silent': '{}, so the robot keeps to its safe speed: restart its inference node',
+    'camera_failed': '{}',
+    'input_unstamped': '{}, so a delay of its detections may go unnoticed: stamp each message '
+    "with the time of its picture, by the robot's clock",
     'battery_unknown': 'the charge was last {}, and is unknown now: check its driver',
     'obstacle_hidden': 'at {} it waits for an obstacle that it no longer sees: take that away, '
     'and run `muster locate --confirm` with its name',
@@ -52,6 +56,15 @@ class InputWatch:
         robot = node.get_namespace().rpartition('/')[2]
         taken_away = Remedy('I have taken the obstacle away', 'confirm_pose', {'robot': robot})
         self._remedies = {'obstacle_hidden': (taken_away,)}
+        self._ladders: dict[str, dict[str, str]] = {}
+        """What each ladder of the inference node has last reported."""
+        node.create_subscription(DiagnosticStatus, names.LADDERS, self._on_ladder, qos.SENSORS)
+
+    def _on_ladder(self, status: DiagnosticStatus) -> None:
+        self._ladders[status.name] = {one.key: one.value for one in status.values}
+
+    def _of_ladders(self, key: str) -> list[str]:
+        return [f'{name}: {told[key]}' for name, told in self._ladders.items() if key in told]
 
     def expect_ladders(self, ladders: Iterable[str], folder: Path) -> None:
         """Impose the safe speed of each of these ladder files whenever its node is silent."""
@@ -64,6 +77,9 @@ class InputWatch:
             if file.limits_speed:
                 source = f'{names.INFERENCE_NODE}/{file.ladder}'
                 self._body.handicaps.expect(source, file.safe_speed_factor)
+            if camera := file.camera:
+                detections = self._body.detections
+                detections.expect_camera(file.max_age_s, bool(camera.neighbours), camera.sightings)
 
     def look(self, waits_unseeing: bool) -> None:
         """Raise and clear the alerts. Call it once a second.
@@ -83,6 +99,10 @@ class InputWatch:
             if has_started
             else '',
             'model_silent': '; '.join(x.reason for x in body.handicaps.silent(now) if has_started),
+            'camera_failed': '; '.join(self._of_ladders('camera_problem')) * has_started,
+            'input_unstamped': '; '.join(
+                (*body.detections.doubts(), *self._of_ladders('stamp_problem'))
+            ),
             'battery_unknown': f'{battery.charge:.0%}' if has_lost_charge else '',
             'obstacle_hidden': f'({at.x:.0f}, {at.y:.0f})' if waits_unseeing else '',
         }

@@ -553,6 +553,8 @@ class Team(Strict):
     ladders: tuple[str, ...] = ()
     """[Ladder files](docs/reference/files.md#ladder-files) that each robot's inference node
     serves: names, or paths relative to the team file."""
+    share_models: bool = False
+    """The robots of a squad [share](docs/inference.md#sharing-between-robots) those ladders."""
 
     @model_validator(mode='after')
     def _entries_go_together(self) -> Team:

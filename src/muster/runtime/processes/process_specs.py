@@ -179,7 +179,8 @@ def process_specs(
             specs.append(_policy_spec(name, arguments, environment, restart))
     for name in (robots or names) if runs_models else ():
         if ladders := ladder_files(team, team_file, name):
-            more = ('--data', str(data[name]), *ros_arguments)
+            sharing = _sharing(team, name) if team.share_models else ()
+            more = (*sharing, '--data', str(data[name]), *ros_arguments)
             specs.append(_inference_spec(name, ladders, more, environment, restart))
     # A client looks for teams of this machine unless it is told a domain.
     variables = {'ROS_DOMAIN_ID': (inherited or {}).get('ROS_DOMAIN_ID') or '0', **environment}
@@ -228,14 +229,19 @@ def inference_spec(
         if the robot is not in the team.
     """
     _require_body(team, robot)
-    squads = {one.name: one.squad for one in team.robots}
-    others = [one for one, squad in squads.items() if squad == squads[robot] and one != robot]
-    sharing = (word for one in others if shares for word in ('--share-with', one))
+    sharing = _sharing(team, robot) if shares or team.share_models else ()
     if data_folder is not None:
         data_folder = resolve_data(data_folder, team.team, robot)
     data = ('--data', str(data_folder)) if data_folder is not None else ()
     environment = _environment(team, None, inherited or {}, use_sim_time, allows_network)
     return _inference_spec(robot, (ladder, *more_ladders), (*sharing, *data), environment)
+
+
+def _sharing(team: Team, robot: str) -> tuple[str, ...]:
+    """The arguments that name the other robots of a robot's squad."""
+    squads = {one.name: one.squad for one in team.robots}
+    others = (one for one, squad in squads.items() if squad == squads[robot] and one != robot)
+    return tuple(word for one in others for word in ('--share-with', one))
 
 
 def _inference_spec(

@@ -3,6 +3,8 @@
 
 """Has questions answered by whichever robot of a squad is likely to be in time.
 
+The robots with the best rung are asked first, and the balance chooses among them.
+
 A question that takes longer than most is put to a second robot (Dean and Barroso, *The Tail at
 Scale*, 2013); the first answer counts, and the other robot is told that it need not bother. How
 many questions may be put twice is limited, so that a squad with too much to do is not given more.
@@ -86,6 +88,8 @@ Deed: TypeAlias = Put | Withdraw | Settled
 class _Question:
     until: float
     slow_at: float
+    better_than: int | None = None
+    """Only robots that are known to have a better rung are asked."""
     asked: dict[RobotId, float] = field(default_factory=dict)
     """Who has not answered yet, and when they were asked."""
     refused: set[RobotId] = field(default_factory=set)
@@ -111,10 +115,22 @@ class Caller:
         """When `tick` is to be called next; ``inf``: not before anything else happens."""
         return min((min(one.slow_at, one.until) for one in self._open.values()), default=math.inf)
 
-    def put(self, within_s: float, now: float) -> tuple[int, list[Deed]]:
+    def note_rung(self, robot: RobotId, rung: int, now: float) -> None:
+        """A robot serves by the rung of this number, 0 for the best."""
+        if robot in self._colleagues:
+            self._colleagues[robot].has_rung(rung, now)
+
+    def can_borrow(self, within_s: float, now: float, better_than: int) -> bool:
+        """Whether `put` would ask anybody."""
+        return bool(self._able(_Question(now + within_s, math.inf, better_than), now))
+
+    def put(
+        self, within_s: float, now: float, better_than: int | None = None
+    ) -> tuple[int, list[Deed]]:
         """A new question, whose answer is of use for so long; returns its number."""
         self._number += 1
-        self._open[self._number] = _Question(now + within_s, now + self._slow_s(within_s))
+        slow_at = now + self._slow_s(within_s)
+        self._open[self._number] = _Question(now + within_s, slow_at, better_than)
         return self._number, list(self._ask(self._number, now) or self._settle(self._number, now))
 
     def hear(self, number: int, robot: RobotId, told: Told | None, now: float) -> list[Deed]:
@@ -169,25 +185,32 @@ class Caller:
         """Put a question to the best robot that has not had it; empty when none could be in
         time."""
         question = self._open[number]
-        left_s = question.until - now
-        able = [
-            one
-            for one in self._colleagues.values()
-            if one.robot not in question.asked
-            and one.robot not in question.refused
-            and one.closed_until <= now
-            and one.expected_s(now) <= left_s
-        ]
+        able = self._able(question, now)
         if not able:
             return []
-        chosen = min(able, key=lambda one: (self._measure(one, now), one.turn))
+        chosen = min(able, key=lambda one: (one.rung(now) or 0, self._measure(one, now), one.turn))
         for one in self._colleagues.values():
             # Who was away for a while need not catch up on work.
             one.given_s = max(one.given_s, chosen.given_s)
         self._turns += 1
         chosen.put(self._turns)
         question.asked[chosen.robot] = now
-        return [Put(number, chosen.robot, left_s)]
+        return [Put(number, chosen.robot, question.until - now)]
+
+    def _able(self, question: _Question, now: float) -> list[Colleague]:
+        """A second robot must not overtake the first with the answer of a worse rung."""
+        colleagues, bound = self._colleagues, question.better_than
+        worst = min((colleagues[one].rung(now) or 0 for one in question.asked), default=math.inf)
+        return [
+            one
+            for one in colleagues.values()
+            if one.robot not in question.asked
+            and one.robot not in question.refused
+            and one.closed_until <= now
+            and one.expected_s(now) <= question.until - now
+            and ((rung := one.rung(now)) or 0) <= worst
+            and (bound is None or (rung is not None and rung < bound))
+        ]
 
     def _settle(self, number: int, now: float, robot: RobotId = '') -> Iterator[Deed]:
         for other, asked_at in self._open.pop(number).asked.items():

@@ -12,6 +12,8 @@ from muster.core.types import RobotId
 
 NEWS = 0.2
 """Weight of the newest answer in what is expected of the next."""
+RUNG_S = 3.0
+"""[s] for which a robot is taken to have the rung that it last named."""
 FORGETS_S = 10.0
 """[s] in which what is known of a robot that is not asked counts half: it may have recovered."""
 
@@ -46,6 +48,17 @@ class Colleague:
         self._way_s = 0.0
         self._waiting = 0.0
         self._told_at = 0.0
+        self._rung, self._rung_at = 0, -math.inf
+
+    def has_rung(self, rung: int, now: float) -> None:
+        """It serves by the rung of this number. Its earlier times say nothing about another."""
+        if rung != self._rung:
+            self._takes_s = self._rest_s = self.closed_until = 0.0
+        self._rung, self._rung_at = rung, now
+
+    def rung(self, now: float) -> int | None:
+        """The number of its rung, 0 for the best; None if that has not been heard of late."""
+        return self._rung if now - self._rung_at <= RUNG_S else None
 
     def put(self, turn: int) -> None:
         """It is asked something."""

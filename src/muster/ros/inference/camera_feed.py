@@ -1,0 +1,199 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Gives a camera's newest picture to a ladder, or to a teammate with a better rung."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from functools import partial
+
+from muster_msgs.srv import InferTensors
+from rclpy.node import Node
+
+from muster.core.types import ConfigurationError, RobotId
+from muster.models.selection.delivery import Delivered, Limit, camera_limit
+from muster.models.selection.signature import BAD_INPUT, InputError
+from muster.models.selection.verdict import Values, is_sound
+from muster.models.serving.worker_pool import Result
+from muster.models.vision.pictures import compressed, from_depth
+from muster.ros.base.steady import steady_now
+from muster.ros.base.steady_timer import WakeTimer
+from muster.ros.inference.camera_input import CameraInput, Frame
+from muster.ros.inference.camera_output import CameraOutput
+from muster.ros.inference.model_desk import ModelDesk
+from muster.ros.inference.model_exchange import ModelExchange
+from muster.ros.inference.tensors import from_named, to_named
+
+
+class CameraFeed:
+    """For the thread that spins the node. One picture is under way at a time, so none queues.
+
+    Parameters
+    ----------
+    teammates : that may be asked, if the robot shares its models.
+    on_news : called after each picture, and when the age of the last one changes the limit.
+    """
+
+    def __init__(
+        self,
+        node: Node,
+        desk: ModelDesk,
+        teammates: ModelExchange | None,
+        on_news: Callable[[], None],
+    ) -> None:
+        file = desk.respondent.file
+        assert file.camera is not None
+        is_simulated = node.get_parameter('use_sim_time').value
+        self.time = partial(_node_time, node) if is_simulated else steady_now
+        self.last: Delivered | None = None
+        self._desk, self._teammates, self._on_news = desk, teammates, on_news
+        self._camera, self._max_age_s = file.camera, file.max_age_s
+        """A roll-out changes neither, since the skills node knows only the robot's own file."""
+        self._input = CameraInput(node, file.camera, self.time, self._next)
+        self._output = CameraOutput(node, file.ladder, file.camera, self.time)
+        self._topic_problem, self._frame_problem = self._input.connect(), ''
+        self._is_busy = self._is_closed = False
+        self._began_at, self._next_at, self._taken_at = -math.inf, -math.inf, self.time()
+        self._due, self._ageing = WakeTimer(node, self._next), WakeTimer(node, on_news)
+
+    @property
+    def problem(self) -> str:
+        """What a person has to mend; empty for nothing."""
+        if problem := self._topic_problem or self._frame_problem:
+            return problem
+        topics = self._input.topics
+        if self.time() - self._taken_at > self._max_age_s:
+            wanted = ' with the same stamp on '.join(
+                topics[x] for x in ('picture', 'depth') if x in topics
+            )
+            return f"no new picture comes on {wanted}; check the camera's driver and its clock"
+        return ''
+
+    @property
+    def stamp_problem(self) -> str:
+        """Why the age of a picture may be too low."""
+        problem = self._input.age.problem
+        return problem and f'{self._input.topics["picture"]} {problem}'
+
+    @property
+    def is_working(self) -> bool:
+        """Pictures keep coming."""
+        return steady_now() - self._began_at < self._max_age_s
+
+    def limit(self) -> Limit:
+        """Return the present limit, and have `on_news` called when that runs out."""
+        safe_factor = self._desk.respondent.file.safe_speed_factor
+        limit, holds_s = camera_limit(self.last, self.time(), self._max_age_s, safe_factor)
+        self._ageing.set(holds_s if math.isfinite(holds_s) else None)
+        return limit
+
+    def look_after(self) -> None:
+        """Look for the topics. Call it once a second."""
+        self._topic_problem = self._input.connect()
+
+    def close(self) -> None:
+        self._is_closed = True
+        for one in (self._due, self._ageing):
+            one.destroy()
+        self._input.close()
+        self._output.close()
+
+    def _next(self) -> None:
+        now = steady_now()
+        if self._is_busy or self._is_closed:
+            return
+        self._due.set(self._next_at - now if now < self._next_at else None)
+        if now < self._next_at:
+            return
+        respondent = self._desk.respondent
+        try:
+            if (frame := self._input.take()) is None:
+                return
+            self._is_busy, self._began_at, self._taken_at = True, now, frame.taken_at
+            inputs: tuple[Values, ...] = (frame.picture,)
+            if frame.depth is not None and len(respondent.signature.inputs) > 1:
+                inputs += (from_depth(frame.depth),)
+            inputs = respondent.read(*inputs)
+            teammates, own, within_s = self._teammates, self._desk.rank, respondent.deadline_s
+            if teammates is not None and teammates.can_borrow(within_s, own):
+                sent = [to_named('', compressed(x, bool(n))) for n, x in enumerate(inputs)]
+                request = InferTensors.Request(ladder=respondent.file.ladder, inputs=sent)
+                teammates.ask(request, within_s, partial(self._on_borrowed, frame, inputs), own)
+            else:
+                self._serve(frame, inputs)
+        except (ConfigurationError, InputError) as error:
+            self._began_at = now
+            self._finish(self._unusable(error))
+
+    def _serve(self, frame: Frame, inputs: tuple[Values, ...]) -> None:
+        self._desk.submit(inputs, self._desk.respondent.deadline_s, partial(self._on_own, frame))
+
+    def _on_own(self, frame: Frame, result: Result) -> None:
+        answer = result.answer
+        if answer is not None and answer.values:
+            self._deliver(frame, answer.values[0], answer.rung, '', answer.speed_factor)
+        elif result.reason.startswith(BAD_INPUT):
+            self._finish(self._unusable(result.reason.removeprefix(BAD_INPUT)))
+        else:
+            self._finish('')
+
+    def _on_borrowed(
+        self,
+        frame: Frame,
+        inputs: tuple[Values, ...],
+        robot: RobotId,
+        response: InferTensors.Response,
+    ) -> None:
+        if self._is_closed:
+            return
+        rows = self._rows_of(response)
+        if rows is not None and self._desk.rank_of(response.rung) <= self._desk.rank:
+            self._deliver(frame, rows, response.rung, robot, response.speed_factor)
+        elif steady_now() - self._began_at < self._desk.respondent.deadline_s / 2:
+            self._serve(frame, inputs)
+        else:
+            self._finish('')
+
+    def _rows_of(self, response: InferTensors.Response) -> Values | None:
+        """A teammate's detections, if they are such as this robot's decoder gives."""
+        decoder = self._desk.respondent.file.decoder
+        try:
+            (rows,) = map(from_named, response.outputs)
+        except ValueError:
+            return None
+        if decoder is None or rows.shape[1:] != (6,) or not is_sound((rows,)):
+            return None
+        return rows if {*rows[:, 5]} <= {*range(len(decoder.labels))} else None
+
+    def _deliver(self, frame: Frame, rows: Values, rung: str, robot: str, factor: float) -> None:
+        if self._is_closed:
+            return
+        file, problem = self._desk.respondent.file, ''
+        entry = next((one for one in file.rungs if one.name == rung), None)
+        self._output.publish_boxes(frame, rows, file)
+        try:
+            # An empty list from a blind rung would say that nobody is there.
+            if entry is not None and self._camera.needs_positions and not file.is_blind(entry):
+                self._output.publish_positions(frame, rows, file, self._input.lens())
+            factor = min(factor, file.speed_factor_of(entry) if entry else file.safe_speed_factor)
+            self.last = Delivered(rung, robot, factor, frame.taken_at)
+        except ConfigurationError as error:
+            problem = str(error)
+        self._finish(problem, entry.every if entry else 1)
+
+    def _unusable(self, why: object) -> str:
+        topic = self._input.topics['picture']
+        return str(why) if isinstance(why, ConfigurationError) else f'{topic}: {why}'
+
+    def _finish(self, problem: str, every: int = 1) -> None:
+        self._is_busy, self._frame_problem = False, problem
+        self._next_at = self._began_at + every * self._desk.respondent.file.period_s
+        if not self._is_closed:
+            self._on_news()
+            self._due.set(self._next_at - steady_now())
+
+
+def _node_time(node: Node) -> float:
+    return float(node.get_clock().now().nanoseconds) * 1e-9

@@ -1,0 +1,228 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What a robot's detectors last saw, how old that is, and where it lies in the map."""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_left
+from collections import deque
+from collections.abc import Callable, Collection, Iterator
+from contextlib import suppress
+from operator import itemgetter
+from typing import Any
+
+from geometry_msgs.msg import PoseArray
+from muster_msgs.msg import SensedObject, SensedObjects
+from rclpy.node import Node
+from rclpy.publisher import Publisher
+from rclpy.subscription import Subscription
+
+from muster.core.health.stamp_age import AHEAD_S, StampAge
+from muster.core.types import LEVEL_MARK, Pose2D, separation
+from muster.execution.safeguards.pose_check import Shift
+from muster.execution.skills import HELD, Sight
+from muster.ros.base import names, qos
+from muster.ros.base.stamps import seconds
+from muster.ros.skills.detector_watch import PERIOD_S, DetectorWatch
+from muster.ros.skills.localisation import Localisation, pose_from_msg
+from muster.ros.skills.transform_tree import TransformError, frame_name
+
+TOPICS = (names.NEIGHBOURS, names.OBJECTS, names.IS_HOLDING)
+CAMERA = 'camera'
+"""Stands for the messages on `neighbours` that come from the robot's camera ladder."""
+GRACE_S = 2.0
+"""[s] for which the body stands and waits for a silent detector, before it is unfit."""
+PAST_POSES = 2000
+SAME_VIEW_M, SAME_VIEW_RAD = 0.3, 0.3
+"""Within which a robot still stands where it took a picture."""
+
+
+class Detections:
+    """Serves one robot, on its skills node's thread.
+
+    Parameters
+    ----------
+    time : [s] a clock that never jumps.
+    timeout_s : [s] of silence or delay after which a detector has failed.
+    guard : wraps the callbacks.
+    """
+
+    def __init__(
+        self,
+        node: Node,
+        localisation: Localisation,
+        levels: Collection[str],
+        time: Callable[[], float],
+        timeout_s: Callable[[], float],
+        guard: Callable[[Any], Any],
+    ) -> None:
+        self.watches = {topic: DetectorWatch() for topic in (*TOPICS, CAMERA)}
+        self.objects: dict[str, Pose2D] = {}
+        self.held: tuple[str, ...] = ()
+        self.sight: Sight | None = None
+        self.neighbours_at = -math.inf
+        """When a driver that senses everything around the robot was last heard."""
+        self.level = ''
+        self._node, self._localisation, self._levels = node, localisation, levels
+        self._time, self._timeout_s, self._guard = time, timeout_s, guard
+        self._neighbours: dict[str, tuple[Pose2D, ...]] = {}
+        self._poses: deque[tuple[float, Pose2D]] = deque(maxlen=PAST_POSES)
+        self._base_frame, self._odometry_stamp_s = '', 0.0
+        self._sight_age, self._sight_max_age_s = StampAge(), 0.0
+        self._looking: Subscription | None = None
+        self._sightings: Publisher | None = None
+        node.create_subscription(PoseArray, names.NEIGHBOURS, guard(self._hear), qos.SENSORS)
+        node.create_subscription(
+            SensedObjects, names.OBJECTS, guard(self._on_objects), qos.SENSORS
+        )
+
+    def expect_camera(self, max_age_s: float, has_neighbours: bool, has_sightings: bool) -> None:
+        """Take the results of a camera ladder, for as long as it says.
+
+        If the team file requires `neighbours`, the ladder fulfils that until a driver is heard.
+        """
+        if has_neighbours:
+            watch = self.watches[CAMERA]
+            watch.is_expected, watch.max_age_s = True, max_age_s
+            driver = self.watches[names.NEIGHBOURS]
+            driver.is_required, driver.is_expected = driver.is_expected, False
+        if has_sightings and self._sightings is None:
+            self._sight_max_age_s, node = max_age_s, self._node
+            self._sightings = node.create_publisher(SensedObjects, names.SIGHTINGS, qos.SENSORS)
+            place = self._guard(self._place_sightings)
+            node.create_subscription(SensedObjects, names.CAMERA_SIGHTINGS, place, qos.SENSORS)
+
+    def note_pose(self, pose: Pose2D, base_frame: str, stamp_s: float) -> None:
+        """Take the robot's newest pose, with the child frame and the stamp of its odometry."""
+        self._poses.append((self._time(), pose))
+        self._base_frame, self._odometry_stamp_s = frame_name(base_frame), stamp_s
+
+    def look(self, looks: bool) -> None:
+        """Listen to `sightings`, or stop. A detector may work only while somebody listens."""
+        if looks and self._looking is None:
+            self._looking = self._node.create_subscription(
+                SensedObjects, names.SIGHTINGS, self._guard(self._on_sightings), qos.SENSORS
+            )
+        elif not looks and self._looking is not None:
+            self._node.destroy_subscription(self._looking)
+            self._looking = self.sight = None
+
+    def failed(self, grace_s: float = 0.0) -> list[str]:
+        """Return the detectors that have been silent or late for longer than this."""
+        now, limit_s = self._time(), max(self._timeout_s(), PERIOD_S)
+        return [name for name, one in self.watches.items() if one.failed_s(now, limit_s) > grace_s]
+
+    def neighbours(self, failed: Collection[str]) -> tuple[Pose2D, ...]:
+        found = (poses for name, poses in self._neighbours.items() if name not in failed)
+        return tuple(pose for poses in found for pose in poses)
+
+    @property
+    def problem(self) -> str:
+        """Why the robot cannot rely on its detectors; empty if it can."""
+        return '; '.join(map(self._problem_of, self.failed(GRACE_S)))
+
+    def doubts(self) -> Iterator[str]:
+        """Describe the detectors whose delays cannot be told from their stamps."""
+        ages = {name: one.age for name, one in self.watches.items() if name != CAMERA}
+        return (
+            f'{self._node.resolve_topic_name(topic)} {age.problem}'
+            for topic, age in (*ages.items(), (names.SIGHTINGS, self._sight_age))
+            if age.problem
+        )
+
+    def _problem_of(self, name: str) -> str:
+        if name == CAMERA:
+            return 'its camera ladder gives no fresh results: check the camera and the computer'
+        topic = self._node.resolve_topic_name(name)
+        if self.watches[name].age_s <= max(self._timeout_s(), PERIOD_S):
+            return f'no new valid data on {topic}: check the driver and its frame'
+        return (
+            f'the data on {topic} is too old: have its detector take only the newest picture, '
+            'synchronise its clock, or raise sensing_timeout_s'
+        )
+
+    def _clocks(self) -> tuple[float, ...]:
+        """A detector may share the clock of the odometry, on another computer."""
+        own = float(self._node.get_clock().now().nanoseconds) * 1e-9
+        if not (self._poses and self._odometry_stamp_s):
+            return (own,)
+        other = self._odometry_stamp_s + self._time() - self._poses[-1][0]
+        return (own,) if abs(other - own) <= AHEAD_S else (own, other)
+
+    def _pose_before(self, age_s: float) -> Pose2D:
+        at = bisect_left(self._poses, self._time() - age_s, key=itemgetter(0))
+        return self._poses[min(at, len(self._poses) - 1)][1]
+
+    def _from_base(self, seen: Pose2D, age_s: float) -> Pose2D:
+        """Place something by where the robot was when it was seen."""
+        robot = self._pose_before(age_s)
+        return Shift(complex(robot.x, robot.y), robot.yaw).apply(seen)
+
+    def _hear(self, message: PoseArray) -> None:
+        frame, given = frame_name(message.header.frame_id), message.poses
+        is_camera = frame == names.FLOOR_FRAME and self.watches[CAMERA].is_expected
+        name = CAMERA if is_camera else names.NEIGHBOURS
+        is_relative = bool(self._poses and frame) and frame in (
+            names.FLOOR_FRAME,
+            self._base_frame,
+        )
+        poses: list[Pose2D | None] = []
+        with suppress(TransformError):
+            if is_relative:
+                poses = list(map(pose_from_msg, given))
+            else:
+                poses = [self._localisation.in_map(one, frame) for one in given]
+            if not is_camera:
+                self.neighbours_at = -math.inf if None in poses else self._time()
+            if None not in poses:
+                reading = [(one.position.x, one.position.y, one.orientation.z) for one in given]
+                self.watches[name].hear(
+                    reading, self._time(), message.header.stamp, self._clocks()
+                )
+        age_s = self.watches[name].age_s
+        self._neighbours[name] = tuple(
+            self._from_base(one, age_s) if is_relative else one for one in poses if one is not None
+        )
+
+    def _things(self, message: SensedObjects) -> Iterator[tuple[str, Pose2D]]:
+        """An object on another level than the robot has `@` and that level after its name."""
+        for one in message.objects:
+            name, _, level = one.name.rpartition(LEVEL_MARK)
+            if not name or level not in self._levels:
+                name, level = one.name, self.level
+            if all(map(math.isfinite, (one.x, one.y, one.yaw))):
+                yield name, Pose2D(one.x, one.y, one.yaw, level)
+
+    def _on_objects(self, message: SensedObjects) -> None:
+        things = dict(self._things(message))
+        self.held = tuple(name.removeprefix(HELD) for name in things if name.startswith(HELD))
+        self.objects = {name.removeprefix(HELD): at for name, at in things.items()}
+        self.watches[names.OBJECTS].hear(self.objects, self._time(), message.stamp, self._clocks())
+
+    def _on_sightings(self, message: SensedObjects) -> None:
+        """A late picture still shows what the robot is looking at, unless it has moved since."""
+        stamp_s, now = seconds(message.stamp), self._time()
+        age_s = self._sight_age.age_s(stamp_s, now, *self._clocks())
+        is_late = age_s > (self._sight_max_age_s or self._timeout_s())
+        if is_late and self._has_moved(age_s):
+            self.sight = None
+        else:
+            self.sight = Sight(stamp_s or now, tuple(self._things(message)), age_s)
+
+    def _has_moved(self, age_s: float) -> bool:
+        if not self._poses or self._poses[0][0] > self._time() - age_s:
+            return True
+        then, pose = self._pose_before(age_s), self._poses[-1][1]
+        turned = abs(math.remainder(pose.yaw - then.yaw, math.tau))
+        return separation(then, pose) > SAME_VIEW_M or turned > SAME_VIEW_RAD
+
+    def _place_sightings(self, message: SensedObjects) -> None:
+        if not self._poses or self._sightings is None:
+            return
+        age_s, placed = self._clocks()[0] - seconds(message.stamp), []
+        for one in message.objects:
+            at = self._from_base(Pose2D(one.x, one.y, one.yaw), age_s)
+            placed.append(SensedObject(name=one.name, x=at.x, y=at.y, yaw=at.yaw))
+        qos.try_publish(self._sightings, SensedObjects(stamp=message.stamp, objects=placed))
