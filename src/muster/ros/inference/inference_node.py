@@ -19,6 +19,7 @@ from typing import Any, cast
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus
 from muster_msgs.msg import BodyLimits
 from muster_msgs.srv import Infer, InferTensors
+from rclpy.callback_groups import ReentrantCallbackGroup
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.types import ConfigurationError
@@ -122,11 +123,11 @@ class InferenceNode(BaseLifecycleNode):
     def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
         infer: Any = self._infer  # rclpy awaits coroutines, and its types do not say so
         infer_tensors: Any = self._infer_tensors
+        # In the default group, a request that waits would hold up every other callback.
+        options: Any = {'qos_profile': qos.REQUESTS, 'callback_group': ReentrantCallbackGroup()}
         self._served = (
-            self.create_service(
-                InferTensors, names.INFER_TENSORS, infer_tensors, qos_profile=qos.REQUESTS
-            ),
-            self.create_service(Infer, names.INFER, infer, qos_profile=qos.REQUESTS),
+            self.create_service(InferTensors, names.INFER_TENSORS, infer_tensors, **options),
+            self.create_service(Infer, names.INFER, infer, **options),
         )
         self._radio = SimulatedRadio(self, self._robot)
         for name, desk in self._desks.items():
