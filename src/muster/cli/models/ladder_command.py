@@ -24,12 +24,57 @@ def _pairs(ctx: click.Context, param: click.Parameter, given: tuple[str, ...]) -
 
 
 @click.command()
-@click.argument('model', type=MODEL_FILE)
+@click.argument('model', type=click.Path(exists=True, path_type=Path))
 @click.option(
     '--samples',
     type=click.Path(exists=True, path_type=Path),
     metavar='DATA',
-    help='Real inputs: a .npy file, a .npz file by input name, or a folder of them.',
+    help='Real inputs: a folder of photographs, a .npy file, a .npz file by input name, or a '
+    'folder of those.',
+)
+@click.option(
+    '--labels',
+    type=MODEL_FILE,
+    help="What the photographs show, in COCO's JSON format. Default: what the full rung finds.",
+)
+@click.option(
+    '--size',
+    metavar='WIDTHxHEIGHT',
+    help="Resolution of the full rung. Default: the export's, or 640x480 if it takes any.",
+)
+@click.option(
+    '--decoder',
+    help="classes, detr, rt_detr, yolo, none, or FILE.py:FUNCTION. Default: the export's.",
+)
+@click.option(
+    '--class-names',
+    type=MODEL_FILE,
+    help="A text file with the name of one class in each line. Default: the export's.",
+)
+@click.option(
+    '--preprocess',
+    multiple=True,
+    metavar='KEY=VALUE',
+    callback=_pairs,
+    help="Set a key of the ladder's preprocess, such as channels=bgr. May be repeated.",
+)
+@click.option('--camera', metavar='TOPIC', help='Have the inference node feed it from this topic.')
+@click.option(
+    '--neighbours',
+    multiple=True,
+    metavar='LABEL',
+    help='A class that the robot keeps away from, and on which rungs are judged. May be repeated.',
+)
+@click.option(
+    '--min-recall',
+    type=click.FloatRange(0.0, 1.0),
+    help='A rung that finds a smaller share of the objects counts as blind, and is dropped.',
+)
+@click.option(
+    '--min-score',
+    type=click.FloatRange(0.0, 1.0),
+    help='Drop detections with a lower score. Default: 0.7 for detr, 0.25 for yolo, 0.1 for '
+    'classes, else 0.5.',
 )
 @click.option(
     '--smaller',
@@ -88,7 +133,8 @@ def _pairs(ctx: click.Context, param: click.Parameter, given: tuple[str, ...]) -
     '--deadline',
     'deadline_s',
     type=Duration(min=0.0, min_open=True),
-    help="Time allowed per request. Default: three times the full model's slowest sample.",
+    help="Time allowed per request. Default: three times the full model's slowest sample, or twice "
+    'its median photograph.',
 )
 @click.option(
     '--period',
@@ -104,7 +150,7 @@ def _pairs(ctx: click.Context, param: click.Parameter, given: tuple[str, ...]) -
     type=click.IntRange(min=1),
     help='Use at most this many samples, from the start.',
 )
-@click.option('--name', help="Name of the ladder. Default: that of the model's file.")
+@click.option('--name', help="Name of the ladder. Default: that of the model's file or folder.")
 @click.option(
     '--out',
     'folder',
@@ -114,8 +160,9 @@ def _pairs(ctx: click.Context, param: click.Parameter, given: tuple[str, ...]) -
 @click.option('--force', 'may_overwrite', is_flag=True, help='Replace files in that folder.')
 @json_option
 def ladder(as_json: bool, **options: Any) -> None:
-    """Build a ladder from an ONNX MODEL, with int8, pruned and distilled rungs.
+    """Build a ladder from MODEL: an ONNX file, or an exported Hugging Face folder.
 
+    Tries int8, pruned and distilled rungs, and with photographs lower resolutions and frame rates.
     Measures latency, memory and quality on this computer, drops rungs that gain nothing, and
     writes a folder with the models, the ladder file, a table and a plot.
     """

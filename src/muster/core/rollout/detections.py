@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 
 import numpy as np
@@ -54,6 +55,32 @@ class Detections:
             self._unmatched[int(name)] += 1
             place = ', '.join(f'{one:.3g}' for one in corners)
             self._examples[int(name)] = f'class {name:.0f} at ({place}), score {score:.2f}, {what}'
+
+
+def clear_score(min_score: float) -> float:
+    """Return the score whose odds are e times those of a threshold, beyond any jitter."""
+    return math.e * min_score / (1.0 + (math.e - 1.0) * min_score)
+
+
+def pair(boxes: Array, others: Array) -> tuple[Array, Array]:
+    """Pair boxes of one class one to one, by falling overlap. Return which of each are paired."""
+    mine, theirs = boxes[:, None], others[None]
+    shared = shared_areas(boxes, others)
+    overlaps = shared / np.maximum(_area(mine) + _area(theirs) - shared, 1e-12)
+    rows, columns = np.nonzero((overlaps >= OVERLAP) & (mine[..., 5] == theirs[..., 5]))
+    is_paired, is_taken = np.zeros(len(boxes), bool), np.zeros(len(others), bool)
+    for at in np.argsort(-overlaps[rows, columns], kind='stable'):
+        if not (is_paired[rows[at]] or is_taken[columns[at]]):
+            is_paired[rows[at]] = is_taken[columns[at]] = True
+    return is_paired, is_taken
+
+
+def shared_areas(boxes: Array, others: Array) -> Array:
+    """Return the area that each box has in common with each of the others."""
+    low = np.maximum(boxes[:, None, :2], others[None, :, :2])
+    high = np.minimum(boxes[:, None, 2:4], others[None, :, 2:4])
+    shared: Array = (high - low).clip(0.0).prod(axis=-1)
+    return shared
 
 
 def _area(boxes: Array) -> Array:

@@ -10,9 +10,10 @@ from __future__ import annotations
 
 import statistics
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack, closing
 from dataclasses import dataclass, field
+from functools import partial
 from multiprocessing.connection import Connection
 from pathlib import Path
 
@@ -23,11 +24,14 @@ import psutil
 from muster.models.building.samples import Array
 from muster.models.selection.state import RecurrentState
 from muster.models.serving.onnx_network import OnnxNetwork
+from muster.models.vision.pipeline import Pipeline, PipelineSettings
 from muster.runtime.processes.child_process import ChildProcess, run_child
 
 MODULE = 'muster.models.building.measuring'
 CALLS = 3
 """Per sample. The fastest counts, since other processes can only add time."""
+SLOW_S = 0.05
+"""[s] of processor time from which one call is enough, and is timed by that."""
 
 Outputs = tuple[Array, ...]
 
@@ -51,20 +55,21 @@ class Measurement:
 
 def measure(
     models: Mapping[str, Path],
-    requests: Mapping[int, Sequence[Array]],
+    requests: Mapping[int, Sequence[Array]] | Mapping[Path, Sequence[Array]],
     state: Mapping[str, str] | None = None,
+    pipelines: Mapping[str, PipelineSettings] | None = None,
 ) -> dict[str, Measurement]:
     """Run every model on every request: one array per input, by the number of its sample. With
-    the `state` of a ladder file, the requests are one sequence, and hold no state."""
+    the `state` of a ladder file, the requests are one sequence, and hold no state. A model with a
+    pipeline takes picture files, and its time includes preprocessing and decoding."""
     results = {name: Measurement() for name in models}
     with ExitStack() as stack:
         workers = {name: stack.enter_context(closing(ChildProcess(MODULE))) for name in models}
         for number, request in requests.items():
             for name, result in results.items():
                 if not result.failure:
-                    failure = _call(
-                        workers[name].connection, (models[name], state or {}, request), result
-                    )
+                    message = models[name], state or {}, (pipelines or {}).get(name), request
+                    failure = _call(workers[name].connection, message, result)
                     result.failure = failure and f'fails on sample {number}: {failure}'
     return results
 
@@ -93,14 +98,17 @@ def serve(connection: Connection) -> None:
     process, opened = psutil.Process(), None
     before = process.memory_info().rss
     while True:
-        model, state, request = connection.recv()
+        model, state, pipeline, request = connection.recv()
         try:
-            network, carried = opened = opened or _open(model, state)
+            network, carried = opened = opened or _open(model, state, pipeline)
             inputs, seconds = carried.add_to(request), []
             for _ in range(CALLS):
-                began = time.perf_counter()
+                used, began = time.thread_time(), time.perf_counter()
                 outputs = network(inputs)
                 seconds.append(time.perf_counter() - began)
+                if (used := time.thread_time() - used) > SLOW_S:
+                    seconds.append(used)
+                    break
             outputs = carried.take_from(outputs)
         except Exception as error:  # the library's errors have no common base
             connection.send(' '.join(str(error).split()))
@@ -108,11 +116,21 @@ def serve(connection: Connection) -> None:
             connection.send((outputs, min(seconds), process.memory_info().rss - before))
 
 
-def _open(model: Path, state: Mapping[str, str]) -> tuple[OnnxNetwork, RecurrentState]:
+def _open(
+    model: Path, state: Mapping[str, str], settings: PipelineSettings | None
+) -> tuple[Callable[[Sequence[Array]], Outputs], RecurrentState]:
     network = OnnxNetwork(model.read_bytes(), model.name, model.parent)
     carried = RecurrentState(network.signature, state)
     carried.caller = ''
-    return network, carried
+    if settings is None:
+        return network, carried
+    return partial(_decoded, network, Pipeline(settings, network.signature.inputs)), carried
+
+
+def _decoded(network: OnnxNetwork, pipeline: Pipeline, picture: Sequence[Array]) -> Outputs:
+    inputs, prepared = pipeline.before(picture)
+    names = (one.name for one in network.signature.outputs)
+    return pipeline.after(dict(zip(names, network(inputs), strict=True)), prepared)
 
 
 if __name__ == '__main__':

@@ -36,6 +36,8 @@ class Quantiser:
     def __init__(self, source: Path, scratch: Path) -> None:
         model = onnx.load(source)
         self._operators = {node.op_type for node in model.graph.node}
+        self.has_many_convolutions = sum(node.op_type == 'Conv' for node in model.graph.node) > 2
+        """A vision transformer has one, for its patches."""
         # PyTorch's exporter states the shapes of weights, which ONNX Runtime's tools then change.
         del model.graph.value_info[:]
         onnx.save(model, scratch)

@@ -27,9 +27,12 @@ def table(candidates: Sequence[Candidate], metric: str) -> list[list[str]]:
                 f'dropped: {one.dropped}' if one.dropped else 'kept',
             ]
         )
-    if any(one.walking is not None for one in candidates):
-        scores = ('' if one.walking is None else f'{one.walking:.2f}' for one in candidates)
-        for row, cell in zip(rows, ('walking', *scores), strict=True):
+    for heading, values in (
+        ('walking', [one.walking for one in candidates]),
+        ('precision', [one.precision for one in candidates]),
+    ):
+        cells = ['' if one is None else f'{one:.2f}' for one in values]
+        for row, cell in zip(rows, (heading, *cells), strict=True) if any(cells) else ():
             row.insert(2, cell)
     return rows
 
