@@ -25,7 +25,7 @@ from muster.core.types import Cargo, Outcome, Pose2D, Stop, TaskId, TaskSpec
 from muster.core.waits import Wait, WaitKind
 from muster.execution.authority import Authority
 from muster.execution.results import result_flaw
-from muster.execution.skills import BackgroundSkill, BodyView, Skill, SkillStep, Trouble
+from muster.execution.skills import CAMERA, BackgroundSkill, BodyView, Skill, SkillStep, Trouble
 from muster.execution.values import replace
 
 FAILURES = (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
@@ -70,6 +70,8 @@ class Execution:
         """As its skill last reported; None before the skill's first step."""
         self._suspended_at: float | None = None
         self._suspended_s = 0.0
+        self._blind_at: float | None = None
+        """[s] of the last step, if the camera ladder had no fresh result then."""
         self._has_retreated = False
         self._skill = skill
         self._last_seen = split_hint(spec)[1]
@@ -162,6 +164,10 @@ class Execution:
             self._suspended_at = None
             if self._has_retreated:  # The skill must find its route from where the body now is.
                 self._has_retreated, body = False, replace(body, is_led=True, is_held=True)
+        if self._blind_at is not None:
+            self._suspended_s += max(0.0, body.now_s - self._blind_at)
+        is_blind = CAMERA in body.silent_input.split(', ') and not self.is_suspended
+        self._blind_at = body.now_s if is_blind else None
         if body.is_fallen:
             detail = f'fell while {self.last.activity}'
             return self._end(Outcome.ROBOT_FAILED, detail, Trouble.FELL)

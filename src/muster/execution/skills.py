@@ -42,6 +42,8 @@ FALLEN = 'fallen '
 """What the names of robots that lie on the floor begin with in `BodyView.objects`."""
 SHUT = 'shut '
 """Likewise of doors that are not open."""
+CAMERA = 'camera'
+"""In `BodyView.silent_input`: the camera ladder that feeds `neighbours` has no fresh result."""
 HELD = 'held '
 """Precedes the name of a load on the topic `objects` to say that it is in the robot's hands."""
 
@@ -180,7 +182,8 @@ class BodyView:
     silent_input: str = ''
     """The detectors that have fallen silent. The body stands, and its skill is not stepped."""
     suspended_s: float = 0.0
-    """For which the attempt has been suspended so far, because the robot had no radio."""
+    """For which the attempt has been suspended so far, because the robot had no radio, or its
+    camera ladder no fresh result."""
     held: tuple[str, ...] = ()
     """The names of the loads in the hands, on a body that reports them."""
     most_loads: int = 1

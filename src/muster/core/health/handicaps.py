@@ -11,6 +11,7 @@ a model that guards the body, lifts nothing.
 from __future__ import annotations
 
 import math
+from collections.abc import Collection
 from dataclasses import dataclass
 
 SILENCE_S = 3.0
@@ -40,13 +41,13 @@ class Handicaps:
         """While a source is silent, keep its last speed factor, and at most this one."""
         self._safe_factors[source] = min(safe_factor, self._safe_factors.get(source, 1.0))
 
-    def silent(self, now: float) -> list[Handicap]:
+    def silent(self, now: float, without: Collection[str] = ()) -> list[Handicap]:
         """What the silence of expected sources imposes."""
         found = []
         for source, safe_factor in tuple(self._safe_factors.items()):
             said_at, last = self._by_source.get(source, (-math.inf, Handicap()))
             factor = min(safe_factor, last.speed_factor)
-            if now - said_at > SILENCE_S and factor < 1.0:
+            if now - said_at > SILENCE_S and factor < 1.0 and source not in without:
                 found.append(Handicap(factor, last.lost_capabilities, f'{source} is silent'))
         return found
 
@@ -54,17 +55,18 @@ class Handicaps:
         """A source has spoken, at this work time [s]."""
         self._by_source[source] = now, handicap
 
-    def together(self, now: float, without: str = '') -> Handicap:
-        """The slowest of the speeds, and all that anybody says is lost; one source may be left
+    def together(self, now: float, without: str | Collection[str] = ()) -> Handicap:
+        """The slowest of the speeds, and all that anybody says is lost; some sources may be left
         out."""
+        without = (without,) if isinstance(without, str) else without
         present = [
             one
             for source, (said_at, one) in tuple(self._by_source.items())
-            if source != without
+            if source not in without
             and now - said_at <= SILENCE_S
             and (one.speed_factor < 1.0 or one.lost_capabilities or one.is_limping)
         ]
-        present += self.silent(now)
+        present += self.silent(now, without)
         if not present:
             return Handicap()
         return Handicap(

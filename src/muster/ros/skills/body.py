@@ -27,7 +27,7 @@ from muster.ros.base.stamps import Stamps, seconds
 from muster.ros.base.steady import steady_now
 from muster.ros.base.work_time import WorkTime
 from muster.ros.skills.battery import BatteryGauge
-from muster.ros.skills.detections import Detections
+from muster.ros.skills.detections import CAMERA_GRACE_S, Detections
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
 from muster.ros.skills.locator import Locator
 from muster.ros.skills.transform_tree import TransformError
@@ -118,6 +118,8 @@ class Body:
         self.detections.level = level
         self._watches = self.detections.watches
         self.handicaps = Handicaps()
+        self._allowed_at: dict[str, float] = {}
+        """By the source of limits that `wait_for` names: when it last let the body move."""
         self._node = node
         sources: tuple[tuple[type, str, Callable[[Any], None]], ...] = (
             (Odometry, names.ODOMETRY, self._on_odometry),
@@ -140,6 +142,10 @@ class Body:
         self.needs_battery = names.BATTERY in topics
         for topic, watch in self._watches.items():
             watch.is_expected |= topic in topics
+
+    def wait_for(self, source: str) -> None:
+        """Stay fit while this camera ladder makes the body stand for a short time."""
+        self._allowed_at[source] = -math.inf
 
     def describe_hands(self, most_loads: int, are_own: bool) -> None:
         """Set how many loads the robot can hold, and whether the user's actions handle them."""
@@ -170,6 +176,8 @@ class Body:
     def note(self, source: str, handicap: Handicap) -> None:
         """Somebody in this process says what keeps the body below its best."""
         self.handicaps.note(source, handicap, self.work_time())
+        if handicap.speed_factor and source in self._allowed_at:
+            self._allowed_at[source] = self.work_time()
 
     def look(self, looks: bool) -> None:
         """Whether pictures are to be looked at from now on: detectors work for those alone who
@@ -295,7 +303,9 @@ class Body:
             return f'its charge is unknown: check the driver of {names.BATTERY}'
         if self.battery.charge < least_battery:
             return f'battery below {least_battery:.0%}'
-        handicap = self.handicap()
+        now = self.work_time()
+        awaited = [name for name, at in self._allowed_at.items() if now - at <= CAMERA_GRACE_S]
+        handicap = self.handicaps.together(now, without=awaited)
         if not handicap.speed_factor:
             return handicap.reason or 'it must stand'
         return ''

@@ -22,7 +22,7 @@ from rclpy.subscription import Subscription
 from muster.core.health.stamp_age import AHEAD_S, StampAge
 from muster.core.types import LEVEL_MARK, Pose2D, separation
 from muster.execution.safeguards.pose_check import Shift
-from muster.execution.skills import HELD, Sight
+from muster.execution.skills import CAMERA, HELD, Sight
 from muster.ros.base import names, qos
 from muster.ros.base.stamps import seconds
 from muster.ros.skills.detector_watch import PERIOD_S, DetectorWatch
@@ -30,10 +30,10 @@ from muster.ros.skills.localisation import Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import TransformError, frame_name
 
 TOPICS = (names.NEIGHBOURS, names.OBJECTS, names.IS_HOLDING)
-CAMERA = 'camera'
-"""Stands for the messages on `neighbours` that come from the robot's camera ladder."""
 GRACE_S = 2.0
 """[s] for which the body stands and waits for a silent detector, before it is unfit."""
+CAMERA_GRACE_S = 30.0
+"""[s] Likewise for a camera ladder, which needs time to change its rung or to restart a model."""
 PAST_POSES = 2000
 SAME_VIEW_M, SAME_VIEW_RAD = 0.3, 0.3
 """Within which a robot still stands where it took a picture."""
@@ -121,6 +121,14 @@ class Detections:
     @property
     def problem(self) -> str:
         """Why the robot cannot rely on its detectors; empty if it can."""
+        failed = self.failed(GRACE_S)
+        if CAMERA in failed and CAMERA not in self.failed(CAMERA_GRACE_S):
+            failed.remove(CAMERA)
+        return '; '.join(map(self._problem_of, failed))
+
+    @property
+    def outage(self) -> str:
+        """The same for an alert, which also tells of a camera ladder that is still waited for."""
         return '; '.join(map(self._problem_of, self.failed(GRACE_S)))
 
     def doubts(self) -> Iterator[str]:

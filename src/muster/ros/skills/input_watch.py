@@ -78,6 +78,8 @@ class InputWatch:
                 source = f'{names.INFERENCE_NODE}/{file.ladder}'
                 self._body.handicaps.expect(source, file.safe_speed_factor)
             if camera := file.camera:
+                if camera.neighbours:
+                    self._body.wait_for(f'{names.INFERENCE_NODE}/{file.ladder}')
                 detections = self._body.detections
                 detections.expect_camera(file.max_age_s, bool(camera.neighbours), camera.sightings)
 
@@ -95,7 +97,7 @@ class InputWatch:
         found = {
             'input_incompatible': '; '.join(x for one in self.publishers for x in one.problems()),
             'sensor_ignored': self._sensors.ignored,
-            'sensor_failed': (self._sensors.problem or body.detector_problem)
+            'sensor_failed': (self._sensors.problem or body.detections.outage)
             if has_started
             else '',
             'model_silent': '; '.join(x.reason for x in body.handicaps.silent(now) if has_started),
