@@ -262,7 +262,9 @@ class Governor:
             self._bar(rung, now)
             return None
         self._trials_passed += 1
-        calls = max(FEWEST_TRIALS, TRIAL_S / self.ladder.rungs[0].typical_s)
+        ladder = self.ladder
+        call_s = ladder.period_s if ladder.is_paced else ladder.rungs[0].typical_s
+        calls = max(FEWEST_TRIALS, TRIAL_S / call_s)
         if self._trials_passed < min(calls, self._caution.trial_calls):
             return None
         return self._change(rung, now, f'{self._trials_passed} answers on trial were good')
@@ -320,5 +322,8 @@ class Governor:
 def _slowness_for(ladder: Ladder) -> Slowness:
     """A slow model's calls are few, so fewer are remembered. One slow call alone never counts."""
     local = next((one for one in ladder.rungs if not one.is_remote), ladder.rungs[0])
-    calls = round(min(max(FEWEST_CALLS, MEMORY_S / local.typical_s), MOST_CALLS))
+    call_s = local.typical_s
+    if ladder.is_paced:
+        call_s = ladder.period_s * max(one.every for one in ladder.rungs)
+    calls = round(min(max(FEWEST_CALLS, MEMORY_S / call_s), MOST_CALLS))
     return Slowness(calls, min(0.95, 1.0 - 1.01 / calls))

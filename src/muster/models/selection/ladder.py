@@ -50,6 +50,8 @@ class Ladder:
     last_good_s: float = 0.1
     """[s] for which the last good answer may stand in for the next one. Longer: a hiccup does no
     harm; shorter: the robot acts less on what is no longer true."""
+    is_paced: bool = False
+    """A camera asks once in each period, so even a quick model's calls are few."""
 
     def __post_init__(self) -> None:
         if not self.rungs:

@@ -182,7 +182,14 @@ class Respondent:
         self._models = [one.model for one in self._rungs]
         self._names = tuple(one.name for one in self._signature.outputs)
         rungs = [one.rung for one in self._rungs]
-        ladder = Ladder(file.ladder, rungs, file.period_s, file.deadline_s, file.stands_in_s)
+        ladder = Ladder(
+            file.ladder,
+            rungs,
+            file.period_s,
+            file.deadline_s,
+            file.stands_in_s,
+            is_paced=bool(file.camera),
+        )
         self.governor = Governor(ladder, time.monotonic())
         """What decides; for those who want to show it, or to limit its power."""
         self.governor.limit_power(file.power_w or math.inf, time.monotonic())

@@ -1,0 +1,21 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A camera asks seldom, so its ladder must recover in seconds, and not in a hundred calls."""
+
+from muster.models.selection.governor import LATE, Governor
+from muster.models.selection.ladder import Ladder, Rung
+
+
+def test_a_quick_model_with_few_pictures_recovers_soon():
+    rungs = [Rung('full', 0.004), Rung('seldom', 0.004, every=4)]
+    governor = Governor(Ladder('eyes', rungs, 0.2, 0.1, 2.0, is_paced=True), 0.0)
+    governor.record(0, 0.1, 0.1, LATE)
+    for number in range(1, 60):
+        now = 0.8 * number
+        if governor.rung and (rung := governor.trial(now)) is not None:
+            governor.record(rung, 0.004, now)
+        governor.record(governor.rung, 0.2 if now < 20 else 0.004, now)
+        if not governor.rung:
+            break
+    assert 20 < now < 40
