@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import os
+from collections.abc import Iterable, Iterator, Mapping
 from itertools import combinations
 from pathlib import Path
 
 from muster.core.loads import capacity_of
 from muster.core.types import ConfigurationError, separation
-from muster.models.serving.ladder_file import LadderFile
+from muster.models.serving.ladder_file import LadderFile, camera_ladders
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.gait_file import GaitFile, read_gait
 from muster.runtime.files.robots.battery_traits import (
@@ -28,6 +29,7 @@ from muster.simulation.vehicles.fleet import identity_of, traits_of
 from muster.sites.model_checks import model_mistakes
 from muster.vda5050.layout import Layout
 from muster_sim.bodies.robot_model import model_of
+from muster_sim.scene.cutouts import read_cutout
 from muster_sim.simulation_setup import RobotStart, Setup, VehicleStart
 from muster_sim.walking.policy_file import PolicyFile
 from muster_sim.walking.policy_messages import policy_address
@@ -55,8 +57,10 @@ def read_setup(
     """
     team_file = find_config(team, 'teams')
     described, place = read_team(team_file)
+    world_file = find_config(described.world, 'worlds', team_file.parent)
     if world is not None:
-        place = read_world(find_config(world, 'worlds'))
+        place = read_world(world_file := find_config(world, 'worlds'))
+    place = _with_pictures(place, world_file)
     starts = {robot.name: described.start_pose(robot.name) for robot in described.robots}
     stuck = [
         f'{name} starts at ({pose.x:g}, {pose.y:g}), which leaves no room beside {obstacle}'
@@ -99,6 +103,9 @@ def read_setup(
                 most_loads=capacity_of(robot.quantities),
                 swap_s=described.motion_of(robot).swap_s,
                 battery=bodies.get(robot.name, BatteryTraits()),
+                camera=robot.camera,
+                has_ladders=bool(described.ladders_of(robot)),
+                camera_topics=_camera_topics(described.ladders_of(robot), team_file),
             )
             for robot in described.robots
         ),
@@ -110,6 +117,26 @@ def read_setup(
         command_timeout_s=described.coordination.command_timeout_s,
         vehicles=tuple(_vehicles(described, place)),
     )
+
+
+def _with_pictures(world: World, world_file: Path) -> World:
+    """Check the pictures that people wear, and give each its whole path."""
+    people = list(world.people)
+    for number, person in enumerate(people):
+        if person.picture:
+            path = world_file.parent / os.path.expanduser(person.picture)  # noqa: PTH111
+            try:
+                read_cutout(path)
+            except ConfigurationError as error:
+                raise file_error(world_file, [f'people[{number}].picture: {error}']) from None
+            people[number] = person.model_copy(update={'picture': str(path)})
+    return world.model_copy(update={'people': tuple(people)})
+
+
+def _camera_topics(ladders: Iterable[str], team_file: Path) -> frozenset[str]:
+    cameras = [one.camera for one in camera_ladders(ladders, team_file.parent)]
+    topics = ('neighbours', 'sightings')
+    return frozenset(topic for topic in topics if any(getattr(x, topic) for x in cameras))
 
 
 def _vehicles(team: Team, world: World) -> Iterator[VehicleStart]:

@@ -14,6 +14,7 @@ from muster.runtime.files.robots.battery_traits import (
     BatteryTraits,
 )
 from muster.runtime.files.robots.handling import Handling
+from muster.runtime.files.team_file import SimulatedCamera
 from muster.runtime.files.world_file import World
 from muster.simulation.vehicles.vehicle import VehicleTraits
 from muster.simulation.vehicles.wire import Identity
@@ -54,6 +55,12 @@ class RobotStart:
     swap_s: float = 0.0
     """[s] after which a dock has swapped its battery; 0: docks charge it."""
     battery: BatteryTraits = field(default_factory=BatteryTraits)
+    camera: SimulatedCamera = field(default_factory=SimulatedCamera)
+    has_ladders: bool = False
+    """It has an inference node."""
+    camera_topics: frozenset[str] = frozenset()
+    """Those of `neighbours` and `sightings` that its camera ladders feed. With the first, the
+    simulator tells it of no people; with the second, of no sightings."""
 
     def __post_init__(self) -> None:
         if self.gait is not None and not self.policy_address:

@@ -110,6 +110,27 @@ def test_a_robot_walks_by_its_own_process_through_real_faults(muster):
 
 
 @pytest.mark.soak
+def test_a_throttled_robot_borrows_slows_stands_and_recovers(muster, tmp_path):
+    result = muster('demo', 'throttled', '--json')
+    assert result.returncode == 0, result.stdout + result.stderr
+    summary = json.loads(result.stdout)
+    assert [(task['state'], task['attempts']) for task in summary['tasks']] == [('DONE', 1)]
+    walk = summary['cameras'][0]
+    assert (walk['blind_m'], walk['falls'], walk['elections']) == (0, 0, 0)
+    assert 0.5 < walk['nearest_person_m'] < 2.0
+    story = [('full', ''), ('full', 'g1_2'), ('tiny', ''), ('blind', ''), ('full', '')]
+    sources = ((one['rung'], one['lender']) for one in walk['stretches'])
+    assert all(step in sources for step in story), walk['stretches']
+
+    def speed(*source):
+        own = [one for one in walk['stretches'] if (one['rung'], one['lender']) == source]
+        return sum(x['metres'] for x in own) / sum(x['until_s'] - x['from_s'] for x in own)
+
+    assert speed('blind', '') < 0.1 < speed('tiny', '') < 0.38 < speed('full', 'g1_2')
+    assert (tmp_path / summary['folder'] / 'g1_1_head_people.png').is_file()
+
+
+@pytest.mark.soak
 @pytest.mark.skipif(not shutil.which('mosquitto'), reason='Mosquitto is not installed')
 def test_humanoids_load_and_unload_a_vehicle_that_is_driven_over_mqtt(muster, tmp_path):
     from muster_sim.film.reel import read_reel

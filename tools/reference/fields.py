@@ -41,6 +41,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'cameras': policy_entry.CameraEntry,
     'motion': team_file.Motion,
     'body': team_file.BodyBounds,
+    'camera': team_file.SimulatedCamera,
     'witnesses': team_file.MemberEntry,
     'stations': StationEntry,
     'coordination': team_file.Coordination,

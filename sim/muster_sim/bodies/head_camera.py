@@ -6,7 +6,8 @@
 Drawing takes milliseconds that neither the physics nor the topics can spare, so it happens in a
 process of its own: first it is told the world, then who looks at which `Snapshot`, and answers
 each time with a `Picture`, and with what detectors see in it, if that is wanted. Robots and people
-are drawn as figures of a few solids that stand or lie, without moving limbs.
+are drawn as figures of a few solids that stand or lie, without moving limbs. A person who wears a
+picture is drawn as that, turned towards the camera.
 """
 
 from __future__ import annotations
@@ -33,6 +34,8 @@ Array = NDArray[np.float64]
 NEAR_M, FAR_M = 0.15, 20.0
 DEPTH_NOISE = 0.005
 """Share of the distance."""
+SIZE = WIDTH, HEIGHT
+"""Of the pictures that the shipped detectors take."""
 
 
 class HeadCamera:
@@ -52,29 +55,35 @@ class HeadCamera:
         """What is called how, by body."""
         self.figures = [build_figure(self._client) for _ in range(robots)]
         """The bodies of the robots."""
-        self.props = Props(self._client, world)
+        self.props = Props(self._client, world, shows_pictures=True)
+        self._is_flat = np.array([bool(one.picture) for one in world.people], bool)
         self._random = np.random.default_rng(seed)
-        self._lens = pybullet.computeProjectionMatrixFOV(
-            math.degrees(FIELD_OF_VIEW), WIDTH / HEIGHT, NEAR_M, FAR_M
-        )
 
     def close(self) -> None:
         """Free the renderer."""
         pybullet.disconnect(physicsClientId=self._client)
 
-    def look(self, robot: int, state: Snapshot) -> Picture:
-        """What one robot sees. It does not see itself."""
-        return self._draw(robot, state, pybullet.ER_NO_SEGMENTATION_MASK)[0]
+    def look(self, robot: int, state: Snapshot, size: tuple[int, int] = SIZE) -> Picture:
+        """What one robot sees, in a picture of this width and height. It does not see itself."""
+        return self._draw(robot, state, pybullet.ER_NO_SEGMENTATION_MASK, size)[0]
 
     def look_and_tell(self, robot: int, state: Snapshot) -> tuple[Picture, NDArray[np.int32]]:
         """The same, and whose body each pixel shows (HEIGHT, WIDTH), for those who teach what
         things look like."""
-        return self._draw(robot, state, 0)
+        return self._draw(robot, state, 0, SIZE)
 
-    def _draw(self, robot: int, state: Snapshot, flags: int) -> tuple[Picture, NDArray[np.int32]]:
+    def _draw(
+        self, robot: int, state: Snapshot, flags: int, size: tuple[int, int]
+    ) -> tuple[Picture, NDArray[np.int32]]:
+        width, height = size
+        axes = rotations.matrices(state.orientation[robot : robot + 1])[0]
+        eye = state.position[robot] + axes @ self._eyes[robot]
+        people = state.people.copy()
+        towards = eye[:2] - people[self._is_flat, :2]
+        people[self._is_flat, 2] = np.arctan2(towards[:, 1], towards[:, 0])
         self.props.place(
             (state.parcel_position, state.parcel_orientation),
-            state.people,
+            people,
             state.doors,
             state.obstacles,
         )
@@ -85,25 +94,26 @@ class HeadCamera:
             pybullet.resetBasePositionAndOrientation(
                 body, place, turn.tolist(), physicsClientId=self._client
             )
-        axes = rotations.matrices(state.orientation[robot : robot + 1])[0]
-        eye = state.position[robot] + axes @ self._eyes[robot]
         ahead = axes @ np.array((math.cos(PITCH), 0.0, -math.sin(PITCH)))
         look_at = pybullet.computeViewMatrix(eye.tolist(), (eye + ahead).tolist(), axes[:, 2])
+        lens = pybullet.computeProjectionMatrixFOV(
+            math.degrees(FIELD_OF_VIEW), width / height, NEAR_M, FAR_M
+        )
         drawn = pybullet.getCameraImage(
-            WIDTH,
-            HEIGHT,
+            width,
+            height,
             look_at,
-            self._lens,
+            lens,
             shadow=0,
             renderer=pybullet.ER_TINY_RENDERER,
             flags=flags,
             physicsClientId=self._client,
         )
-        color = np.reshape(drawn[2], (HEIGHT, WIDTH, 4))[:, :, :3].astype(np.uint8)
-        buffer = np.reshape(drawn[3], (HEIGHT, WIDTH)).astype(float)
+        color = np.reshape(drawn[2], (height, width, 4))[:, :, :3].astype(np.uint8)
+        buffer = np.reshape(drawn[3], (height, width)).astype(float)
         depth = FAR_M * NEAR_M / (FAR_M - (FAR_M - NEAR_M) * buffer)
         depth *= 1.0 + DEPTH_NOISE * self._random.standard_normal(depth.shape)
-        shown = np.reshape(drawn[4], (HEIGHT, WIDTH)).astype(np.int32)
+        shown = np.reshape(drawn[4], (height, width)).astype(np.int32)
         return Picture(color, depth.astype(np.float32)), shown
 
 
@@ -112,12 +122,12 @@ def serve(connection: Connection) -> None:
     camera = HeadCamera(*connection.recv())
     detectors: Detectors | None = None
     while True:
-        robot, state, is_examined = connection.recv()
-        picture = camera.look(robot, state)
+        robot, state, size, is_examined = connection.recv()
+        picture = camera.look(robot, state, size)
         seen = None
         if is_examined:
             detectors = detectors or Detectors()
-            seen = detectors.examine(picture)
+            seen = detectors.examine(picture if size == SIZE else camera.look(robot, state))
         connection.send((picture, seen, detectors.take_changes() if detectors else []))
 
 

@@ -20,6 +20,8 @@ from muster_sim.verdict import NotYetError
 
 LEAST_REPLIES = 25
 """That must have been measured under starvation."""
+MOST_SHARE = 0.95
+"""Busy processes of real-time priority must leave their core some time."""
 SLOWER = 1.5
 """Factor by which starvation must raise the median or the mean latency. A simulation that outruns
 real time fits most of its requests into the pauses of the busy processes, which spares the
@@ -33,6 +35,8 @@ class CpuStarvation(Injury):
 
     def __init__(self, robot: int, wanted: Failure, bodies: Bodies) -> None:
         super().__init__(robot, wanted, bodies)
+        if self.severity > MOST_SHARE:
+            raise ConfigurationError(f'with `walks_by`, give a severity of at most {MOST_SHARE:g}')
         self._link = bodies.computers.policy_links[robot]
         if self._link.process is None or not self._link.latencies:
             raise NotYetError('its policy process does not run')
@@ -112,7 +116,8 @@ def injury_for(name: str, usual: type[Injury] | None, has_process: bool) -> type
         return OF_POLICY_PROCESSES[name]
     if usual is None:
         raise ConfigurationError(
-            'the simulator runs its policy; give the robot `walks_by` in the team file'
+            'the simulator runs its policy; give the robot `walks_by` in the team file, or '
+            '`ladders`'
         )
     if has_process and issubclass(usual, NetworkFailure | FanFailure):
         raise ConfigurationError(

@@ -132,13 +132,18 @@ def read_reel(path: Path) -> tuple[Scene, NDArray[np.void]]:
     return scene, frames
 
 
-def true_positions(path: Path) -> tuple[list[str], NDArray[np.float64], NDArray[np.float32]]:
+def true_positions(
+    path: Path, with_people: bool = False
+) -> tuple[list[str], NDArray[np.float64], NDArray[np.float32]]:
     """The robots' names, the time of each frame, and x and y of each robot in each frame.
 
-    Levels lie side by side, so robots on different levels are far apart.
+    Levels lie side by side, so robots on different levels are far apart. `with_people` adds the
+    positions of the people after those of the robots.
     """
     scene, frames = read_reel(path)
-    return [name for name, _ in scene.robots], frames['time_s'], frames['position'][:, :, :2]
+    bodies = ('position', 'people') if with_people else ('position',)
+    positions = np.concatenate([frames[one][:, :, :2] for one in bodies], axis=1)
+    return [name for name, _ in scene.robots], frames['time_s'], positions
 
 
 def command_ages(path: Path) -> tuple[list[str], NDArray[np.float64], NDArray[np.float32]]:

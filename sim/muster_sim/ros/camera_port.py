@@ -17,10 +17,11 @@ from rclpy.qos import qos_profile_sensor_data
 from sensor_msgs.msg import CameraInfo, Image
 from std_msgs.msg import Header
 
+from muster.ros.base import names
 from muster.ros.inference.model_news import ModelNews
 from muster.runtime.processes.child_process import ChildProcess
 from muster.skills.pictures import FOCAL, HEIGHT, WIDTH, Picture
-from muster.skills.sightings import Sighting
+from muster.skills.sightings import KINDS, PEOPLE, Sighting
 from muster_sim.bodies.robot_model import model_of
 from muster_sim.ros import conversions
 from muster_sim.ros.detector_port import DetectorPort
@@ -29,10 +30,8 @@ from muster_sim.sight.detectors import LADDER
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 
-PERIOD_S = 0.2
-"""[s] of simulated time between two pictures of a robot."""
-BLACK = Picture(np.zeros((HEIGHT, WIDTH, 3), np.uint8), np.zeros((HEIGHT, WIDTH), np.float32))
-"""What a camera shows that has failed."""
+EARLY_S = 1e-6
+"""[s] So that rounding does not put a picture off by a tick."""
 
 
 class CameraPort:
@@ -52,7 +51,10 @@ class CameraPort:
         self._setup = setup
         self._model_news = ModelNews(node)
         self._newest: Snapshot | None = None
-        self._due_s = 0.0
+        self._due_s = [0.0] * len(setup.robots)
+        self._periods_s = [1.0 / robot.camera.rate_hz for robot in setup.robots]
+        self._due: set[int] = set()
+        """The robots whose pictures are to be drawn of `_newest`."""
         self._wakes = threading.Condition()
         self._is_closed = False
         self._child: ChildProcess | None = None
@@ -73,12 +75,13 @@ class CameraPort:
     def frame(self, state: Snapshot) -> None:
         """Keep the state if it is time for pictures. To wake another thread in every tick would
         cost more than to publish what all bodies sense."""
-        if self._due_s - PERIOD_S <= state.time_s < self._due_s:
-            return
-        self._due_s = state.time_s + PERIOD_S
-        with self._wakes:
-            self._newest = state
-            self._wakes.notify()
+        for robot, period_s in enumerate(self._periods_s):
+            if not self._due_s[robot] - period_s <= state.time_s + EARLY_S < self._due_s[robot]:
+                self._due_s[robot] = state.time_s + period_s
+                with self._wakes:
+                    self._newest = state
+                    self._due.add(robot)
+                    self._wakes.notify()
 
     def close(self) -> None:
         """Have `run` return."""
@@ -94,14 +97,17 @@ class CameraPort:
             with self._wakes:
                 self._wakes.wait_for(lambda: self._is_closed or self._newest is not None)
                 state, self._newest = self._newest, None
+                due, self._due = self._due, set()
             if self._is_closed or state is None:
                 return
             wanted = [
                 robot
                 for robot, (color, depth, _) in enumerate(self._ports)
-                if any(
-                    port.get_subscription_count()
-                    for port in (color, depth, self._sightings[robot])
+                if robot in due
+                and (
+                    color.get_subscription_count()
+                    or depth.get_subscription_count()
+                    or self._is_examined(robot)
                 )
             ]
             try:
@@ -110,25 +116,35 @@ class CameraPort:
             except (EOFError, OSError):
                 return
 
+    def _is_examined(self, robot: int) -> bool:
+        has_own = names.SIGHTINGS in self._setup.robots[robot].camera_topics
+        return not has_own and self._sightings[robot].get_subscription_count() > 0
+
     def _look(self, robot: int, state: Snapshot) -> None:
+        camera = self._setup.robots[robot].camera
         if state.is_silent(robot, CAMERA):
-            self._publish(robot, state, BLACK)
+            depth = np.zeros((camera.height, camera.width), np.float32)
+            self._publish(robot, state, Picture(np.zeros((*depth.shape, 3), np.uint8), depth))
             return
-        is_examined = self._sightings[robot].get_subscription_count() > 0
-        picture, seen = self._draw(robot, state, is_examined and not self._detectors)
+        is_examined, size = self._is_examined(robot), (camera.width, camera.height)
+        picture, seen = self._draw(robot, state, size, is_examined and not self._detectors)
         self._publish(robot, state, picture)
         if seen is not None:
             self._tell(robot, state, seen)
         elif is_examined and self._detectors:
+            if size != (WIDTH, HEIGHT):
+                picture, _ = self._draw(robot, state, (WIDTH, HEIGHT), False)
             self._detectors[robot].examine(picture, partial(self._tell, robot, state))
 
     def _tell(self, robot: int, state: Snapshot, seen: tuple[Sighting, ...]) -> None:
+        if names.NEIGHBOURS in self._setup.robots[robot].camera_topics:
+            seen = tuple(one for one in seen if one.kind != KINDS[PEOPLE])
         self._sightings[robot].publish(
             conversions.sightings(state, robot, seen, self._setup.layout)
         )
 
     def _draw(
-        self, robot: int, state: Snapshot, is_examined: bool
+        self, robot: int, state: Snapshot, size: tuple[int, int], is_examined: bool
     ) -> tuple[Picture, tuple[Sighting, ...] | None]:
         """A picture, and what is seen in it, if it is examined and a detector answers."""
         with self._wakes:
@@ -139,7 +155,7 @@ class CameraPort:
                 setup = self._setup
                 eyes = [model_of(one.model).file.camera for one in setup.robots]
                 self._child.connection.send((setup.world, len(eyes), setup.seed, eyes))
-        self._child.connection.send((robot, state, is_examined))
+        self._child.connection.send((robot, state, size, is_examined))
         picture, seen, changes = self._child.connection.recv()
         for change in changes:
             name, at = self._setup.robots[robot].name, conversions.stamp(state.time_s)
@@ -150,17 +166,19 @@ class CameraPort:
         name = self._setup.robots[robot].name
         header = Header(stamp=conversions.stamp(state.time_s), frame_id=f'{name}/camera')
         color, depth, info = self._ports[robot]
+        height, width = picture.depth.shape
+        focal = FOCAL * height / HEIGHT
+        lens = [focal, 0.0, width / 2, 0.0, focal, height / 2, 0.0, 0.0, 1.0]
+        info.publish(CameraInfo(header=header, width=width, height=height, k=lens))
         color.publish(_image(header, picture.color, 'rgb8'))
         depth.publish(_image(header, picture.depth, '32FC1'))
-        lens = [FOCAL, 0.0, WIDTH / 2, 0.0, FOCAL, HEIGHT / 2, 0.0, 0.0, 1.0]
-        info.publish(CameraInfo(header=header, width=WIDTH, height=HEIGHT, k=lens))
 
 
 def _image(header: Header, pixels: np.ndarray, encoding: str) -> Image:
     return Image(
         header=header,
-        height=HEIGHT,
-        width=WIDTH,
+        height=pixels.shape[0],
+        width=pixels.shape[1],
         encoding=encoding,
         step=pixels.strides[0],
         data=pixels.tobytes(),

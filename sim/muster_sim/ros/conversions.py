@@ -123,7 +123,11 @@ def computer_temperature(state: Snapshot, robot: int) -> Temperature:
 
 
 def neighbours(
-    state: Snapshot, robot: int, range_m: float, layout: LevelLayout = LevelLayout()
+    state: Snapshot,
+    robot: int,
+    range_m: float,
+    layout: LevelLayout = LevelLayout(),
+    with_people: bool = True,
 ) -> PoseArray:
     """Everybody else within range: one pose for who stands, three along the body of who lies, and
     some across what suddenly stands in the way; and people and vehicles."""
@@ -139,7 +143,8 @@ def neighbours(
         Pose(position=Point(x=x, y=y))
         for x, y in (
             *state.obstacles.tolist(),
-            *np.vstack((state.people, state.vehicles))[:, :2].tolist(),
+            *(state.people[:, :2].tolist() if with_people else ()),
+            *state.vehicles[:, :2].tolist(),
         )
         if math.hypot(x - here.x, y - here.y) <= range_m
     ]

@@ -10,20 +10,23 @@ where everybody is. All other failures are passed on to whoever has the bodies.
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
+from diagnostic_msgs.msg import DiagnosticStatus
 from muster_msgs.msg import RobotStatus
 from muster_msgs.srv import InjectFailure
 from rclpy.callback_groups import CallbackGroup
 from rclpy.node import Node
 
 from muster.core.types import RobotId
+from muster.ros.base import names, qos
 from muster.runtime.faults.failures import DEAD_SPOT, MEND, Failure, offences, read_parameters
 from muster.runtime.files.scenario_file import site_offences
 from muster.runtime.files.world_file import World
 from muster_sim.ros.computer_port import OF_COMPUTERS, ComputerPort
+from muster_sim.ros.inference_throttles import STARVATION, InferenceThrottle
 from muster_sim.ros.patience import await_effect
 from muster_sim.ros.process_kill import kill_process
 from muster_sim.ros.process_pause import Pauses
@@ -48,6 +51,8 @@ class FailurePort:
     group : reentrant.
     physics : does, or refuses, all that is not in `WITHOUT_PHYSICS`, and its share of `MEND`.
     site : see `Radio`.
+    throttled : the robots whose inference node `cpu_starvation` hits, each with whether it has a
+        policy process too, which `physics` then starves.
     """
 
     def __init__(
@@ -58,6 +63,7 @@ class FailurePort:
         group: CallbackGroup,
         physics: Callable[[Failure], Verdict],
         site: World | None = None,
+        throttled: Mapping[RobotId, bool] | None = None,
     ) -> None:
         self._site = site or world
         self._log = node.get_logger()
@@ -72,6 +78,11 @@ class FailurePort:
         self._radio = RadioPort(node, robots, Radio(robots, world, site), group)
         self._computers = ComputerPort(node, group)
         self._pauses = Pauses()
+        self._has_policy = throttled or {}
+        self._throttles = {name: InferenceThrottle(name) for name in self._has_policy}
+        for name, throttle in self._throttles.items():
+            topic = f'/{name}/{names.LADDERS}'
+            node.create_subscription(DiagnosticStatus, topic, throttle.hear, qos.SENSORS)
         self._now_s = 0.0
         self._mended = {name: threading.Event() for name in robots}
         """Set by a robot's next `mend`, which also cancels the failures that are put off."""
@@ -83,10 +94,14 @@ class FailurePort:
         self._radio.tick(state)
         self._computers.tick(state.time_s)
         self._pauses.tick(state.time_s)
+        for throttle in self._throttles.values():
+            throttle.tick(state.time_s)
 
     def close(self) -> None:
-        """Let all processes that were paused go on."""
+        """Let all processes that were paused or throttled go on."""
         self._pauses.close()
+        for throttle in self._throttles.values():
+            throttle.mend()
 
     def _on_inject(
         self, request: InjectFailure.Request, response: InjectFailure.Response
@@ -128,6 +143,8 @@ class FailurePort:
             self._mended[wanted.robot].set()
             self._mended[wanted.robot] = threading.Event()
             mended = self._radio.mend(wanted.robot) + self._computers.mend(wanted.robot)
+            if wanted.robot in self._throttles:
+                mended += self._throttles[wanted.robot].mend()
             return with_mended(self._physics(wanted), 'around it', mended)
         return self._break_when_possible(wanted) if wanted.patience_s else self._break(wanted)
 
@@ -147,6 +164,8 @@ class FailurePort:
         return verdict
 
     def _break(self, wanted: Failure) -> Verdict:
+        if wanted.failure == STARVATION and wanted.robot in self._throttles:
+            return self._starve(wanted)
         if wanted.failure not in WITHOUT_PHYSICS:
             return self._physics(wanted)
         status = self._statuses.get(wanted.robot)
@@ -160,6 +179,20 @@ class FailurePort:
             until_s = self._now_s + wanted.duration_s
             return self._pauses.pause(status.host, status.process_id, until_s)
         return kill_process(status.host, status.process_id)
+
+    def _starve(self, wanted: Failure) -> Verdict:
+        throttle = self._throttles[wanted.robot]
+        if not self._has_policy[wanted.robot]:
+            return throttle.begin(wanted, self._now_s)
+        began_s, policy = self._now_s, self._physics(wanted)
+        if not policy.accepted:
+            return policy
+        models = throttle.begin(wanted, began_s)
+        has_bitten, detail = (
+            policy.has_bitten and models.has_bitten,
+            f'{policy.detail}; {models.detail}',
+        )
+        return Verdict(True, has_bitten, detail, {**policy.evidence, **models.evidence})
 
 
 def with_mended(verdict: Verdict, where: str, mended: Sequence[str]) -> Verdict:

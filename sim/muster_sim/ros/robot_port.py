@@ -84,7 +84,11 @@ TOPICS = {
         PoseArray,
         5,
         lambda state, me: conversions.neighbours(
-            state, me.robot, me.sensing_range_m(), me.setup.layout
+            state,
+            me.robot,
+            me.sensing_range_m(),
+            me.setup.layout,
+            with_people='neighbours' not in me.setup.robots[me.robot].camera_topics,
         ),
     ),
     'level': Topic(

@@ -68,7 +68,14 @@ class ServiceNode(Node):
                 )
         self._loads = LoadPort(self, setup, at_once, self._ask)
         self._passages = PassagePort(self, robots, Passages(setup.world), at_once, link.ask)
-        self._failures = FailurePort(self, robots, setup.world, at_once, self._break, setup.site)
+        throttled = {
+            one.name: bool(one.policy_address)
+            for one in setup.robots
+            if one.camera_topics or (one.has_ladders and not one.policy_address)
+        }
+        self._failures = FailurePort(
+            self, robots, setup.world, at_once, self._break, setup.site, throttled
+        )
 
     def tick(self, state: Snapshot) -> None:
         """Let time pass for what is wrong outside the bodies."""

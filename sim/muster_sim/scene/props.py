@@ -6,6 +6,8 @@ stands in the way."""
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import numpy as np
 import pybullet
 from numpy.typing import NDArray
@@ -13,6 +15,7 @@ from numpy.typing import NDArray
 from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.colors import DOOR_COLOR, PERSON_COLOR
+from muster_sim.scene.cutouts import build_cutout
 from muster_sim.scene.doors import leaf_pose
 from muster_sim.scene.obstacles import BELOW_M, SPACING_M
 from muster_sim.scene.people import MIDDLE_M
@@ -29,17 +32,26 @@ UPRIGHT = (0.0, 0.0, 0.0, 1.0)
 class Props:
     """Those of one world.
 
+    Parameters
+    ----------
+    shows_pictures : people who wear a picture are drawn as that.
+
     Attributes
     ----------
     parcels, people, doors : their bodies, in the order of the world file.
     """
 
-    def __init__(self, client: int, world: World) -> None:
+    def __init__(self, client: int, world: World, shows_pictures: bool = False) -> None:
         self._client = client
         self.parcels = [
             build_parcel(client, parcel, world.places[parcel.place]) for parcel in world.parcels
         ]
-        self.people = [build_figure(client, PERSON_COLOR) for _ in world.people]
+        self.people = [
+            build_cutout(client, Path(person.picture))
+            if shows_pictures and person.picture
+            else build_figure(client, PERSON_COLOR)
+            for person in world.people
+        ]
         self._leaves = [world.leaf(door) for door in world.doors]
         self._automatic = [door.automatic for door in world.doors]
         self.doors = [

@@ -79,6 +79,10 @@ OFFLINE_MOTION_JUDGED = 'offline_motion_judged'
 """How the simulated bodies moved without radio; data holds the fields of a `Verdict`."""
 DELIVERIES_JUDGED = 'deliveries_judged'
 """Whether the simulated loads have arrived; data holds the fields of a `Verdict`."""
+CAMERA_RESULT = 'camera_result'
+"""subject = robot; data: a `CameraResult`."""
+CAMERA_JUDGED = 'camera_judged'
+"""subject = robot; data: a `CameraWalk`."""
 RADIO_CHANGED = 'radio_changed'
 """data: each robot that the simulator now leaves without radio, with the marks near it."""
 LEDGER_TASK = 'ledger_task'

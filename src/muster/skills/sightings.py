@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -59,6 +60,12 @@ def sightings(answer: NDArray[np.float32]) -> tuple[Sighting, ...]:
         for kind, sure, left, top, right, bottom, range_m in answer[0].tolist()
         if sure >= SURE
     )
+
+
+def decode(output: Any) -> NDArray[np.float32]:
+    """Convert a detector's answer for a camera ladder, whose labels are `KINDS`."""
+    (answer,) = output.tensors.values()
+    return np.asarray(answer[0][:, [2, 3, 4, 5, 1, 0]], np.float32)
 
 
 def _place(kind: str, left: float, right: float, range_m: float, row: float) -> Sighting:

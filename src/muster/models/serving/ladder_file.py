@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from difflib import get_close_matches
 from importlib.util import find_spec
 from pathlib import Path
@@ -19,7 +20,7 @@ from muster.models.selection.training import Training
 from muster.models.serving.training_file import read_training
 from muster.models.vision.pipeline import PipelineSettings
 from muster.models.vision.settings import SIZE, CameraSource, DecoderEntry, PreprocessEntry
-from muster.runtime.files.share import is_file
+from muster.runtime.files.share import find_config, is_file
 from muster.runtime.files.yaml_file import Strict, read_yaml
 
 GR00T = 'gr00t://'
@@ -234,6 +235,15 @@ def read_ladder(path: Path) -> tuple[LadderFile, tuple[Path, ...]]:
     except ConfigurationError as error:
         raise ConfigurationError(f'{path.name}: {error}') from error
     return ladder, tuple(locate(path, rung, 'model', rung.model) for rung in ladder.rungs)
+
+
+def camera_ladders(names: Iterable[str], folder: Path) -> list[LadderFile]:
+    """Return those of a robot's ladders that have a camera. The robot reports unreadable ones."""
+    found = []
+    for name in names:
+        with suppress(ConfigurationError):
+            found.append(read_yaml(find_config(name, 'ladders', folder), LadderFile))
+    return [one for one in found if one.camera]
 
 
 def _picture_flaws(ladder: LadderFile) -> Iterator[str]:

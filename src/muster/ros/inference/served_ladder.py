@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import os
+import socket
 from collections.abc import Callable
 
 from diagnostic_msgs.msg import DiagnosticStatus, KeyValue
@@ -89,6 +91,7 @@ class ServedLadder:
         if feed is not None:
             values['age_s'] = f'{feed.time() - feed.last.taken_at:.3f}' if feed.last else ''
             values |= {'camera_problem': feed.problem, 'stamp_problem': feed.stamp_problem}
+        values |= {'host': socket.gethostname(), 'process_id': str(os.getpid())}
         status = DiagnosticStatus(name=name, hardware_id=self._robot)
         status.level = bytes([Level.ERROR if values.get('camera_problem') else Level.OK])
         status.message = values.get('camera_problem') or f'{name} {limit.reason}'

@@ -148,8 +148,8 @@ KINDS = (
     ),
     FailureKind(
         'cpu_starvation',
-        "Busy processes compete for the walking policy's core; needs `walks_by`",
-        severity=Severity('share of the time that they are busy', '', usual=0.8, most=0.95),
+        'The inference node (`ladders`) or the walking policy (`walks_by`) loses processor time',
+        severity=Severity('share that is lost', '', usual=0.8, most=1.0),
     ),
     FailureKind('sensor_dropout', 'A sensor stops publishing', takes=SENSOR),
     FailureKind('sensor_freeze', 'A sensor keeps repeating its last reading', takes=SENSOR),

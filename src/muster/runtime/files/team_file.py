@@ -159,6 +159,19 @@ G1_NOT_WALKING = {
 """The states of a Unitree G1 that are known not to walk, by id."""
 
 
+class SimulatedCamera(Strict):
+    """The head camera of a robot in PyBullet. It sees 60 degrees from top to bottom."""
+
+    model_config = FINITE
+
+    width: int = Field(default=160, ge=16, le=1920)
+    """[pixels] Larger pictures take longer to draw."""
+    height: int = Field(default=120, ge=16, le=1920)
+    """[pixels]"""
+    rate_hz: float = Field(default=5.0, ge=0.1, le=50)
+    """Pictures per simulated second, as far as the computer can draw them."""
+
+
 class RobotEntry(MemberEntry):
     """One robot."""
 
@@ -189,6 +202,9 @@ class RobotEntry(MemberEntry):
     gait: str = ''
     """The [gait file](docs/reference/files.md#gait-files) of that ladder. Without it, the ladder
     has the interface of the included policy."""
+    camera: SimulatedCamera = SimulatedCamera()
+    """In a simulation, its [head camera](docs/reference/files.md#camera), such as `{width: 320,
+    height: 240}`."""
     ladders: tuple[str, ...] | None = None
     """Replaces the team's `ladders`; `[]` starts no inference node."""
     sensors: tuple[

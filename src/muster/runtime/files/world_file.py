@@ -150,6 +150,9 @@ class Person(Strict):
     """[m/s] at most 2."""
     rests_s: float = Field(default=2.0, ge=0)
     """[s] at each place."""
+    picture: str = ''
+    """A JPEG or PNG file of one standing person, relative to the world file. The robots' cameras
+    [show it](docs/guides/camera.md) in place of the plain figure."""
 
 
 class Door(Strict):

@@ -39,13 +39,13 @@ def note_ground_truth(recorder: Recorder, team: Team, film: Path | None) -> None
     """Record how near the bodies came (I9), and when commands reached them (I1)."""
     radii = {robot.name: team.body_of(robot).radius_m for robot in team.robots}
     try:
-        separation, problem = measure_separation(*_read('true_positions', film), radii), ''
+        separation, problem = measure_separation(*read_film('true_positions', film), radii), ''
     except ConfigurationError as error:
         separation, problem = Separation(), str(error)
     recorder.note(SEPARATION_MEASURED, detail=problem, data=msgspec.to_builtins(separation))
     timeout_s = team.coordination.command_timeout_s
     try:
-        commands = measure_commands(*_read('command_ages', film), timeout_s)
+        commands = measure_commands(*read_film('command_ages', film), timeout_s)
         commands = msgspec.structs.replace(commands, may_retreat=team.coordination.retreat_m > 0)
         recorder.note(COMMANDS_MEASURED, data=msgspec.to_builtins(commands))
     except ConfigurationError as error:
@@ -60,7 +60,7 @@ def note_offline_motion(
     marks, retreat_m = marks_of(world), team.coordination.retreat_m
     if changes and (marks or retreat_m):
         with suppress(ConfigurationError):  # The verdict on I9 reports an unreadable film.
-            frames = _read('true_positions', film), _read('command_ages', film)[2]
+            frames = read_film('true_positions', film), read_film('command_ages', film)[2]
             verdict = judge_offline_motion(changes, *frames, marks, retreat_m, rate)
             recorder.note(OFFLINE_MOTION_JUDGED, data=msgspec.to_builtins(verdict))
 
@@ -89,8 +89,9 @@ def note_deliveries(run: TeamRun, world: World, scenario: Scenario, log: Deliver
         run.recorder.note(DELIVERIES_JUDGED, data=msgspec.to_builtins(verdict))
 
 
-def _read(what: str, film: Path | None) -> tuple[Any, Any, Any]:
+def read_film(what: str, film: Path | None, **options: bool) -> tuple[Any, Any, Any]:
+    """Return the robots, the times and the values that one of the simulator's readers gives."""
     for reader in entry_points(group='muster.simulator', name=what):
-        robots, times, values = reader.load()(film)
+        robots, times, values = reader.load()(film, **options)
         return robots, times, values
     raise ConfigurationError('muster_sim cannot read its film; install it again')

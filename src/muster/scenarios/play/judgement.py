@@ -11,6 +11,7 @@ from typing import Any
 import msgspec
 
 from muster.core.types import ConfigurationError
+from muster.dashboard.camera_plot import draw_camera_walk
 from muster.dashboard.paths import draw_paths
 from muster.dashboard.timeline import draw_timeline
 from muster.invariants import read_history
@@ -38,6 +39,8 @@ def judge_folder(folder: Path) -> RunSummary:
     ready = next((record.at for record in history if record.kind == RUN_READY), history[0].at)
     draw_timeline(history, facts.robots, ready, history[-1].at, folder / 'timeline.png')
     draw_paths(history, facts.robots, world, folder / 'paths.png')
+    for walk in summary.cameras:
+        draw_camera_walk(history, walk, ready, folder / f'{walk.robot}_{walk.ladder}.png')
     return summary
 
 

@@ -31,6 +31,7 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions
 from muster.runtime.processes.stop_signals import StopSignals
+from muster.scenarios.play.cameras import CameraRecorder
 from muster.scenarios.play.director import Director, random_kill
 from muster.scenarios.play.ground_truth import (
     note_deliveries,
@@ -145,7 +146,7 @@ def _play(run: TeamRun, board: Board, view: View, director: Director) -> None:
         board.now = run.now
         view.refresh()
 
-    player = Player(run, director)
+    player, cameras = Player(run, director), CameraRecorder(run)
     try:
         run.wait_until_ready(show)
         team = run.observer.team
@@ -160,6 +161,7 @@ def _play(run: TeamRun, board: Board, view: View, director: Director) -> None:
     simulator, world = run.plan.simulator, read_team(run.plan.team_file)[1]
     note_offline_motion(run.recorder, run.plan.team, world, simulator.film, simulator.rate)
     note_deliveries(run, world, director.scenario, player.loads.log)
+    cameras.judge()
     run.recorder.note(RUN_ENDED, detail=ending)
 
 

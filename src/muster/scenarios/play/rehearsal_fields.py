@@ -22,6 +22,7 @@ _NO_PHYSICS = 'bodies have no physics'
 _NO_ADDRESSES = dict.fromkeys(('address', 'interface'), 'the network is simulated')
 _NO_MQTT = 'vehicles and their broker are modelled'
 _NO_MODELS = 'no models run'
+_NO_PICTURES = 'no pictures are drawn'
 _STOPS_ONLY = 'a task is its stops and its duration'
 _NO_SERVERS = f'no server is called: {_STOPS_ONLY}'
 IGNORED: Mapping[str, Mapping[str, str]] = {
@@ -46,6 +47,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'model': _NO_PHYSICS,
         'walks_by': "muster's own navigator walks",
         'gait': _NO_PHYSICS,
+        'camera': _NO_PICTURES,
         'ladders': _NO_MODELS,
         'tier': _NO_PHYSICS,
         'sensors': 'bodies have no drivers',
@@ -55,6 +57,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
     'World': {'stairs': 'they are walked like level floor'},
     'LayoutEdge': dict.fromkeys(('id', 'nodes', 'map', 'end_map'), _NO_MQTT),
     'Parcel': {'mass_kg': _NO_PHYSICS},
+    'Person': {'picture': _NO_PICTURES},
     'Wall': {'height': 'every wall is in the way'},
     'Fault': {'direction': _NO_PHYSICS, 'joints': _NO_PHYSICS, 'sensor': 'bodies have no sensors'},
 }

@@ -15,6 +15,7 @@ from rich.text import Text
 from muster.core.types import TaskState
 from muster.dashboard.tables import STATE_STYLES
 from muster.invariants import Verdict
+from muster.invariants.camera_walk import CameraWalk
 from muster.scenarios.play.summary import ApartLine, Failover, Return, RunSummary
 
 OFFENCES_SHOWN = 5
@@ -35,6 +36,8 @@ def report(summary: RunSummary) -> Iterable[RenderableType]:
     if summary.missed_deadlines:
         yield Text(f'Hard deadlines MISSED: {", ".join(summary.missed_deadlines)}', style='red')
     yield Text(summary.sensed)
+    for walk in summary.cameras:
+        yield from _camera(walk)
     if summary.apart:
         yield _apart(summary.apart)
     yield _verdicts(summary.verdicts)
@@ -86,6 +89,21 @@ def _faults(summary: RunSummary) -> Table:
         bit = Text('yes', style='green') if fault.has_bitten else Text('NO', style='bold red')
         table.add_row(_seconds(fault.at_s), fault.robot, what, bit, fault.detail)
     return table
+
+
+def _camera(walk: CameraWalk) -> Iterable[RenderableType]:
+    table = titled_table(f'{walk.robot}: {walk.ladder}', 'results from', 'time', 'true speed')
+    for source in dict.fromkeys(one.source for one in walk.stretches):
+        stretches = [one for one in walk.stretches if one.source == source]
+        seconds = sum(one.until_s - one.from_s for one in stretches)
+        speed = sum(one.metres for one in stretches) / seconds if seconds else 0.0
+        table.add_row(source, _seconds(seconds), f'{speed:.2f} m/s')
+    yield table
+    nearest = 'none' if walk.nearest_person_m is None else f'{walk.nearest_person_m:.2f} m'
+    yield Text(
+        f'Blind beyond braking: {walk.blind_m:.2f} m; nearest person: {nearest}; '
+        f'falls: {walk.falls}; elections: {walk.elections}'
+    )
 
 
 def _apart(lines: Iterable[ApartLine]) -> Table:

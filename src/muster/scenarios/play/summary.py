@@ -16,8 +16,10 @@ from muster.core.membership.config import MembershipConfig
 from muster.core.types import TEAM, ConfigurationError, RobotId, TaskId, TaskState
 from muster.dashboard.fallbacks import Fallback, defects, fallbacks_in
 from muster.invariants import History, ProgressBounds, Record, Verdict, check_all
+from muster.invariants.camera_walk import CameraWalk
 from muster.invariants.record import (
     ALERT_RAISED,
+    CAMERA_JUDGED,
     DELIVERIES_JUDGED,
     FAULT_INJECTED,
     OFFLINE_MOTION_JUDGED,
@@ -40,6 +42,8 @@ from muster.scenarios.play.requests import RequestLine, cancelled_by
 from muster.simulation.vehicles.vehicle import TOUCHED
 
 INVARIANTS = tuple(f'I{number}' for number in range(1, 22))
+SENSORS = Sensors(pose_error_m=0.01)
+"""Those of the physics simulation."""
 NEWS_S = 1.0
 """[s] for commits, messages and the recorder's own turn on a busy machine."""
 
@@ -141,9 +145,10 @@ class RunSummary(msgspec.Struct, frozen=True, kw_only=True):
     requests: tuple[RequestLine, ...] = ()
     missed_deadlines: tuple[TaskId, ...] = ()
     """The tasks that were not done by their hard deadline."""
-    sensed: str = Sensors(pose_error_m=0.01).describe()
-    """As in the physics simulation."""
+    sensed: str = SENSORS.describe()
     fallbacks: tuple[Fallback, ...] = ()
+    cameras: tuple[CameraWalk, ...] = ()
+    """One for each camera ladder of each robot."""
 
     @property
     def unchecked(self) -> tuple[str, ...]:
@@ -201,6 +206,10 @@ def summarise(history: History) -> RunSummary:
         if x.kind in (OFFLINE_MOTION_JUDGED, DELIVERIES_JUDGED)
     )
     fallbacks = fallbacks_in(history)
+    cameras = tuple(
+        msgspec.convert(x.data, CameraWalk) for x in history if x.kind == CAMERA_JUDGED
+    )
+    by_camera = ' Those with a camera ladder for people sensed them only by that.'
     return RunSummary(
         facts=facts,
         lasted_s=end - start,
@@ -213,9 +222,12 @@ def summarise(history: History) -> RunSummary:
         requests=_requests(history),
         missed_deadlines=tuple(key for key in sorted(ledger) if ledger[key].misses_deadline(end)),
         fallbacks=fallbacks,
+        cameras=cameras,
+        sensed=SENSORS.describe() + by_camera * any(one.guards for one in cameras),
         shortcomings=(
             *_shortcomings(history, facts, tasks, faults, failovers, returns, verdicts),
             *defects(fallbacks),
+            *(text for one in cameras for text in one.offences),
         ),
     )
 
