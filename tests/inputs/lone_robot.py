@@ -71,6 +71,8 @@ class LoneRobot:
 
     def start(self, required=(), mount='', own_parts=(), fix_file=None, folder=None, levels=()):
         self.node, self.alerts, self._authority = Node(), {}, Authority()
+        clock = SimpleNamespace(now=lambda: SimpleNamespace(nanoseconds=round(self.now * 1e9)))
+        self.node.get_clock = lambda: clock
         self.body = Body(self.node, FUSE, levels=levels, fix_file=fix_file)
         mounts = {'scan': mount, 'points': mount}
         self.sensors = RangeSensors(
@@ -97,9 +99,9 @@ class LoneRobot:
         for callback, _ in self.node.listeners[topic]:
             callback(message)
 
-    def stamped(self, message):
-        sec, nanosec = divmod(round(self.now * 1e9), 10**9)
-        message.header.stamp = Time(sec=sec, nanosec=nanosec)
+    def stamped(self, message, behind_s=0.0):
+        sec, nanosec = divmod(round((self.now - behind_s) * 1e9), 10**9)
+        getattr(message, 'header', message).stamp = Time(sec=sec, nanosec=nanosec)
         return message
 
     def odometry(self, offset=0j, variance=0.0):

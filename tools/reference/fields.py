@@ -16,6 +16,7 @@ from pydantic import BaseModel
 from pydantic.fields import FieldInfo
 
 from muster.models.serving import ladder_file
+from muster.models.vision import settings as vision
 from muster.runtime import equipment_file
 from muster.runtime.files import (
     gait_file,
@@ -88,6 +89,10 @@ MODELS: dict[str, type[BaseModel]] = {
     'Ladder files': ladder_file.LadderFile,
     'rungs': ladder_file.RungEntry,
     'server': ladder_file.ServerEntry,
+    'preprocess': vision.PreprocessEntry,
+    'decoder': vision.DecoderEntry,
+    'camera of a ladder': vision.CameraSource,
+    'mount': vision.MountEntry,
     'Robot model files': model_file.ModelFile,
     'policies': model_file.WalkingPolicyEntry,
     'feet': model_file.Feet,

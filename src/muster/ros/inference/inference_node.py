@@ -192,10 +192,12 @@ class InferenceNode(BaseLifecycleNode):
         self._radio.carry(robot, 0, partial(self._note_rung, robot, status))
 
     def _note_rung(self, robot: str, status: DiagnosticStatus) -> None:
-        ladder = self._ladders.get(status.name)
-        for one in status.values:
-            if one.key == 'rung' and ladder is not None and ladder.exchange is not None:
-                ladder.exchange.note_rung(robot, ladder.desk.rank_of(one.value))
+        if (ladder := self._ladders.get(status.name)) is not None:
+            told = {one.key: one.value for one in status.values}
+            place = told.get('rung_number', '')
+            ladder.note_rung(
+                robot, told.get('rung', ''), int(place) if place.isdecimal() else None
+            )
 
     def _end_ladders(self) -> None:
         while self._ladders:
@@ -279,8 +281,8 @@ class InferenceNode(BaseLifecycleNode):
                 exchange.note_rung(robot, desk.rank)
                 within_s = request.within_s or file.deadline_s
                 robot, response = await exchange.answer(request, within_s, is_untyped)
-                if response.outputs and robot != self._robot:  # Older releases tell it only so.
-                    exchange.note_rung(robot, desk.rank_of(response.rung))
+                if served is not None and response.outputs:  # Older releases tell it only so.
+                    served.note_rung(robot, response.rung, None)
                 response.speed_factor = response.speed_factor if file.limits_speed else 1.0
             else:
                 usual_s = math.inf if is_untyped else desk.respondent.deadline_s

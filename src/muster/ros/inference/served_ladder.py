@@ -17,7 +17,7 @@ from rclpy.publisher import Publisher
 
 from muster.core.types import RobotId
 from muster.models.selection.delivery import Delivered, Limit, RequestDelivery
-from muster.models.selection.governor import Change
+from muster.models.selection.governor import SAFE, Change
 from muster.ros.base import names, qos
 from muster.ros.base.diagnostics import Level
 from muster.ros.base.steady import steady_now
@@ -73,6 +73,17 @@ class ServedLadder:
         if self._told is None or self._limit().speed_factor != self._told.speed_factor:
             self.report()
 
+    def note_rung(self, robot: RobotId, rung: str, number: int | None) -> None:
+        """A robot serves by a rung, which has this number in its own ladder if that is known.
+
+        Teammates may have other models under a ladder's name. A camera takes only rungs that it
+        knows, because it must know their speed factors.
+        """
+        is_known = any(one.name == rung for one in self.desk.respondent.file.rungs)
+        rank = self.desk.rank_of(rung) if is_known or self.feed or rung == SAFE else number
+        if self.exchange is not None and rank is not None:
+            self.exchange.note_rung(robot, rank)
+
     def report(self) -> DiagnosticStatus:
         """Publish the limit and the state, and return the latter."""
         respondent, feed = self.desk.respondent, self.feed
@@ -83,7 +94,7 @@ class ServedLadder:
             limits = BodyLimits(source=source, speed_factor=float(limit.speed_factor))
             limits.reason = f'{name} {limit.reason}' if limit.speed_factor < 1.0 else ''
             qos.try_publish(self._limits, limits)
-        values = {'rung': respondent.governor.name}
+        values = {'rung': respondent.governor.name, 'rung_number': str(self.desk.rank)}
         if respondent.file.limits_speed:
             values['speed_factor'] = f'{limit.speed_factor:.3g}'
         if last := feed.last if feed else self._requests.last:

@@ -1,0 +1,122 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A detection counts by the age of its picture, whatever clock has stamped it."""
+
+import pytest
+from diagnostic_msgs.msg import DiagnosticStatus, KeyValue
+from geometry_msgs.msg import PoseArray
+from muster_msgs.msg import BodyLimits, SensedObject, SensedObjects
+from tests.inputs.detectors import DRIVERS, people
+from tests.inputs.lone_robot import lone_robot
+from tiny_detector import write_picture_ladder
+
+from muster.core.health.stamp_age import StampAge
+from muster.execution.skills import Twist2D
+
+CLOCKS = {'own': 0.0, 'behind': 90.0, 'ahead': -3600.0}
+
+
+@pytest.mark.parametrize('clock', CLOCKS)
+@pytest.mark.parametrize('topic', ['neighbours', 'objects'])
+def test_a_queue_before_a_detector_stops_the_robot(topic, clock):
+    with lone_robot() as robot:
+        robot.drivers[topic] = lambda: robot.stamped(DRIVERS[topic](), CLOCKS[clock])
+        assert robot.walked(4) > 1.9
+        assert (topic in robot.alerts.get('input_unstamped', '')) == (clock != 'own')
+        working, since = robot.drivers[topic], robot.now
+        robot.drivers[topic] = lambda: robot.stamped(
+            DRIVERS[topic](), CLOCKS[clock] + (robot.now - since) / 2
+        )
+        assert robot.stops(2.2) and robot.walked(20) == 0
+        assert 'too old' in robot.alerts['sensor_failed']
+        robot.drivers[topic] = working
+        assert robot.walks() and not robot.alerts['sensor_failed']
+
+
+def test_a_detector_that_is_late_from_the_start_stops_the_robot():
+    with lone_robot() as robot:
+        robot.drivers['neighbours'] = lambda: robot.stamped(people(), 2.0)
+        assert robot.stops(0)
+
+
+@pytest.mark.parametrize('stamp', [0, 5])
+def test_a_driver_without_stamps_works_and_is_reported(stamp):
+    with lone_robot() as robot:
+        robot.body.require(['neighbours'])
+        message = people()
+        message.header.stamp.sec = stamp
+        robot.drivers['neighbours'] = lambda: message
+        assert robot.walked(20) > 9.5 and 'neighbours' in robot.alerts['input_unstamped']
+
+
+def test_a_detector_may_share_the_clock_of_the_odometry():
+    with lone_robot() as robot:
+        robot.drivers['odom'] = lambda: robot.stamped(robot.odometry(), 3.0)
+        robot.drivers['neighbours'] = lambda: robot.stamped(people(), 3.2)
+        assert robot.walked(20) > 9.5 and not any(robot.alerts.values())
+
+
+def test_another_clock_may_drift_for_a_month_and_restart():
+    age = StampAge()
+    stamps = [(1e6 + 0.9999 * now, now) for now in range(0, 30 * 86400, 600)]
+    stamps += [(n + 1.0, 30 * 86400 + n) for n in range(5)]
+    assert max(age.age_s(stamp, now, 2e9 + now) for stamp, now in stamps) < 0.1
+
+
+def test_a_late_sighting_counts_only_where_the_robot_still_stands():
+    with lone_robot() as robot:
+        robot.body.look(True)
+        box = SensedObjects(objects=[SensedObject(name='box')])
+        robot.drivers['sightings'] = lambda: robot.stamped(box, 2.0)
+        robot.walked(5)
+        assert robot.body.view(robot.now).sight is None
+        robot.wish = Twist2D()
+        robot.walked(3)
+        assert robot.body.view(robot.now).sight.age_s == pytest.approx(2.0)
+
+
+@pytest.fixture
+def camera_robot(tmp_path):
+    camera = {'topic': 'image', 'neighbours': ['person'], 'max_age_s': 3.0}
+    write_picture_ladder(tmp_path, camera=camera)
+    with lone_robot() as robot:
+        robot.body.require(['neighbours'])
+        robot.inputs.expect_ladders(['people.yaml'], tmp_path)
+        robot.drivers['limits'] = lambda: BodyLimits(source='inference/people', speed_factor=1.0)
+        yield robot
+
+
+def nobody(robot, age_s):
+    message = PoseArray()
+    message.header.frame_id = 'base_footprint'
+    return robot.stamped(message, age_s)
+
+
+def test_a_robot_walks_for_as_long_as_its_cameras_picture_counts(camera_robot):
+    robot = camera_robot
+    assert robot.walked(1) == 0
+    robot.say('neighbours', nobody(robot, 1.2))
+    assert robot.walked(10) == pytest.approx(0.5 * (3.0 - 1.2), abs=0.06)
+
+
+def test_a_person_is_placed_by_where_the_robot_was_and_beside_those_of_a_driver(camera_robot):
+    robot = camera_robot
+    robot.drivers['neighbours'] = lambda: nobody(robot, 0.0)
+    assert robot.walked(4) > 1.9
+    robot.say('neighbours', robot.stamped(people(5.0, 'base_footprint'), 2.0))
+    assert not robot.body.view(robot.now).senses_others  # It sees neither robots nor behind it.
+    robot.say('neighbours', robot.stamped(people(-9.0)))
+    seen = sorted(one.x for one in robot.body.view(robot.now).neighbours)
+    assert seen == pytest.approx([-9.0, robot.at.real - 1.0 + 5.0], abs=0.06)
+    assert robot.stops()  # The team file requires that driver.
+
+
+def test_a_cameras_problem_becomes_an_alert(camera_robot):
+    robot, problem = camera_robot, KeyValue(key='camera_problem', value='wrong topic')
+    robot.say('ladders', DiagnosticStatus(name='people', values=[problem]))
+    robot.walked(13)
+    assert 'wrong topic' in robot.alerts['camera_failed']
+    robot.say('ladders', DiagnosticStatus(name='people'))
+    robot.walked(1)
+    assert not robot.alerts['camera_failed']

@@ -1,0 +1,132 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Two inference nodes with a camera ladder, over real DDS."""
+
+import signal
+import sys
+
+import psutil
+import pytest
+from diagnostic_msgs.msg import DiagnosticStatus
+from geometry_msgs.msg import PoseArray
+from muster_msgs.msg import BodyLimits
+from sensor_msgs.msg import CameraInfo, CompressedImage, Image
+from tests import forking
+from tiny_detector import encoded, scene, write_picture_ladder
+from wire import PATIENCE_S
+
+from muster.ros.base import qos
+
+pytestmark = [pytest.mark.ros, pytest.mark.slow]
+CAMERA = {'neighbours': ['person'], 'mount': {'height': 1.0}, 'max_age_s': 3.0}
+RUNGS = (
+    {'name': 'full', 'model': 'detector.onnx'},
+    {'name': 'small', 'model': 'detector.onnx', 'size': '16x12', 'speed_factor': 0.3},
+)
+
+
+class Robot:
+    """Its camera shows a person whose feet are 0.45 heights below the middle, to the right."""
+
+    def __init__(self, wire, folder, name, teammate, topic):
+        (folder / name).mkdir()
+        camera = CAMERA | {'topic': topic}
+        file = write_picture_ladder(
+            folder / name, *RUNGS, camera=camera, period_s=0.5, deadline_s=0.5
+        )
+        words = '--robot', name, '--ladder', file, '--share-with', teammate
+        self.process = forking.Popen(
+            [sys.executable, '-m', 'muster.ros.inference_process', *words]
+        )
+        self.node, self.name, self.encoding, self.behind_s = wire.node, name, 'rgb8', 0
+        self.status, self.limit, self.seen = {}, None, None
+        for kind, subject, hear in (
+            (DiagnosticStatus, 'ladders', self._on_status),
+            (BodyLimits, 'limits', lambda one: setattr(self, 'limit', round(one.speed_factor, 2))),
+            (PoseArray, 'neighbours', lambda one: setattr(self, 'seen', one)),
+        ):
+            self.node.create_subscription(kind, f'/{name}/{subject}', hear, qos.SENSORS)
+
+    def _on_status(self, status):
+        self.status = {one.key: one.value for one in status.values}
+
+    def start_camera(self, kind, topic):
+        pictures = self.node.create_publisher(kind, f'/{self.name}/{topic}', qos.SENSORS)
+        infos = self.node.create_publisher(
+            CameraInfo, f'/{self.name}/camera/camera_info', qos.SENSORS
+        )
+
+        def take():
+            if kind is Image:
+                message = Image(height=120, width=160, step=480, encoding=self.encoding)
+                message.data = scene(3).tobytes()
+            else:
+                message = CompressedImage(format='jpeg', data=encoded(scene(3)).tobytes())
+            message.header.stamp = self.node.get_clock().now().to_msg()
+            message.header.stamp.sec -= self.behind_s
+            infos.publish(CameraInfo(width=160, height=120, k=[120.0, 0, 80, 0, 120, 60, 0, 0, 1]))
+            pictures.publish(message)
+
+        self.node.create_timer(0.1, take)
+
+    def has(self, rung, robot, limit):
+        status = self.status
+        return (status.get('delivered'), status.get('delivered_by'), self.limit) == (
+            rung,
+            robot,
+            limit,
+        )
+
+    def signal_models(self, number):
+        for worker in psutil.Process(self.process.pid).children():
+            worker.send_signal(number)
+
+
+@pytest.fixture
+def pair(wire, tmp_path):
+    robots = (
+        Robot(wire, tmp_path, 'r1', 'r2', 'camera/image'),
+        Robot(wire, tmp_path, 'r2', 'r1', 'camera/image/compressed'),
+    )
+    try:
+        yield robots
+    finally:
+        for one in robots:
+            if one.process.poll() is None:
+                one.signal_models(signal.SIGCONT)
+                one.process.terminate()
+        assert [one.process.wait(PATIENCE_S) for one in robots] == [0, 0]
+
+
+def test_a_robot_sees_borrows_stands_when_blind_and_says_why(wire, pair):
+    one, other = pair
+    one.start_camera(Image, 'camera/image')
+    other.start_camera(CompressedImage, 'camera/misnamed')
+    wire.until(lambda: one.has('full', 'r1', 1.0) and one.seen, 'a result')
+    (at,) = (pose.position for pose in one.seen.poses)
+    assert (at.x, at.y) == pytest.approx((1 / 0.45, -1 / 3 / 0.45), abs=0.01)
+    wire.until(lambda: '/r2/camera/misnamed' in other.status.get('camera_problem', ''), 'a hint')
+    assert other.limit == 0.0
+    other.start_camera(CompressedImage, 'camera/image/compressed')
+    wire.until(lambda: other.has('full', 'r2', 1.0) and other.seen, 'a result from a JPEG')
+
+    one.encoding = 'nv21'
+    wire.until(lambda: 'nv21' in one.status.get('camera_problem', ''), 'the cause')
+    wire.until(lambda: one.limit == 0.5, 'half speed')
+    wire.until(lambda: one.limit == 0.0, 'a stop')
+    one.encoding, one.behind_s = 'rgb8', 4
+    wire.until(
+        lambda: float(one.status['age_s']) > 4 and 'nv21' not in str(one.status), 'old results'
+    )
+    assert one.limit == 0.0
+    one.behind_s = 0
+    wire.until(lambda: one.has('full', 'r1', 1.0), 'a recovery')
+
+    one.signal_models(signal.SIGSTOP)
+    wire.until(lambda: one.has('full', 'r2', 1.0), 'a borrowed result')
+    assert other.has('full', 'r2', 1.0)
+    other.process.terminate()
+    wire.until(
+        lambda: one.status['delivered_by'] == 'r1' or one.limit == 0.0, 'the end of the loan'
+    )
