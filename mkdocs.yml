@@ -138,6 +138,7 @@ nav:
           - Makers' gaits: reference/gaits.md
       - Models:
           - Inference: inference.md
+          - Cameras and detectors: cameras.md
           - Building a ladder: ladders.md
           - Policies as skills: policies.md
           - Roll-outs: rollouts.md

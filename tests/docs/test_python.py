@@ -22,6 +22,7 @@ from muster.core.coordinator.base.events import BodySensed
 from muster.core.types import Outcome, Pose2D, RobotReport, Stop, TaskSpec
 from muster.execution.piloted import Getting, Leg
 from muster.execution.skills import BodyView, Trouble, Twist2D
+from muster.models.vision.decoders import ModelOutput
 from muster.testing.fixtures import virtual_team as virtual_team
 
 from .pages import DOCS, ROOT, all_blocks, blocks, relative
@@ -36,6 +37,7 @@ SAMPLES = {
     'docs/guides/software.md': 1,
     'docs/allocators.md': 1,  # dispatch/test_allocators.py
     'docs/extending.md': 6,  # the last two: test_own_cost.py
+    'docs/cameras.md': 1,
     'docs/inference.md': 2,
     'docs/loads.md': 1,
     'docs/policies.md': 1,
@@ -118,6 +120,12 @@ def test_a_skill_gives_a_result() -> None:
     assert skill.step(blind).takes_picture
     result = skill.step(dataclasses.replace(blind, picture=b'jpeg')).result
     assert (result.values, result.files) == ({'battery': 0.5}, {'view.jpg': b'jpeg'})
+
+
+def test_the_decoder_of_the_camera_page_gives_rows():
+    tensors = {'boxes': [[(1, 2, 3, 4)]], 'scores': [[0.9]]}
+    rows = run(DOCS / 'cameras.md', 0)['read'](ModelOutput(tensors, 8, 8, 1, 0.5))
+    assert rows == [(1, 2, 3, 4, 0.9, 0)]
 
 
 @pytest.mark.parametrize('page', ['inference.md', 'rollouts.md'])
