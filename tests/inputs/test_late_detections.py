@@ -120,3 +120,10 @@ def test_a_cameras_problem_becomes_an_alert(camera_robot):
     robot.say('ladders', DiagnosticStatus(name='people'))
     robot.walked(1)
     assert not robot.alerts['camera_failed']
+
+
+def test_two_cameras_cannot_overwrite_each_others_people(camera_robot, tmp_path):
+    robot, text = camera_robot, (tmp_path / 'people.yaml').read_text()
+    (tmp_path / 'rear.yaml').write_text(text.replace('ladder: people', 'ladder: rear'))
+    robot.inputs.expect_ladders(['people.yaml', 'rear.yaml'], tmp_path)
+    assert 'rear' in robot.inputs.flaw

@@ -6,4 +6,6 @@
 A picture ladder takes the bytes of a picture file, and each rung prepares and decodes for itself.
 Rungs of any resolution therefore share one input and one output, and a teammate can be sent a
 JPEG.
+
+May import `core`, `runtime` and the layers of `models` below it.
 """

@@ -42,8 +42,7 @@ NEIGHBOURS = 'neighbours'
 OBJECTS = 'objects'
 SIGHTINGS = 'sightings'
 CAMERA_SIGHTINGS = 'camera_sightings'
-"""Those of a camera ladder, in `FLOOR_FRAME`. The skills node places them in the map."""
-FLOOR_FRAME = 'base_footprint'
+"""Those of a camera ladder, as seen from the robot. The skills node places them in the map."""
 LADDERS = 'ladders'
 COMPUTER_TEMPERATURE = 'computer_temperature'
 IS_FALLEN = 'is_fallen'

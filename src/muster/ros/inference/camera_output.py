@@ -24,7 +24,7 @@ from muster.models.vision.positions import Lens, mounted, position
 from muster.models.vision.settings import CameraSource
 from muster.ros.base import names, qos
 from muster.ros.inference.camera_input import Frame
-from muster.ros.skills.localisation import Localisation
+from muster.ros.skills.localisation import FLOOR_FRAME, Localisation
 from muster.ros.skills.transform_tree import TransformError
 
 UPWARDS = 0.9
@@ -94,7 +94,7 @@ class CameraOutput:
             message = PoseArray(
                 poses=[_pose(x, y) for name, x, y in things if name in camera.neighbours]
             )
-            message.header.stamp, message.header.frame_id = stamp, names.FLOOR_FRAME
+            message.header.stamp, message.header.frame_id = stamp, FLOOR_FRAME
             self._publish(names.NEIGHBOURS, message)
         if camera.sightings:
             objects = [SensedObject(name=name, x=x, y=y) for name, x, y in things]

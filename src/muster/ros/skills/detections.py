@@ -26,7 +26,7 @@ from muster.execution.skills import CAMERA, HELD, Sight
 from muster.ros.base import names, qos
 from muster.ros.base.stamps import seconds
 from muster.ros.skills.detector_watch import PERIOD_S, DetectorWatch
-from muster.ros.skills.localisation import Localisation, pose_from_msg
+from muster.ros.skills.localisation import FLOOR_FRAME, Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import TransformError, frame_name
 
 TOPICS = (names.NEIGHBOURS, names.OBJECTS, names.IS_HOLDING)
@@ -170,10 +170,10 @@ class Detections:
 
     def _hear(self, message: PoseArray) -> None:
         frame, given = frame_name(message.header.frame_id), message.poses
-        is_camera = frame == names.FLOOR_FRAME and self.watches[CAMERA].is_expected
+        is_camera = frame == FLOOR_FRAME and self.watches[CAMERA].is_expected
         name = CAMERA if is_camera else names.NEIGHBOURS
         is_relative = bool(self._poses and frame) and frame in (
-            names.FLOOR_FRAME,
+            FLOOR_FRAME,
             self._base_frame,
         )
         poses: list[Pose2D | None] = []

@@ -68,6 +68,7 @@ class InputWatch:
 
     def expect_ladders(self, ladders: Iterable[str], folder: Path) -> None:
         """Impose the safe speed of each of these ladder files whenever its node is silent."""
+        guards: list[str] = []
         for name in ladders:
             try:
                 file = read_yaml(find_config(name, 'ladders', folder), LadderFile)
@@ -79,9 +80,12 @@ class InputWatch:
                 self._body.handicaps.expect(source, file.safe_speed_factor)
             if camera := file.camera:
                 if camera.neighbours:
+                    guards.append(file.ladder)
                     self._body.wait_for(f'{names.INFERENCE_NODE}/{file.ladder}')
                 detections = self._body.detections
                 detections.expect_camera(file.max_age_s, bool(camera.neighbours), camera.sightings)
+        if len(guards) > 1:  # Each would erase the people whom the other has seen.
+            self.flaw = f'{" and ".join(guards)} both feed neighbours; let only one ladder do that'
 
     def look(self, waits_unseeing: bool) -> None:
         """Raise and clear the alerts. Call it once a second.

@@ -24,6 +24,8 @@ from muster.ros.base import names
 from muster.ros.skills.transform_tree import Matrix, TransformError, TransformTree, frame_name
 
 MAP = 'map'
+FLOOR_FRAME = 'base_footprint'
+"""On the floor beneath the robot (REP-120)."""
 TIMEOUT_S = 3.0
 DYNAMIC = QoSProfile(depth=100, reliability=ReliabilityPolicy.BEST_EFFORT)
 """Matches every publisher; deep, because fast joint transforms share the topic."""
