@@ -229,7 +229,5 @@ class Model:
 
 def _cropped(sample: Sequence[Values], shapes: Shapes) -> tuple[Values, ...]:
     """Return the start of each dynamic axis, which uses the same weights in less time."""
-    return tuple(
-        one[(*(slice(own or OPEN_SIZES[-1]) for own in shape), ...)].copy()
-        for one, shape in zip(sample, shapes, strict=True)
-    )
+    parts = (tuple(slice(own or OPEN_SIZES[-1]) for own in shape) for shape in shapes)
+    return tuple(np.array(one[part]) for one, part in zip(sample, parts, strict=True))

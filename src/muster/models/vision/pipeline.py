@@ -50,7 +50,7 @@ class Pipeline:
     def __init__(self, settings: PipelineSettings, inputs: Sequence[TensorSpec]) -> None:
         self.settings, self._inputs = settings, inputs
         decoder = settings.decoder
-        self._decode = decoder and find_decoder(decoder.name, settings.folder)
+        self._decode = find_decoder(decoder.name, settings.folder) if decoder else None
         pictures = [one for one in inputs if 'mask' not in one.name]
         if len(pictures) != 1:
             raise ConfigurationError(
