@@ -19,7 +19,7 @@ from click.testing import CliRunner, Result
 from onnx import helper, numpy_helper
 
 from muster.cli.main import cli
-from muster.models.building import builder
+from muster.models.building import array_ladder
 from muster.models.building.selection import select
 from muster.models.serving.ladder_file import read_ladder
 from muster.models.serving.respondent import Respondent
@@ -73,7 +73,7 @@ def contents(folder: Path) -> dict[Path, bytes | None]:
 @pytest.mark.slow
 def test_the_folder_runs_as_a_ladder_without_the_original_files(folder: Path, monkeypatch) -> None:
     write_model(folder / 'small.onnx', idle_layers=0, inputs='bx')
-    monkeypatch.setattr(builder, 'select', select_by_size)
+    monkeypatch.setattr(array_ladder, 'select', select_by_size)
     result = build('--smaller', 'small.onnx', '--deadline', '5s', '--json')
     assert result.exit_code == 0, result.output
     found = {one['name']: one for one in json.loads(result.stdout)['candidates']}

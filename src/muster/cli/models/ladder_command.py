@@ -133,8 +133,8 @@ def _pairs(ctx: click.Context, param: click.Parameter, given: tuple[str, ...]) -
     '--deadline',
     'deadline_s',
     type=Duration(min=0.0, min_open=True),
-    help="Time allowed per request. Default: three times the full model's slowest sample, or twice "
-    'its median photograph.',
+    help="Time allowed per request. Default: three times the full model's slowest sample, or "
+    'twice its median photograph.',
 )
 @click.option(
     '--period',

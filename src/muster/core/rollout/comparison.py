@@ -8,6 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import TypeAlias
 
+import numpy as np
+
+from muster.core.rollout.decoded import Queries
 from muster.core.rollout.detections import Detections
 from muster.core.rollout.measures import (
     Actions,
@@ -29,6 +32,7 @@ MEASURES: Mapping[str, MakeMeasure | None] = {
     'pooled': Pooled,
     'ignore': None,
 }
+LOGITS, BOXES = 'logits', 'pred_boxes'
 
 
 class Comparison:
@@ -38,7 +42,8 @@ class Comparison:
     ----------
     names : of the outputs, in their order.
     measures : by name; None leaves an output out. Other outputs are compared by channel, or as
-        classes if they are integers.
+        classes if they are integers. DETR's `logits` and `pred_boxes` are decoded together, unless
+        one of them has another measure than `detections`.
     """
 
     def __init__(
@@ -55,8 +60,14 @@ class Comparison:
         self.requests += 1
         if len(new) < len(old):
             self._missing = Difference(1.0, f'{len(old)} outputs became {len(new)}')
-        for place, (before, after) in enumerate(zip(old, new, strict=False)):
-            name = self._names[place] if place < len(self._names) else f'output_{place}'
+        names = [*self._names, *(f'output_{n}' for n in range(len(self._names), len(old)))]
+        outputs = dict(zip(names, zip(old, new, strict=False), strict=False))
+        if self._are_queries(outputs):
+            pairs = zip(outputs.pop(LOGITS), outputs.pop(BOXES), strict=True)
+            before, after = (np.concatenate(one, axis=2, dtype=float) for one in pairs)
+            queries = self._measures.setdefault(f'{LOGITS} and {BOXES}', Queries())
+            queries.add(before, after, self.requests)
+        for name, (before, after) in outputs.items():
             usual: MakeMeasure = ChannelsAndRegions if before.dtype.kind == 'f' else Classes
             make = self._chosen.get(name, usual)
             if make is None:
@@ -64,6 +75,14 @@ class Comparison:
             if name not in self._measures:
                 self._measures[name] = make()
             self._measures[name].add(before, after, self.requests)
+
+    def _are_queries(self, outputs: Mapping[str, tuple[Array, Array]]) -> bool:
+        if not all(
+            x in outputs and self._chosen.get(x, Detections) is Detections for x in (LOGITS, BOXES)
+        ):
+            return False
+        pairs = zip(outputs[LOGITS], outputs[BOXES], strict=True)
+        return all(x.ndim == 3 and boxes.shape == (*x.shape[:2], 4) for x, boxes in pairs)
 
     def worst(self) -> Difference:
         """The largest difference. Its example begins with the name of the output."""

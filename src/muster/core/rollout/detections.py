@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import math
 from collections import Counter
 
 import numpy as np
@@ -44,12 +43,8 @@ class Detections:
 
     def _match(self, boxes: Array, others: Array, what: str) -> None:
         boxes = boxes[boxes[:, 4] >= CONFIDENT]
-        mine, theirs = boxes[:, None], others[None]
-        low = np.maximum(mine[..., :2], theirs[..., :2])
-        high = np.minimum(mine[..., 2:4], theirs[..., 2:4])
-        shared = (high - low).clip(0.0).prod(axis=-1)
-        overlaps = shared >= OVERLAP * (_area(mine) + _area(theirs) - shared)
-        is_matched = (overlaps & (mine[..., 5] == theirs[..., 5])).any(axis=1)
+        is_same = (overlaps(boxes, others) >= OVERLAP) & (boxes[:, 5:] == others[:, 5])
+        is_matched = is_same.any(axis=1)
         self._confident.update(boxes[:, 5].astype(int).tolist())
         for *corners, score, name in boxes[~is_matched][::-1]:
             self._unmatched[int(name)] += 1
@@ -57,22 +52,23 @@ class Detections:
             self._examples[int(name)] = f'class {name:.0f} at ({place}), score {score:.2f}, {what}'
 
 
-def clear_score(min_score: float) -> float:
-    """Return the score whose odds are e times those of a threshold, beyond any jitter."""
-    return math.e * min_score / (1.0 + (math.e - 1.0) * min_score)
-
-
 def pair(boxes: Array, others: Array) -> tuple[Array, Array]:
     """Pair boxes of one class one to one, by falling overlap. Return which of each are paired."""
-    mine, theirs = boxes[:, None], others[None]
-    shared = shared_areas(boxes, others)
-    overlaps = shared / np.maximum(_area(mine) + _area(theirs) - shared, 1e-12)
-    rows, columns = np.nonzero((overlaps >= OVERLAP) & (mine[..., 5] == theirs[..., 5]))
+    shares = overlaps(boxes, others)
+    rows, columns = np.nonzero((shares >= OVERLAP) & (boxes[:, 5:] == others[:, 5]))
     is_paired, is_taken = np.zeros(len(boxes), bool), np.zeros(len(others), bool)
-    for at in np.argsort(-overlaps[rows, columns], kind='stable'):
+    for at in np.argsort(-shares[rows, columns], kind='stable'):
         if not (is_paired[rows[at]] or is_taken[columns[at]]):
             is_paired[rows[at]] = is_taken[columns[at]] = True
     return is_paired, is_taken
+
+
+def overlaps(boxes: Array, others: Array) -> Array:
+    """Return the intersection over union of each box with each of the others."""
+    shared = shared_areas(boxes, others)
+    unions = _area(boxes)[:, None] + _area(others) - shared
+    is_equal = (boxes[:, None, :4] == others[None, :, :4]).all(axis=-1)
+    return np.where(unions > 0.0, shared / np.maximum(unions, 1e-12), is_equal)
 
 
 def shared_areas(boxes: Array, others: Array) -> Array:
