@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Checks a scenario, team, world or importable file, with the files that it names.
+"""Checks a scenario, team, world, ladder or importable file, with the files that it names.
 
 Nothing is started. Checking goes on after an error wherever the rest can still be read.
 """
@@ -9,6 +9,7 @@ Nothing is started. Checking goes on after an error wherever the rest can still 
 from __future__ import annotations
 
 import warnings
+from collections import Counter
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -51,6 +52,7 @@ KINDS = {
     'gait': {'joints', 'observations'},
     'equipment': {'servers', 'stations'},
     'mission': {'steps'},
+    'ladder': {'ladder', 'rungs'},
 }
 """Fields by which a file is recognised."""
 REPORTED_BY_READERS = {'place_blocked': ', but there is ', 'dock_in_zone': ': the dock '}
@@ -103,6 +105,8 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
             findings += _check_model(path)
         elif kind == 'gait':
             load_gait(path)
+        elif kind == 'ladder':
+            findings += _check_ladder(path)
         elif kind == 'equipment':
             findings += _check_equipment(path)
         else:
@@ -140,15 +144,19 @@ def _check_site(world: World, body: FloorConfig = FloorConfig()) -> list[Finding
 
 def kind_of(path: Path) -> str:
     """Return the key of `KINDS` that fits a file, or an empty text."""
+    given = _fields_of(path)
+    kinds = (kind for kind, fields in KINDS.items() if fields & given)
+    return '' if 'places' in given else next(kinds, '')
+
+
+def _fields_of(path: Path) -> set[str]:
     try:
         document = read_document(path)
     except ConfigurationError:
-        return ''
+        return set()
     if not isinstance(document, Element) or not isinstance(document.value, dict):
-        return ''
-    if 'places' in document.value:
-        return ''
-    return next((kind for kind, fields in KINDS.items() if fields & document.value.keys()), '')
+        return set()
+    return set(document.value)
 
 
 def _check_scenario(path: Path, findings: list[Finding]) -> None:
@@ -206,6 +214,7 @@ def _check_team(
             findings += _check_equipment(equipment_file, team)
         except ConfigurationError as error:
             findings += findings_of(equipment_file, error)
+    findings += _check_ladders(team, path)
     for name in dict.fromkeys(robot.gait for robot in team.robots if robot.gait):
         gait_file = find_config(name, 'gaits', beside=path.parent)
         try:
@@ -237,6 +246,29 @@ def _check_model(path: Path) -> list[Finding]:
         return list(findings_of(path, error))
     messages = (one.removeprefix(f'{path.name}: ') for one in mistakes)
     return [Finding(Severity.ERROR, 'robot_model', one, str(path)) for one in messages]
+
+
+def _check_ladders(team: Team, path: Path) -> Iterator[Finding]:
+    """The models of an ordinary ladder may be installed only on the robots."""
+    users = Counter(name for robot in team.robots for name in team.ladders_of(robot))
+    for name, robots in users.items():
+        try:
+            file = find_config(name, 'ladders', path.parent)
+        except ConfigurationError as error:
+            yield from (replace(x, severity=Severity.WARNING) for x in findings_of(path, error))
+            continue
+        takes_pictures = bool(_fields_of(file) & {'preprocess', 'decoder', 'camera'})
+        for one in _check_ladder(file, robots):
+            yield one if takes_pictures else replace(one, severity=Severity.WARNING)
+
+
+def _check_ladder(path: Path, robots: int = 1) -> list[Finding]:
+    from muster.sites.ladder_checks import check_ladder  # Most teams need none of the model code.
+
+    try:
+        return list(_in(path, check_ladder(path, robots)))
+    except ConfigurationError as error:
+        return list(findings_of(path, error))
 
 
 def _check_equipment(path: Path, team: Team | None = None) -> list[Finding]:

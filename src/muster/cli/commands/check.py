@@ -25,13 +25,14 @@ if TYPE_CHECKING:
 @import_options
 @json_option
 def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) -> None:
-    """Find what cannot work in team, world, scenario, mission and gait files.
+    """Find what cannot work in team, world, scenario, mission, gait and ladder files.
 
     Each of FILES is checked with the files that it names, and may also be any file that `muster
     import` reads. Nothing is started. The checks find lanes through walls, openings narrower than
     a robot, places that cannot be reached or left, stacked places without levels, robots that
     start in a wall or off the roadmap, and tasks that no robot can do. A mission is compared
-    with the team file among FILES.
+    with the team file among FILES. Each rung of a ladder that takes pictures or has a sample is
+    tried on this computer, which runs the Python files that the ladder names.
 
     The exit status is 0 if there are at most warnings, and 2 if there is an error.
 

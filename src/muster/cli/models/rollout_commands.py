@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -22,6 +24,7 @@ if TYPE_CHECKING:
     from muster.core.rollout.agent import LadderStatus
 
 _COUNT, _AMOUNT = click.IntRange(min=0, max=10**9), click.FloatRange(min=0)
+_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 GATE_OPTIONS = {
     'min_calls': (_COUNT, 'Requests that the new version must serve in a stage.'),
     'max_slowdown': (
@@ -86,6 +89,28 @@ def _gate_options(command: Callable[..., Any]) -> Callable[..., Any]:
     help='With --trained: the tensor that each array replaces, in order.',
 )
 @click.option(
+    '--samples',
+    type=click.Path(exists=True, path_type=Path),
+    metavar='FOLDER',
+    help='With --labels: photographs on which the recall of each rung is measured first.',
+)
+@click.option('--labels', type=_FILE, help="What those photographs show, in COCO's JSON format.")
+@click.option(
+    '--max-samples',
+    'most_samples',
+    default=200,
+    show_default=True,
+    type=click.IntRange(min=1),
+    help='Use at most this many of them, from the start.',
+)
+@click.option(
+    '--against',
+    type=_FILE,
+    metavar='LADDER',
+    help='With --labels: the ladder that the robots run. It is measured too, and a fall in recall '
+    'is refused before anything is sent.',
+)
+@click.option(
     '--wait', is_flag=True, help='Wait until the roll-out ends, and fail if it is rolled back.'
 )
 @order_options
@@ -106,7 +131,15 @@ def rollout(ladder: str, canary: str, mbit_s: float, wait: bool, **options: Any)
     how = {name: options.pop(name) for name in names}
     if (how['rungs'] or how['tensors']) and not how['trained']:
         raise click.UsageError('--rung and --tensor need --trained')
-    roll_out(ladder, Gates(**options), canary, mbit_s, wait, **how)
+    labelled = {x: options.pop(x) for x in ('samples', 'labels', 'most_samples', 'against')}
+    gates = Gates(**options)
+    if labelled['samples'] and labelled['labels']:
+        from muster.cli.models.labelled import measured
+
+        how['measure'] = partial(measured, gates=gates, **labelled)
+    elif labelled['samples'] or labelled['labels'] or labelled['against']:
+        raise click.UsageError('measuring recall needs both --samples and --labels')
+    roll_out(ladder, gates, canary, mbit_s, wait, **how)
 
 
 @click.command()

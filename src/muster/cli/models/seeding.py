@@ -34,6 +34,7 @@ from muster.core.transfer.uploader import Uploader
 from muster.core.types import ConfigurationError, StartRollout
 from muster.models.rollout.package import Package, make_package
 from muster.models.rollout.supplier import BYTES_PER_MBIT
+from muster.models.serving.ladder_file import LadderFile
 from muster.ros.rollout.file_link import FileLink
 from muster.runtime.files.share import find_config
 
@@ -55,13 +56,16 @@ def roll_out(
     trained: str = '',
     rungs: Sequence[str] = (),
     tensors: Sequence[str] = (),
+    measure: Callable[[Path], LadderFile] | None = None,
 ) -> None:
     """What `muster model rollout` does; FailedError if the version is rolled back meanwhile."""
     with tempfile.TemporaryDirectory() as scratch:
         ladder_file = find_config(ladder, 'ladders')
         if trained:
             ladder_file = with_trained(ladder_file, trained, rungs, tensors, Path(scratch))
-        package = make_package(ladder_file, Path(scratch))
+        package = make_package(
+            ladder_file, Path(scratch), measure(ladder_file) if measure else None
+        )
         plan = RolloutPlan(
             ladder=package.ladder,
             version=package.version,

@@ -42,14 +42,14 @@ class _Shares:
     invented: float = 0.0
     surplus: float = 0.0
     """Of the new model. A box that overlaps another is neither lost nor invented."""
-    examples: tuple[str, str] = ('', '')
-    """Of a lost box and an invented one."""
+    examples: tuple[Difference, Difference] = (Difference(), Difference())
+    """The clearest lost box and the clearest invented one."""
 
     def size(self) -> Difference:
         sizes = max(self.lost, -self.surplus), max(self.invented, self.surplus)
         is_invented = sizes[1] > sizes[0]
         size = max(0.0, sizes[is_invented] - EXCUSED) / (self.total + PRIOR)
-        return Difference(size, self.examples[is_invented])
+        return Difference(size, self.examples[is_invented].example)
 
 
 class DecodedDetections:
@@ -94,24 +94,22 @@ class DecodedDetections:
         shares.lost += lost / unit
         shares.invented += invented / unit
         shares.surplus += (after - before) / unit
-        what = 'all classes' if name == ALL else self._name(name)
         fewer, more = shares.examples
         if lost or after < before:
-            fewer = self._example(old, 'missing', request) or fewer or f'{what}: lower scores'
+            fewer = max(fewer, self._example(old, 'missing', request))
         if invented or after > before:
-            more = self._example(new, 'new', request) or more or f'{what}: higher scores'
+            more = max(more, self._example(new, 'new', request))
         shares.examples = fewer, more
 
-    def _example(self, rows: Array, what: str, request: int) -> str:
+    def _example(self, rows: Array, what: str, request: int) -> Difference:
         if not rows[:, 7].any():
-            return ''
+            change = 'lower' if what == 'missing' else 'higher'
+            return Difference(0.0, f'{change} scores in request {request}')
         *corners, score, name = rows[rows[:, 7].argmax(), :6]
         place = ', '.join(f'{one:.3g}' for one in corners)
-        label = self._name(int(name))
-        return f'{label} at ({place}), score {score:.2f}, is {what} in request {request}'
-
-    def _name(self, number: int) -> str:
-        return self._labels[number] if number < len(self._labels) else f'class {number}'
+        label = self._labels[int(name)] if name < len(self._labels) else f'class {name:.0f}'
+        text = f'{label} at ({place}), score {score:.2f}, is {what} in request {request}'
+        return Difference(float(score), text)
 
 
 class Queries:

@@ -17,7 +17,8 @@ about 1 where a channel or a class is lost.
   notices a joint that is stuck at a large offset.
 - `detections`: For the worst class, the share of boxes with a score of 0.4 that the other model
   lacks at 0.2, with an overlap of 0.5. It takes rows of `x1, y1, x2, y2, score, class`, or
-  YOLOv8's raw layout.
+  YOLOv8's raw layout. A decoder's rows, and DETR's `logits` and `pred_boxes`, get the measures of
+  `decoded` by default.
 - `classes`, the default for integers: The share of predictions that change, in all or in the worst
   class. Four axes may be NCHW or NHWC. In a picture, a rare class counts as much as a common one,
   but unclear pixels and edges that move by one pixel do not count.

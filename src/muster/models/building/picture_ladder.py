@@ -37,7 +37,6 @@ STRIDE = 32
 """[pixels] Networks that join feature maps of several scales need sides that it divides."""
 TIME_GAIN = 0.25
 """Share of the latency that a rung must save, since each holds its own copy of the weights."""
-CALIBRATION_EVERY, MOST_CALIBRATED = 4, 16
 DEADLINE_MARGIN = 2.0
 """Default deadline over the full rung's median. A longer one lets results grow old."""
 LEAST_DEADLINE_S = 0.1
@@ -66,13 +65,9 @@ def build_from_photographs(
     _check_decoder(options, pipeline)
     labels = pipeline.decoder.labels if pipeline.decoder else ()
     samples = read_photographs(options.samples, options.most_samples, options.labels, labels)
-    photographs = samples.photographs
-    warn_if_few(len(photographs))
-    # Scoring static quantisation on its calibration samples would flatter it.
-    spared = range(1, len(photographs), CALIBRATION_EVERY)[:MOST_CALIBRATED]
-    calibration = [photographs[at] for at in spared] or photographs
-    held_out = tuple(one for at, one in enumerate(photographs) if at not in spared)
-    judge = Judge(options, pipeline, replace(samples, photographs=held_out))
+    warn_if_few(len(samples.photographs))
+    calibration, held_out = samples.calibration(), samples.held_out().photographs
+    judge = Judge(options, pipeline, samples.held_out())
     models = {rung: folder / f'{rung}.onnx' for rung in (FULL, *smaller)}
     for rung, path in ((FULL, options.model), *smaller.items()):
         copy_model(path, models[rung], like=options.model if rung != FULL else None)
@@ -92,6 +87,8 @@ def build_from_photographs(
     kept = {one.name: variants[one.name].model for one in candidates if not one.dropped}
     options = _with_deadline(options, results[FULL])
     settings, files = _settings(options, pipeline, _sample(held_out, results[FULL]), folder)
+    if judge.recall_basis:
+        settings = {'recall_basis': judge.recall_basis, **settings}
     content = ladder_content(options, name, kept, results, settings)
     for entry in content['rungs']:
         entry |= _rung_settings(options, entry['name'], variants, recalls)
@@ -100,7 +97,7 @@ def build_from_photographs(
         candidates.insert(candidates.index(last) + 1, _add_frame_rate_rung(options, content, last))
     method = (
         f'`{options.model.name}` on one CPU thread, from the picture file to the result: measured '
-        f'on {len(held_out)} photographs{judge.basis}, calibrated on {len(calibration)}.'
+        f'on {len(held_out)} photographs{judge.method}, calibrated on {len(calibration)}.'
     )
     return Draft(tuple(candidates), content, judge.metric, method, files)
 

@@ -21,7 +21,13 @@ from muster.models.measures import find_measures
 from muster.models.serving.onnx_weights import read_graph
 from muster.models.vision.photographs import Samples
 from muster.models.vision.pipeline import DETECTIONS, PICTURE, PipelineSettings
-from muster.models.vision.recall import Tally, against_labels, against_rung, judged_classes
+from muster.models.vision.recall import (
+    Tally,
+    against_labels,
+    against_rung,
+    basis_of,
+    judged_classes,
+)
 from muster.runtime.files.text_file import warn
 
 FEW_OBJECTS = 20
@@ -33,21 +39,19 @@ class Judge:
     """Measures recall if there is a decoder, and else compares outputs as for any model."""
 
     def __init__(self, options: BuildOptions, full: PipelineSettings, samples: Samples) -> None:
-        self._options, self._decoder, self._photographs = (
-            options,
-            full.decoder,
-            samples.photographs,
-        )
+        self._options, self._decoder, self._samples = options, full.decoder, samples
         self._function = find_metric(options.metric)
         self._names = [one.name for one in read_graph(options.model).graph.output]
         self._classes: list[int] = []
-        self.metric, self.basis = options.metric, ''
+        self.metric, self.method, self.recall_basis = options.metric, '', ''
         if full.decoder:
             self._names = [DETECTIONS.name]
             self._classes = judged_classes(full.decoder, options.neighbours, samples.classes)
             self.metric = 'recall' if options.metric == 'agreement' else options.metric
-            self.basis = f' against {options.labels.name if options.labels else "the full rung"}'
-            self.basis += f' ({", ".join(options.neighbours) or "all classes"})'
+            self.method = f' against {options.labels.name if options.labels else "the full rung"}'
+            self.method += f' ({", ".join(options.neighbours) or "all classes"})'
+            if options.labels:
+                self.recall_basis = basis_of(samples, full.decoder, self._classes)
         self._measures = find_measures(options.compare, self._names)
 
     def candidates(
@@ -74,7 +78,7 @@ class Judge:
 
     def _score(self, reference: Sequence[Outputs], own: Sequence[Outputs]) -> tuple[float, str]:
         if self._options.metric != 'agreement':
-            samples = [{PICTURE.name: one.data} for one in self._photographs]
+            samples = [{PICTURE.name: one.data} for one in self._samples.photographs]
             return float(self._function(own, reference, samples)), ''
         if self._decoder:
             return self._tally(own, reference).recall, ''
@@ -83,7 +87,7 @@ class Judge:
     def _tally(self, own: Sequence[Outputs], reference: Sequence[Outputs]) -> Tally:
         assert self._decoder is not None
         rows = [one[0] for one in own]
-        if labels := [one.objects for one in self._photographs if one.objects is not None]:
+        if labels := self._samples.objects:
             return against_labels(rows, labels, self._decoder, self._classes)
         return against_rung(rows, [one[0] for one in reference], self._decoder, self._classes)
 

@@ -51,8 +51,9 @@ class Package:
         return read_range(self.paths[sha256], offset, length)
 
 
-def make_package(ladder_file: Path, scratch: Path) -> Package:
+def make_package(ladder_file: Path, scratch: Path, measured: LadderFile | None = None) -> Package:
     """Gather a ladder file and all that it names. `scratch` is a folder that outlasts the package.
+    `measured` is the file's content with new recalls.
 
     Raises
     ------
@@ -61,6 +62,7 @@ def make_package(ladder_file: Path, scratch: Path) -> Package:
         it asks for.
     """
     ladder, models = read_ladder(ladder_file)
+    ladder = measured or ladder
     sources: dict[str, Path] = {}
     content = ladder.model_dump(mode='python', exclude_unset=True)
     content['rungs'] = [dict(rung) for rung in content['rungs']]

@@ -17,6 +17,7 @@ from collections import Counter, deque
 from collections.abc import Mapping
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
+from pathlib import Path
 
 from muster.core.rollout.gates import Call, Trial
 from muster.models.rollout.store import describe
@@ -137,10 +138,10 @@ def changed_fallbacks(
 ) -> dict[str, Respondent | None]:
     """The `fallbacks` of a `Shadow`. The copies are closed with `ends`."""
     before = {one.rung.name: one for one in old.rungs}
-    known = {name: _identity(one) for name, one in before.items() if not one.entry.is_remote}
+    known = {name: _identity(old, one) for name, one in before.items() if not one.entry.is_remote}
     fallbacks: dict[str, Respondent | None] = {}
     for one in new.rungs[1:]:
-        name, identity = one.rung.name, _identity(one)
+        name, identity = one.rung.name, _identity(new, one)
         if name not in known and identity not in known.values():
             fallbacks[name] = None
         elif name in known and identity != known[name]:
@@ -148,9 +149,9 @@ def changed_fallbacks(
     return fallbacks
 
 
-def _identity(rung: LoadedRung) -> object:
+def _identity(ladder: Respondent, rung: LoadedRung) -> object:
     entry, sha256 = rung.entry, describe(rung.path, '')[0].sha256
-    return sha256, entry.providers, entry.provider_options, entry.size
+    return sha256, entry.providers, entry.provider_options, ladder.file.pipeline_of(entry, Path())
 
 
 def _ask(ladder: Respondent, rung: str, inputs: tuple[Values, ...], caller: str) -> Call:

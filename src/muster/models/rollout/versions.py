@@ -31,9 +31,10 @@ from muster.core.rollout.comparison import Comparison
 from muster.core.rollout.gates import Trial
 from muster.core.rollout.stages import SILENCE_S
 from muster.core.types import ConfigurationError
-from muster.models.measures import find_measures
+from muster.models.measures import ladder_measures
 from muster.models.rollout.folder import ModelFolder, StoredStatus
 from muster.models.rollout.package import read_received, require_own_code
+from muster.models.rollout.recall_gate import recall_failure
 from muster.models.rollout.shadow import LoadedVersion, Served, Shadow, changed_fallbacks
 from muster.models.selection.governor import Change
 from muster.models.selection.signature import InputError, incompatibility
@@ -229,6 +230,8 @@ class VersionManager:
     def _begin_trial(self, order: ModelOrder, candidate: LoadedVersion) -> Shadow:
         """Fallback rungs are compared until they have passed once, and not while they may act."""
         old, new = self._stable.respondent, candidate.respondent
+        if failure := recall_failure(old.file, new.file, order.gates):
+            raise ConfigurationError(failure)
         if order.mode == 'act':
             self._end_fallbacks({})
         elif self._fallbacks is None:
@@ -237,7 +240,7 @@ class VersionManager:
             take_priority(0)  # `Respondent` has raised that of this thread
         names, fallbacks = [one.name for one in old.signature.outputs], self._fallbacks or {}
         compare = {**self._own.compare, **old.file.compare, **new.file.compare}
-        measures = find_measures(compare, names, self._own_file.parent)
+        measures = ladder_measures(old.file, new.file, compare, names, self._own_file.parent)
         trial = Trial(
             order.gates,
             old.governor.ladder.deadline_s,

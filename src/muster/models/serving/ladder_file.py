@@ -155,6 +155,9 @@ class LadderFile(Strict):
     file with one array for each input, or a picture. It is located like a model."""
     min_recall: float = Field(default=0.0, ge=0, le=1)
     """[0..1] A rung whose `recall` is lower counts as blind, and gets `safe_speed_factor`."""
+    recall_basis: str = Field(default='', pattern='^(labels_[0-9a-f]{12})?$')
+    """Names the labelled photographs on which `recall` was measured. A roll-out
+    [compares](docs/rollouts.md#recall-on-labelled-photographs) recalls with the same basis."""
     preprocess: PreprocessEntry | None = None
     """Makes it a [picture ladder](docs/cameras.md), whose input is a picture file."""
     decoder: DecoderEntry | None = None

@@ -25,6 +25,8 @@ from muster.runtime.files.text_file import warn
 SUFFIXES = ('.jpg', '.jpeg', '.png', '.ppm', '.bmp', '.webp')
 LONGEST_SIDE = 1920
 """[pixels] Larger photographs are shrunk, or decoding them would count as the model's time."""
+CALIBRATED = slice(1, 64, 4)
+"""Every fourth photograph, up to 16."""
 _REMEDY = "give a file in COCO's format, with images, annotations and categories"
 
 
@@ -45,6 +47,21 @@ class Samples:
     photographs: tuple[Photograph, ...]
     classes: frozenset[int]
     """The model's classes that the labels know, or all of them without labels."""
+
+    @property
+    def objects(self) -> list[NDArray[np.float64]]:
+        """The labels of each photograph; empty without labels."""
+        return [one.objects for one in self.photographs if one.objects is not None]
+
+    def calibration(self) -> tuple[Photograph, ...]:
+        """Return the photographs that calibrate quantisation."""
+        return self.photographs[CALIBRATED] or self.photographs
+
+    def held_out(self) -> Samples:
+        """Return the others. Scoring a quantised rung on the former would flatter it."""
+        others = list(self.photographs)
+        del others[CALIBRATED]
+        return Samples(tuple(others), self.classes)
 
 
 class _Image(Foreign):

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
@@ -14,6 +15,7 @@ from muster.core.rollout.decoded import clear_score
 from muster.core.rollout.detections import OVERLAP, pair, shared_areas
 from muster.core.rollout.measures import Array
 from muster.core.types import ConfigurationError
+from muster.models.vision.photographs import Samples
 from muster.models.vision.settings import DecoderEntry
 
 
@@ -45,6 +47,16 @@ def judged_classes(
             'or leave --labels out'
         )
     return chosen
+
+
+def basis_of(samples: Samples, decoder: DecoderEntry, classes: list[int]) -> str:
+    """Return a name for the photographs and their judged objects, whatever the class numbers."""
+    digest = hashlib.sha256()
+    for photograph, objects in zip(samples.photographs, samples.objects, strict=True):
+        rows = _of(objects, classes).round(4).tolist()
+        digest.update(photograph.data.tobytes())
+        digest.update(repr([(*row[:5], decoder.labels[int(row[5])]) for row in rows]).encode())
+    return f'labels_{digest.hexdigest()[:12]}'
 
 
 def against_labels(
