@@ -19,3 +19,16 @@ def test_a_quick_model_with_few_pictures_recovers_soon():
         if not governor.rung:
             break
     assert 20 < now < 40
+
+
+def test_a_late_picture_skips_the_rungs_that_are_only_a_little_faster():
+    rungs = [Rung('full', 0.8), Rung('int8', 0.6), Rung('half', 0.2), Rung('tiny', 0.1)]
+    for is_paced, wanted in ((True, 'half'), (False, 'int8')):
+        governor = Governor(Ladder('eyes', rungs, 1.2, 1.2, 2.4, is_paced=is_paced), 0.0)
+        assert governor.record(0, 1.2, 1.2, LATE).after == wanted
+
+
+def test_a_best_rung_that_was_timed_on_a_busy_computer_keeps_its_place():
+    rungs = [Rung('full', 1.3), Rung('half', 0.2)]
+    governor = Governor(Ladder('eyes', rungs, 1.2, 1.2, 2.4, is_paced=True), 0.0)
+    assert [governor.record(0, 0.8, 1.2 * number) for number in range(1, 9)] == [None] * 8

@@ -35,6 +35,8 @@ TRIAL_S, FEWEST_TRIALS = 2.5, 3
 """A trial ends after so many seconds of computing, but no fewer calls."""
 MEMORY_S, FEWEST_CALLS, MOST_CALLS = 5.0, 8, 100
 """Likewise for the calls from which the computer's slowness is judged."""
+LATE_FACTOR = 2.0
+"""A camera's call that was given up is taken to need so many deadlines."""
 PAUSE_PERIODS = 1.5
 """Without a request, from which on the caller has paused."""
 
@@ -177,6 +179,8 @@ class Governor:
         flaw : what is wrong with the answer; empty for a sound one.
         scale : how many typical calls an input of this size is worth.
         """
+        if self.ladder.is_paced and rung == 0 and not flaw:
+            self._correct_best(took_s)
         self.observe(rung, took_s, scale)
         if flaw and flaw != LATE:
             self.rejected, self.last_rejection = self.rejected + 1, flaw
@@ -253,6 +257,16 @@ class Governor:
             self._trials_passed = 0
         return found
 
+    def _correct_best(self, took_s: float) -> None:
+        """A quicker call shows that the best rung was timed on a busy computer, as rungs that load
+        side by side are. It might otherwise never be predicted to fit."""
+        best, *others = self.ladder.rungs
+        if (
+            0.0 < took_s < best.typical_s
+            and best.typical_s > self._caution.most_to_rise * self.deadline_s(0)
+        ):
+            self.ladder = replace(self.ladder, rungs=[replace(best, typical_s=took_s), *others])
+
     def _tried(self, rung: int, now: float, flaw: str) -> Change | None:
         """How a trial went; calls of rungs that are neither on trial nor in charge any more tell
         nothing but how slow the computer is."""
@@ -271,7 +285,19 @@ class Governor:
 
     def _failed(self, now: float, flaw: str) -> Change | None:
         self._bar(self.rung, now)
+        if self.ladder.is_paced and flaw == LATE and (rung := self._much_faster(now)):
+            return self._change(rung, now, flaw)
         return self._fall(now, flaw) or self.lapse(now)
+
+    def _much_faster(self, now: float) -> int | None:
+        """A call that was given up does not tell how slow the computer is, and each further late
+        rung would cost a camera another picture."""
+        rungs, within = self.ladder.rungs, self._caution.most_of_deadline
+        most_s = within * rungs[self.rung].typical_s / LATE_FACTOR
+        below = self._candidates(range(self.rung + 1, len(rungs)), now, within)
+        return next(
+            (x for x in below if rungs[x].typical_s <= most_s and rungs[x].every == 1), None
+        )
 
     def _fall(self, now: float, why: str) -> Change | None:
         """To the best rung below that will do, else to the last."""
