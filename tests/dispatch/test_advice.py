@@ -25,13 +25,13 @@ def worker(config, place, battery=1.0, free_in_s=0.0):
     return Worker(place, at, free_in_s, battery, free_in_s > 0, (), config.motion)
 
 
-def advice(config, workers, at_docks=(), is_loaded=False, before=()):
+def advice(config, workers, at_docks=(), is_loaded=False, before=(), docks=1):
     places = WaitingPlaces(config)
     return charging_orders(
         workers,
         dict(before),
         at_docks,
-        docks=1,
+        docks=docks,
         spare=1,
         is_loaded=is_loaded,
         task_s=60,
@@ -56,6 +56,11 @@ def test_a_busy_robot_that_came_to_the_dock_by_itself_gets_a_whole_turn(config):
     workers = [worker(config, 'dock_1', 0.11, 30), worker(config, 'east', 0.7, 30)]
     assert advice(config, workers, ['dock_1'], is_loaded=True)['dock_1'].at_least == 0.8
     assert not advice(config, workers, ['dock_1'])
+
+
+def test_orders_to_charge_end_when_the_site_loses_its_last_dock(config):
+    before = {'east': IdleOrder(charges=True)}
+    assert not advice(config, [worker(config, 'east', 0.11)], (), True, before, docks=0)
 
 
 @pytest.mark.parametrize(('free_in_s', 'x'), [(2, 22), (math.inf, -2)])

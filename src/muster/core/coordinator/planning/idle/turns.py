@@ -52,6 +52,8 @@ def charging_orders(
     task_s : [s] that a task takes, and so for which a dock is empty between two busy robots.
     detour_s : [s] by which a robot's walk to the expected orders is longer by way of a dock.
     """
+    if not docks:
+        return {}  # A new version of the site may have none, while orders to charge remain.
     found: dict[RobotId, IdleOrder] = {}
     others: list[Worker] = []
     ranked = sorted(workers, key=lambda one: one.battery)
