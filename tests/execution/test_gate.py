@@ -123,3 +123,11 @@ def test_only_a_led_body_that_stands_outside_its_zone_returns_it(
     gate = Gate(ZONES)
     assert first(lambda now: not zone(now), ticks(31, 10)) == time
     assert first(lambda now: zone(now, NONE), ticks(40, 31)) == (31.75 if time else 31)
+
+
+@pytest.mark.parametrize(('metres', 'zone'), [(0.06, 'z'), (0.3, '')])
+def test_a_body_that_turns_back_at_the_edge_keeps_its_zone_until_it_is_clear(metres, zone):
+    gate = Gate(ZONES)
+    gate.let(THROUGH, before(0.5), OWN)
+    gate.let(SkillStep(Twist2D(-0.5, 0, 0), path=(before(2),)), before(metres), OWN)
+    assert gate.whereabouts == Whereabouts(zone, bool(zone), 7)

@@ -99,7 +99,7 @@ class Gate:
         walks = speed > 0.0
         ahead = speed_limit.ahead(here, step.command, max(LOOKS_S * speed, LOOKS_M * walks))
         zone, metres = self._zones.at(here), math.inf
-        if (walks or step.path) and not zone and self._is_leaving(here, ahead, word.zone):
+        if (walks or step.path) and not zone and self._is_at_edge(here, ahead, word.zone):
             zone = word.zone
         is_inside = bool(zone)
         if not is_inside and (walks or step.path):
@@ -142,9 +142,10 @@ class Gate:
             if behind == word.zone:
                 self.whereabouts = Whereabouts(word.zone, True, word.order)
 
-    def _is_leaving(self, here: Pose2D, ahead: Pose2D, zone: str) -> bool:
-        """Whether a body is so near to the zone which it has left that it may truly be in it."""
-        if not (zone and self.whereabouts.is_inside and self.whereabouts.zone == zone):
+    def _is_at_edge(self, here: Pose2D, ahead: Pose2D, zone: str) -> bool:
+        """Whether a body is so near to its zone that it may truly be in it. It may have just left
+        the zone, or have turned back before it."""
+        if not (zone and self.whereabouts.zone == zone):
             return False
         (near,) = self._zones.at_points(np.array([(here.x, here.y)]), here.level, EDGE_M)
         return near == zone and not self._zones.ahead((here, ahead), ASKS_M, zone)[0]
