@@ -241,8 +241,9 @@ class Dispatcher:
         open_floor = [planner.to(goal, rest) for goal in goals]
         for start, to_goal in zip((rest.start, *goals), open_floor, strict=False):
             if to_goal[planner.first_spots(start, rest)].min(initial=math.inf) == math.inf:
-                walker.trip.must_steer_until = self._now + OWN_WAY_S
-                walker.state.schedule_check()
+                if not self._gives_way(walker):
+                    walker.trip.must_steer_until = self._now + OWN_WAY_S
+                    walker.state.schedule_check()
                 return
         if walker.state.waits_for_goals != walker.goals:
             self._restore_order(walker)
@@ -264,6 +265,17 @@ class Dispatcher:
             walker.state.schedule(walker.state.plans_at + pause_s)
             self._wait(walker, open_floor[0], walker.state.keeps_clear, is_close=False)
             self._clear_lanes(walker, way)
+
+    def _gives_way(self, walker: Walker) -> bool:
+        """Lead a robot that has no route out of a circle of waiting robots, and return whether it
+        is still on that walk. Its skill would only go on asking for the other robot's floor."""
+        trip, other = walker.trip, self._walkers.get(walker.waits_for)
+        if walker.is_deadlocked and other is not None and not trip.gives_way:
+            self.clear_way(other, other.path)
+            trip.gives_way = True
+        plan = self._table.plans[walker.name]
+        trip.gives_way &= plan[0].a != plan[-1].b
+        return trip.gives_way
 
     def _note_failure(self, walker: Walker, way: Sequence[Step]) -> None:
         """Add a blocked route to the spots that its robot keeps clear for those in its way.

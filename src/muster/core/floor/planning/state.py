@@ -15,6 +15,8 @@ class Trip:
     is_beside: bool = False
     must_steer_until: float = -math.inf
     """Until when no route is looked for, because the graph has none."""
+    gives_way: bool = False
+    """The graph has no route, and its plan only leads out of another robot's way."""
     yielded_s: float = 0.0
     """By how much its present plan has been delayed in favour of others."""
     fails_since: float = math.inf
