@@ -51,6 +51,8 @@ class Retreat:
         self._trail = Trail()
         self._granted_exit: Strip | None = None
         self._turned_at: Pose2D | None = None
+        self._turned_at_mark = False
+        """The site marks that place as without radio, so it is no news."""
         self._last_spot: Pose2D | None = None
         self._walked_at = self._busy_at = self._found_at = self._covered_at = -math.inf
 
@@ -120,7 +122,7 @@ class Retreat:
             is_done = now - self._busy_at > (DONE_S if is_inside else RETREAT_AFTER_S)
             is_due = is_done or now + needed_s >= permit.until
         if is_due and not self.is_outranked:
-            self.is_on, self._turned_at = True, here
+            self.is_on, self._turned_at, self._turned_at_mark = True, here, is_inside
             held.turn_back(trail)
             self._trail.lay(None, now)
 
@@ -133,7 +135,7 @@ class Retreat:
         one whose team had no leader meanwhile.
         """
         is_at_edge = geometry.length(held.line) < EDGE_M and now - self._walked_at < LAPSE_S
-        if is_at_edge and separation(turned_at, here) > TRACK_M:
+        if is_at_edge and separation(turned_at, here) > TRACK_M and not self._turned_at_mark:
             last, self._last_spot = self._last_spot, turned_at
             if not must_repeat or (last is not None and separation(last, turned_at) < EDGE_M):
                 self.dead_spot, self._found_at = turned_at, now
