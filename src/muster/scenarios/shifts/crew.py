@@ -350,7 +350,8 @@ class Crew:
 def renamed(value: Any, names: Mapping[str, str]) -> Any:
     """Return plain data with some names replaced, wherever they occur."""
     if isinstance(value, dict):
-        return {names.get(key, key): renamed(one, names) for key, one in value.items()}
+        new = {names.get(key, key): renamed(one, names) for key, one in value.items()}
+        return new | {key: value[key] for key in value.keys() & {'kind'}}  # `dock` is both.
     if isinstance(value, list | tuple):
         return type(value)(renamed(one, names) for one in value)
     return names.get(value, value) if isinstance(value, str) else value
