@@ -3,6 +3,7 @@
 
 """The referee of shifts notices planted bugs, and believes nothing that the team says."""
 
+import dataclasses
 from functools import partial
 from pathlib import Path
 
@@ -18,15 +19,19 @@ from muster.core.coordinator.planning.site_rules import AreasInForce
 from muster.core.coordinator.progress_service import ProgressService
 from muster.core.coordinator.status.stuck_tasks import StuckTasks
 from muster.core.coordinator.vehicles.service import VehicleService
+from muster.core.floor.walker import Walker
 from muster.core.operations.table import OPERATIONS
 from muster.core.progress.monitor import ProgressMonitor
+from muster.core.queues import Urgency
 from muster.core.types import Outcome, Pose2D
 from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import SkillStep
+from muster.execution.values import Hindered
 from muster.scenarios.checks import finding
 from muster.scenarios.checks.causes import Causes
 from muster.scenarios.checks.track import Track
 from muster.scenarios.checks.truth import Fact
+from muster.scenarios.shifts.crew import renamed
 from muster.scenarios.shifts.run import ShiftRun, run_shift
 from muster.scenarios.shifts.shift import Event, Happening
 from muster.scenarios.shifts.shift_file import read_shift
@@ -240,6 +245,36 @@ def test_a_skill_that_tries_ever_new_spots_is_named_as_the_cause_and_goes_on(mon
     assert not run.run().violation
     assert [(one.kind, one.blocked_by) for one in stated] == [(WaitKind.SKILL, 'go_to')]
     assert run.team.ledger.tasks['task_0001'].attempt == 1
+
+
+def test_the_time_for_which_a_skill_has_stood_is_not_blamed_on_the_next_hindrance(monkeypatch):
+    walk, kinds = GoTo.step, set()
+
+    def step(self, body):
+        if run.elapsed_s > 14.5:
+            kinds.add(run.team.robots['r1'].host.robot_view(run.team.robots['r1'].now()).wait)
+        own = walk(self, body) if run.elapsed_s > 14 else SkillStep(path=(Pose2D(-4, 0),))
+        is_hindered = 14 < run.elapsed_s < 14.3
+        return dataclasses.replace(own, command=Hindered.of(own.command)) if is_hindered else own
+
+    monkeypatch.setattr(GoTo, 'step', step)
+    run = ShiftRun(in_the_rooms(order(1.0, 'west', 'r1'), seconds=5.0))
+    assert (run.run().violation, kinds) == ('', {None})
+
+
+def test_a_task_that_is_put_off_for_an_urgent_robot_says_so(monkeypatch):
+    monkeypatch.setattr(Walker, 'contender', lambda *_: Urgency(150))
+    run = ShiftRun(in_the_rooms(order(1.0, 'west', 'r1'), order(2.0, 'west', 'r1')))
+    run.team.seconds = 15.0
+    run.run()
+    (task,) = run.team.ledger.open_tasks()
+    waits = run.team.robots['r1'].host.explain(task.id).waits
+    assert [(one.kind, one.blocked_by) for one in waits] == [(WaitKind.TURN, 'west')]
+
+
+def test_a_dock_that_is_called_dock_stays_one_under_another_name():
+    places = {'dock': {'kind': 'dock'}}
+    assert renamed(places, {'dock': 'bay'}) == {'bay': {'kind': 'dock'}}
 
 
 def test_any_accepted_order_is_seen_although_it_ends_between_two_looks():

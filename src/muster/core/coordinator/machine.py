@@ -570,7 +570,7 @@ class Coordinator:
         of_route: Iterable[Wait] = (
             route_waits(task, self.config, self.ledger, self.obstructions) if task else ()
         )
-        if task is not None and (turn := self.departure.wait) and self.departure.is_for(task):
+        if task is not None and (turn := self.departure.wait_of(task)):
             of_route = (*of_route, turn)
         is_awarded = task is not None and task.state is TaskState.AWARDED
         if task is not None and is_awarded and (errand := self._errand_of(task.robot)):

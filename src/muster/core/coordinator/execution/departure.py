@@ -46,6 +46,8 @@ class Departure:
         """See `FloorReport.begun`."""
         self._yields: tuple[str, float] | None = None
         """The station that it is to leave, and until when it tries."""
+        self._put_off = ''
+        """The task that it would otherwise begin there."""
         self._config = state.config
         self._state = state
         self._tools = tools
@@ -65,6 +67,11 @@ class Departure:
         place = self._yields[0] if self._yields is not None else self.waits_for
         return Wait(WaitKind.TURN, place) if place else None
 
+    def wait_of(self, task: Task) -> Wait | None:
+        """That wait, if it is one of this task."""
+        is_own = task.id == self._put_off if self._yields is not None else self.is_for(task)
+        return self.wait if is_own else None
+
     def yields(self, task: Task | None, now: float) -> bool:
         """Whether the robot puts off its next task until it has left the station to another."""
         running, before, self._yields = self._state.running, self._yields, None
@@ -74,7 +81,7 @@ class Departure:
             return False
         if before is None and self.contender and self.contender.outranks(Urgency.of(task.spec)):
             before = task.spec.stops[0].place or 'its station', now + YIELDS_S
-        self._yields = before
+        self._yields, self._put_off = before, task.id
         return before is not None and now < before[1]
 
     def began(self, task: Task) -> None:

@@ -64,7 +64,7 @@ class Waiting:
         self._goal: object = None
         self._immobile_since = math.inf
         self._waited_s = 0.0
-        self._obstructed_at = -math.inf
+        self._obstructed_at = self._stood_by_choice_at = -math.inf
 
     def tick(self, standstill: Wait | None, now: Instant) -> None:
         """Update `wait`, given why the body must stand."""
@@ -204,11 +204,13 @@ class Waiting:
         wait, cause, last = running.wait or self.body.wait, self.body.cause, self.wait
         if cause is not None and cause.kind is WaitKind.SKILL and running.errand is None:
             cause = last = None  # Whatever it waited for before, it stands by its own choice.
+            self._stood_by_choice_at = now
         elif cause is not None and cause.kind is WaitKind.PARTNER and not self._goals:
             last = None  # A follower has no route of its own to wait for.
+        held_up_s = min(stalled_s, now - self._stood_by_choice_at)
         if wait is not None and wait.kind is WaitKind.OBSTACLE:
             self._obstructed_at = now
-        elif stalled_s > STALL_S and (wait is None or now - self._obstructed_at < REPLAN_S):
+        elif held_up_s > STALL_S and (wait is None or now - self._obstructed_at < REPLAN_S):
             wait = next((x for x in (last, cause) if x and x.kind is not WaitKind.SKILL), None)
         if wait is not None or max(stalled_s, self._in_task.seconds(now)) < QUIET_S:
             return wait
