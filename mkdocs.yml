@@ -62,6 +62,7 @@ nav:
       - Simulate and size a team: guides/sizing.md
       - Bring a robot model: robot-models.md
       - Run models: guides/models.md
+      - See people with a camera: guides/camera.md
   - Operate:
       - Connect a robot: guides/robot.md
       - Two G1s in a lab: lab.md

@@ -29,6 +29,7 @@ NOT_RUN = {
     r'muster doctor --(robot|network|broker)\b': 'asks a team',
     r'muster (replay|report|sim render)\b': 'reads what was recorded of a team',
     r'muster model ladder\b': "needs the user's model and samples; tests/cli makes its own",
+    r'optimum-cli ': 'downloads a model, and needs PyTorch',
     r'muster (sim robot|check t1)\b|cp .* t1\b': 'is a step of a guide, which is run as a whole',
     r'muster keys distribute\b': 'logs in on other computers',
     r'muster (simulate|rehearse|campaign)\b': 'takes minutes; tests/cli makes shorter runs',

@@ -17,7 +17,7 @@ from PIL import Image
 from muster.core.types import ConfigurationError
 from muster.models.serving.ladder_file import read_ladder
 from muster.models.serving.respondent import Respondent
-from muster.models.vision.pictures import from_depth, from_rgb
+from muster.models.vision.pictures import from_depth, from_rgb, size_of
 from muster.models.vision.positions import Lens, mounted, position
 from muster.runtime.files.share import find_config
 from muster.skills.sightings import KINDS, Sighting
@@ -118,8 +118,9 @@ def test_the_shipped_ladder_places_a_person_by_the_published_calibration(tmp_pat
     seen = camera.look(0, state, (320, 240))
     camera.close()
     CameraPort(node, setup)._publish(0, state, seen)
-    info, image, _ = (one.args[0] for one in node.create_publisher().publish.call_args_list)
+    info, jpeg, image, _ = (one.args[0] for one in node.create_publisher().publish.call_args_list)
     assert (info.width, info.height) == (image.width, image.height) == (320, 240)
+    assert size_of(np.frombuffer(jpeg.data, np.uint8)) == (320, 240)
     lens = Lens(info.k[0] / 320, info.k[4] / 240, info.k[2] / 320, info.k[5] / 240)
     file, _ = read_ladder(find_config('head_people', 'ladders'))
     assert file.decoder.labels == KINDS

@@ -14,9 +14,10 @@ from muster_msgs.msg import SensedObjects
 from rclpy.node import Node
 from rclpy.publisher import Publisher
 from rclpy.qos import qos_profile_sensor_data
-from sensor_msgs.msg import CameraInfo, Image
+from sensor_msgs.msg import CameraInfo, CompressedImage, Image
 from std_msgs.msg import Header
 
+from muster.models.vision.pictures import compressed, from_rgb
 from muster.ros.base import names
 from muster.ros.inference.model_news import ModelNews
 from muster.runtime.processes.child_process import ChildProcess
@@ -35,8 +36,8 @@ EARLY_S = 1e-6
 
 
 class CameraPort:
-    """`camera/image_raw`, `camera/depth/image_raw`, `camera/camera_info` and `sightings` of every
-    robot.
+    """`camera/image_raw`, also compressed, `camera/depth/image_raw`, `camera/camera_info` and
+    `sightings` of every robot.
 
     `frame` is told every tick and never waits; `run` belongs to a thread of its own, until
     `close`.
@@ -67,6 +68,11 @@ class CameraPort:
             )
             for robot in setup.robots
         ]
+        self._jpegs = [
+            node.create_publisher(CompressedImage, f'/{one.name}/camera/image_raw/compressed', qos)
+            for one in setup.robots
+        ]
+        """Raw pictures of more than about 200 kB overflow UDP's default buffers, and get lost."""
         self._sightings = [
             node.create_publisher(SensedObjects, f'/{robot.name}/sightings', qos)
             for robot in setup.robots
@@ -107,6 +113,7 @@ class CameraPort:
                 and (
                     color.get_subscription_count()
                     or depth.get_subscription_count()
+                    or self._jpegs[robot].get_subscription_count()
                     or self._is_examined(robot)
                 )
             ]
@@ -170,6 +177,9 @@ class CameraPort:
         focal = FOCAL * height / HEIGHT
         lens = [focal, 0.0, width / 2, 0.0, focal, height / 2, 0.0, 0.0, 1.0]
         info.publish(CameraInfo(header=header, width=width, height=height, k=lens))
+        if self._jpegs[robot].get_subscription_count():
+            jpeg = compressed(from_rgb(picture.color)).tobytes()
+            self._jpegs[robot].publish(CompressedImage(header=header, format='jpeg', data=jpeg))
         color.publish(_image(header, picture.color, 'rgb8'))
         depth.publish(_image(header, picture.depth, '32FC1'))
 

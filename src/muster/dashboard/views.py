@@ -28,6 +28,8 @@ from muster.dashboard.console import PlainConsole
 from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.tables import event_line, robots_table, tasks_table, team_line
 from muster.invariants.record import (
+    CAMERA_JUDGED,
+    CAMERA_RESULT,
     COMMANDS_MEASURED,
     DELIVERIES_JUDGED,
     LEDGER_TASK,
@@ -41,6 +43,8 @@ from muster.invariants.retelling import Retelling
 
 QUIET_KINDS = {
     ROBOT_POSE,
+    CAMERA_RESULT,
+    CAMERA_JUDGED,
     SEPARATION_MEASURED,
     OFFLINE_MOTION_JUDGED,
     DELIVERIES_JUDGED,

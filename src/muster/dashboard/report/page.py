@@ -29,6 +29,8 @@ from muster.dashboard.traffic.summary import Waited
 from muster.invariants import History, Record
 from muster.invariants.record import (
     ALERT_RAISED,
+    CAMERA_JUDGED,
+    CAMERA_RESULT,
     COMMANDS_MEASURED,
     DELIVERIES_JUDGED,
     LEDGER_TASK,
@@ -41,6 +43,8 @@ from muster.runtime.files.world_file import World
 STYLE = Path(__file__).with_name('style.css')
 UNTOLD = {
     ROBOT_POSE,
+    CAMERA_RESULT,
+    CAMERA_JUDGED,
     COMMANDS_MEASURED,
     SEPARATION_MEASURED,
     OFFLINE_MOTION_JUDGED,

@@ -30,6 +30,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'network': 'the network is simulated',
         'health': 'bodies have no temperatures or computers',
         'ladders': _NO_MODELS,
+        'share_models': _NO_MODELS,
         'trains': 'no model is trained',
         'equipment': "no link runs; a scenario's `machines` answer commands",
         'keys': 'messages are not signed',
