@@ -5,6 +5,7 @@
 
 import signal
 import sys
+from importlib.util import find_spec
 
 import psutil
 import pytest
@@ -130,3 +131,19 @@ def test_a_robot_sees_borrows_stands_when_blind_and_says_why(wire, pair):
     wire.until(
         lambda: one.status['delivered_by'] == 'r1' or one.limit == 0.0, 'the end of the loan'
     )
+
+
+@pytest.mark.skipif(not find_spec('vision_msgs'), reason='vision_msgs is not installed')
+def test_boxes_are_published_as_vision_messages(wire, pair):
+    from vision_msgs import msg as kinds
+
+    heard = []
+    wire.node.create_subscription(
+        kinds.Detection2DArray, '/r1/people/detections', heard.append, qos.SENSORS
+    )
+    pair[0].start_camera(Image, 'camera/image')
+    wire.until(lambda: heard, 'detections')
+    ((result,), box), *others = ((one.results, one.bbox) for one in heard[0].detections)
+    assert (result.hypothesis.class_id, others) == ('person', [])
+    found = box.center.position.x, box.center.position.y, box.size_x, box.size_y
+    assert found == pytest.approx((120, 90, 32, 48), abs=0.1)
