@@ -32,7 +32,6 @@ from muster.models.vision.positions import Lens
 from muster.models.vision.settings import CameraSource
 from muster.ros.base.images import decode, decode_depth
 
-NEWEST = QoSProfile(depth=1, reliability=ReliabilityPolicy.BEST_EFFORT)
 PAIRED_S = 0.1
 """[s] by which the stamps of a picture and its depth may differ."""
 KEPT_PICTURES = 8
@@ -134,7 +133,8 @@ class CameraInput:
     def _connect(self, role: str) -> str:
         topic, node = self.topics[role], self._node
         kinds = {f'sensor_msgs/msg/{one.__name__}': one for one in _KINDS[role]}
-        found = {one.topic_type for one in node.get_publishers_info_by_topic(topic)}
+        publishers = node.get_publishers_info_by_topic(topic)
+        found = {one.topic_type for one in publishers}
         if not found:
             others = [
                 name
@@ -145,12 +145,20 @@ class CameraInput:
             return f"nobody publishes on {topic}; start the camera's driver, or {hint}"
         if not found & kinds.keys():
             return f'{topic} is {min(found)}; name a topic of {" or ".join(kinds)}'
+        # A raw picture overflows the default buffers, and is lost unless its parts are repeated.
+        is_reliable = all(
+            x.qos_profile.reliability == ReliabilityPolicy.RELIABLE for x in publishers
+        )
+        reliability = ReliabilityPolicy.RELIABLE if is_reliable else ReliabilityPolicy.BEST_EFFORT
+        known = self._subscriptions.get(role)
+        if known is not None and known.qos_profile.reliability != reliability:
+            node.destroy_subscription(self._subscriptions.pop(role))
         if role not in self._subscriptions:
             self._subscriptions[role] = node.create_subscription(
                 kinds[min(found & kinds.keys())],
                 topic,
                 partial(self._hear, role),
-                NEWEST,
+                QoSProfile(depth=1, reliability=reliability),
                 raw=True,
             )
         return ''
