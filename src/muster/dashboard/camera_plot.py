@@ -17,7 +17,7 @@ from muster.invariants.camera_walk import BLIND, CameraWalk, results_in
 from muster.invariants.record import FAULT_INJECTED
 from muster.runtime.charts import plain_text
 
-OWN, LENT, _, LIMIT, *_ = KIND_COLOURS
+OWN, LENT, LIMIT = (KIND_COLOURS[one] for one in (0, 1, 3))
 
 
 @plain_text()
@@ -37,13 +37,6 @@ def draw_camera_walk(history: History, walk: CameraWalk, start: float, file: Pat
             axes.axvspan(one.from_s, one.until_s, color=UNFIT_COLOUR, linewidth=0)
     rungs.set_yticks(range(len(rows)), rows)
     rungs.set(ylim=(len(rows) - 0.4, -0.6), ylabel='rung')
-    handles, labels = rungs.get_legend_handles_labels()
-    rungs.legend(
-        dict(zip(labels, handles, strict=True)).values(),
-        dict.fromkeys(labels),
-        loc='lower left',
-        frameon=False,
-    )
 
     times, true_speeds = np.array(walk.speeds).T
     results = results_in(history, walk.robot, walk.ladder)
@@ -53,7 +46,6 @@ def draw_camera_walk(history: History, walk: CameraWalk, start: float, file: Pat
     ages.plot(moments, moments - taken[np.searchsorted(heard, moments) - 1], color=OWN, lw=1)
     ages.axhline(walk.max_age_s, color=LIMIT, linestyle='--', linewidth=1, label='max_age_s')
     ages.set(ylim=(0, 2 * walk.max_age_s), ylabel='age of the result [s]')
-    ages.legend(loc='upper left', frameon=False)
     speeds.plot(times, true_speeds, color=OWN)
     speeds.set(xlim=(0, max(times[-1], 1.0)), ylim=(0, max(0.7, 1.1 * true_speeds.max())))
     speeds.set(ylabel='true speed [m/s]', xlabel='seconds since the team was ready')
@@ -61,9 +53,12 @@ def draw_camera_walk(history: History, walk: CameraWalk, start: float, file: Pat
     for fault in (one for one in history if one.kind == FAULT_INJECTED):
         for axes in (rungs, ages, speeds):
             axes.axvline(fault.at - start, color='#999999', linestyle=':')
-        text = f'{fault.subject}:\n{fault.data.get("failure", "")}'
+        text = f'{fault.subject}:\n{fault.data.get("failure", "")}'.replace('_', '\n')
         rungs.text(fault.at - start, -0.7, text, fontsize=8, va='bottom', ha='center')
     for axes in (rungs, ages, speeds):
         axes.spines[['top', 'right']].set_visible(False)
+    looks = [*rungs.containers, *ages.lines]
+    named = {one.get_label(): one for one in looks if not one.get_label().startswith('_')}
+    figure.legend(named.values(), named, loc='outside lower center', ncols=4, frameon=False)
     figure.suptitle(f'{walk.robot}: {walk.ladder}', x=0.01, ha='left')
     figure.savefig(file, dpi=110)

@@ -127,7 +127,7 @@ def judge_walk(
         from_s, until_s = (float(times[x] - start) for x in (begin, min(end, len(times) - 1)))
         metres = float(speeds[begin:end] @ steps_s[begin:end])
         stretches.append(
-            Stretch(*(round(x, 2) for x in (from_s, until_s)), rung, lender, round(metres, 2))
+            Stretch(round(from_s, 2), round(until_s, 2), rung, lender, round(metres, 2))
         )
         if rung == BLIND:
             speed = (
