@@ -44,6 +44,7 @@ ONE_IN = {
     'simulation/test_wrong_clocks.py': 3,
     'simulation/vehicles/': 4,
     'traffic/': 4,
+    'bench/test_interruptions.py::test_a_slice_of_the_table_passes[-m': 2,
     # Variations in physics.
     'sim/test_carry_together.py': 3,
     'sim/test_failures.py': 3,
@@ -94,6 +95,15 @@ ONE_OF = {
         'ros/test_archive.py',
         'ros/test_equipment_start.py',
         'ros/test_jobs.py',
+    ),
+    'real jobs': (
+        'cli/test_whole_team.py::test_the_tutorial',
+        'dashboard/test_steering_a_team.py',
+        'equipment/test_machine_job.py::test_a_part_is_pressed_once',
+    ),
+    'real outages': (
+        'network/test_lab.py::test_work_and_stops',
+        'network/test_radio.py::test_parcels_are_carried',
     ),
     'real recordings': ('cli/test_recorded_team.py', 'cli/test_replayed_page.py'),
 }
