@@ -219,8 +219,8 @@ def walk_blind(
             return False
 
         wait_for(is_fit, 'a fit robot')
-        client.submit('go_to', ['b'])
         for fault in ('camera', 'detector'):
+            client.submit('go_to', ['b'])
             camera.shown = -1, GREY
             wait_for(lambda: body.speed > 0.4, 'a walking robot', 90.0)
             if fault == 'camera':

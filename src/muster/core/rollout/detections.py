@@ -68,7 +68,8 @@ def overlaps(boxes: Array, others: Array) -> Array:
     shared = shared_areas(boxes, others)
     unions = _area(boxes)[:, None] + _area(others) - shared
     is_equal = (boxes[:, None, :4] == others[None, :, :4]).all(axis=-1)
-    return np.where(unions > 0.0, shared / np.maximum(unions, 1e-12), is_equal)
+    shares: Array = np.where(unions > 0.0, shared / np.maximum(unions, 1e-12), is_equal)
+    return shares
 
 
 def shared_areas(boxes: Array, others: Array) -> Array:
