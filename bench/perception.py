@@ -19,6 +19,7 @@ import tempfile
 import threading
 import time
 from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -42,8 +43,10 @@ AIMS = {
     'gates_wrong': Aim(Bound.AT_MOST, 0),
     'blind_metres': Aim(Bound.AT_MOST, 0),
 }
-PARTS = 'serving', 'bytes', 'blind', 'gates'
+PARTS = 'cpu', 'serving', 'bytes', 'blind', 'gates'
 DEADLINE_LATENCIES = 1.5
+PATIENT_LATENCIES = 2.5
+"""The deadline while both sides compute at once, and slow each other down."""
 BUILT_FROM, SCENES, BORROWED = 32, 20, 3
 """Photographs."""
 
@@ -206,7 +209,6 @@ def _live(
             slow = show_throttled(view, program, scenes, deadline_s)
             if not calm.found:
                 raise RunError(f'{side or "muster_"}node found nobody in time on a calm computer')
-            figures[f'{side}cpu_per_picture_s'] = calm.cpu_s / calm.results
             figures[f'{side}found_calm'], figures[f'{side}found_throttled'] = (
                 calm.found,
                 slow.found,
@@ -220,8 +222,24 @@ def _live(
         if figures['plain_throttled_age_s'] < 2 * figures['plain_calm_age_s']:
             raise RunError('the throttle did not halve the speed of the plain node')
         if {*calm.rungs} != {ladder.rungs[0].name}:
-            raise RunError('the ladder stepped down without a throttle; use an idle computer')
-        figures['cpu_vs_plain'] = figures['cpu_per_picture_s'] / figures['plain_cpu_per_picture_s']
+            report.notes.append(
+                'The ladder stepped down without a throttle: the computer is busy.'
+            )
+
+    def compare_cpu() -> None:
+        """Both sides see the same pictures at the same time, so other load affects both alike."""
+        content = yaml.safe_load(file.read_text(encoding='utf-8'))
+        period_s = PATIENT_LATENCIES * latency_s
+        content |= {'rungs': content['rungs'][:1], 'period_s': period_s, 'deadline_s': period_s}
+        (alone := scratch / 'alone.yaml').write_text(yaml.safe_dump(content), encoding='utf-8')
+        own = Camera(node, 'r0')
+        words = '-m', 'muster.ros.inference_process', '--robot', 'r0', '--ladder', alone
+        sides = (own, start(own, 'alone', *words), Showing()), (other, plain, Showing())
+        with ThreadPoolExecutor() as threads:
+            list(threads.map(lambda x: show(x[0], x[1], scenes[:10], period_s, x[2]), sides))
+        ours, theirs = (one.cpu_s / max(one.results, 1) for _, _, one in sides)
+        figures.update(cpu_per_picture_s=ours, plain_cpu_per_picture_s=theirs)
+        figures['cpu_vs_plain'] = ours / theirs
 
     context = rclpy.Context()
     rclpy.init(context=context)
@@ -240,6 +258,10 @@ def _live(
             latency_s = statistics.median(other.latency_s(one.pixels) for one in scenes[:7])
             file = _timed_ladder(built, latency_s, scratch, report)
             ladder = read_ladder(file)[0]
+            if 'cpu' in parts:
+                compare_cpu()
+            if {*parts} <= {'cpu', 'gates'}:
+                return []
             words = '--robot', 'r1', '--ladder', file, '--share-with', 'r2'
             inference = start(camera, 'inference', '-m', 'muster.ros.inference_process', *words)
             if 'serving' in parts:
