@@ -53,7 +53,7 @@ def draw_camera_walk(history: History, walk: CameraWalk, start: float, file: Pat
     for fault in (one for one in history if one.kind == FAULT_INJECTED):
         for axes in (rungs, ages, speeds):
             axes.axvline(fault.at - start, color='#999999', linestyle=':')
-        text = f'{fault.subject}:\n{fault.data.get("failure", "")}'.replace('_', '\n')
+        text = '\n'.join((fault.subject, *str(fault.data.get('failure', '')).split('_')))
         rungs.text(fault.at - start, -0.7, text, fontsize=8, va='bottom', ha='center')
     for axes in (rungs, ages, speeds):
         axes.spines[['top', 'right']].set_visible(False)
