@@ -3,6 +3,7 @@
 
 """A robot whose camera ladder is briefly blind stands, keeps its task, and goes on."""
 
+import itertools
 from types import SimpleNamespace
 
 import pytest
@@ -46,7 +47,7 @@ def test_a_short_gap_keeps_the_attempt_and_stops_its_clock(robot, is_frozen):
     assert 'no fresh results' in robot.alerts['sensor_failed']
     run_ladder(robot)
     assert robot.walks() and robot.executor.execution is attempt
-    assert max(after - before for before, after in zip(clocks, clocks[1:], strict=False)) < 0.2
+    assert max(after - before for before, after in itertools.pairwise(clocks)) < 0.2
 
 
 @pytest.mark.parametrize('has_results', [False, True])
