@@ -64,8 +64,8 @@ READERS = {
     'backup': (lambda path: reading(path).__enter__(), 'backup'),
 }
 PARTS_OF_THOSE = {'bytes', 'limited', 'yaml', 'arrivals', 'trainings'}
-WITHOUT_LIMIT = {'graph', 'inputs', 'samples', 'range'}
-"""Models and their samples."""
+WITHOUT_LIMIT = {'graph', 'inputs', 'sample', 'samples', 'json', 'range'}
+"""Models, their descriptions, their samples and their labels."""
 ARCHIVES = ('xlsx', 'npz', 'backup')
 DEEP = 20_000
 ALIASES = 'a0: &a0 text\n' + ''.join(f'a{n + 1}: &a{n + 1} [*a{n}, *a{n}]\n' for n in range(40))

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import gc
 import sys
 
 import pytest
@@ -49,11 +50,13 @@ def most_calls_of_a_step(team: Team, work) -> int:
                 calls.append(0)
 
     former = sys.getprofile()
+    gc.disable()  # A collection would run the finalizers of earlier tests.
     sys.setprofile(count)
     try:
         work(team)
     finally:
         sys.setprofile(former)
+        gc.enable()
     return max(calls)
 
 
@@ -109,33 +112,25 @@ def test_an_urgent_task_in_the_middle_goes_first(is_inherited):
 def test_a_snapshot_is_spread_over_steps_and_survives_a_restart(monkeypatch):
     monkeypatch.setattr(ledger_module, 'SLICE_ROWS', 20)
 
-    def longest(count):
+    def served_meanwhile(count):
         team = team_with([NEVER] * count)
-        team.run(3.0)
         replica = team['r1'].machine.replica
         replica._compact_every = 1
-
-        def work(team):
-            for number in range(count):
-                team.ask(Cancel(f'cancel {number}', task_name(number + 1)))
-                team.run(0.01)
-                if replica.raft.log.snapshot.index:
-                    return
-
-        calls = most_calls_of_a_step(team, work)
-        snapshot, expected = Ledger(), replica.ledger.encode()
+        for number in range(count):
+            team.ask(Cancel(f'cancel {number}', task_name(number + 1)))
+            team.run(0.01)
+            if replica.raft.log.snapshot.index:
+                break
+        snapshot, expected = Ledger(), dict(replica.ledger.tasks)
         snapshot.restore(replica.raft.log.snapshot.data)
-        assert len(snapshot.open_tasks()) > len(replica.ledger.open_tasks())
         team.run(0.1)
         team.kill('r1')
         team.boot('r1')
         team.run_until(lambda: team['r1'].machine.replica.is_settled)
-        before = Ledger()
-        before.restore(expected)
-        assert team['r1'].machine.ledger.tasks == before.tasks
-        return calls
+        assert team['r1'].machine.ledger.tasks == expected
+        return snapshot.count_open - replica.ledger.count_open
 
-    assert longest(4 * SEARCHED) < 1.2 * longest(2 * SEARCHED)
+    assert served_meanwhile(2000) > 1.5 * served_meanwhile(1000) > 0
 
 
 def troubled_team(backlog: list[dict], trouble: str) -> Team:

@@ -38,7 +38,8 @@ from muster.ros.base.parameters import AUTOSTART, declare
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.faults.simulated_radio import SimulatedRadio
-from muster.ros.inference.diagnostics import cache_status, ladder_status, sharing_status
+from muster.ros.inference.diagnostics import cache_status, sharing_status
+from muster.ros.inference.diagnostics import ladder_status as _status
 from muster.ros.inference.model_desk import ModelDesk
 from muster.ros.inference.model_exchange import ModelExchange
 from muster.ros.inference.model_news import ModelNews
@@ -325,7 +326,7 @@ class InferenceNode(BaseLifecycleNode):
             if ladder.feed is not None:
                 ladder.feed.look_after()
             told = ladder.report()
-            status = ladder_status(self._robot, name, desk.respondent, desk.pool.workers)
+            status = _status(self._robot, name, desk.respondent, desk.pool.workers)
             status.values = [*status.values, *(one for one in told.values if one.key != 'rung')]
             if told.level > status.level:
                 status.level, status.message = told.level, told.message

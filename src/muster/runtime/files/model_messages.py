@@ -46,6 +46,7 @@ PATTERNS = {
     '^[a-z0-9][a-z0-9_-]{0,60}$': 'up to 61 lower-case letters, digits, - and _, not - or _ first',
     '^([0-9a-f]{64})?$': '64 hexadecimal digits in lower case',
     '^[1-9][0-9]{0,3}x[1-9][0-9]{0,3}$': 'a width and a height in pixels, such as 640x480',
+    '^(labels_[0-9a-f]{12})?$': 'labels_ and 12 hexadecimal digits, as the builder writes it',
     r'^[^\s/]{0,15}$': 'up to 15 characters, without spaces or /',
     r'^[^#|+\s]+$': 'the name of one ladder, without spaces, #, | or +',
 }

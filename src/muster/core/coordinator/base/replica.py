@@ -553,7 +553,8 @@ class Replica:
             self._propose_all(now)
         if not self.raft.has_news():
             return False
-        self._continue_snapshot()
+        if self._snapshot is not None:
+            self._continue_snapshot()
         ready = self.raft.ready()
         if ready.records:
             self._write(ready)
