@@ -21,6 +21,9 @@ OPTIONAL = (
     'rmf_door_msgs',
     'rmf_lift_msgs',
     'tf2_msgs',
+    'vision_msgs',
+    # A model hub, which not every network reaches.
+    'cannot be downloaded from',
     # Privileges, which no download can give.
     'needs root and network namespaces',
     'file systems cannot be mounted',

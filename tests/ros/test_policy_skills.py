@@ -220,6 +220,6 @@ def test_images_are_decoded_to_rgb_or_refused():
     image.height = 3
     with pytest.raises(ConfigurationError, match='camera has 10 bytes'):
         decode(image, 'camera')
-    image.encoding = 'yuv422'
+    image.encoding = 'nv21'
     with pytest.raises(ConfigurationError, match='publish one of rgb8'):
         decode(image, 'camera')
