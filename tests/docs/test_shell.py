@@ -15,6 +15,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 from cli.test_split import write_model
+from tiny_detector import write_picture_ladder
 
 from .pages import DOCS, ROOT, blocks, conversation, shown_commands
 
@@ -78,6 +79,8 @@ def folder(tmp_path: Path) -> Path:
     shutil.copy(ROOT / 'config/scenarios/warehouse.yaml', tmp_path / 'scenario.yaml')
     np.save(tmp_path / 'grasp_training.npy', np.random.default_rng(0).normal(size=(100, 3)))
     write_model(tmp_path).rename(tmp_path / 'detector.onnx')
+    (tmp_path / 'people_ladder').mkdir()
+    write_picture_ladder(tmp_path / 'people_ladder')
     return tmp_path
 
 
