@@ -5,7 +5,7 @@
 
 import pytest
 from diagnostic_msgs.msg import DiagnosticStatus, KeyValue
-from geometry_msgs.msg import PoseArray
+from geometry_msgs.msg import Point, Pose, PoseArray
 from muster_msgs.msg import BodyLimits, SensedObject, SensedObjects
 from tests.inputs.detectors import DRIVERS, people
 from tests.inputs.lone_robot import lone_robot
@@ -34,10 +34,35 @@ def test_a_queue_before_a_detector_stops_the_robot(topic, clock):
         assert robot.walks() and not robot.alerts['sensor_failed']
 
 
-def test_a_detector_that_is_late_from_the_start_stops_the_robot():
+@pytest.mark.parametrize(('behind_s', 'share'), [(0.9, 1.0), (2.0, 0.5), (4.0, 0.25), (9.0, 0.25)])
+def test_a_steady_delay_or_a_clock_that_is_behind_slows_the_robot(behind_s, share):
+    """Stamps cannot tell the two apart. Such a driver works, until its delay grows."""
     with lone_robot() as robot:
-        robot.drivers['neighbours'] = lambda: robot.stamped(people(), 2.0)
-        assert robot.stops(0)
+        robot.drivers['neighbours'] = lambda: robot.stamped(people(), behind_s)
+        robot.walked(1)
+        assert robot.walked(20) == pytest.approx(10 * share, abs=0.1)
+        assert ('neighbours' in robot.alerts.get('input_unstamped', '')) == (share < 1)
+        robot.drivers['neighbours'] = lambda: robot.stamped(people(), behind_s + 0.7)
+        assert robot.stops()
+
+
+@pytest.mark.parametrize('behind_s', [3.0, 90.0, -5.0])
+def test_the_time_of_sending_tells_a_computers_clock_from_a_delay(behind_s):
+    with lone_robot() as robot:
+
+        def walked(seconds, driver_s=0.1, network_s=0.0):
+            metres = 0.0
+            for _ in range(10 * seconds):
+                sent_ns = round(1e9 * (robot.now - behind_s - network_s))
+                message = robot.stamped(people(), behind_s + network_s + driver_s)
+                for callback, _ in robot.node.listeners['neighbours']:
+                    callback(message, {'source_timestamp': sent_ns})
+                metres += robot.walked(0.1)
+            return metres
+
+        assert walked(20) > 9.5 and 'neighbours' in robot.alerts['input_unstamped']
+        assert walked(5, driver_s=2.0) == 0 and walked(5) > 2
+        assert walked(5, network_s=2.0) == 0
 
 
 @pytest.mark.parametrize('stamp', [0, 5])
@@ -110,6 +135,25 @@ def test_a_person_is_placed_by_where_the_robot_was_and_beside_those_of_a_driver(
     seen = sorted(one.x for one in robot.body.view(robot.now).neighbours)
     assert seen == pytest.approx([-9.0, robot.at.real - 1.0 + 5.0], abs=0.06)
     assert robot.stops()  # The team file requires that driver.
+
+
+def test_a_person_who_leaves_the_picture_at_its_side_is_remembered(camera_robot):
+    robot = camera_robot
+    robot.wish, message = Twist2D(), nobody(robot, 0.0)
+    message.poses = [Pose(position=Point(x=x, y=y)) for x, y in ((1.0, 0.8), (2.0, 0.0))]
+    robot.walked(1)
+    robot.say('neighbours', robot.stamped(message))
+    robot.drivers['neighbours'] = lambda: nobody(robot, 0.0)
+
+    def known_after(seconds):
+        robot.walked(seconds)
+        return [(one.x, one.y) for one in robot.body.view(robot.now).neighbours]
+
+    assert known_after(10) == [(1.0, 0.8)]  # The camera shows that the other one has gone.
+    assert known_after(6) == []
+    robot.say('neighbours', robot.stamped(message))
+    robot.yaw = 0.7
+    assert known_after(1) == [(2.0, 0.0)]
 
 
 def test_a_cameras_problem_becomes_an_alert(camera_robot):

@@ -5,7 +5,12 @@
 
 from __future__ import annotations
 
+import inspect
+from collections.abc import Callable, Mapping
+from typing import Any
+
 from builtin_interfaces.msg import Time
+from rclpy.node import Node
 
 
 class Stamps:
@@ -28,3 +33,21 @@ class Stamps:
 def seconds(stamp: Time) -> float:
     """A stamp as one number."""
     return float(stamp.sec + 1e-9 * stamp.nanosec)
+
+
+def with_send_time(callback: Callable[[Any, float], None]) -> Callable[..., None]:
+    """Make a subscription's callback that also gets the time [s] at which a message was sent.
+
+    That is 0 on Humble. Later releases tell it only to a callback that requires two arguments.
+    """
+
+    def hear(message: Any, info: Mapping[str, Any] | None = None) -> None:
+        callback(message, 1e-9 * info['source_timestamp'] if info else 0.0)
+
+    hear.__signature__ = inspect.signature(lambda message, info: None)  # type: ignore[attr-defined]
+    return hear
+
+
+def node_time(node: Node) -> float:
+    """[s] on a node's clock."""
+    return float(node.get_clock().now().nanoseconds) * 1e-9

@@ -18,6 +18,7 @@ from muster.models.selection.signature import BAD_INPUT, InputError
 from muster.models.selection.verdict import Values, is_sound
 from muster.models.serving.worker_pool import Result
 from muster.models.vision.pictures import compressed, from_depth
+from muster.ros.base.stamps import node_time
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import WakeTimer
 from muster.ros.inference.camera_input import CameraInput, Frame
@@ -46,7 +47,7 @@ class CameraFeed:
         file = desk.respondent.file
         assert file.camera is not None
         is_simulated = node.get_parameter('use_sim_time').value
-        self.time = partial(_node_time, node) if is_simulated else steady_now
+        self.time = partial(node_time, node) if is_simulated else steady_now
         self.last: Delivered | None = None
         self._desk, self._teammates, self._on_news = desk, teammates, on_news
         self._camera, self._max_age_s = file.camera, file.max_age_s
@@ -193,7 +194,3 @@ class CameraFeed:
         if not self._is_closed:
             self._on_news()
             self._due.set(self._next_at - steady_now())
-
-
-def _node_time(node: Node) -> float:
-    return float(node.get_clock().now().nanoseconds) * 1e-9

@@ -31,9 +31,12 @@ from muster.models.vision.pictures import Bytes, from_rgb
 from muster.models.vision.positions import Lens
 from muster.models.vision.settings import CameraSource
 from muster.ros.base.images import decode, decode_depth
+from muster.ros.base.stamps import node_time
 
 PAIRED_S = 0.1
 """[s] by which the stamps of a picture and its depth may differ."""
+DRIVER_S = 1.0
+"""[s] No driver takes so long, so stamps that have always been older are of another clock."""
 KEPT_PICTURES = 8
 """Among which the partner of a late depth picture is looked for."""
 _KINDS = {
@@ -78,7 +81,7 @@ class CameraInput:
         time: Callable[[], float],
         on_arrival: Callable[[], None],
     ) -> None:
-        self.age = StampAge()
+        self.age = StampAge(DRIVER_S)
         self._node, self._time, self._on_arrival = node, time, on_arrival
         info = camera.info_topic if camera.needs_positions else ''
         topics = {'picture': camera.topic, 'depth': camera.depth, 'info': info}
@@ -168,7 +171,7 @@ class CameraInput:
             now, stamp_s, last = self._time(), _stamp_s(data), self._last
             if stamp_s and last is not None and data == last.data:
                 return  # The driver repeats its last picture.
-            clock_s = float(self._node.get_clock().now().nanoseconds) * 1e-9
+            clock_s = node_time(self._node)
             self._last = _Arrival(data, stamp_s, now - self.age.age_s(stamp_s, now, clock_s))
             self._pictures.append(self._last)
         else:

@@ -23,7 +23,7 @@ from muster.core.types import Pose2D, RobotReport, separation
 from muster.execution.skills import BodyView, Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
-from muster.ros.base.stamps import Stamps, seconds
+from muster.ros.base.stamps import Stamps, node_time, seconds
 from muster.ros.base.steady import steady_now
 from muster.ros.base.work_time import WorkTime
 from muster.ros.skills.battery import BatteryGauge
@@ -73,7 +73,7 @@ class Body:
         sensing_timeout_s: Callable[[], float] = lambda: 1.0,
     ) -> None:
         is_simulated = bool(node.get_parameter('use_sim_time').value)
-        self.time = partial(_node_time, node) if is_simulated else steady_now
+        self.time = partial(node_time, node) if is_simulated else steady_now
         self.work_time = WorkTime(node).now
         """[s] Never jumps, and passes as fast as the world does."""
         self.localisation = Localisation(
@@ -369,7 +369,3 @@ class Body:
     def _on_holding(self, message: Bool) -> None:
         self._is_holding = message.data
         self._watches[names.IS_HOLDING].hear(message.data, self.time())
-
-
-def _node_time(node: LifecycleNode) -> float:
-    return float(node.get_clock().now().nanoseconds) * 1e-9

@@ -19,12 +19,14 @@ from rclpy.node import Node
 from rclpy.publisher import Publisher
 from rclpy.subscription import Subscription
 
-from muster.core.health.stamp_age import AHEAD_S, StampAge
+from muster.core.health.handicaps import Handicap
+from muster.core.health.stamp_age import AHEAD_S, OTHER_CLOCK, StampAge
 from muster.core.types import LEVEL_MARK, Pose2D, separation
+from muster.execution.safeguards.people_memory import PeopleMemory
 from muster.execution.safeguards.pose_check import Shift
 from muster.execution.skills import CAMERA, HELD, Sight
 from muster.ros.base import names, qos
-from muster.ros.base.stamps import seconds
+from muster.ros.base.stamps import node_time, seconds, with_send_time
 from muster.ros.skills.detector_watch import PERIOD_S, DetectorWatch
 from muster.ros.skills.localisation import FLOOR_FRAME, Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import TransformError, frame_name
@@ -73,10 +75,13 @@ class Detections:
         self._sight_age, self._sight_max_age_s = StampAge(), 0.0
         self._looking: Subscription | None = None
         self._sightings: Publisher | None = None
-        node.create_subscription(PoseArray, names.NEIGHBOURS, guard(self._hear), qos.SENSORS)
-        node.create_subscription(
-            SensedObjects, names.OBJECTS, guard(self._on_objects), qos.SENSORS
-        )
+        self._memory = PeopleMemory()
+        self._subscribe(PoseArray, names.NEIGHBOURS, self._hear)
+        self._subscribe(SensedObjects, names.OBJECTS, self._on_objects)
+
+    def _subscribe(self, kind: type, topic: str, hear: Callable[[Any, float], None]) -> Any:
+        callback = with_send_time(self._guard(hear))
+        return self._node.create_subscription(kind, topic, callback, qos.SENSORS)
 
     def expect_camera(self, max_age_s: float, has_neighbours: bool, has_sightings: bool) -> None:
         """Take the results of a camera ladder, for as long as it says.
@@ -102,17 +107,25 @@ class Detections:
     def look(self, looks: bool) -> None:
         """Listen to `sightings`, or stop. A detector may work only while somebody listens."""
         if looks and self._looking is None:
-            self._looking = self._node.create_subscription(
-                SensedObjects, names.SIGHTINGS, self._guard(self._on_sightings), qos.SENSORS
-            )
+            self._looking = self._subscribe(SensedObjects, names.SIGHTINGS, self._on_sightings)
         elif not looks and self._looking is not None:
             self._node.destroy_subscription(self._looking)
             self._looking = self.sight = None
 
     def failed(self, grace_s: float = 0.0) -> list[str]:
         """Return the detectors that have been silent or late for longer than this."""
-        now, limit_s = self._time(), max(self._timeout_s(), PERIOD_S)
+        now, limit_s = self._time(), self._limit_s
         return [name for name, one in self.watches.items() if one.failed_s(now, limit_s) > grace_s]
+
+    def handicap(self) -> Handicap:
+        """The speed limit for detections that are old."""
+        now, limit_s = self._time(), self._limit_s
+        factor, name = min((x.speed_factor(now, limit_s), n) for n, x in self.watches.items())
+        return Handicap(factor, reason=self._problem_of(name) if factor < 1.0 else '')
+
+    @property
+    def _limit_s(self) -> float:
+        return max(self._timeout_s(), PERIOD_S)
 
     def neighbours(self, failed: Collection[str]) -> tuple[Pose2D, ...]:
         found = (poses for name, poses in self._neighbours.items() if name not in failed)
@@ -134,17 +147,18 @@ class Detections:
     def doubts(self) -> Iterator[str]:
         """Describe the detectors whose delays cannot be told from their stamps."""
         ages = {name: one.age for name, one in self.watches.items() if name != CAMERA}
-        return (
-            f'{self._node.resolve_topic_name(topic)} {age.problem}'
-            for topic, age in (*ages.items(), (names.SIGHTINGS, self._sight_age))
-            if age.problem
-        )
+        limit_s = max(self._limit_s, self._sight_max_age_s)
+        for topic, age in (*ages.items(), (names.SIGHTINGS, self._sight_age)):
+            most_s = limit_s if topic == names.SIGHTINGS else self._limit_s
+            is_behind = most_s < age.least_s < math.inf
+            if problem := age.problem or is_behind * f'is always late, or {OTHER_CLOCK}':
+                yield f'{self._node.resolve_topic_name(topic)} {problem}'
 
     def _problem_of(self, name: str) -> str:
         if name == CAMERA:
             return 'its camera ladder gives no fresh results: check the camera and the computer'
         topic = self._node.resolve_topic_name(name)
-        if self.watches[name].age_s <= max(self._timeout_s(), PERIOD_S):
+        if self.watches[name].age_s <= self._limit_s:
             return f'no new valid data on {topic}: check the driver and its frame'
         return (
             f'the data on {topic} is too old: have its detector take only the newest picture, '
@@ -153,7 +167,7 @@ class Detections:
 
     def _clocks(self) -> tuple[float, ...]:
         """A detector may share the clock of the odometry, on another computer."""
-        own = float(self._node.get_clock().now().nanoseconds) * 1e-9
+        own = node_time(self._node)
         if not (self._poses and self._odometry_stamp_s):
             return (own,)
         other = self._odometry_stamp_s + self._time() - self._poses[-1][0]
@@ -168,7 +182,7 @@ class Detections:
         robot = self._pose_before(age_s)
         return Shift(complex(robot.x, robot.y), robot.yaw).apply(seen)
 
-    def _hear(self, message: PoseArray) -> None:
+    def _hear(self, message: PoseArray, sent_s: float) -> None:
         frame, given = frame_name(message.header.frame_id), message.poses
         is_camera = frame == FLOOR_FRAME and self.watches[CAMERA].is_expected
         name = CAMERA if is_camera else names.NEIGHBOURS
@@ -187,12 +201,15 @@ class Detections:
             if None not in poses:
                 reading = [(one.position.x, one.position.y, one.orientation.z) for one in given]
                 self.watches[name].hear(
-                    reading, self._time(), message.header.stamp, self._clocks()
+                    reading, self._time(), message.header.stamp, self._clocks(), sent_s
                 )
         age_s = self.watches[name].age_s
-        self._neighbours[name] = tuple(
+        seen = tuple(
             self._from_base(one, age_s) if is_relative else one for one in poses if one is not None
         )
+        if is_camera and is_relative:
+            seen = self._memory.update(seen, self._pose_before(age_s), self._time() - age_s)
+        self._neighbours[name] = seen
 
     def _things(self, message: SensedObjects) -> Iterator[tuple[str, Pose2D]]:
         """An object on another level than the robot has `@` and that level after its name."""
@@ -203,16 +220,17 @@ class Detections:
             if all(map(math.isfinite, (one.x, one.y, one.yaw))):
                 yield name, Pose2D(one.x, one.y, one.yaw, level)
 
-    def _on_objects(self, message: SensedObjects) -> None:
+    def _on_objects(self, message: SensedObjects, sent_s: float) -> None:
         things = dict(self._things(message))
         self.held = tuple(name.removeprefix(HELD) for name in things if name.startswith(HELD))
         self.objects = {name.removeprefix(HELD): at for name, at in things.items()}
-        self.watches[names.OBJECTS].hear(self.objects, self._time(), message.stamp, self._clocks())
+        watch = self.watches[names.OBJECTS]
+        watch.hear(self.objects, self._time(), message.stamp, self._clocks(), sent_s)
 
-    def _on_sightings(self, message: SensedObjects) -> None:
+    def _on_sightings(self, message: SensedObjects, sent_s: float) -> None:
         """A late picture still shows what the robot is looking at, unless it has moved since."""
         stamp_s, now = seconds(message.stamp), self._time()
-        age_s = self._sight_age.age_s(stamp_s, now, *self._clocks())
+        age_s = self._sight_age.age_s(stamp_s, now, *self._clocks(), sent_s=sent_s)
         is_late = age_s > (self._sight_max_age_s or self._timeout_s())
         if is_late and self._has_moved(age_s):
             self.sight = None
@@ -229,7 +247,7 @@ class Detections:
     def _place_sightings(self, message: SensedObjects) -> None:
         if not self._poses or self._sightings is None:
             return
-        age_s, placed = self._clocks()[0] - seconds(message.stamp), []
+        age_s, placed = node_time(self._node) - seconds(message.stamp), []
         for one in message.objects:
             at = self._from_base(Pose2D(one.x, one.y, one.yaw), age_s)
             placed.append(SensedObject(name=one.name, x=at.x, y=at.y, yaw=at.yaw))

@@ -5,7 +5,8 @@
 
 A detector must keep publishing if the team file names it, or once it has steadily repeated that it
 detects nothing. Other repeats prove nothing: a driver may publish only while it sees something.
-A message that is too old when it arrives is no better than silence.
+A message that is too old when it arrives is no better than silence. But a detector whose messages
+have always been old may only have a clock that is behind, so it slows the robot down instead.
 """
 
 from __future__ import annotations
@@ -15,11 +16,13 @@ from collections.abc import Sequence
 
 from builtin_interfaces.msg import Time
 
-from muster.core.health.stamp_age import StampAge
+from muster.core.health.stamp_age import AHEAD_S, StampAge
 from muster.ros.base.stamps import Stamps, seconds
 
 REPEATS_S, PERIOD_S = 2.0, 0.6
 """[s] for which a periodic driver repeats an empty reading, and at most between two of those."""
+SLOWEST = 0.25
+"""The lowest share of its speed to which an old detection limits a robot."""
 
 
 class DetectorWatch:
@@ -40,14 +43,19 @@ class DetectorWatch:
         self._heard_at, self._empty_since = -math.inf, math.inf
 
     def hear(
-        self, reading: object, now: float, stamp: Time | None = None, clocks: Sequence[float] = ()
+        self,
+        reading: object,
+        now: float,
+        stamp: Time | None = None,
+        clocks: Sequence[float] = (),
+        sent_s: float = 0.0,
     ) -> None:
-        """Note a valid message. A reading is false if nothing is detected. `clocks` are as for
-        `StampAge`."""
+        """Note a valid message. A reading is false if nothing is detected. `clocks` and `sent_s`
+        are as for `StampAge`."""
         if stamp is not None:
             if self._stamps.repeats(stamp, reading):
                 return
-            self.age_s = self.age.age_s(seconds(stamp), now, *clocks)
+            self.age_s = self.age.age_s(seconds(stamp), now, *clocks, sent_s=sent_s)
         since = now if now - self._heard_at > PERIOD_S else min(self._empty_since, now)
         self._heard_at, self._empty_since = now, math.inf if reading else since
         self.is_expected |= self.is_required or now - self._empty_since >= REPEATS_S
@@ -60,8 +68,16 @@ class DetectorWatch:
         """[s] for which it has been silent or late beyond a timeout; not positive if it works."""
         if self.max_age_s:
             return self.silent_s(now) + self.age_s - self.max_age_s
-        is_late = self.age_s > timeout_s and (
-            self.is_expected or now - self._heard_at <= REPEATS_S
-        )
+        is_late = self._age_s(now) > max(timeout_s, self.age.least_s + AHEAD_S)
         self._late_since = min(self._late_since, self._heard_at) if is_late else math.inf
         return max(self.silent_s(now) - timeout_s, now - self._late_since + 1e-9)
+
+    def speed_factor(self, now: float, timeout_s: float) -> float:
+        """The share of its speed at which a robot covers no more during the delay than it
+        otherwise would in the timeout. A ladder sets its own limit."""
+        age_s = 0.0 if self.max_age_s else self._age_s(now)
+        return max(timeout_s / max(age_s, timeout_s), SLOWEST)
+
+    def _age_s(self, now: float) -> float:
+        """A driver that publishes only on change has nothing under way once it is silent."""
+        return self.age_s if self.is_expected or now - self._heard_at <= REPEATS_S else 0.0

@@ -25,6 +25,8 @@ from muster.runtime.files.yaml_file import read_yaml
 
 PATIENCE_S, STARTS_S = 2.0, 10.0
 """[s] that a problem lasts before its alert, and that drivers and models get to start."""
+DETECTORS = 'detectors'
+"""The source of the speed limit for old detections."""
 STATES = (names.IS_FALLEN, names.IS_HOLDING, names.IS_SITTING, names.LEVEL, names.POSE_ESTIMATE)
 REMEDIES = {
     'input_incompatible': '{}: it is not heard until that is changed',
@@ -98,6 +100,7 @@ class InputWatch:
         self._started_at = min(self._started_at, now)
         has_started, at, battery = now - self._started_at > STARTS_S, body.pose, body.battery
         has_lost_charge = battery.was_known and not battery.is_known(body.time())
+        body.note(DETECTORS, body.detections.handicap())
         found = {
             'input_incompatible': '; '.join(x for one in self.publishers for x in one.problems()),
             'sensor_ignored': self._sensors.ignored,
