@@ -42,6 +42,8 @@ def with_send_time(callback: Callable[[Any, float], None]) -> Callable[..., None
     """
 
     def hear(message: Any, info: Mapping[str, Any] | None = None) -> None:
+        if isinstance(message, tuple):  # The events executor passes both as one argument.
+            message, info = message
         callback(message, 1e-9 * info['source_timestamp'] if info else 0.0)
 
     hear.__signature__ = inspect.signature(lambda message, info: None)  # type: ignore[attr-defined]
