@@ -11,6 +11,7 @@ from typing import Any
 import click
 
 from muster.cli.arguments.quantities import Duration
+from muster.cli.models.options import max_samples_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 MODEL_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
@@ -142,14 +143,7 @@ def _pairs(ctx: click.Context, param: click.Parameter, given: tuple[str, ...]) -
     type=Duration(min=0.0, min_open=True),
     help='Time between requests. Default: the deadline.',
 )
-@click.option(
-    '--max-samples',
-    'most_samples',
-    default=200,
-    show_default=True,
-    type=click.IntRange(min=1),
-    help='Use at most this many samples, from the start.',
-)
+@max_samples_option
 @click.option('--name', help="Name of the ladder. Default: that of the model's file or folder.")
 @click.option(
     '--out',

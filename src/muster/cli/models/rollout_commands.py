@@ -16,6 +16,7 @@ import msgspec
 from muster.cli.arguments.quantities import Duration
 from muster.cli.client.connection import connect, url_option, uses_ros
 from muster.cli.client.order import order_options
+from muster.cli.models.options import max_samples_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.core.model_versions import Gates
 from muster.runtime.preparation import prepare_at_first_use
@@ -95,14 +96,7 @@ def _gate_options(command: Callable[..., Any]) -> Callable[..., Any]:
     help='With --labels: photographs on which the recall of each rung is measured first.',
 )
 @click.option('--labels', type=_FILE, help="What those photographs show, in COCO's JSON format.")
-@click.option(
-    '--max-samples',
-    'most_samples',
-    default=200,
-    show_default=True,
-    type=click.IntRange(min=1),
-    help='Use at most this many of them, from the start.',
-)
+@max_samples_option
 @click.option(
     '--against',
     type=_FILE,
