@@ -17,6 +17,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
+from muster.core.rollout.detections import overlaps
 from muster.models.functions import find_function
 
 Array = NDArray[Any]
@@ -99,14 +100,6 @@ def find_decoder(name: str, folder: Path = Path()) -> Decoder:
     return DECODERS.get(name) or find_function('decoder', name, DECODERS, 'output', folder)
 
 
-def overlaps(box: Array, others: Array) -> Array:
-    """Return the intersection over union of one box with each of some others."""
-    low, high = np.maximum(box[:2], others[:, :2]), np.minimum(box[2:4], others[:, 2:4])
-    shared = (high - low).clip(0.0).prod(axis=1)
-    areas = (others[:, 2:4] - others[:, :2]).prod(axis=1) + (box[2:4] - box[:2]).prod()
-    return np.asarray(shared / np.maximum(areas - shared, 1e-12))
-
-
 def _queries(output: ModelOutput, scores: int) -> tuple[Array, Array]:
     tensors = output.tensors
     logits, boxes, *_ = (*tensors.values(), np.empty(0))
@@ -131,7 +124,7 @@ def _suppressed(rows: Array) -> Array:
     while len(rows) and len(kept) < MOST_BOXES:
         best, rows = rows[0], rows[1:]
         kept.append(best)
-        rows = rows[(rows[:, 5] != best[5]) | (overlaps(best, rows) < OVERLAP)]
+        rows = rows[(rows[:, 5] != best[5]) | (overlaps(best[None], rows)[0] < OVERLAP)]
     return np.reshape(kept, (-1, 6))
 
 
