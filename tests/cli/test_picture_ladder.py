@@ -118,6 +118,9 @@ def findings(file):
     ('fields', 'severity', 'words'),
     [
         ({'preprocess': {'size': '64x48', 'layout': 'nhwc'}}, 'error', 'fails on its sample'),
+        ({'preprocess': {'size': '64x48', 'layout': 'nhwc'}}, 'error', '48, 64, 3], so change'),
+        ({'preprocess': {'size': '64x48', 'mean': [124, 116, 104]}}, 'warning', 'scale: 1'),
+        ({'camera': CAMERA | {'topic': 'camera/depth/image_raw'}}, 'warning', 'camera.depth'),
         ({'decoder': DETR['decoder'] | {'name': 'rt_detr'}}, 'error', "decoder's name and labels"),
         ({'camera': CAMERA | {'neighbours': ['people']}}, 'error', 'the nearest are person'),
         ({'sample': 'detector.onnx'}, 'error', 'send a JPEG'),

@@ -15,10 +15,11 @@ from muster.models.selection.delivery import AGED_FACTOR
 from muster.models.serving.ladder_file import LadderFile, locate_sample, read_ladder
 from muster.models.serving.loaded_rungs import load_of
 from muster.models.serving.picture_model import open_model
-from muster.models.vision.settings import CameraSource
+from muster.models.vision.settings import CameraSource, PreprocessEntry
 from muster.sites.world_checks import Finding, Severity
 
 TOPIC = re.compile(r'(~/|/)?[A-Za-z_]\w*(/[A-Za-z_]\w*)*', re.ASCII)
+DEPTH_TOPIC = re.compile(r'(^|/)(depth|depth_registered|aligned_depth_to_color)/image\w*$')
 COMPRESSED = ('compressed', 'compressedDepth')
 UNREAD = ('camera_info', 'compressedDepth', 'theora', 'zstd', 'ffmpeg', 'points')
 """The last parts of topics beside a camera's pictures that carry no readable picture."""
@@ -29,6 +30,8 @@ def check_ladder(path: Path, robots: int = 1) -> Iterator[Finding]:
     ladder, models = read_ladder(path)
     if ladder.camera:
         yield from _check_camera(ladder.camera, robots)
+    if ladder.preprocess:
+        yield from _check_preprocess(ladder.preprocess)
     if not (ladder.preprocess or ladder.sample):
         return
     seconds, problems = {}, dict[str, list[str]]()
@@ -49,6 +52,21 @@ def check_ladder(path: Path, robots: int = 1) -> Iterator[Finding]:
     yield from _check_times(ladder, seconds)
 
 
+def _check_preprocess(settings: PreprocessEntry) -> Iterator[Finding]:
+    """Some libraries state mean and std for pixels from 0 to 255. With scaled pixels, the model
+    then runs without an error, and sees the same dark picture every time."""
+    brightest = 255 * settings.scale
+    for field, values in (('mean', settings.mean), ('std', settings.std)):
+        if max(values) > 2 * brightest and field in settings.model_fields_set:
+            yield Finding(
+                Severity.WARNING,
+                'pixel_range',
+                f'preprocess.{field} is {list(values)}, but the scaled pixels run from 0 to '
+                f'{brightest:.3g}; set `scale: 1` if it is meant for pixels from 0 to 255',
+            )
+            return
+
+
 def _check_camera(camera: CameraSource, robots: int) -> Iterator[Finding]:
     for field, topic in (('topic', camera.topic), ('info', camera.info), ('depth', camera.depth)):
         named = f'camera.{field} is {topic!r}'
@@ -61,6 +79,13 @@ def _check_camera(camera: CameraSource, robots: int) -> Iterator[Finding]:
                 f'{named}, so all {robots} robots read the same camera; give a name within the '
                 "robot's namespace, without the leading /",
             )
+    if DEPTH_TOPIC.search(camera.topic):
+        yield Finding(
+            Severity.WARNING,
+            'camera_topic',
+            f'camera.topic is {camera.topic!r}, which by its name carries depth; name the colour '
+            'picture there, and this one as camera.depth',
+        )
     if camera.needs_positions and camera.mount is None:
         yield Finding(
             Severity.WARNING,

@@ -99,7 +99,7 @@ class Model:
         name, specs = self._load.model.name, input_specs(self._network, self.inputs)
         if self._sample:
             if trouble := self._fails_with(self._sample):
-                raise ConfigurationError(f'{name} fails on its sample: {trouble}')
+                raise ConfigurationError(f'{name} fails on its sample: {trouble}; {self._remedy()}')
             # A provider might build a second engine for the second shape.
             small = self._sample if self._load.providers else _cropped(self._sample, self.inputs)
             is_whole = elements(small) == elements(self._sample)
@@ -114,6 +114,10 @@ class Model:
         raise ConfigurationError(
             f'{name} fails when it is tried with numbers of the shape {shapes}: {trouble}'
         )
+
+    def _remedy(self) -> str:
+        """Say what to do about a sample that the model cannot take."""
+        return "give a `sample` that is one of the model's real inputs"
 
     def _fails_with(self, question: Sequence[Values]) -> str:
         try:

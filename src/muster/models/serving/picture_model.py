@@ -55,6 +55,10 @@ class PictureModel(Model):
         except ConfigurationError as error:
             raise ConfigurationError(f'{load.model.name}: {error}') from None
 
+    def _remedy(self) -> str:
+        shapes = ' and '.join(str(list(one.shape)) for one in self._sample)
+        return f'preprocess gives it {shapes}, so change size, resize, layout or channels'
+
     def loaded(self) -> Loaded:
         settings = self._pipeline.settings
         seconds = typical_seconds(self._detect, self._picture, self._network, self._load.threads)
