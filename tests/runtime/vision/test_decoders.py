@@ -48,6 +48,13 @@ def test_a_decoder_finds_each_thing_once(export):
     assert rows[rows[:, 4] >= 0.5] == pytest.approx(np.array(FOUND), abs=1e-3)
 
 
+def test_yolo_keeps_two_people_who_overlap_as_ultralytics_does():
+    table = anchors()
+    table[1, 0] = 70  # an intersection over union of 0.6
+    rows = DECODERS['yolo'](ModelOutput({'output0': table.T[None]}, WIDTH, HEIGHT, 3, 0.5))
+    assert rows[rows[:, 5] == 2, 0].tolist() == [40, 50]
+
+
 @pytest.mark.parametrize('export', ['yolo v8', 'yolo v5', 'detr', 'rt_detr'])
 @pytest.mark.parametrize('decoder', DECODERS)
 def test_the_wrong_number_of_labels_is_refused(export, decoder):

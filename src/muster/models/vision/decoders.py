@@ -24,8 +24,9 @@ Array = NDArray[Any]
 MOST_CLASSES = 5
 """Of a classifier's result."""
 MOST_BOXES = 300
-OVERLAP = 0.45
-"""Intersection over union from which YOLO's weaker box of a class is suppressed."""
+OVERLAP, V5_OVERLAP = 0.7, 0.45
+"""Intersection over union above which YOLO's weaker box of a class is suppressed. These are the
+defaults of Ultralytics' own predictions."""
 
 
 @dataclass(frozen=True)
@@ -79,17 +80,17 @@ def yolo(output: ModelOutput) -> Array:
     if table.ndim != 2:
         raise ValueError('it needs a table of boxes')
     if table.shape[0] == 4 + count and table.shape[1] != 6:
-        rows = _rows(table[:4].T, table[4:].T)
+        rows, overlap = _rows(table[:4].T, table[4:].T), OVERLAP
     elif table.shape[1] == 6 and (count != 1 or len(table) <= MOST_BOXES):
         return table
     elif table.shape[1] == 5 + count:
-        rows = _rows(table[:, :4], table[:, 4:5] * table[:, 5:])
+        rows, overlap = _rows(table[:, :4], table[:, 4:5] * table[:, 5:]), V5_OVERLAP
     else:
         raise ValueError(
             f'with {count} labels it needs [1, {4 + count}, boxes], [1, boxes, {5 + count}] or '
             '[1, boxes, 6]'
         )
-    return _suppressed(rows[rows[:, 4] >= output.min_score])
+    return _suppressed(rows[rows[:, 4] >= output.min_score], overlap)
 
 
 DECODERS: Mapping[str, Decoder] = {one.__name__: one for one in (classes, detr, rt_detr, yolo)}
@@ -119,12 +120,12 @@ def _rows(boxes: Array, scores: Array) -> Array:
     return np.column_stack(columns)
 
 
-def _suppressed(rows: Array) -> Array:
+def _suppressed(rows: Array, overlap: float) -> Array:
     rows, kept = rows[np.argsort(-rows[:, 4])], list[Array]()
     while len(rows) and len(kept) < MOST_BOXES:
         best, rows = rows[0], rows[1:]
         kept.append(best)
-        rows = rows[(rows[:, 5] != best[5]) | (overlaps(best[None], rows)[0] < OVERLAP)]
+        rows = rows[(rows[:, 5] != best[5]) | (overlaps(best[None], rows)[0] <= overlap)]
     return np.reshape(kept, (-1, 6))
 
 
