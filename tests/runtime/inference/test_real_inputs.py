@@ -61,6 +61,15 @@ def test_a_sample_that_does_not_fit_is_named(tmp_path, arrays, words):
         Respondent(write_ladder(tmp_path, 'm', own('m.onnx'), sample='sample.npz'))
 
 
+def test_outputs_that_are_declared_for_one_size_print_nothing(tmp_path, capfd):
+    write_onnx(
+        tmp_path / 'm.onnx', 'm (float[n, c, h, w] x) => (float[n, 3, 96, 128] y) {y = Neg(x)}'
+    )
+    np.savez(tmp_path / 'sample.npz', FRAME)
+    Respondent(write_ladder(tmp_path, 'm', own('m.onnx'), sample='sample.npz')).close()
+    assert not capfd.readouterr().err
+
+
 def test_with_a_sample_no_shape_is_made_up(tmp_path):
     (tmp_path / 'm.py').write_text(TIMED.format(seconds=0))
     np.savez(tmp_path / 'sample.npz', FRAME)

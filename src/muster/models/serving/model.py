@@ -99,7 +99,9 @@ class Model:
         name, specs = self._load.model.name, input_specs(self._network, self.inputs)
         if self._sample:
             if trouble := self._fails_with(self._sample):
-                raise ConfigurationError(f'{name} fails on its sample: {trouble}; {self._remedy()}')
+                raise ConfigurationError(
+                    f'{name} fails on its sample: {trouble}; {self._remedy()}'
+                )
             # A provider might build a second engine for the second shape.
             small = self._sample if self._load.providers else _cropped(self._sample, self.inputs)
             is_whole = elements(small) == elements(self._sample)

@@ -28,6 +28,8 @@ CPU = f'CPU{SUFFIX}'
 CACHE_PREFIX = 'trt_engine_cache_prefix'
 LOCATION = b'\n\x08location'
 """The key of an external tensor's file, as protobuf writes it."""
+ERROR = 3
+"""ONNX Runtime's log severity that hides warnings."""
 FATAL = 4
 """ONNX Runtime's log severity at which a failed call is raised without also being printed."""
 
@@ -67,6 +69,10 @@ class OnnxNetwork:
         options = onnxruntime.SessionOptions()
         options.intra_op_num_threads = threads
         options.inter_op_num_threads = 1
+        if not providers:
+            # Exports such as DINOv2's take any size, but declare their outputs for one. Each call
+            # of another size would print a warning. A provider's warnings are worth reading.
+            options.log_severity_level = ERROR
         # Threads that spin between calls take a core from everything else.
         options.add_session_config_entry('session.force_spinning_stop', '1')
         options.add_session_config_entry(BESIDE, str(folder.absolute()))
