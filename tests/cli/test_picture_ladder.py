@@ -13,7 +13,7 @@ import yaml
 from click.testing import CliRunner
 from photo_sets import write_export, write_photographs
 from tiny_detector import DETR, encoded, scene, write_picture_ladder
-from tiny_models import write_encoder
+from tiny_models import write_encoder, write_onnx
 
 from muster.cli.main import cli
 from muster.models.building import picture_ladder
@@ -73,6 +73,23 @@ def test_an_export_and_photographs_become_a_ladder_that_finds_people(monkeypatch
     assert rows[:, [0, 1, 2, 3, 5]] == pytest.approx(np.array([[0.65, 0.55, 0.85, 0.95, 1]]))
     again = with_recalls(file, Path('photos'), labels, 200)
     assert (again.recall_basis, again.rungs[0].recall) == (ladder.recall_basis, 1.0)
+
+
+@pytest.mark.slow
+def test_a_model_that_only_claims_to_take_any_size_is_tried_at_its_own(monkeypatch):
+    graph = """vit (float[n, c, h, w] x) => (float[n, 3] y) {
+        placed = Add(x, positions) y = ReduceMean<axes = [2, 3], keepdims = 0>(placed) }"""
+    write_onnx(Path('vit.onnx'), graph, positions=np.zeros((1, 3, 224, 224), np.float32))
+    Path('names').write_text('red\ngreen\nblue')
+    write_photographs(Path('photos'), 1)
+    monkeypatch.setattr(picture_ladder, 'SCALES', (0.5,))
+    monkeypatch.setattr(picture_ladder, 'quantise', lambda *_, **__: [])
+    command = 'model ladder vit.onnx --samples photos --decoder classes --class-names names'
+    assert 'leave --size out' in ' '.join(muster(f'{command} --size 320x240').output.split())
+    done = muster(command)
+    assert done.exit_code == 0, done.output
+    assert 'leaving out 128x128' in done.output
+    assert 'ONNXRuntimeError' not in Path('vit_ladder/report.md').read_text()
 
 
 @pytest.mark.parametrize(

@@ -44,6 +44,8 @@ EVERY = 2
 """The frame-rate rung takes one picture in so many periods."""
 FRAME_S = 0.2
 """[s] that `max_age_s` allows between a camera's pictures."""
+RUNTIME_ERROR = '[ONNXRuntimeError]'
+"""Marks a failure inside the model, which comes without a remedy."""
 
 
 @dataclass(frozen=True)
@@ -73,9 +75,10 @@ def build_from_photographs(
         copy_model(path, models[rung], like=options.model if rung != FULL else None)
     # A wrong decoder should not cost the time of the quantisation.
     _measure(options, {FULL: _Variant(models[FULL], pipeline)}, held_out[:1])
+    sizes = _lower_sizes(models[FULL], pipeline, held_out[0], progress)
     feeds = _feeds(models[FULL], pipeline, calibration)
     failed = quantise(models, feeds, options.is_symmetric, progress, is_sparing=True)
-    variants = _variants(models, pipeline)
+    variants = _variants(models, pipeline, sizes)
     progress(f'measuring {len(variants)} candidates on {len(held_out)} photographs')
     results = _measure(options, variants, held_out)
     measured, recalls = judge.candidates({n: x.model for n, x in variants.items()}, results)
@@ -129,24 +132,37 @@ def _feeds(model: Path, full: PipelineSettings, photographs: Sequence[Photograph
     return [dict(zip(names, pipeline.before([x.data])[0], strict=True)) for x in photographs]
 
 
-def _variants(models: Mapping[str, Path], full: PipelineSettings) -> dict[str, _Variant]:
-    """Return each model at its own size, and at lower ones if it takes any."""
+def _lower_sizes(
+    model: Path, full: PipelineSettings, photograph: Photograph, progress: Callable[[str], None]
+) -> list[str]:
+    """Return the lower resolutions to try. Exports of vision transformers declare that they take
+    any size, and fail on all but one."""
+    # Without a decoder, the shape of the output may depend on the size.
+    if full.decoder is None or 'size' in fixed_geometry(model):
+        return []
+    step, pixels = 4 if full.preprocess.resize == 'keep_aspect' else STRIDE, full.preprocess.pixels
+    sides = ([step * max(1, round(scale * x / step)) for x in pixels] for scale in SCALES)
+    sizes = list(dict.fromkeys(f'{x}x{y}' for x, y in sides if x * y < math.prod(pixels)))
+    for place, size in enumerate(sizes):
+        request, pipelines = {photograph.path: [photograph.data]}, {size: _at_size(full, size)}
+        if not measure({size: model}, request, pipelines=pipelines)[size].failure:
+            return sizes[place:]
+        progress(f'leaving out {size}, which the model does not take')
+    return []
+
+
+def _variants(
+    models: Mapping[str, Path], full: PipelineSettings, lower_sizes: Sequence[str]
+) -> dict[str, _Variant]:
+    """Return each model at its own size, and the full and 8-bit ones at the lower sizes too."""
     variants = {}
     for rung, model in models.items():
         fixed = fixed_geometry(model).get('size')
         size = full.preprocess.size if rung == FULL else fixed or full.preprocess.size
         variants[rung] = _Variant(model, _at_size(full, size))
-        # Without a decoder, the shape of the output may depend on the size.
-        if fixed or full.decoder is None or rung not in (FULL, DYNAMIC, STATIC):
-            continue
-        step = 4 if full.preprocess.resize == 'keep_aspect' else STRIDE
-        for scale in SCALES:
-            width, height = (
-                step * max(1, round(scale * x / step)) for x in full.preprocess.pixels
-            )
-            if width * height < math.prod(full.preprocess.pixels):
-                lower = _Variant(model, _at_size(full, f'{width}x{height}'))
-                variants[f'{"at" if rung == FULL else rung}_{width}x{height}'] = lower
+        for lower in lower_sizes if rung in (FULL, DYNAMIC, STATIC) else ():
+            name = f'{"at" if rung == FULL else rung}_{lower}'
+            variants[name] = _Variant(model, _at_size(full, lower))
     return variants
 
 
@@ -162,8 +178,14 @@ def _measure(
         {one.path: [one.data] for one in photographs},
         pipelines={rung: one.pipeline for rung, one in variants.items()},
     )
-    if results[FULL].failure:
-        raise ConfigurationError(f'{options.model} {results[FULL].failure}')
+    if failure := results[FULL].failure:
+        if RUNTIME_ERROR in failure:
+            failure += (
+                f'; it was given {variants[FULL].pipeline.preprocess.size} pixels, so '
+                f'{"leave --size out, or " if options.size else ""}give the --size and '
+                '--preprocess that it was trained with'
+            )
+        raise ConfigurationError(f'{options.model} {failure}')
     return results
 
 
