@@ -103,6 +103,12 @@ def test_labels_are_matched_by_name(tmp_path):
         read_photographs(tmp_path / 'photos', 2, labels, ['cat'])
 
 
+@pytest.mark.parametrize('names', [['cat', 'person, human'], ['person, statue', 'person']])
+def test_a_name_with_synonyms_is_matched_by_the_first(tmp_path, names):
+    labels = write_photographs(tmp_path / 'photos', 1)
+    assert read_photographs(tmp_path / 'photos', 1, labels, names).classes == {1}
+
+
 def test_a_phone_picture_is_turned_and_shrunk_and_a_broken_one_is_named(tmp_path):
     exif = Image.Exif()
     exif[0x0112] = 6

@@ -110,7 +110,10 @@ def read_photographs(
         photographs = (Photograph(one, _read(one, None)[0]) for one in files[:most])
         return Samples(tuple(photographs), frozenset(range(len(names))))
     coco = read_json(labels, _Coco, _REMEDY)
-    numbers = {_plain(name): number for number, name in reversed(list(enumerate(names)))}
+    numbered = list(enumerate(names))[::-1]
+    # ImageNet's names list synonyms: "pizza, pizza pie". A whole name comes first.
+    numbers = {_plain(name.partition(',')[0]): number for number, name in numbered}
+    numbers |= {_plain(name): number for number, name in numbered}
     classes = {
         str(one.id): numbers[_plain(one.name)]
         for one in coco.categories
