@@ -105,6 +105,17 @@ def test_cleared_floor_stays_held_while_its_robot_may_retreat(tmp_path):
         assert 'r1' not in team.simulation.ledger.floor
 
 
+def test_the_checker_knows_where_a_robot_fell_silent_that_was_carried_off_at_once(tmp_path):
+    with Site(tmp_path, options={'strict': True}) as team:
+        team.simulation.shared.network.out_of_reach.clear()  # It makes all robots count as absent.
+        team.client.submit('go_to', ['east'], robot='r1')
+        team.run_until(lambda: team.pose('r1').x > 7)
+        team.cut_power('r1')
+        team.move('r1', (17, 5))
+        team.run_until(lambda: team.alerts('dead_spot'))
+        team.run(2)
+
+
 @pytest.mark.parametrize('squads', ['aaa', pytest.param('aaabb', marks=pytest.mark.slow)])
 def test_the_load_of_a_robot_whose_radio_has_died_is_fetched(tmp_path, squads):
     with Site(tmp_path, squads=squads, senses=True, load_wait_s=10) as team:

@@ -72,14 +72,16 @@ class Absences:
         for name, robot in self._shared.robots.items():
             if not isinstance(body := robot.body, ExecutorBody):
                 continue
-            doing = self._follow(robot, body, now)
+            doing = self._doing.setdefault(name, _Doing(body.pose))
+            before = doing.pose
+            self._follow(doing, robot, body, now)
             if self._links.is_linked(name):
                 self.present.pop(name, None)
                 continue
             if name not in self.present:
                 self.present[name] = Absence(name, now, now)
                 self.recent.append(self.present[name])
-            self._extend(self.present[name], doing, robot.is_known_dead, now)
+            self._extend(self.present[name], doing, before, now)
 
     def wait_s(self, holder: str, task_id: TaskId = '') -> float:
         """[s] for which an absent robot, or its squad, may keep a task, or else any task."""
@@ -121,14 +123,13 @@ class Absences:
             return True
         return any(to_path(at, route) < self.reach_m for _, at in self.closed_spots())
 
-    def _follow(self, robot: SimulatedRobot, body: ExecutorBody, now: float) -> _Doing:
-        doing = self._doing.get(robot.name) or self._doing.setdefault(
-            robot.name, _Doing(body.pose)
-        )
+    def _follow(
+        self, doing: _Doing, robot: SimulatedRobot, body: ExecutorBody, now: float
+    ) -> None:
         has_moved, doing.pose = separation(doing.pose, body.pose) > MOVED_M, body.pose
         doing.waits = {key: at for key, at in doing.waits.items() if now - at <= NEWS_S}
         if (work := body.work) is None or robot.is_stalled:
-            return doing
+            return
         if work.task_id != doing.task_id:
             doing.task_id, doing.worked_s = work.task_id, 0.0
         if has_moved or body.path:
@@ -143,17 +144,17 @@ class Absences:
             doing.waits[work.task_id, self._radio.load_wait_s] = now
         if doing.worked_s >= WORKED_S:
             doing.waits[work.task_id, self._radio.work_wait_s] = now
-        return doing
 
-    def _extend(self, one: Absence, doing: _Doing, is_known_dead: bool, now: float) -> None:
+    def _extend(self, one: Absence, doing: _Doing, before: Pose2D, now: float) -> None:
+        """A robot was cut off between two looks, so also its pose `before` this one counts."""
         one.seen_s, walks = now, now - doing.walked_at <= NEWS_S
         marks = (x for x in self._terrain.marks if x.covers(doing.pose, APPROACH_M * walks))
         one.crossing_s = max((one.crossing_s, *(x.silence_s for x in marks)))
-        one.is_known_dead = is_known_dead
+        one.is_known_dead = self._shared.robots[one.robot].is_known_dead
         for task_id, seconds in doing.waits:
             one.waits_s[task_id] = max(seconds, one.waits_s.get(task_id, 0.0))
         is_expected = one.robot in self._links.crossing and self.is_crossing(one.robot)
         is_overdue = bool(one.crossing_s) and not self.is_crossing(one.robot)
-        is_new = all(separation(at, doing.pose) > 1.0 for at in one.spots)
-        if is_new and (is_overdue or (walks and not is_expected)):
-            one.spots.append(doing.pose)
+        for pose in (doing.pose, before) if is_overdue or (walks and not is_expected) else ():
+            if all(separation(at, pose) > 1.0 for at in one.spots):
+                one.spots.append(pose)
