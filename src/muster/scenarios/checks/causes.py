@@ -117,8 +117,9 @@ class Causes:
             case WaitKind.SKILL:
                 kinds = (x.spec.kind for x in own if x.id == truth.task_of(robot))
                 return only_if(body.work and by in (body.work.spec.kind, *kinds), robot)
-            case WaitKind.OTHER:  # It names the failure of an errand.
-                return only_if(truth.has_failed_errand.get(robot), robot)
+            case WaitKind.OTHER:  # It names a failed errand, or a load in stopped hands.
+                keeps_load = truth.held(robot, Fact.STOPPED) and truth.held(robot, Fact.LOADED)
+                return only_if(keeps_load or truth.has_failed_errand.get(robot), robot)
             case kind if kind in OF_ITS_TASK:
                 return {one for task in own for one in self.of_task(task, wait)}
         return self.of_team(wait)
