@@ -590,13 +590,19 @@ class Host:
 
     def explain(self, task_id: TaskId) -> Explanation | None:
         """Why a task is with those who have it, or why nobody has it: from the lowest ledger here
-        that knows; None when none does."""
+        that knows, unless the group above has taken the task back; None when none does."""
         found, obstructions = self.coordinator.explain(task_id), self.coordinator.obstructions
         if found is not None and found.state is TaskState.CANCELLED and self._floors:
             found = None  # the squad also records so a task that it has given back
+        below = self.coordinator.ledger.tasks.get(task_id)
         for station in self.stations.values():
-            if found is None or found.state.is_final:
+            above = station.ledger.tasks.get(task_id)
+            is_taken_back = (
+                below and above and (above.attempt, not above.is_held) > (below.order, False)
+            )
+            if found is None or found.state.is_final or is_taken_back:
                 found = station.explain(task_id, self.time.now.node, obstructions) or found
+            below = above
         return found
 
     # Within
