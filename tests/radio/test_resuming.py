@@ -317,3 +317,15 @@ def test_a_load_in_the_hands_of_a_stopped_robot_is_not_delivered(tmp_path):
         assert team.locate_load('tote').carrier == 'r1' and not team.task(order).state.is_final
         team.client.release_estop('r1')
         team.finish(order)
+
+
+def test_a_stopped_robot_that_keeps_a_task_for_its_load_says_so(tmp_path):
+    with Workshop(tmp_path, loads={'tote': 'near'}) as team:
+        order = team.client.submit('carry_parcel', ['near', 'west'])
+        team.run_until(lambda: team.pose('r1').x < 0.6)
+        team.client.estop('r1')
+        team.run(45)
+        robot = team.simulation.robots['r1']
+        assert order.id in robot.host.robot_view(robot.now()).wait.words
+        (alert,) = [one for one in team.client.alerts() if one.code == 'robot_stuck']
+        assert alert.subject == 'r1' and 'stopped' in alert.text

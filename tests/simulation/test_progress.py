@@ -311,6 +311,35 @@ def test_a_task_that_waits_for_an_operator_raises_an_alert_whose_remedy_frees_it
         assert not alerts(team)
 
 
+def test_a_task_behind_the_charge_of_a_paused_robot_raises_an_alert(tmp_path):
+    places = ROOMS['places'] | {'west': {'x': -4, 'y': 0, 'kind': 'dock'}}
+    motion = {'battery_j': 1e6, 'charge_w': 1000.0}
+    skills = {'go_to': {}, 'charge': {}}
+    file = write_hall(tmp_path, 'a', ROOMS | {'places': places}, motion=motion, skills=skills)
+    with VirtualTeam(file) as team:
+        team.swap_battery('r1', 0.2)
+        team.run_until(lambda: team.battery('r1') > 0.201)
+        task = team.client.submit('go_to', ['a'])
+        team.run_until(lambda: team.simulation.ledger.tasks[task.id].is_held)
+        team.client.pause_robot('r1')
+        (button,) = until_alert(team, 'robot_stuck', 40).remedies
+        assert button.operation == 'resume_robot'
+
+
+def test_a_squad_without_a_majority_does_not_explain_a_task_that_it_has_lost(tmp_path):
+    with rooms(tmp_path, 'aabbb') as team:
+        team.run_until(lambda: team.leader)
+        team.client.pause()
+        task = team.client.submit('go_to', ['c'], robot='r1')
+        team.run(2)
+        team.cut_power('r2')
+        team.run_until(lambda: not team.simulation.ledger.tasks[task.id].is_held)
+        team.client.resume()
+        team.run(1)
+        found = team.simulation.robots['r1'].host.explain(task.id)
+        assert [one.kind for one in found.waits] == [WaitKind.ROBOT]
+
+
 class SeesNothing:
     def __init__(self, spec, world):
         pass

@@ -133,12 +133,13 @@ class Waiting:
         cause = self._immobility(can_make_room)
         self._immobile_since = min(self._immobile_since, now) if cause else math.inf
         seconds = max(0.0, now - (self._immobile_since if cause else self._headway.since))
-        if cause is Immobility.PAUSED and running is not None:
+        is_task = running is not None and running.errand is None
+        if cause is Immobility.PAUSED and is_task:
             seconds = min(seconds, self._headway.seconds(now))  # work on the spot goes on
         if cause is None and seconds < STALL_S / 2:
             return None
-        is_task = running is not None and running.errand is None
-        task = running.task_id if running and is_task else next((x.id for x in state.schedule), '')
+        kept = state.claims.withheld or next((x.id for x in state.schedule), '')
+        task = running.task_id if running and is_task else kept
         detail = state.report.unfit_reason[:MOST_CHARACTERS] if cause is Immobility.UNFIT else ''
         is_overdue, waited_s = bool(state.hold_up.reason), int(min(self._waited_s, seconds))
         return Stall(int(seconds), cause, self.wait, task, detail, is_overdue, waited_s)
@@ -218,6 +219,8 @@ class Waiting:
 
     def _while_idle(self) -> Wait | None:
         ledger, state, me = self._replica.ledger, self._state, self._config.me
+        if state.is_stopped and (task_id := state.claims.withheld):
+            return Wait(WaitKind.OTHER, 'its release', f'it still holds the load of {task_id}')
         if state.evacuation.is_on:
             return state.evacuation.wait
         if ledger.duty.pause:
