@@ -68,6 +68,12 @@ def test_a_classifier_may_give_logits_or_probabilities(scores):
     assert best == pytest.approx([0, 0, WIDTH, HEIGHT, 0.7, 1])
 
 
+def test_an_odd_margin_is_cropped_as_hugging_face_does():
+    picture = Image.fromarray(np.tile(np.arange(7, dtype=np.uint8), (4, 1)))
+    prepared = prepare(picture, PreprocessEntry(size='4x4', resize='crop', scale=1))
+    assert prepared.tensor[0, 0, 0].tolist() == [1, 2, 3, 4]
+
+
 @pytest.mark.parametrize('layout', ['nchw', 'nhwc'])
 @pytest.mark.parametrize('resize', ['stretch', 'letterbox', 'crop', 'keep_aspect'])
 @pytest.mark.parametrize('shape', [(300, 500), (500, 300)])

@@ -69,7 +69,8 @@ def _placement(given: tuple[int, int], settings: PreprocessEntry) -> tuple[tuple
         factors = width / given[0], height / given[1]
         factor = max(factors) / settings.crop_share if settings.resize == 'crop' else min(factors)
         inner = max(1, round(factor * given[0])), max(1, round(factor * given[1]))
-    left, top = (width - inner[0]) // 2, (height - inner[1]) // 2
+    # Towards zero, as Hugging Face crops: one pixel can halve a classifier's score.
+    left, top = int((width - inner[0]) / 2), int((height - inner[1]) / 2)
     return (width, height), (left, top, left + inner[0], top + inner[1])
 
 
