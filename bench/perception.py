@@ -173,7 +173,15 @@ def _live(
     os.environ.update(simulation_environment(os.environ), ROS_LOG_DIR=str(scratch))
     os.environ.setdefault('ROS_DOMAIN_ID', '73')
     import rclpy
-    from perception_live import Scene, Showing, borrowed_bytes, show, show_throttled, walk_blind
+    from perception_live import (
+        Scene,
+        Showing,
+        borrowed_bytes,
+        recovery_s,
+        show,
+        show_throttled,
+        walk_blind,
+    )
     from perception_rig import GREY, HEIGHT, WIDTH, Camera, Program, RunError, wait_for
     from rclpy.executors import SingleThreadedExecutor
 
@@ -218,6 +226,7 @@ def _live(
             figures[f'{side}throttled_results'] = slow.results
             figures[f'{side}calm_age_s'] = statistics.median(calm.ages)
             figures[f'{side}throttled_age_s'] = statistics.median(slow.ages or [0.0])
+        figures['recovery_s'] = recovery_s(camera, scenes, ladder)
         report.more['rungs'] = {'calm': calm.rungs, 'throttled': slow.rungs}
         if figures['plain_throttled_age_s'] < 2 * figures['plain_calm_age_s']:
             raise RunError('the throttle did not halve the speed of the plain node')

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import io
+import itertools
 import json
 import signal
 import time
@@ -21,7 +22,7 @@ from geometry_msgs.msg import Twist
 from muster_msgs.srv import InferTensors
 from nav_msgs.msg import Odometry
 from numpy.typing import NDArray
-from perception_rig import GREY, SHARE, Camera, Program, RunError, wait_for
+from perception_rig import GREY, PATIENCE_S, SHARE, Camera, Program, RunError, wait_for
 from PIL import Image
 from rclpy.node import Node
 from rclpy.serialization import serialize_message
@@ -97,6 +98,20 @@ def show_throttled(
     if (share := showing.cpu_s / showing.seconds) > 1.05 * SHARE:
         raise RunError(f'the throttle left it {share:.2f} of a processor')
     return showing
+
+
+def recovery_s(camera: Camera, scenes: Sequence[Scene], ladder: LadderFile) -> float:
+    """Return the time after a throttle until the best rung delivers again."""
+    began_at, first = time.monotonic(), len(camera.rungs)
+    for scene in itertools.cycle(scenes):
+        camera.shown = -1, scene.pixels
+        time.sleep(ladder.period_s)
+        if ladder.rungs[0].name in camera.rungs[first:]:
+            break
+        if time.monotonic() > began_at + PATIENCE_S:
+            raise RunError(f'the best rung did not come back: {Counter(camera.rungs[first:])}')
+    camera.shown = None
+    return time.monotonic() - began_at
 
 
 def _found(people: NDArray[np.float64], feet: NDArray[np.float64]) -> int:

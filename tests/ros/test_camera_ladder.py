@@ -12,6 +12,7 @@ import pytest
 from diagnostic_msgs.msg import DiagnosticStatus
 from geometry_msgs.msg import PoseArray
 from muster_msgs.msg import BodyLimits
+from rclpy.qos import QoSProfile, ReliabilityPolicy
 from sensor_msgs.msg import CameraInfo, CompressedImage, Image
 from tests import forking
 from tiny_detector import encoded, scene, write_picture_ladder
@@ -52,8 +53,8 @@ class Robot:
     def _on_status(self, status):
         self.status = {one.key: one.value for one in status.values}
 
-    def start_camera(self, kind, topic):
-        pictures = self.node.create_publisher(kind, f'/{self.name}/{topic}', qos.SENSORS)
+    def start_camera(self, kind, topic, profile=qos.SENSORS):
+        pictures = self.node.create_publisher(kind, f'/{self.name}/{topic}', profile)
         infos = self.node.create_publisher(
             CameraInfo, f'/{self.name}/camera/camera_info', qos.SENSORS
         )
@@ -109,8 +110,16 @@ def test_a_robot_sees_borrows_stands_when_blind_and_says_why(wire, pair):
     assert (at.x, at.y) == pytest.approx((1 / 0.45, -1 / 3 / 0.45), abs=0.01)
     wire.until(lambda: '/r2/camera/misnamed' in other.status.get('camera_problem', ''), 'a hint')
     assert other.limit == 0.0
-    other.start_camera(CompressedImage, 'camera/image/compressed')
+    other.behind_s = 5  # It has always been so late, so that is its clock.
+    other.start_camera(CompressedImage, 'camera/image/compressed', QoSProfile(depth=1))
     wire.until(lambda: other.has('full', 'r2', 1.0) and other.seen, 'a result from a JPEG')
+    assert 'camera/image/compressed' in other.status['stamp_problem']
+    for topic, wanted in (
+        ('/r1/camera/image', ReliabilityPolicy.BEST_EFFORT),
+        ('/r2/camera/image/compressed', ReliabilityPolicy.RELIABLE),
+    ):
+        readers = wire.node.get_subscriptions_info_by_topic(topic)
+        assert [one.qos_profile.reliability for one in readers] == [wanted]
 
     one.encoding = 'nv21'
     wire.until(lambda: 'nv21' in one.status.get('camera_problem', ''), 'the cause')
