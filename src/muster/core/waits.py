@@ -54,6 +54,7 @@ class WaitKind(str, enum.Enum):
     RADIO = 'radio'
     STATION = 'station'
     OUTCOME = 'outcome'
+    PERSON = 'person'
     OTHER = 'other'
 
     @classmethod
@@ -66,6 +67,7 @@ _WORDS = {
     WaitKind.FLOOR: 'floor from {by}',
     WaitKind.TURN: 'its turn at {by}',
     WaitKind.OBSTACLE: 'an obstacle to move',
+    WaitKind.PERSON: 'a person to move on',
     WaitKind.AREA: 'a way to it: {detail} pass {by}',
     WaitKind.ROUTE: 'a way to it',
     WaitKind.LEADER: 'the leader',

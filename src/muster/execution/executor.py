@@ -30,6 +30,7 @@ from muster.core.coordinator.base.sites import CHANGED
 from muster.core.coordinator.execution.gate import is_in_place
 from muster.core.floor.config import LAPSE_S, FloorConfig
 from muster.core.floor.messages import FloorRequest
+from muster.core.floor.people import PeopleConfig
 from muster.core.loads import split_hint
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.renames import renamed_spec
@@ -129,6 +130,7 @@ class SkillExecutor:
     spots : where bodies wait for zones; by default those of the world.
     floor : the bounds on the body; None for one that takes up no room.
     max_speed : [m/s] that no command exceeds.
+    people : None for a team that does not tell people from other obstacles.
     """
 
     def __init__(
@@ -141,6 +143,7 @@ class SkillExecutor:
         spots: Spots | None = None,
         floor: FloorConfig | None = None,
         max_speed: float | None = None,
+        people: PeopleConfig | None = None,
     ) -> None:
         self.execution: Execution | None = None
         """The attempt under way."""

@@ -61,6 +61,16 @@ class Sight:
 
 
 @dataclass(frozen=True)
+class SensedPeople:
+    """The people whom a robot has last sensed. They are also among `BodyView.neighbours`."""
+
+    poses: tuple[Pose2D, ...] = ()
+    """In the map frame."""
+    age_s: float = 0.0
+    """[s] since they were there."""
+
+
+@dataclass(frozen=True)
 class Ranges:
     """What a robot's range sensors last saw."""
 
@@ -205,6 +215,8 @@ class BodyView:
     """Where the team last knew the task's load to be, unless that is its first stop."""
     handed_over: tuple[str, ...] = ()
     """In a drop: its loads that a receiver has already taken from the hands at its stop."""
+    people: SensedPeople | None = None
+    """Set on a robot that has a working source of people, if its team file has `people`."""
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,7 @@ from pathlib import Path
 from muster.core.allocation.config import AUCTION, AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.custom import Cost
 from muster.core.coordinator.base.config import CoordinatorConfig, HelpRules
+from muster.core.floor.people import PeopleConfig
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, plan_groups
 from muster.core.loads import capacity_of
 from muster.core.membership.config import MembershipConfig
@@ -101,6 +102,7 @@ def coordinator_config(
             times.work_wait_s, times.load_wait_s, times.retreat_m, times.dead_spot_m
         ),
         leave_keeps_floor=times.leave_keeps_floor,
+        people=PeopleConfig(**team.people.model_dump()) if team.people is not None else None,
         next_cron=next_cron,
         zones=world.one_at_a_time(),
         levels=len(groups_above(robot, upper_groups(team))),

@@ -21,6 +21,7 @@ from pydantic import AfterValidator, ConfigDict, Field, model_validator
 
 from muster.core.allocation.config import AUCTION
 from muster.core.floor.config import FloorConfig
+from muster.core.floor.people import PeopleConfig
 from muster.core.hierarchy.base.plan import FEWEST_SEATS, MOST_UNITS
 from muster.core.learning.own_models import MAX_MODELS
 from muster.core.membership.config import Voters
@@ -485,6 +486,22 @@ class Retention(Strict):
     counts."""
 
 
+class People(Strict):
+    """The people on the floor, and what the robots sense of them."""
+
+    model_config = FINITE
+
+    separation_m: float = Field(default=0.0, ge=0, le=10)
+    """[m] Between centres. A robot walks so that it stands before an approaching person is this
+    near. 0: it only keeps from walking into people."""
+    speed: float = Field(default=PeopleConfig.speed, gt=0, le=5)
+    """[m/s] That no person exceeds."""
+    sight_m: float = Field(default=PeopleConfig.sight_m, ge=1, le=50)
+    """[m] Within which a robot senses a person whom nothing hides."""
+    view_deg: float = Field(default=PeopleConfig.view_deg, ge=30, le=360)
+    """The width of its field of view, around its heading."""
+
+
 class Help(Strict):
     """When robots ask for a person instead of failing."""
 
@@ -538,6 +555,8 @@ class Team(Strict):
     """Objective of the auctions."""
     retention: Retention = Retention()
     """How long request ids and history are kept."""
+    people: People | None = None
+    """With this section, even an empty one, robots [treat people as people](docs/people.md)."""
     help: Help = Help()
     """When robots [ask for a person](docs/operations.md#help-a-robot)."""
     progress: Annotated[dict[str, dict[str, float]], AfterValidator(_in_order)] = Field(

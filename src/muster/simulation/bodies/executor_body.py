@@ -218,6 +218,7 @@ class ExecutorBody(SimulatedBody):
             spots=config.spots,
             floor=config.body,
             max_speed=config.max_speed,
+            people=config.people,
         )
         self._silent_since = None
         self._step()

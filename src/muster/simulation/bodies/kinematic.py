@@ -261,6 +261,7 @@ class KinematicBody(ExecutorBody):
             lost_capabilities=frozenset(self.lost_capabilities),
             top_speed=self.top_speed,
             senses_others=terrain.shows_neighbours,
+            people=self._config.people and terrain.people_near(self.robot),
             ranges=terrain.scan(self.robot) if self.has_scanner else None,
             pose_sigma_m=sigma_m,
         )

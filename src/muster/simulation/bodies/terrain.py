@@ -12,7 +12,7 @@ from typing import Protocol
 import numpy as np
 
 from muster.core.types import Pose2D, RobotId, separation
-from muster.execution.skills import FALLEN, SHUT, Ranges, Sight
+from muster.execution.skills import FALLEN, SHUT, Ranges, SensedPeople, Sight
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import DOCK, Box, World
 from muster.simulation.agenda import Agenda
@@ -125,6 +125,12 @@ class Terrain:
             others = (*self._outlines(), *self.person_poses())
             near += (at for at in others if separation(here, at) <= SENSING_M)
         return tuple(near)
+
+    def people_near(self, robot: RobotId) -> SensedPeople:
+        here = self.bodies[robot].pose
+        return SensedPeople(
+            tuple(at for at in self.person_poses() if separation(here, at) <= SENSING_M)
+        )
 
     def scan(self, robot: RobotId) -> Ranges:
         """Where the beams of a robot's laser scanner end. They pass through doors."""

@@ -16,6 +16,7 @@ from muster.core.allocation.consensus_bundle import BundleConfig
 from muster.core.allocation.custom import Cost
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import FloorGraph
+from muster.core.floor.people import PeopleConfig
 from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.membership.config import MembershipConfig
 from muster.core.missions import GO_TO
@@ -173,6 +174,8 @@ class CoordinatorConfig:
     radio: RadioConfig = field(default_factory=RadioConfig)
     leave_keeps_floor: bool = field(default=False, kw_only=True)
     """The floor of a robot that has left stays held until an operator clears it."""
+    people: PeopleConfig | None = field(default=None, kw_only=True)
+    """None for a team that does not tell people from other obstacles."""
     follows_crash: bool = False
     """The process replaces one that crashed, so nobody has switched the robot on."""
     stops: StopKeeper | None = field(default=None, compare=False)
