@@ -31,7 +31,7 @@ from muster.models.vision.photographs import Photograph, read_photographs
 from muster.models.vision.pictures import open_picture
 from muster.models.vision.pipeline import Pipeline, PipelineSettings
 
-SCALES = 0.75, 0.5, 0.375
+SCALES = 0.75, 0.625, 0.5, 0.375
 """Of the full rung's width and height."""
 STRIDE = 32
 """[pixels] Networks that join feature maps of several scales need sides that it divides."""
