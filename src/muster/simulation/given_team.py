@@ -224,7 +224,9 @@ class GivenTeamRun(TeamRun):
             self._watch_crowd()
         energy = EnergyReferee(self.agenda, first.roadmap, first.motion, first.skills, first.docks)
         world = team.world or world_of(first.roadmap)
-        self.terrain = Terrain(world, self.agenda, team.spare_parcels, self._is_there)
+        self.terrain = Terrain(
+            world, self.agenda, team.spare_parcels, self._is_there, first.people
+        )
         self.terrain.shows_neighbours = team.has_neighbours
         self.terrain.parcels.equip(
             Mishaps(team.handling, self._stream('handling'), self.bites),

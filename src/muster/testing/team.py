@@ -300,6 +300,34 @@ class VirtualTeam:
             raise ConfigurationError(f'no load {name!r} is on the site: add it with add_load')
         return name
 
+    def place_person(self, name: str, at: StopEntry | Pose2D) -> None:
+        """Have a person stand at a place, at `(x, y)` or at a pose. To make somebody walk, place
+        them anew after each short `run`."""
+        world = self._stage.world
+        if not name or name in self.simulation.terrain.walkers:
+            raise ConfigurationError(f'{name!r} is empty or a person of the world: choose another')
+        if isinstance(at, Pose2D):
+            if at.level and at.level not in world.levels:
+                raise ConfigurationError(f'{at.level!r} is no level of {world.name}')
+            spot = spot_of((at.x, at.y, at.yaw), world)
+            spot = Pose2D(spot.x, spot.y, spot.yaw, world.level_of(at.level))
+        else:
+            spot = spot_of(at, world)
+        with self._link.lock:
+            self.simulation.terrain.people[name] = spot
+
+    def remove_person(self, name: str) -> None:
+        """Take somebody who was placed off the site."""
+        terrain = self.simulation.terrain
+        with self._link.lock:
+            if name in terrain.walkers or terrain.people.pop(name, None) is None:
+                raise ConfigurationError(f'no person {name!r} was placed with place_person')
+
+    def true_people(self) -> dict[str, Pose2D]:
+        """Return where all people truly are, by name. The world's are `person_0` and so on."""
+        with self._link.lock:
+            return dict(self.simulation.terrain.people)
+
     def battery(self, robot: RobotId) -> float:
         """[0..1] the true charge of a robot's battery."""
         return self._robot(robot).body.battery.level

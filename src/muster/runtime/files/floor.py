@@ -58,7 +58,7 @@ class Floor:
     def __init__(self, world: Solids, level: str = '') -> None:
         self.level = world.level_of(level)
         boxes = [box for box in world.boxes if world.level_of(box.level) == self.level]
-        rectangles = [(*box.center, box.size[0] / 2, box.size[1] / 2, box.yaw) for box in boxes]
+        rectangles = list(map(_outline, boxes))
         barriers = [wall for wall in world.barriers() if world.level_of(wall.level) == self.level]
         for wall in barriers:
             (x0, y0), (x1, y1) = wall.start, wall.end
@@ -67,8 +67,7 @@ class Floor:
             middle = ((x0 + x1) / 2, (y0 + y1) / 2)
             rectangles.append((*middle, length / 2, wall.thickness / 2, heading))
         self._names = [box.name for box in boxes] + ['a wall'] * len(barriers)
-        *extents, yaw = np.array(rectangles).reshape(-1, 5).T
-        self._rectangles = np.array([*extents, np.cos(yaw), np.sin(yaw)])
+        self._rectangles = _columns(rectangles)
         """(6, rectangles) x, y, half length, half width, cosine and sine of the yaw."""
         self._maps = [grid for grid in world.maps if world.level_of(grid.level) == self.level]
         self._fields: list[DistanceField] | None = None
@@ -119,6 +118,25 @@ class Floor:
         count = math.ceil(float(np.hypot(*(b - a))) / SAMPLE_M) + 1
         return self._nearest(np.linspace(a, b, count), 0.0)
 
+    def hides(self, starts: Array, ends: Array, more: Sequence[Box] = ()) -> NDArray[np.bool_]:
+        """Whether something solid, or one of some more boxes, is on each of many lines of sight,
+        from starts (k, 2) to ends (k, 2)."""
+        rectangles = self._rectangles
+        if more:
+            rectangles = np.hstack((rectangles, _columns(list(map(_outline, more)))))
+        x, y, half_x, half_y, cos, sin = rectangles
+        middle, half = (starts + ends) / 2, (ends - starts) / 2
+        dx, dy, hx, hy = middle[:, :1] - x, middle[:, 1:] - y, half[:, :1], half[:, 1:]
+        along, across = np.abs(hx * cos + hy * sin), np.abs(hy * cos - hx * sin)
+        # A line misses a rectangle only if one of their three axes separates them.
+        hits = np.abs(dx * cos + dy * sin) < half_x + along
+        hits &= np.abs(dy * cos - dx * sin) < half_y + across
+        hits &= np.abs(dx * hy - dy * hx) < half_x * across + half_y * along
+        is_hidden = np.asarray(hits.any(axis=1))
+        if self._maps:
+            is_hidden |= self.line_clearance(starts, ends, SAMPLE_M / 2) <= 0.0
+        return is_hidden
+
     def _nearest(self, points: Array, within_m: float) -> str:
         """The name of the solid nearest to any of the points, if it is nearer than a distance."""
         name = ''
@@ -157,6 +175,15 @@ def floor_of(world: Solids, level: str = '') -> Floor:
         if level not in floors:
             floors[level] = Floor(world, level)
         return floors[level]
+
+
+def _outline(box: Box) -> tuple[float, ...]:
+    return (*box.center, box.size[0] / 2, box.size[1] / 2, box.yaw)
+
+
+def _columns(rectangles: Sequence[tuple[float, ...]]) -> Array:
+    *extents, yaw = np.array(rectangles).reshape(-1, 5).T
+    return np.array([*extents, np.cos(yaw), np.sin(yaw)])
 
 
 @functools.lru_cache(maxsize=256)

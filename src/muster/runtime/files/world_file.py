@@ -153,6 +153,19 @@ class Person(Strict):
     picture: str = ''
     """A JPEG or PNG file of one standing person, relative to the world file. The robots' cameras
     [show it](docs/guides/camera.md) in place of the plain figure."""
+    looks: bool = True
+    """Somebody who looks stops 1 m before a robot. Anybody else walks up to its body, and then
+    round it."""
+    follows_s: float = Field(default=0.0, ge=0)
+    """[s] for which the person walks after a robot that comes near, once between two places."""
+    lingers_s: float = Field(default=0.0, ge=0)
+    """[s] for which the person stands in each doorway and lift cabin on the way."""
+
+    @model_serializer(mode='wrap')
+    def _without_unstated(self, serialize: SerializerFunctionWrapHandler) -> Any:
+        """Programs of release 0.5 refuse a person with a field that they do not know."""
+        unstated = {'looks', 'follows_s', 'lingers_s'} - self.model_fields_set
+        return {name: one for name, one in serialize(self).items() if name not in unstated}
 
 
 class Door(Strict):

@@ -150,7 +150,7 @@ class Truth:
             self.omit('I15 and I16', f'for waiting tasks behind the oldest {MOST_WATCHED}')
         self.advanced_at = {one: self.advanced_at.get(one, self.now) for one in self.tasks}
         self.crates |= dict.fromkeys(run.terrain.obstacles, self.now)
-        before, self._people_at = self._people_at, set(run.terrain.person_poses())
+        before, self._people_at = self._people_at, set(run.terrain.people.values())
         self._people = {at: x for at, x in self._people.items() if self.now - x <= UNSEEN_S}
         self._people |= dict.fromkeys(before & self._people_at, self.now)
         facts = [*self._of_site(), *self._of_orders()]

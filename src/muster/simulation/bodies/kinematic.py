@@ -230,11 +230,14 @@ class KinematicBody(ExecutorBody):
         terrain, here = self._terrain, self._sensed_pose()
         is_holding = bool(terrain.parcels.held_by(self.robot))
         sigma_m = self.odometry.sigma_m if self.odometry is not None else 0.0
+        people = terrain.people_near(self.robot)
         if self._work is None and not (is_holding or self.has_scanner):
             # An idle executor reads no more than this.
             state = self._agenda.now, here, self.legs.velocity, 1.0, self.has_fallen
             return BodyView(
                 *state,
+                neighbours=terrain.neighbours(self.robot) if people and people.poses else (),
+                people=people,
                 is_sitting=self._is_sitting,
                 top_speed=self.top_speed,
                 senses_others=terrain.shows_neighbours,
@@ -261,7 +264,7 @@ class KinematicBody(ExecutorBody):
             lost_capabilities=frozenset(self.lost_capabilities),
             top_speed=self.top_speed,
             senses_others=terrain.shows_neighbours,
-            people=self._config.people and terrain.people_near(self.robot),
+            people=people,
             ranges=terrain.scan(self.robot) if self.has_scanner else None,
             pose_sigma_m=sigma_m,
         )

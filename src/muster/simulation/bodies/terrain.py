@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Protocol
 
 import numpy as np
 
+from muster.core.floor.people import PeopleConfig
 from muster.core.types import Pose2D, RobotId, separation
 from muster.execution.skills import FALLEN, SHUT, Ranges, SensedPeople, Sight
 from muster.runtime.files.floor import floor_of
@@ -20,6 +21,7 @@ from muster.simulation.bodies.building import TICK_S, Building, distance_to
 from muster.simulation.bodies.lifts import Transfer
 from muster.simulation.bodies.parcels import Parcels
 from muster.simulation.bodies.pedestrians import Pedestrians
+from muster.simulation.bodies.people_sensor import PeopleSensor
 from muster.simulation.coverage import marks_of
 from muster.skills.inspect import HALF_VIEW
 from muster.skills.sightings import SIGHT_M
@@ -52,6 +54,8 @@ class Terrain:
     ----------
     spare_parcels : see `Parcels`.
     is_there : whether a robot's body is on the site.
+    people : what the team states about its sense of people. Without it, robots sense them like
+        anything else: at once, all round and through walls.
     """
 
     def __init__(
@@ -60,6 +64,7 @@ class Terrain:
         agenda: Agenda,
         spare_parcels: Sequence[str] = (),
         is_there: Callable[[RobotId], bool] = lambda robot: True,
+        people: PeopleConfig | None = None,
     ) -> None:
         self.world = world
         self.marks = marks_of(world)
@@ -77,8 +82,12 @@ class Terrain:
         for name, place in world.places.items():
             self._places.setdefault(place.kind, []).append(world.pose_of(name))
         self._people = Pedestrians(world, TICK_S)
-        self._people_levels = [world.pose_of(one.places[0]).level for one in world.people]
-        if world.people:
+        self.walkers = tuple(f'person_{number}' for number in range(len(world.people)))
+        """The names of the world's own people."""
+        self.people = dict(self._walker_poses())
+        """Where everybody truly is, by name. A caller may add, move and remove its own."""
+        self.people_sensor = people and PeopleSensor(world, people)
+        if world.people or people:
             agenda.after(TICK_S, self._move_people)
 
     def places_of(self, kind: str) -> Sequence[Pose2D]:
@@ -121,16 +130,22 @@ class Terrain:
             and name != robot
             and self._is_there(name)
         ]
-        if self.obstacles or self._people_levels:
-            others = (*self._outlines(), *self.person_poses())
-            near += (at for at in others if separation(here, at) <= SENSING_M)
-        return tuple(near)
+        if self.obstacles:
+            near += (at for at in self._outlines() if separation(here, at) <= SENSING_M)
+        return (*near, *self._people_for(robot, SENSING_M))
 
-    def people_near(self, robot: RobotId) -> SensedPeople:
+    def people_near(self, robot: RobotId) -> SensedPeople | None:
+        """The people whom a robot senses; None if it cannot tell them from other things."""
+        if self.people_sensor is None or not self.shows_neighbours:
+            return None
+        then_s, seen = self.people_sensor.read(robot, self._agenda.now)
+        return SensedPeople(tuple(seen.values()), self._agenda.now - then_s)
+
+    def _people_for(self, robot: RobotId, within_m: float) -> Iterable[Pose2D]:
+        if (sensed := self.people_near(robot)) is not None:
+            return sensed.poses
         here = self.bodies[robot].pose
-        return SensedPeople(
-            tuple(at for at in self.person_poses() if separation(here, at) <= SENSING_M)
-        )
+        return [at for at in self.people.values() if separation(here, at) <= within_m]
 
     def scan(self, robot: RobotId) -> Ranges:
         """Where the beams of a robot's laser scanner end. They pass through doors."""
@@ -141,7 +156,7 @@ class Terrain:
         others = (
             x.pose for name, x in self.bodies.items() if name != robot and self._is_there(name)
         )
-        for at in (*others, *self._outlines(), *self.person_poses()):
+        for at in (*others, *self._outlines(), *self.people.values()):
             if separation(here, at) <= SENSING_M:
                 is_solid |= np.abs(probes - complex(at.x, at.y)) <= ROUND_M
         hits = np.flatnonzero(is_solid.any(axis=1))
@@ -169,7 +184,7 @@ class Terrain:
             return is_in_view and not floor.between(*np.array(((here.x, here.y), (at.x, at.y))))
 
         things = [
-            *(('person', at) for at in self.person_poses()),
+            *(('person', at) for at in self._people_for(robot, SIGHT_M)),
             *(('dock', at) for at in self.places_of(DOCK)),
             *((_kind_of(name), at) for name, at in self.objects(robot).items()),
         ]
@@ -182,17 +197,20 @@ class Terrain:
                 x, y = at.x - metres * math.sin(at.yaw), at.y + metres * math.cos(at.yaw)
                 yield Pose2D(x, y, 0.0, at.level)
 
-    def person_poses(self) -> Iterator[Pose2D]:
-        for (x, y, yaw), level in zip(
-            self._people.poses.tolist(), self._people_levels, strict=True
-        ):
-            yield Pose2D(x, y, yaw, level)
+    def _walker_poses(self) -> Iterator[tuple[str, Pose2D]]:
+        rows = zip(self.walkers, self._people.poses.tolist(), self._people.levels, strict=True)
+        return ((name, Pose2D(x, y, yaw, level)) for name, (x, y, yaw), level in rows)
 
     def _move_people(self) -> None:
         self._agenda.after(TICK_S, self._move_people)
-        poses = (body.pose for body in self.bodies.values())
-        robots = [(at.x, at.y) for at in poses if at.level in self._people_levels]
-        self._people.tick(self._agenda.now, np.array(robots).reshape(-1, 2))
+        now, poses = self._agenda.now, {name: body.pose for name, body in self.bodies.items()}
+        if self.walkers:
+            near = [at for at in poses.values() if at.level in self._people.levels]
+            robots = np.array([(at.x, at.y) for at in near]).reshape(-1, 2)
+            self._people.tick(now, robots, [at.level for at in near])
+            self.people.update(self._walker_poses())
+        if self.people_sensor is not None:
+            self.people_sensor.look(now, poses, self.people, self.building.shut.values())
 
     def _transfer(self, transfer: Transfer) -> None:
         x, y = transfer.start.tolist()
