@@ -16,6 +16,7 @@ skills:
   pick: {requires: [walk, arms], stops: [1, 1], duration_s: 2.0, power_w: 40.0}
   drop: {requires: [walk, arms], stops: [0, 1], duration_s: 2.0, power_w: 40.0}
   charge: {requires: [walk]}
+people: {}
 motion:
   {speed: 0.5, battery_j: 1.5e+6, idle_w: 145.0, walking_w: 265.0, battery_reserve: 0.1,
    charge_w: 1000.0, charge_below: 0.3}

@@ -12,7 +12,7 @@ A driver has these duties:
 
 Each step applies, in this order: a stop, the lease, the body's fitness, the skill, collision
 monitoring, zones, doors and lifts, speed limits, areas and restrictions, the floor that the body
-holds, place keeping, and the range sensors. A stage that stops the body gives its cause.
+holds, place keeping, people, and the range sensors. A stage that stops the body gives its cause.
 """
 
 from __future__ import annotations
@@ -56,6 +56,7 @@ from muster.execution.execution import Execution, Limits
 from muster.execution.fencing import Fence
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.gate import Gate
+from muster.execution.people.keeper import PERSON, PeopleKeeper
 from muster.execution.pilot import STANDING
 from muster.execution.route_follower import steer
 from muster.execution.route_obstacles import things_ahead
@@ -175,6 +176,8 @@ class SkillExecutor:
         self._place = InheritedPlace()
         self._body = floor or FloorConfig()
         self._rules = RuleKeeper(world, self._body)
+        self._people_config = people
+        self._people = self._people_keeper(world)
         self._keeper = PlaceKeeper()
         self._return = ReturnWalk(self._skill_for)
         self._work_clock = WorkClock()
@@ -195,6 +198,11 @@ class SkillExecutor:
         """The version of the site that the body works on."""
         self._limited_roadmap = roadmap_of(world) if world.speed_limits else None
 
+    def _people_keeper(self, world: World) -> PeopleKeeper | None:
+        if self._people_config is None and not any(x.people for x in world.areas.values()):
+            return None
+        return PeopleKeeper(self._people_config or PeopleConfig(), self._body, self._rules)
+
     def _follow_site(self) -> None:
         """Take the coordinator's version of the site. Zones, doors and lifts wait for the end of
         a ride."""
@@ -206,6 +214,7 @@ class SkillExecutor:
                 adopt(switch.site.routes)
             self._take_world(world)
             self._rules.take_world(world)
+            self._people = self._people_keeper(world)
             config = self._next_building = switch.site.config
             self._loads.take_world(world, config.zones if config else self.zones)
             if self.dead_man is not None:
@@ -348,6 +357,10 @@ class SkillExecutor:
         step = self._keep_place(output.step, view, site_now)
         is_keeping_place = step is not output.step
         self.waits_unseeing = False
+        if self._people is not None:
+            step = self._people.limit(step, view, self.world)
+            if step.wait is OBSTACLE and self._people.is_cause(view):
+                step = step.waiting(PERSON)
         if view.ranges is not None:
             wish, step = step, stop_before_obstacles(step, view.ranges, self._body)
             if step.wait is OBSTACLE:
@@ -369,7 +382,11 @@ class SkillExecutor:
             return None
         cause = self.guard.cause if self.guard is not None else None
         cause = self._gate.queue or cause or (OBSTACLE if self._is_hindered else None)
-        wait = self._standstill.update(step, cause, view.pose, now)
+        people = self._people
+        hindrance = PERSON if people is not None and people.is_cause(view) else OBSTACLE
+        if cause is OBSTACLE or (cause is None and people is not None and people.is_slowed):
+            cause = hindrance
+        wait = self._standstill.update(step, cause, view.pose, now, hindrance)
         if wait is None or wait.kind is WaitKind.FLOOR:
             return self._gate.queue or wait
         return wait
@@ -402,10 +419,14 @@ class SkillExecutor:
             self._access.heed(permit, here, work_now)
             self._access.check_radio(permit.offline if permit is not None else None, here, now)
         self._rules.heed(self._authority.conditions, here, site_now)
+        if (people := self._people) is not None:
+            people.see(view, site_now)
         guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
         if guard is not None:
             view = replace(view, pose=here) if level else view
             guard.begin_step(permit, view, work_now)
+            if people is not None:
+                guard.heed_people(people.standing, people.stood_s)
             self._update_retreat(guard, view, cleared, now)
         is_retreating = self.guard is not None and self.guard.retreat.is_on
         if execution is not None:
@@ -416,6 +437,8 @@ class SkillExecutor:
         is_awaited = execution is not None or cleared.must_return
         walk = self._return.prepare(is_awaited and self.keeps_place)
         if (execution := execution or walk) is None:
+            if people is not None:
+                people.plan(IDLE, view, None)
             if math.isfinite(view.sensed_age_s):
                 self._gate.stand(here, cleared)
                 self._obstacles.update(here, None, site_now)
@@ -430,9 +453,12 @@ class SkillExecutor:
         view = replace(
             view,
             pose=here,
-            wait_at=self._gate.wait_at,
+            wait_at=self._gate.wait_at or (people.wait_at if people is not None else None),
             conditions=self._rules.for_skill(execution.task_id),
-            is_held=is_paused or self._access.is_held or (guard is not None and guard.holds_skill),
+            is_held=is_paused
+            or self._access.is_held
+            or (guard is not None and guard.holds_skill)
+            or (people is not None and people.holds_skill),
             is_led=guard is not None and guard.is_led,
             is_goal_taken=guard is not None and guard.is_beside,
             piloting=self._piloting,
@@ -448,6 +474,8 @@ class SkillExecutor:
         if walk is not None and step.outcome is None:
             step = self._return.step(step, view, now, self.pose_check.problem)
         step = self._rules.judge(self._access.lead_out(step, view), execution, here)
+        if people is not None:
+            step = people.plan(step, view, None if self._gate.wait_at else self._gate.spots)
         if standstill is not None and (step.path or step.command != STANDING):
             step = replace(step, command=STANDING, path=(), stops=()).waiting(standstill)
         if standstill is not None and step.load is not None:

@@ -147,6 +147,16 @@ class FloorGuard:
         if now > self._held_until:
             self._held_until = -math.inf
 
+    def heed_people(self, standing: list[complex], stood_s: float) -> None:
+        """Take where people stand, and for how long one has stopped the body. It gives back floor
+        that leads into somebody, so that the controller can plan a way round."""
+        obstacles, held = self._obstacles, self.held
+        obstacles.people, obstacles.stood_s = standing, stood_s
+        if held is None or not self.is_led or held.is_wide or self.load.is_stated:
+            return
+        if obstacles.is_person_on(held.line):
+            held.shorten(self._config.stopping_m(math.hypot(self._command.vx, self._command.vy)))
+
     def steer(
         self, step: SkillStep, view: BodyView, zone: tuple[str, str], now: float
     ) -> SkillStep:
@@ -194,7 +204,10 @@ class FloorGuard:
         command = steer(here, line, min(view.top_speed, load.speed), onward)
         is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1
         obstacle = self._obstacles.while_led(view, line, is_pressing, now)
-        if obstacle is not None or (self._obstacles.skill_steers and not load.is_stated):
+        gives_way = self._obstacles.stood_s > STOPS_S and self._obstacles.is_person_on(line)
+        if obstacle is not None or (
+            (self._obstacles.skill_steers or gives_way) and not load.is_stated
+        ):
             held.shrink(here)  # Otherwise every later route would begin through the obstacle.
         if obstacle is not None or self._obstacles.is_blocked:
             command, self.cause = STANDING, OBSTACLE
@@ -335,7 +348,7 @@ class FloorGuard:
         # If the controller names nobody, one of these is why it gives no further floor.
         if self._itinerary.waits:
             self.cause = Wait(WaitKind.ZONE, zone)
-        elif self._obstacles.is_at_one(view.pose):
+        elif self._obstacles.is_at_one(view.pose) or self._obstacles.is_person_on(path, PASSED_M):
             self.cause = OBSTACLE
         elif path and not self.is_led and things_ahead(view, path, PASSED_M):
             self.cause = OBSTACLE  # Its skill steers off the granted floor to avoid that.

@@ -62,6 +62,7 @@ class Gate:
         """What the coordinator is to know. Replaced as a whole: read it on any thread."""
         self.wait_at: Pose2D | None = None
         """Where the skill is to wait, by what it did last."""
+        self.spots = spots
         self._zones = zones
         self._spot = ZoneSpot(zones, spots)
         self._stands = ProgressChecker(STANDS_M)

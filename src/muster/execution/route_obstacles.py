@@ -14,6 +14,7 @@ from muster.core.progress.checker import ProgressChecker
 from muster.core.site.obstacles import REMEMBERED_S, ObstacleMemory
 from muster.core.types import Pose2D, separation
 from muster.execution.skills import SHUT, BodyView
+from muster.execution.values import replace
 
 AHEAD_M, BESIDE_M = 1.0, 0.6
 """[m] along and beside a route within which a sensed thing stops the body."""
@@ -23,6 +24,8 @@ SKILL_STEERS_S, PASSED_M = 15.0, 2.0
 """[s] and [m] for which the skill may then look for its own way round."""
 REPORTS_S = 5.0
 """[s] of that without getting past, after which the team is told."""
+PERSON_S = 4.0
+"""[s] for which a person may stop the body before its skill looks for a way round."""
 MOVED_M = 0.1
 MOST_OBSTACLES = 12
 
@@ -31,6 +34,10 @@ class RouteObstacles:
     """Of one body. Times are work time."""
 
     def __init__(self) -> None:
+        self.people: list[complex] = []
+        """Those who stand. Routes avoid them only while they are sensed."""
+        self.stood_s = 0.0
+        """For how long a person has stopped the body."""
         self._seen = ObstacleMemory(MOST_OBSTACLES, MOVED_M)
         self._goal: tuple[complex | None, float] = (None, math.inf)
         """The body's last goal, and since when it has had that."""
@@ -58,13 +65,15 @@ class RouteObstacles:
         ----------
         is_pressing : the body is commanded to walk.
         """
-        here, things = complex(view.pose.x, view.pose.y), things_ahead(view, line)
+        here, things = complex(view.pose.x, view.pose.y), things_ahead(_without_people(view), line)
+        if self.stood_s > PERSON_S:
+            self._met = (here, geometry.prefix(line, BESIDE_M)[-1], now)
         self._blocked_since = min(self._blocked_since, now) if things else math.inf
         if now - self._blocked_since > BLOCKED_S:
             for at in things:
                 self._seen.add(_coarse(at, view), now)
             self._met = (here, things[0], now)
-        if self._headway.update(view.pose, now, not is_pressing) <= STUCK_S:
+        if self._headway.update(view.pose, now, not is_pressing or bool(self.stood_s)) <= STUCK_S:
             return None
         at, self._headway.since = geometry.prefix(line, BESIDE_M)[-1], now
         self._seen.add(_coarse(at, view), now)
@@ -96,6 +105,16 @@ class RouteObstacles:
             if _coarse(at, view) in self._seen.points
         )
 
+    def is_person_on(self, line: Sequence[complex], metres: float = math.inf) -> bool:
+        """Whether a person stands on the first metres of a line, ahead of its start."""
+        if len(line) < 2 or not self.people:
+            return False
+        line = geometry.prefix(line, metres)
+        return any(
+            geometry.to_line(at, line) < min(BESIDE_M, abs(at - line[0]) - 0.01)
+            for at in self.people
+        )
+
     def is_at_one(self, here: Pose2D) -> bool:
         """Whether the body still stands where an obstacle has stopped it."""
         return any(separation(here, at) < AHEAD_M for at in self._seen.points)
@@ -115,6 +134,7 @@ class RouteObstacles:
         points = [
             complex(x.x, x.y) for x in (*doors, *self._seen.points) if x.level in ('', level)
         ]
+        points += self.people[:MOST_OBSTACLES]
         return Strip.of(level, points) if points else None
 
 
@@ -131,6 +151,14 @@ def things_ahead(
         if abs(at - ahead[0]) < metres + BESIDE_M
         if geometry.to_line(at, ahead) < min(BESIDE_M, abs(at - ahead[0]) - 0.01)
     ]
+
+
+def _without_people(view: BodyView) -> BodyView:
+    if view.people is None or not view.people.poses:
+        return view
+    people = view.people.poses
+    things = (x for x in view.neighbours if all(separation(x, at) > MOVED_M for at in people))
+    return replace(view, neighbours=tuple(things))
 
 
 def _sensed(view: BodyView) -> list[complex]:

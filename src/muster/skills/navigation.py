@@ -178,6 +178,9 @@ class Navigator:
         is_close = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
         if (np.hypot(*velocities[is_close].T) > STILL_M_S).any():
             self._traffic_s = body.now_s
+        if body.people and any(gap(here, at) < 2 * CROWDED_M for at in body.people.poses):
+            # A person will move on, so the lane is not blocked, and it is no time to give up.
+            self._traffic_s = self._patience_s = self._goal_free_s = body.now_s
         self._heed_surroundings(body)
         if gap(here, goal) <= ARRIVED_M:
             return Leg(Getting.THERE)

@@ -608,7 +608,7 @@ class Coordinator:
             self._models.body_sensed(report.has_fallen, rollouts)
             report = msgspec.structs.replace(report, models=self._models.reports(rollouts))
         if self._learning is not None:
-            self._learning.sensed(report)
+            self._learning.sensed(report, event.cause)
             report = msgspec.structs.replace(report, pace=self._learning.pace)
         self._performer.waiting.body = event
         self._performer.state.suspension.follow(self._performer.state.running, event)

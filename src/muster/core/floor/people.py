@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from muster.core.floor.config import FloorConfig
 
 PERSON_RADIUS_M = 0.25
-CREEP_SPEED = 0.1
+CREEP_SPEED = 0.15
 """[m/s] at which a body may move away from a near person, and pass a blind corner."""
 
 

@@ -68,6 +68,7 @@ _BUTTONS = {
 }
 _AFTER_WAITS = {
     WaitKind.OBSTACLE: 'take the obstacle away, or close the lane',
+    WaitKind.PERSON: 'ask them to step away, or take its task back',
     WaitKind.INPUT: 'check that input, or take its task back',
     WaitKind.AREA: 'remove the area, or take its task back',
     WaitKind.RADIO: 'switch more members on, or take its task back',

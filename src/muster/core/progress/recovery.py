@@ -70,6 +70,8 @@ class RecoveryTable:
     """A robot waits for an input, an area, a closed lane, help, or something unknown."""
     station: Recovery = Recovery(give_back_s=30, alert_s=30)
     """A station is not ready, or runs a command."""
+    person: Recovery = Recovery(alert_s=60)
+    """A person stands on a robot's stop or in its way."""
 
     def __post_init__(self) -> None:
         for cause, row in vars(self).items():
@@ -105,6 +107,8 @@ class RecoveryTable:
         match wait.kind:
             case WaitKind.OBSTACLE:
                 return self.obstacle
+            case WaitKind.PERSON:
+                return self.person
             case WaitKind.DOOR:
                 return self.building_fault if wait.detail else self.door
             case WaitKind.LIFT:

@@ -42,6 +42,7 @@ _CAUSES = {
     WaitKind.LEADER: Cause.BLOCKED,
     WaitKind.RADIO: Cause.BLOCKED,
     WaitKind.OBSTACLE: Cause.BLOCKED,
+    WaitKind.PERSON: Cause.BLOCKED,
     WaitKind.PARTNER: Cause.PARTNERS,
     **{WaitKind(name): Cause(name) for name in ('zone', 'door', 'lift', 'dock', 'tool')},
 }

@@ -106,6 +106,16 @@ class RuleKeeper:
         """Whether a polyline leads onto forbidden floor."""
         return bool(self._rules) and self._against(line, TOLERANCE_M) is not None
 
+    def separation_m(self, here: Pose2D, reach_m: float) -> float:
+        """The separation from people in the areas that are in force within a body's reach."""
+        at, areas = complex(here.x, here.y), self._world.areas
+        near = (
+            areas[rule.name].people
+            for rule, region, keep_m in self._near([at], reach_m)
+            if rule.name in areas and region.distance(at) <= keep_m + reach_m
+        )
+        return max((one.separation_m for one in near if one is not None), default=0.0)
+
     def limit(self, step: SkillStep, here: Pose2D) -> SkillStep:
         """Slow a command to the speed of the areas that the body is in or is about to enter, and
         so that the body can stop before forbidden floor."""

@@ -32,8 +32,16 @@ class Standstill:
         self._stepped_at = self._held_at = self._walked_at = -math.inf
         self._progress = 0.0
 
-    def update(self, step: SkillStep, cause: Wait | None, here: Pose2D, now: float) -> Wait | None:
-        """Take a step that has passed all stages; returns the wait to report."""
+    def update(
+        self,
+        step: SkillStep,
+        cause: Wait | None,
+        here: Pose2D,
+        now: float,
+        hindrance: Wait = OBSTACLE,
+    ) -> Wait | None:
+        """Take a step that has passed all stages; returns the wait to report. `hindrance` is the
+        cause of a walk that is resisted."""
         velocity = complex(step.command.vx, step.command.vy)
         is_working = not velocity and step.progress > self._progress
         restart = is_working or self.cause is self._own or bool(step.wait) or not step.path
@@ -44,7 +52,7 @@ class Standstill:
         self._stepped_at, self._progress = now, max(self._progress, step.progress)
         self._walked_at = now if velocity else self._walked_at
         is_resisted = velocity and still_s > STILL_S and abs(self._commanded) > 2 * STILL_M
-        if cause := step.wait or cause or (OBSTACLE if is_resisted or step.obstacle else None):
+        if cause := step.wait or cause or (hindrance if is_resisted or step.obstacle else None):
             self.cause, self._held_at = cause, now
         elif now - self._held_at > STILL_S / 2:
             self.cause = self._own if now - self._walked_at > STILL_S / 2 else None

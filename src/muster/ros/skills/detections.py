@@ -22,7 +22,7 @@ from rclpy.subscription import Subscription
 from muster.core.health.handicaps import Handicap
 from muster.core.health.stamp_age import AHEAD_S, OTHER_CLOCK, StampAge
 from muster.core.types import LEVEL_MARK, Pose2D, separation
-from muster.execution.safeguards.people_memory import PeopleMemory
+from muster.execution.people.memory import PeopleMemory
 from muster.execution.safeguards.pose_check import Shift
 from muster.execution.skills import CAMERA, HELD, Sight
 from muster.ros.base import names, qos

@@ -93,6 +93,13 @@ class SpeedLimit(Strict):
     """The limit holds only from each lane's first place to its second."""
 
 
+class AreaPeople(Strict):
+    """The people in an area."""
+
+    separation_m: float = Field(gt=0, le=10, allow_inf_nan=False)
+    """[m] Applies in the area, if it is more than the team's."""
+
+
 class Area(Strict):
     """A polygon that robots keep out of, or cross slowly: always, until a time, or by schedule.
     One of the kind `no_radio` is permanent, and is crossed on one grant."""
@@ -117,6 +124,8 @@ class Area(Strict):
     max_silence_s: float | None = Field(default=None, ge=30, le=3600)
     """[s] For which a robot may stay in an area without radio: 30 to 3600, and 180 unless
     given."""
+    people: AreaPeople | None = None
+    """`{separation_m: 1.0}` keeps robots [from people](docs/people.md) while they are in it."""
 
     @field_validator('until')
     @classmethod
@@ -130,6 +139,8 @@ class Area(Strict):
             raise ValueError('it is slow, but has no speed: give one in m/s')
         if self.kind == 'keep_out' and self.speed is not None:
             raise ValueError('it has a speed, but robots keep out: remove it, or use kind: slow')
+        if self.kind == 'keep_out' and self.people is not None:
+            raise ValueError('it has people, but robots keep out: remove them, or use kind: slow')
         if self.kind == 'no_radio':
             self._check_crossing()
         elif self.max_silence_s is not None:

@@ -30,6 +30,7 @@ from muster.core.learning.status import Comparison, Learning
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import TEAM, Instant, Outcome, Pace, Pose2D, RobotId, RobotReport
+from muster.core.waits import Wait, WaitKind
 
 REPEATS = 3
 """Rounds in which the same update is sent, in case it is lost."""
@@ -96,10 +97,11 @@ class OwnLearning:
         self._learner.recall(memory)
         self._refresh()
 
-    def sensed(self, report: RobotReport) -> None:
-        """A fall, or any change of the robot's health, spoils the measurement."""
+    def sensed(self, report: RobotReport, cause: Wait | None = None) -> None:
+        """Discard the measurement after a fall, a change of health, or a delay by a person."""
         if (now := self._measurement) is not None:
-            if report.has_fallen or report.mode != now.first.mode:
+            is_delayed = cause is not None and cause.kind is WaitKind.PERSON
+            if report.has_fallen or report.mode != now.first.mode or is_delayed:
                 now.job = None
             now.gauge_steps += report.is_battery_known and report.battery != now.battery
             now.battery = report.battery

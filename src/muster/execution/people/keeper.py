@@ -1,0 +1,196 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Keeps a body from people, whatever commands it, and waits for them without calling it a fault.
+
+This is no certified safety function: it knows only of the people whom the robot senses.
+"""
+
+from __future__ import annotations
+
+import cmath
+import dataclasses
+import math
+
+import numpy as np
+
+from muster.core.floor import geometry
+from muster.core.floor.config import FloorConfig
+from muster.core.floor.people import PeopleConfig
+from muster.core.traffic.spots import Spots, is_taken
+from muster.core.types import Outcome, Pose2D, separation
+from muster.core.waits import Wait, WaitKind
+from muster.execution.people.corners import blind_corners
+from muster.execution.people.speed import (
+    Walk,
+    contact_speed,
+    speed_near_people,
+    speed_within_sight,
+)
+from muster.execution.people.tracks import PeopleTracks
+from muster.execution.safeguards.obstacle_stop import LEAST_SPEED
+from muster.execution.safeguards.rule_keeper import OF_THE_WAY, RuleKeeper
+from muster.execution.skills import STANDING, BodyView, SkillStep, Trouble
+from muster.execution.speed_limit import no_faster_than
+from muster.execution.values import replace
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.world_file import World
+
+PERSON, NO_SOURCE = Wait(WaitKind.PERSON), Wait(WaitKind.INPUT, 'people')
+NEAR_M = 1.7
+"""[m] within which a person can be what hinders a body."""
+ON_STOP_M = 0.75
+"""[m] from a stop within which a person keeps a robot from it."""
+ASIDE_M, DETOUR_M = 2.2, 1.5
+"""[m] before such a stop at which the robot steps aside, and by which its way may then grow."""
+WAITS_M = 1.2
+"""[m] from the person at least, beyond the separation, at which it then waits."""
+YIELDS_S = 1.5
+"""[s] of standing for the separation after which a body gives back the floor ahead."""
+
+
+class PeopleKeeper:
+    """Of one body. Call `see`, `plan` and `limit` in each step, in that order."""
+
+    def __init__(self, config: PeopleConfig, body: FloorConfig, rules: RuleKeeper) -> None:
+        self.wait_at: Pose2D | None = None
+        """Where the body waits while a person stands on its next stop."""
+        self.is_slowed = False
+        """A person has lowered its last command."""
+        self.stood_s = 0.0
+        """For how long a person has stopped it."""
+        self._config = self._team = config
+        self._body, self._rules = body, rules
+        self._people = PeopleTracks(config.speed)
+        self._stopped: tuple[Walk, float] | None = None
+        """The walk that a person has stopped, and since when."""
+        self._now = 0.0
+
+    @property
+    def standing(self) -> list[complex]:
+        """Where people stand, for routes to avoid."""
+        return self._people.standing
+
+    @property
+    def holds_skill(self) -> bool:
+        """The skill is not to expect that its commands are obeyed."""
+        return self.is_slowed and bool(self._config.separation_m)
+
+    def see(self, view: BodyView, now: float) -> None:
+        """Take the newest detections, and the separation that applies where the body is."""
+        self._people.update(view.people, now)
+        self._now, team = now, self._team
+        reach_m = self._body.stopping_m(view.top_speed)
+        metres = max(team.separation_m, self._rules.separation_m(view.pose, reach_m))
+        if metres != self._config.separation_m:
+            self._config = dataclasses.replace(team, separation_m=metres)
+
+    def is_cause(self, view: BodyView) -> bool:
+        """Whether a person, and not a thing, is what hinders the body."""
+        if self.is_slowed or self.wait_at is not None:
+            return True
+        people = view.people.poses if view.people else ()
+        metres = min((separation(view.pose, at) for at in people), default=math.inf)
+        return metres < NEAR_M and all(separation(view.pose, x) >= metres for x in view.neighbours)
+
+    def plan(self, step: SkillStep, view: BodyView, spots: Spots | None) -> SkillStep:
+        """Change a skill's step so that a person closes no lane, uses no retry, and keeps no floor
+        from the team."""
+        if step.obstacle is not None and self._is_by_person(step.obstacle):
+            step = replace(step, obstacle=None)
+        is_stuck = (
+            step.trouble in (*OF_THE_WAY, Trouble.OCCUPIED) and step.trouble != Trouble.NO_WAY
+        )
+        if step.outcome is Outcome.TASK_FAILED and is_stuck and self.is_cause(view):
+            detail = f'a person is in the way: {step.detail}'
+            return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
+        self.wait_at = self._waiting_spot(step, view, spots) if spots is not None else None
+        if self.wait_at is not None:
+            step = replace(step, path=(self.wait_at,), stops=(self.wait_at,)).waiting(PERSON)
+        if self._yields(view) and step.path:
+            return replace(step, command=STANDING, path=(), stops=()).waiting(PERSON)
+        return step
+
+    def limit(self, step: SkillStep, view: BodyView, world: World) -> SkillStep:
+        """Slow the final command. Turning on the spot is always allowed."""
+        here, velocity = view.pose, complex(step.command.vx, step.command.vy)
+        if not velocity:
+            self._note(self._stopped[0] if self._stopped and self._yields(view) else None)
+            self.is_slowed = self._stopped is not None
+            return step
+        if view.people is None:
+            self.is_slowed = False
+            self._note(None)
+            return (
+                no_faster_than(step, 0.0).waiting(NO_SOURCE) if self._config.separation_m else step
+            )
+        heading = velocity / abs(velocity) * cmath.rect(1.0, here.yaw)
+        walk = Walk(complex(here.x, here.y), here.yaw, heading, abs(velocity))
+        speed = self._speed(walk, view.people.age_s)
+        self.is_slowed = speed < walk.speed
+        if speed < min(LEAST_SPEED, walk.speed):
+            self._note(walk)
+            return no_faster_than(step, 0.0).waiting(PERSON)
+        self._note(None)
+        if self._config.separation_m:
+            corners = blind_corners(floor_of(world, here.level), walk.at, self._config.sight_m)
+            seen = speed_within_sight(walk, corners, view.people.age_s, self._body, self._config)
+            speed = min(speed, seen)
+        return no_faster_than(step, speed)
+
+    def _speed(self, walk: Walk, age_s: float) -> float:
+        tracks, config = self._people.tracks, self._config
+        speed = contact_speed(walk, tracks, age_s, self._body)
+        if not config.separation_m:
+            return speed
+        return min(speed, speed_near_people(walk, tracks, age_s, self._body, config))
+
+    def _note(self, stopped: Walk | None) -> None:
+        since = self._stopped[1] if self._stopped else self._now
+        self._stopped = (stopped, since) if stopped else None
+        self.stood_s = self._now - since if stopped else 0.0
+
+    def _yields(self, view: BodyView) -> bool:
+        """Within the separation no other direction is worth trying, so the body needs no floor
+        until the person has left."""
+        if not (self._stopped and self.stood_s > YIELDS_S and self._config.separation_m):
+            return False
+        walk = self._stopped[0]
+        is_same = abs(walk.at - complex(view.pose.x, view.pose.y)) < ON_STOP_M
+        return (
+            is_same
+            and view.people is not None
+            and self._speed(walk, view.people.age_s) < min(LEAST_SPEED, walk.speed)
+        )
+
+    def _is_by_person(self, at: Pose2D) -> bool:
+        return any(abs(one.at - complex(at.x, at.y)) < ON_STOP_M for one in self._people.tracks)
+
+    def _waiting_spot(self, step: SkillStep, view: BodyView, spots: Spots) -> Pose2D | None:
+        """A spot beside the lane, while a person stands on the next stop."""
+        here, stop = view.pose, next(iter(step.stops or step.path[-1:]), None)
+        if stop is None or step.outcome is not None or step.load is not None or view.piloting:
+            return None
+        at = complex(stop.x, stop.y)
+        people = [x.at for x in self._people.tracks] if self.wait_at else self.standing
+        goal = Pose2D(stop.x, stop.y, 0.0, stop.level or here.level)
+        metres = separation(here, goal)
+        if not any(abs(one - at) < ON_STOP_M for one in people) or metres < ON_STOP_M / 2:
+            return None
+        apart_m, start = WAITS_M + self._config.separation_m, complex(here.x, here.y)
+        if self.wait_at is not None or metres > ASIDE_M + self._config.separation_m:
+            return self.wait_at
+
+        def can_reach(spot: Pose2D) -> bool:
+            end = complex(spot.x, spot.y)
+            is_apart = geometry.to_segment(at, start, end) >= min(apart_m, metres)
+            is_clear = (
+                spots.clearance(np.linspace((here.x, here.y), (spot.x, spot.y)), here.level).min()
+                >= self._body.radius_m
+            )
+            return is_apart and is_clear and not self._rules.bars([start, end])
+
+        free = (x for x in spots.near(goal) if not is_taken(x, here, view.neighbours))
+        ways = {x: separation(here, x) + separation(x, goal) for x in free if can_reach(x)}
+        near = (spot for spot, way_m in ways.items() if way_m < metres + DETOUR_M)
+        return next(near, here)

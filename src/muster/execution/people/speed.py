@@ -1,0 +1,103 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The speed at which a body may walk near people (invariant I22)."""
+
+from __future__ import annotations
+
+import cmath
+import math
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from muster.core.floor.config import FloorConfig
+from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M, PeopleConfig, separating_speed
+from muster.execution.people.tracks import Track
+
+CLEARANCE_M = 0.1
+"""[m] between the outlines of a body and a person that it walks towards."""
+SHARES = (1.0, 0.8, 0.6, 0.45, 0.3, 0.15)
+"""Of a command's speed, tried in turn."""
+MOMENTS = 8
+"""At which a stop is compared with a person's way."""
+
+
+@dataclass(frozen=True)
+class Walk:
+    """What a body is about to do, in the map."""
+
+    at: complex
+    yaw: float
+    heading: complex
+    """The direction of its motion, as a unit vector."""
+    speed: float
+
+    def towards(self, point: complex) -> float:
+        """Return the cosine of the angle between the motion and the direction of a point."""
+        offset = (point - self.at) / self.heading
+        return offset.real / abs(offset) if offset else 1.0
+
+
+def contact_speed(walk: Walk, tracks: Sequence[Track], age_s: float, body: FloorConfig) -> float:
+    """Return the highest speed from which a body stops short of everybody, whether they walk on
+    or stand still. So it lets somebody who crosses go first."""
+    near_m = body.radius_m + body.pose_error_m + PERSON_RADIUS_M + CLEARANCE_M
+    ways = [
+        ((one.at - walk.at + velocity * age_s) / walk.heading, velocity / walk.heading)
+        for one in tracks
+        for velocity in {0j, one.velocity}
+    ]
+    for speed in (share * walk.speed for share in SHARES):
+        if not any(_meets(at, velocity, speed, near_m, body) for at, velocity in ways):
+            return speed
+    return 0.0
+
+
+def _meets(at: complex, velocity: complex, speed: float, near_m: float, body: FloorConfig) -> bool:
+    """Whether a body that walks along the real axis and then brakes comes near to a person who is
+    ahead of it."""
+    stop_s = body.reaction_s + speed / body.deceleration
+    if abs(at) > near_m + (speed + abs(velocity)) * stop_s:
+        return False
+    for seconds in (stop_s * number / MOMENTS for number in range(MOMENTS + 1)):
+        braked_m = body.deceleration * max(0.0, seconds - body.reaction_s) ** 2 / 2
+        offset = at + velocity * seconds - (speed * seconds - braked_m)
+        if offset.real > 0.0 and abs(offset) < near_m:
+            return True
+    return False
+
+
+def speed_near_people(
+    walk: Walk, tracks: Sequence[Track], age_s: float, body: FloorConfig, config: PeopleConfig
+) -> float:
+    """Return the speed that keeps the separation. A body may creep away over floor in its view."""
+    limit = math.inf
+    for one in tracks:
+        spare_m, towards = abs(one.at - walk.at) - config.separation_m, walk.towards(one.at)
+        speed = separating_speed(spare_m, towards, age_s, body, config.speed)
+        may_creep = towards < 0.0 and _is_in_view(walk, config)
+        limit = min(limit, max(speed, CREEP_SPEED) if may_creep else speed)
+    return limit
+
+
+def speed_within_sight(
+    walk: Walk, corners: Iterable[complex], age_s: float, body: FloorConfig, config: PeopleConfig
+) -> float:
+    """Return the speed that keeps the separation from a person who is just out of sight ahead.
+
+    That may be 0 at a corner, which a body could then never pass, so it creeps there.
+    """
+    if not _is_in_view(walk, config):
+        return CREEP_SPEED
+    unseen = (walk.at + config.sight_m * walk.heading, *corners)
+    ahead = ((abs(at - walk.at), cosine) for at in unseen if (cosine := walk.towards(at)) >= 0.0)
+    speeds = (
+        separating_speed(metres - config.separation_m, cosine, age_s, body, config.speed)
+        for metres, cosine in ahead
+    )
+    return max(min(speeds), CREEP_SPEED)
+
+
+def _is_in_view(walk: Walk, config: PeopleConfig) -> bool:
+    bearing = cmath.phase(walk.heading / cmath.rect(1.0, walk.yaw))
+    return abs(bearing) <= math.radians(config.view_deg) / 2
