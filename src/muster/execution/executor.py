@@ -438,7 +438,7 @@ class SkillExecutor:
         walk = self._return.prepare(is_awaited and self.keeps_place)
         if (execution := execution or walk) is None:
             if people is not None:
-                people.plan(IDLE, view, None)
+                people.plan(IDLE, view, self._gate.spots)
             if math.isfinite(view.sensed_age_s):
                 self._gate.stand(here, cleared)
                 self._obstacles.update(here, None, site_now)

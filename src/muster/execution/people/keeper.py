@@ -12,15 +12,13 @@ import cmath
 import dataclasses
 import math
 
-import numpy as np
-
-from muster.core.floor import geometry
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PeopleConfig
-from muster.core.traffic.spots import Spots, is_taken
+from muster.core.traffic.spots import Spots
 from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution.people.corners import blind_corners
+from muster.execution.people.occupied_stop import ON_STOP_M, OccupiedStop
 from muster.execution.people.speed import (
     Walk,
     contact_speed,
@@ -39,12 +37,6 @@ from muster.runtime.files.world_file import World
 PERSON, NO_SOURCE = Wait(WaitKind.PERSON), Wait(WaitKind.INPUT, 'people')
 NEAR_M = 1.7
 """[m] within which a person can be what hinders a body."""
-ON_STOP_M = 0.75
-"""[m] from a stop within which a person keeps a robot from it."""
-ASIDE_M, DETOUR_M = 2.2, 1.5
-"""[m] before such a stop at which the robot steps aside, and by which its way may then grow."""
-WAITS_M = 1.2
-"""[m] from the person at least, beyond the separation, at which it then waits."""
 YIELDS_S = 1.5
 """[s] of standing for the separation after which a body gives back the floor ahead."""
 
@@ -62,6 +54,7 @@ class PeopleKeeper:
         self._config = self._team = config
         self._body, self._rules = body, rules
         self._people = PeopleTracks(config.speed)
+        self._waiting = OccupiedStop(self._people, body, rules)
         self._stopped: tuple[Walk, float] | None = None
         """The walk that a person has stopped, and since when."""
         self._now = 0.0
@@ -104,7 +97,7 @@ class PeopleKeeper:
         if step.outcome is Outcome.TASK_FAILED and is_stuck and self.is_cause(view):
             detail = f'a person is in the way: {step.detail}'
             return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
-        self.wait_at = self._waiting_spot(step, view, spots) if spots is not None else None
+        self.wait_at = spots and self._waiting.spot(step, view, spots, self._config.separation_m)
         if self.wait_at is not None:
             step = replace(step, path=(self.wait_at,), stops=(self.wait_at,)).waiting(PERSON)
         if self._yields(view) and step.path:
@@ -165,32 +158,3 @@ class PeopleKeeper:
 
     def _is_by_person(self, at: Pose2D) -> bool:
         return any(abs(one.at - complex(at.x, at.y)) < ON_STOP_M for one in self._people.tracks)
-
-    def _waiting_spot(self, step: SkillStep, view: BodyView, spots: Spots) -> Pose2D | None:
-        """A spot beside the lane, while a person stands on the next stop."""
-        here, stop = view.pose, next(iter(step.stops or step.path[-1:]), None)
-        if stop is None or step.outcome is not None or step.load is not None or view.piloting:
-            return None
-        at = complex(stop.x, stop.y)
-        people = [x.at for x in self._people.tracks] if self.wait_at else self.standing
-        goal = Pose2D(stop.x, stop.y, 0.0, stop.level or here.level)
-        metres = separation(here, goal)
-        if not any(abs(one - at) < ON_STOP_M for one in people) or metres < ON_STOP_M / 2:
-            return None
-        apart_m, start = WAITS_M + self._config.separation_m, complex(here.x, here.y)
-        if self.wait_at is not None or metres > ASIDE_M + self._config.separation_m:
-            return self.wait_at
-
-        def can_reach(spot: Pose2D) -> bool:
-            end = complex(spot.x, spot.y)
-            is_apart = geometry.to_segment(at, start, end) >= min(apart_m, metres)
-            is_clear = (
-                spots.clearance(np.linspace((here.x, here.y), (spot.x, spot.y)), here.level).min()
-                >= self._body.radius_m
-            )
-            return is_apart and is_clear and not self._rules.bars([start, end])
-
-        free = (x for x in spots.near(goal) if not is_taken(x, here, view.neighbours))
-        ways = {x: separation(here, x) + separation(x, goal) for x in free if can_reach(x)}
-        near = (spot for spot, way_m in ways.items() if way_m < metres + DETOUR_M)
-        return next(near, here)
