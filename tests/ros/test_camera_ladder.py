@@ -43,6 +43,7 @@ class Robot:
         )
         self.node, self.name, self.encoding, self.behind_s = wire.node, name, 'rgb8', 0
         self.status, self.limit, self.seen = {}, None, None
+        self.levels = {}
         for kind, subject, hear in (
             (DiagnosticStatus, 'ladders', self._on_status),
             (BodyLimits, 'limits', lambda one: setattr(self, 'limit', round(one.speed_factor, 2))),
@@ -52,6 +53,7 @@ class Robot:
 
     def _on_status(self, status):
         self.status = {one.key: one.value for one in status.values}
+        self.levels.setdefault(self.status.get('speed_factor'), set()).add(status.level)
 
     def start_camera(self, kind, topic, profile=qos.SENSORS):
         pictures = self.node.create_publisher(kind, f'/{self.name}/{topic}', profile)
@@ -114,6 +116,8 @@ def test_a_robot_sees_borrows_stands_when_blind_and_says_why(wire, pair):
     other.start_camera(CompressedImage, 'camera/image/compressed', QoSProfile(depth=1))
     wire.until(lambda: other.has('full', 'r2', 1.0) and other.seen, 'a result from a JPEG')
     assert 'camera/image/compressed' in other.status['stamp_problem']
+    assert DiagnosticStatus.OK in one.levels['1']
+    assert DiagnosticStatus.OK not in other.levels['0']
     for topic, wanted in (
         ('/r1/camera/image', ReliabilityPolicy.BEST_EFFORT),
         ('/r2/camera/image/compressed', ReliabilityPolicy.RELIABLE),

@@ -104,7 +104,9 @@ class ServedLadder:
             values |= {'camera_problem': feed.problem, 'stamp_problem': feed.stamp_problem}
         values |= {'host': socket.gethostname(), 'process_id': str(os.getpid())}
         status = DiagnosticStatus(name=name, hardware_id=self._robot)
-        status.level = bytes([Level.ERROR if values.get('camera_problem') else Level.OK])
+        is_blind = feed is not None and respondent.file.limits_speed and not limit.speed_factor
+        level = Level.WARN if is_blind else Level.OK
+        status.level = bytes([Level.ERROR if values.get('camera_problem') else level])
         status.message = values.get('camera_problem') or f'{name} {limit.reason}'
         status.values = [KeyValue(key=key, value=value) for key, value in values.items() if value]
         qos.try_publish(self._statuses, status)
