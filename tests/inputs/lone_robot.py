@@ -69,7 +69,16 @@ class LoneRobot:
         self.now, self.at, self.yaw, self.wish = 100.0, 0j, 0.0, Twist2D(0.5)
         self.drivers = {'odom': self.odometry}
 
-    def start(self, required=(), mount='', own_parts=(), fix_file=None, folder=None, levels=()):
+    def start(
+        self,
+        required=(),
+        mount='',
+        own_parts=(),
+        fix_file=None,
+        folder=None,
+        levels=(),
+        people=None,
+    ):
         self.node, self.alerts, self._authority = Node(), {}, Authority()
         clock = SimpleNamespace(now=lambda: SimpleNamespace(nanoseconds=round(self.now * 1e9)))
         self.node.get_clock = lambda: clock
@@ -87,7 +96,10 @@ class LoneRobot:
         )
         self.inputs = InputWatch(self.node, self.body, self.sensors, self._warn)
         world, skills = World.model_validate(hall(2, 1)), {'walk': lambda spec, world: self}
-        self.executor = SkillExecutor(world, skills, self._authority, Zones(), floor=FloorConfig())
+        self.executor = SkillExecutor(
+            world, skills, self._authority, Zones(), floor=FloorConfig(), people=people
+        )
+        self.inputs.expect_people(people, world)
 
     def _warn(self, alert):
         self.alerts[alert.code] = alert.text * alert.is_active

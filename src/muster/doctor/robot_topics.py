@@ -31,6 +31,7 @@ TYPES = {
     names.BATTERY: 'sensor_msgs/msg/BatteryState',
     names.COMPUTER_TEMPERATURE: 'sensor_msgs/msg/Temperature',
     names.NEIGHBOURS: 'geometry_msgs/msg/PoseArray',
+    names.PEOPLE: 'geometry_msgs/msg/PoseArray',
     names.OBJECTS: 'muster_msgs/msg/SensedObjects',
     names.SIGHTINGS: 'muster_msgs/msg/SensedObjects',
     names.LIMITS: 'muster_msgs/msg/BodyLimits',

@@ -230,6 +230,7 @@ class Robot:
             config.max_speed,
             folder / 'located.json',
             self._stops,
+            config.people,
         )
         self._skills.expect_inputs(team_model, team_file, robot, self._coordinator)
         if interfaces is not None:

@@ -33,6 +33,7 @@ from muster.runtime.squad_checks import squad_weaknesses, survived_losses
 from muster.sites.document import Element, read_document
 from muster.sites.loading import load_site
 from muster.sites.model_checks import model_mistakes
+from muster.sites.people_checks import check_people
 from muster.sites.radio_checks import radio_notes
 from muster.sites.team_checks import check_tasks, check_team
 from muster.sites.vehicle_checks import check_vehicles
@@ -195,6 +196,7 @@ def _check_team(
     if any(finding.rule == BAD_NUMBER for finding in findings):
         return
     findings += _in(path, check_team(team, world))
+    findings += _in(path, check_people(team, world, path.parent))
     notes += radio_notes(team, world)
     if len(team.robots) > 1 and not team.coordination.leave_keeps_floor:
         notes.append(

@@ -264,6 +264,7 @@ class Body:
             fault=self.lost or (self.detector_problem if silent else ''),
             silent_input=', '.join(silent),
             is_localising=self.is_localising,
+            people=seen.people(silent),
         )
 
     def report(self, flaw: str) -> RobotReport:

@@ -8,8 +8,9 @@ from __future__ import annotations
 import math
 from bisect import bisect_left
 from collections import deque
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
+from functools import partial
 from operator import itemgetter
 from typing import Any
 
@@ -24,14 +25,17 @@ from muster.core.health.stamp_age import AHEAD_S, OTHER_CLOCK, StampAge
 from muster.core.types import LEVEL_MARK, Pose2D, separation
 from muster.execution.people.memory import PeopleMemory
 from muster.execution.safeguards.pose_check import Shift
-from muster.execution.skills import CAMERA, HELD, Sight
+from muster.execution.skills import CAMERA, HELD, SensedPeople, Sight
 from muster.ros.base import names, qos
 from muster.ros.base.stamps import node_time, seconds, with_send_time
 from muster.ros.skills.detector_watch import PERIOD_S, DetectorWatch
 from muster.ros.skills.localisation import FLOOR_FRAME, Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import TransformError, frame_name
 
-TOPICS = (names.NEIGHBOURS, names.OBJECTS, names.IS_HOLDING)
+TOPICS = (names.NEIGHBOURS, names.PEOPLE, names.OBJECTS, names.IS_HOLDING)
+SOURCES_OF_PEOPLE = (names.PEOPLE, CAMERA)
+SAME_BODY_M = 0.25
+"""Within which two sources report the same body."""
 GRACE_S = 2.0
 """[s] for which the body stands and waits for a silent detector, before it is unfit."""
 CAMERA_GRACE_S = 30.0
@@ -67,6 +71,7 @@ class Detections:
         self.neighbours_at = -math.inf
         """When a driver that senses everything around the robot was last heard."""
         self.level = ''
+        self._tells_people = self._needs_people = False
         self._node, self._localisation, self._levels = node, localisation, levels
         self._time, self._timeout_s, self._guard = time, timeout_s, guard
         self._neighbours: dict[str, tuple[Pose2D, ...]] = {}
@@ -76,7 +81,8 @@ class Detections:
         self._looking: Subscription | None = None
         self._sightings: Publisher | None = None
         self._memory = PeopleMemory()
-        self._subscribe(PoseArray, names.NEIGHBOURS, self._hear)
+        for topic in (names.NEIGHBOURS, names.PEOPLE):
+            self._subscribe(PoseArray, topic, partial(self._hear, topic))
         self._subscribe(SensedObjects, names.OBJECTS, self._on_objects)
 
     def _subscribe(self, kind: type, topic: str, hear: Callable[[Any, float], None]) -> Any:
@@ -99,6 +105,16 @@ class Detections:
             place = self._guard(self._place_sightings)
             node.create_subscription(SensedObjects, names.CAMERA_SIGHTINGS, place, qos.SENSORS)
 
+    def expect_people(self, keeps_separation: bool) -> None:
+        """Tell people from other neighbours. Call it again when the site changes.
+
+        A separation needs a source of people, and makes the silence of `people` a failure.
+        """
+        self._tells_people, self._needs_people = True, keeps_separation
+        watch = self.watches[names.PEOPLE]
+        watch.is_required = keeps_separation
+        watch.is_expected |= keeps_separation and watch.was_heard
+
     def note_pose(self, pose: Pose2D, base_frame: str, stamp_s: float) -> None:
         """Take the robot's newest pose, with the child frame and the stamp of its odometry."""
         self._poses.append((self._time(), pose))
@@ -115,7 +131,15 @@ class Detections:
     def failed(self, grace_s: float = 0.0) -> list[str]:
         """Return the detectors that have been silent or late for longer than this."""
         now, limit_s = self._time(), self._limit_s
-        return [name for name, one in self.watches.items() if one.failed_s(now, limit_s) > grace_s]
+        failed = [name for name, x in self.watches.items() if x.failed_s(now, limit_s) > grace_s]
+        return [*failed, names.PEOPLE] if self._lacks_people else failed
+
+    @property
+    def _lacks_people(self) -> bool:
+        """It must keep a separation, and knows of no source of people."""
+        return self._needs_people and not any(
+            self.watches[name].is_expected for name in SOURCES_OF_PEOPLE
+        )
 
     def handicap(self) -> Handicap:
         """The speed limit for detections that are old."""
@@ -128,8 +152,26 @@ class Detections:
         return max(self._timeout_s(), PERIOD_S)
 
     def neighbours(self, failed: Collection[str]) -> tuple[Pose2D, ...]:
-        found = (poses for name, poses in self._neighbours.items() if name not in failed)
-        return tuple(pose for poses in found for pose in poses)
+        """Everybody whom the working sources report, including all of `people`."""
+        groups = [self._neighbours[name] for name in self._sources_of_people(failed)]
+        if names.NEIGHBOURS not in failed:
+            others = self._neighbours.get(names.NEIGHBOURS, ())
+            groups.insert(len(groups) if self._tells_people else 0, others)
+        return _without_doubles(groups)
+
+    def people(self, failed: Collection[str]) -> SensedPeople | None:
+        """None without a working source, or if the team does not tell people from others."""
+        sources = self._sources_of_people(failed)
+        if not (self._tells_people and sources):
+            return None
+        now, limit_s = self._time(), self._limit_s
+        return SensedPeople(
+            _without_doubles(self._neighbours[name] for name in sources),
+            max(self.watches[name].reading_age_s(now, limit_s) for name in sources),
+        )
+
+    def _sources_of_people(self, failed: Collection[str]) -> list[str]:
+        return [x for x in SOURCES_OF_PEOPLE if x in self._neighbours and x not in failed]
 
     @property
     def problem(self) -> str:
@@ -158,6 +200,11 @@ class Detections:
         if name == CAMERA:
             return 'its camera ladder gives no fresh results: check the camera and the computer'
         topic = self._node.resolve_topic_name(name)
+        if name == names.PEOPLE and self._lacks_people:
+            return (
+                'it must keep a separation from people, but has no source of them: publish '
+                f'{topic}, or give it a camera ladder with `neighbours: [person]`'
+            )
         if self.watches[name].age_s <= self._limit_s:
             return f'no new valid data on {topic}: check the driver and its frame'
         return (
@@ -182,10 +229,11 @@ class Detections:
         robot = self._pose_before(age_s)
         return Shift(complex(robot.x, robot.y), robot.yaw).apply(seen)
 
-    def _hear(self, message: PoseArray, sent_s: float) -> None:
+    def _hear(self, topic: str, message: PoseArray, sent_s: float) -> None:
         frame, given = frame_name(message.header.frame_id), message.poses
-        is_camera = frame == FLOOR_FRAME and self.watches[CAMERA].is_expected
-        name = CAMERA if is_camera else names.NEIGHBOURS
+        has_camera = topic == names.NEIGHBOURS and self.watches[CAMERA].is_expected
+        is_camera = has_camera and frame == FLOOR_FRAME
+        name, is_valid = CAMERA if is_camera else topic, False
         is_relative = bool(self._poses and frame) and frame in (
             FLOOR_FRAME,
             self._base_frame,
@@ -196,13 +244,16 @@ class Detections:
                 poses = list(map(pose_from_msg, given))
             else:
                 poses = [self._localisation.in_map(one, frame) for one in given]
-            if not is_camera:
-                self.neighbours_at = -math.inf if None in poses else self._time()
-            if None not in poses:
+            is_valid = None not in poses
+            if name == names.NEIGHBOURS:
+                self.neighbours_at = self._time() if is_valid else -math.inf
+            if is_valid:
                 reading = [(one.position.x, one.position.y, one.orientation.z) for one in given]
                 self.watches[name].hear(
                     reading, self._time(), message.header.stamp, self._clocks(), sent_s
                 )
+        if name in SOURCES_OF_PEOPLE and not is_valid:
+            return  # The last valid message counts, with its age.
         age_s = self.watches[name].age_s
         seen = tuple(
             self._from_base(one, age_s) if is_relative else one for one in poses if one is not None
@@ -252,3 +303,13 @@ class Detections:
             at = self._from_base(Pose2D(one.x, one.y, one.yaw), age_s)
             placed.append(SensedObject(name=one.name, x=at.x, y=at.y, yaw=at.yaw))
         qos.try_publish(self._sightings, SensedObjects(stamp=message.stamp, objects=placed))
+
+
+def _without_doubles(groups: Iterable[tuple[Pose2D, ...]]) -> tuple[Pose2D, ...]:
+    """Join the reports of several sources. Of two reports of one body, the earlier counts."""
+    joined: tuple[Pose2D, ...] = ()
+    for poses in groups:
+        joined += tuple(
+            one for one in poses if all(separation(one, x) > SAME_BODY_M for x in joined)
+        )
+    return joined

@@ -60,6 +60,16 @@ class DetectorWatch:
         self._heard_at, self._empty_since = now, math.inf if reading else since
         self.is_expected |= self.is_required or now - self._empty_since >= REPEATS_S
 
+    @property
+    def was_heard(self) -> bool:
+        return math.isfinite(self._heard_at)
+
+    def reading_age_s(self, now: float, timeout_s: float) -> float:
+        """[s] since its newest reading was taken. That of a driver which publishes only on change
+        stays valid, so its silence counts up to the timeout."""
+        silent_s = now - self._heard_at
+        return self.age_s + (silent_s if self.is_expected else min(silent_s, timeout_s))
+
     def silent_s(self, now: float) -> float:
         """[s] since its last valid message; 0 if it need not publish."""
         return now - self._heard_at if self.is_expected else 0.0

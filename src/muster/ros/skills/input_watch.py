@@ -13,6 +13,7 @@ from diagnostic_msgs.msg import DiagnosticStatus
 from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Warn
+from muster.core.floor.people import PeopleConfig
 from muster.core.remedies import Remedy
 from muster.core.types import ConfigurationError
 from muster.models.serving.ladder_file import LadderFile
@@ -21,7 +22,9 @@ from muster.ros.base.publisher_check import PublisherCheck
 from muster.ros.skills.body import Body
 from muster.ros.skills.range_sensors import RangeSensors
 from muster.runtime.files.share import find_config
+from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import read_yaml
+from muster.runtime.separation import keeps_separation
 
 PATIENCE_S, STARTS_S = 2.0, 10.0
 """[s] that a problem lasts before its alert, and that drivers and models get to start."""
@@ -88,6 +91,11 @@ class InputWatch:
                 detections.expect_camera(file.max_age_s, bool(camera.neighbours), camera.sightings)
         if len(guards) > 1:  # Each would erase the people whom the other has seen.
             self.flaw = f'{" and ".join(guards)} both feed neighbours; let only one ladder do that'
+
+    def expect_people(self, people: PeopleConfig | None, world: World) -> None:
+        """Require a source of people while the team or an area of this site has a separation."""
+        if people is not None:
+            self._body.detections.expect_people(keeps_separation(people.separation_m, world))
 
     def look(self, waits_unseeing: bool) -> None:
         """Raise and clear the alerts. Call it once a second.

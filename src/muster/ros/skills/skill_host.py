@@ -20,6 +20,7 @@ from rclpy.lifecycle import LifecycleNode
 
 from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.floor.config import FloorConfig
+from muster.core.floor.people import PeopleConfig
 from muster.core.remedies import Remedy
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, separation
@@ -77,6 +78,7 @@ class SkillHost:
     max_speed : [m/s] that no command exceeds.
     sensors : the range sensors that the body stops by.
     policies : those that skills may play.
+    people : None for a team that does not tell people from other obstacles.
     """
 
     def __init__(
@@ -96,11 +98,19 @@ class SkillHost:
         max_speed: float | None = None,
         sensors: RangeSensors | None = None,
         policies: Policies | None = None,
+        people: PeopleConfig | None = None,
     ) -> None:
         self.stepped_at = 0.0
         """Steady time of the newest step."""
         self.executor = SkillExecutor(
-            world, skills, authority, zones, piloting, floor=floor, max_speed=max_speed
+            world,
+            skills,
+            authority,
+            zones,
+            piloting,
+            floor=floor,
+            max_speed=max_speed,
+            people=people,
         )
         self.take_picture: Callable[[], bytes] = bytes
         """Gives the camera's newest picture, or nothing."""

@@ -22,6 +22,7 @@ from rclpy.node import Node
 
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.floor.config import FloorConfig
+from muster.core.floor.people import PeopleConfig
 from muster.core.health.fault_tree import FaultTree
 from muster.core.ledger.history import Archive
 from muster.core.loads import capacity_of
@@ -111,6 +112,7 @@ class SkillsNode(PollingNode):
     max_speed : [m/s] that no command exceeds.
     fix_file : keeps where an operator has located the robot, for its next process.
     stops : the emergency stops that the process knows.
+    people : None for a team that does not tell people from other obstacles.
     """
 
     def __init__(
@@ -132,6 +134,7 @@ class SkillsNode(PollingNode):
         max_speed: float | None = None,
         fix_file: Path | None = None,
         stops: StopFile | None = None,
+        people: PeopleConfig | None = None,
     ) -> None:
         self.fuse = fuse
         super().__init__(names.SKILLS_NODE, namespace=f'/{robot}')
@@ -139,6 +142,7 @@ class SkillsNode(PollingNode):
         self._world = world
         self._floor = floor
         self._max_speed = max_speed
+        self._people = people
         self._skills = dict(skills)
         self._authority = authority
         self._event_log = event_log
@@ -186,6 +190,7 @@ class SkillsNode(PollingNode):
             fix_file.parent if fix_file is not None else None,
         )
         self._inputs = InputWatch(self, self._body, self._sensors, event_log.warn)
+        self._inputs.expect_people(people, world)
         self._operations = OperationServer(
             self,
             robot,
@@ -286,6 +291,7 @@ class SkillsNode(PollingNode):
         if (switch := self._authority.site) is not None and switch.site.world is not self._world:
             assert isinstance(switch.site.world, World)
             self._world = self._operations.world = switch.site.world
+            self._inputs.expect_people(self._people, self._world)
             if self._piloting is not None:
                 self._piloting.world = self._world
         if self._body.odometry in self.polled:
@@ -335,6 +341,7 @@ class SkillsNode(PollingNode):
             self._max_speed,
             self._sensors,
             self._policies,
+            self._people,
         )
         self._host.take_picture = self._operations.camera.fresh_picture
         if self._brake.is_pulled:

@@ -209,10 +209,10 @@ class RobotEntry(MemberEntry):
     ladders: tuple[str, ...] | None = None
     """Replaces the team's `ladders`; `[]` starts no inference node."""
     sensors: tuple[
-        Literal['scan', 'points', 'battery', 'neighbours', 'objects', 'is_holding'], ...
+        Literal['scan', 'points', 'battery', 'neighbours', 'people', 'objects', 'is_holding'], ...
     ] = ()
-    """Those of `scan`, `points`, `battery`, `neighbours`, `objects` and `is_holding` without whose
-    [valid data](docs/guarantees.md#when-an-input-fails) it does not work."""
+    """Those of `scan`, `points`, `battery`, `neighbours`, `people`, `objects` and `is_holding`
+    without whose [valid data](docs/guarantees.md#when-an-input-fails) it does not work."""
     max_speed: float | None = Field(default=None, ge=0.1, le=10, allow_inf_nan=False)
     """[m/s] At least 0.1. No command of any skill, or of Nav2, is faster. Plans then assume a
     `speed` of at most 92 % of it. Without it, the included skills walk at up to 0.6 m/s."""

@@ -1,0 +1,56 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds robots that cannot sense people as their team file says."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from muster.core.types import ConfigurationError
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import Team
+from muster.runtime.files.world_file import World
+from muster.runtime.files.yaml_file import read_yaml
+from muster.runtime.separation import keeps_separation
+from muster.sites.site import listed
+from muster.sites.world_checks import Finding, Severity
+
+
+def check_people(team: Team, world: World, folder: Path) -> Iterator[Finding]:
+    """Warn of robots without a source of people, and of cameras that are said to see all round.
+
+    Neither is an error, since a driver may publish `people` without being named in `sensors`.
+    """
+    if team.people is None:
+        return
+    unnamed = [one for one in team.robots if 'people' not in one.sensors]
+    ladders = {name for one in unnamed for name in team.ladders_of(one)}
+    cameras = {name for name in ladders if _finds_people(name, folder)}
+    by_camera = [one.name for one in unnamed if cameras.intersection(team.ladders_of(one))]
+    without = [one.name for one in unnamed if one.name not in by_camera]
+    if without and keeps_separation(team.people.separation_m, world):
+        message = (
+            f'people: a separation is set, but the files name no source of people for '
+            f'{listed(without)}, and a robot without one is unfit; publish `people` and name it '
+            "in the robot's `sensors`, or give it a camera ladder with `neighbours: [person]`"
+        )
+        yield Finding(Severity.WARNING, 'no_source_of_people', message)
+    if by_camera and team.people.view_deg >= 360.0:
+        message = (
+            'people.view_deg is 360, but a camera is the only source of people for '
+            f'{listed(by_camera)}, so floor that it does not show counts as free; set it to the '
+            "camera's horizontal field of view"
+        )
+        yield Finding(Severity.WARNING, 'view_too_wide', message)
+
+
+def _finds_people(ladder: str, folder: Path) -> bool:
+    from muster.models.serving.ladder_file import LadderFile  # Most teams need no model code.
+
+    try:
+        camera = read_yaml(find_config(ladder, 'ladders', folder), LadderFile).camera
+    except ConfigurationError:
+        return False  # The check of ladders reports it.
+    return bool(camera and camera.neighbours)

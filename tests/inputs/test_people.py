@@ -1,0 +1,77 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What a robot on ROS tells its executor about people."""
+
+import pytest
+from geometry_msgs.msg import Point, Pose, PoseArray
+from muster_msgs.msg import BodyLimits
+from tests.inputs.lone_robot import lone_robot
+from tests.inputs.people import SEPARATED
+from tiny_detector import write_picture_ladder
+
+from muster.core.floor.people import PeopleConfig
+from muster.execution.skills import Twist2D
+
+pytestmark = pytest.mark.background
+
+
+def tell(robot, topic, *xs, frame='', age_s=0.0):
+    message = PoseArray(poses=[Pose(position=Point(x=x)) for x in xs])
+    message.header.frame_id = frame
+    robot.say(topic, robot.stamped(message, age_s))
+
+
+def xs_of(poses):
+    return sorted(at.x for at in poses)
+
+
+def test_people_are_among_the_neighbours_once():
+    with lone_robot(people=PeopleConfig()) as robot:
+        tell(robot, 'people', 3.0, 3.2, 6.0)
+        assert not robot.body.view(robot.now).senses_others
+        tell(robot, 'neighbours', 2.9, 4.0)
+        view = robot.body.view(robot.now)
+        assert xs_of(view.people.poses) == [3.0, 3.2, 6.0]
+        assert xs_of(view.neighbours) == [3.0, 3.2, 4.0, 6.0]
+
+
+def test_without_the_section_people_are_only_neighbours():
+    with lone_robot() as robot:
+        tell(robot, 'people', 3.0)
+        view = robot.body.view(robot.now)
+        assert view.people is None and xs_of(view.neighbours) == [3.0]
+
+
+def test_a_person_is_placed_by_where_the_robot_was():
+    with lone_robot(people=PeopleConfig()) as robot:
+        assert robot.walked(2) > 0.9
+        tell(robot, 'people', 4.0, frame='base_footprint', age_s=0.6)
+        (person,) = robot.body.view(robot.now).people.poses
+        assert person.x == pytest.approx(robot.at.real - 0.3 + 4.0, abs=0.06)
+
+
+def test_the_age_of_a_driver_that_publishes_on_change_is_bounded():
+    with lone_robot(people=PeopleConfig()) as robot:
+        tell(robot, 'people', -9.0, age_s=0.2)
+        robot.walked(8)
+        assert robot.body.view(robot.now).people.age_s == pytest.approx(1.2)
+
+
+def test_a_camera_is_a_source_and_the_oldest_source_sets_the_age(tmp_path):
+    camera = {'topic': 'image', 'neighbours': ['person'], 'max_age_s': 3.0}
+    write_picture_ladder(tmp_path, camera=camera)
+    with lone_robot(people=SEPARATED) as robot:
+        robot.inputs.expect_ladders(['people.yaml'], tmp_path)
+        robot.drivers['limits'] = lambda: BodyLimits(source='inference/people', speed_factor=1.0)
+        robot.wish = Twist2D()
+        robot.walked(2)
+        assert robot.body.view(robot.now).people is None
+        tell(robot, 'neighbours', 4.0, 5.0, frame='base_footprint', age_s=0.8)
+        robot.walked(0.5)
+        sensed = robot.body.view(robot.now).people
+        assert xs_of(sensed.poses) == [4.0, 5.0] and not robot.flaw
+        assert sensed.age_s == pytest.approx(1.3)
+        tell(robot, 'people', 4.1, -2.0, frame='base_footprint', age_s=0.1)
+        sensed = robot.body.view(robot.now).people
+        assert xs_of(sensed.poses) == [-2.0, 4.1, 5.0] and sensed.age_s == pytest.approx(1.3)
