@@ -8,10 +8,12 @@ from geometry_msgs.msg import Point, Pose, PoseArray
 from muster_msgs.msg import BodyLimits
 from tests.inputs.lone_robot import lone_robot
 from tests.inputs.people import SEPARATED
+from tests.traffic.floors import hall
 from tiny_detector import write_picture_ladder
 
 from muster.core.floor.people import PeopleConfig
 from muster.execution.skills import Twist2D
+from muster.runtime.files.world_file import World
 
 pytestmark = pytest.mark.background
 
@@ -75,3 +77,14 @@ def test_a_camera_is_a_source_and_the_oldest_source_sets_the_age(tmp_path):
         tell(robot, 'people', 4.1, -2.0, frame='base_footprint', age_s=0.1)
         sensed = robot.body.view(robot.now).people
         assert xs_of(sensed.poses) == [-2.0, 4.1, 5.0] and sensed.age_s == pytest.approx(1.3)
+
+
+def test_a_source_is_needed_for_as_long_as_an_area_has_a_separation():
+    area = {'kind': 'slow', 'speed': 0.5, 'polygon': [[0, 1], [2, 1], [2, 2]]}
+    areas = {'desks': area | {'people': {'separation_m': 1.0}}}
+    with lone_robot() as robot:
+        robot.walked(0.1)
+        robot.inputs.expect_people(None, World.model_validate(hall(2, 1) | {'areas': areas}))
+        assert 'no source' in robot.flaw
+        robot.inputs.expect_people(None, World.model_validate(hall(2, 1)))
+        assert not robot.flaw

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
-from muster.runtime.files.team_file import Team
+from muster.runtime.files.team_file import People, Team
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import read_yaml
 from muster.runtime.separation import keeps_separation
@@ -23,21 +23,23 @@ def check_people(team: Team, world: World, folder: Path) -> Iterator[Finding]:
 
     Neither is an error, since a driver may publish `people` without being named in `sensors`.
     """
-    if team.people is None:
+    people = team.people or People()
+    is_kept = keeps_separation(people.separation_m, world)
+    if team.people is None and not is_kept:
         return
     unnamed = [one for one in team.robots if 'people' not in one.sensors]
     ladders = {name for one in unnamed for name in team.ladders_of(one)}
     cameras = {name for name in ladders if _finds_people(name, folder)}
     by_camera = [one.name for one in unnamed if cameras.intersection(team.ladders_of(one))]
     without = [one.name for one in unnamed if one.name not in by_camera]
-    if without and keeps_separation(team.people.separation_m, world):
+    if without and is_kept:
         message = (
             f'people: a separation is set, but the files name no source of people for '
             f'{listed(without)}, and a robot without one is unfit; publish `people` and name it '
             "in the robot's `sensors`, or give it a camera ladder with `neighbours: [person]`"
         )
         yield Finding(Severity.WARNING, 'no_source_of_people', message)
-    if by_camera and team.people.view_deg >= 360.0:
+    if by_camera and people.view_deg >= 360.0:
         message = (
             'people.view_deg is 360, but a camera is the only source of people for '
             f'{listed(by_camera)}, so floor that it does not show counts as free; set it to the '

@@ -105,12 +105,12 @@ class Detections:
             place = self._guard(self._place_sightings)
             node.create_subscription(SensedObjects, names.CAMERA_SIGHTINGS, place, qos.SENSORS)
 
-    def expect_people(self, keeps_separation: bool) -> None:
-        """Tell people from other neighbours. Call it again when the site changes.
+    def expect_people(self, tells_people: bool, keeps_separation: bool) -> None:
+        """Set whether people are told from other neighbours, anew for each version of the site.
 
         A separation needs a source of people, and makes the silence of `people` a failure.
         """
-        self._tells_people, self._needs_people = True, keeps_separation
+        self._tells_people, self._needs_people = tells_people, keeps_separation
         watch = self.watches[names.PEOPLE]
         watch.is_required = keeps_separation
         watch.is_expected |= keeps_separation and watch.was_heard

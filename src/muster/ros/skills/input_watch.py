@@ -94,8 +94,8 @@ class InputWatch:
 
     def expect_people(self, people: PeopleConfig | None, world: World) -> None:
         """Require a source of people while the team or an area of this site has a separation."""
-        if people is not None:
-            self._body.detections.expect_people(keeps_separation(people.separation_m, world))
+        is_kept = keeps_separation(people.separation_m if people else 0.0, world)
+        self._body.detections.expect_people(people is not None or is_kept, is_kept)
 
     def look(self, waits_unseeing: bool) -> None:
         """Raise and clear the alerts. Call it once a second.
