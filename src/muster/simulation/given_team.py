@@ -127,6 +127,8 @@ class GivenTeamRun(TeamRun):
         self.fairness = FairnessReferee(self.agenda, self.robots, self._newest)
         self.pose_error_m = team.pose_error_m
         self.checks = Checks(self)
+        if self.traffic.crowd is not None:
+            self.checks.people.encounters.exemptions = self.traffic.crowd.exemptions
         if team.has_clients:
             self.checks.unchecked['I4 and I10'] = 'while a fault or an order may block the work'
             self.shared.referee.on_stall = partial(self.checks.report, 'I4', '')

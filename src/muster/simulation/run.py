@@ -312,7 +312,7 @@ class TeamRun:
         )
 
     def _omissions(self) -> tuple[str, ...]:
-        return 'I7', 'I9 and I10 in runs whose bodies take up no room', 'I14 to I21'
+        return 'I7', 'I9 and I10 in runs whose bodies take up no room', 'I14 to I22'
 
     def _run(self) -> None:
         self.begin()

@@ -328,6 +328,13 @@ class VirtualTeam:
         with self._link.lock:
             return dict(self.simulation.terrain.people)
 
+    @property
+    def encounters(self) -> dict[str, float]:
+        """The numbers of `walked_into` and `separation_broken` so far, and `nearest_m`: how near
+        a walking robot has come to a person. Measured only if the team file has `people`."""
+        judged = self.simulation.checks.people.encounters
+        return {**judged.counts, 'nearest_m': judged.nearest_m}
+
     def battery(self, robot: RobotId) -> float:
         """[0..1] the true charge of a robot's battery."""
         return self._robot(robot).body.battery.level

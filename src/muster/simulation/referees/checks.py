@@ -20,6 +20,7 @@ from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.referees.checker import Checker, Report, Run, bodies_of
 from muster.simulation.referees.deliveries import DeliveryChecker
 from muster.simulation.referees.machines import MachineChecker
+from muster.simulation.referees.people import PeopleChecker
 from muster.simulation.referees.places import PlaceChecker
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.referees.rules import RuleChecker
@@ -32,6 +33,7 @@ CHECKERS: Mapping[str, Callable[[Run, Report], Checker]] = {
     'I19': StopChecker,
     'I20': PlaceChecker,
     'I21': MachineChecker,
+    'I22': PeopleChecker,
     'rules': RuleChecker,
 }
 
@@ -51,6 +53,9 @@ class Checks:
         self.deliveries = next(x for x in self._checkers if isinstance(x, DeliveryChecker))
         self.places = next(one for one in self._checkers if isinstance(one, PlaceChecker))
         self.rules = next(one for one in self._checkers if isinstance(one, RuleChecker))
+        self.people = next(one for one in self._checkers if isinstance(one, PeopleChecker))
+        if self.people.config is None:
+            self.unchecked['I22'] = ''
         run.shared.on_request = self._requested
         for body in bodies_of(run).values():
             body.watch.on_step = partial(self._skill_stepped, body)

@@ -49,3 +49,9 @@ class Exemption(enum.Enum):
     UNSEEN_REPAIR = 'I16: a fault was named after a repair that no robot could see (statements)'
     GIVEN_UP = 'I16: an operator cancelled a task or gave it up (tasks)'
     NO_ROUTE_FOR_LOAD = 'I16: a load for two failed, and had no wide, straight route (tasks)'
+
+    PERSON_HIDDEN = 'I22: a person was hidden, or out of view, until too late (encounters)'
+    PERSON_PLACED = 'I22: a person or a robot was put down too near the other (encounters)'
+    PERSON_STEPPED_IN = 'I22: a person turned into the way of a robot too late (encounters)'
+    PERSON_TOO_FAST = 'I22: a person was faster than the team file states (encounters)'
+    SEPARATION_BEGAN = 'I22: the separation of an area had only just begun to apply (encounters)'

@@ -1,0 +1,216 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Checks I22 by true poses and velocities, and by the simulator's record of who was sensed.
+
+A robot is to blame only if it has sensed the person for as long as it needs to stop, by its stated
+reaction and deceleration. Then it must not
+
+- move towards a person whom it touches, if they were in its way or walked steadily meanwhile;
+- walk, or creep towards a person, within the separation, if they kept to the stated speed.
+"""
+
+from __future__ import annotations
+
+import cmath
+import itertools
+import math
+from collections import Counter, deque
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from muster.core.floor.config import FloorConfig
+from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M, PeopleConfig
+from muster.core.types import Pose2D, RobotId, separation
+from muster.runtime.files.world_file import World
+from muster.simulation.bodies.people_sensor import PERIOD_S, Seen
+from muster.simulation.referees.checker import Checker, Report, Run
+from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.referees.geometry import point_of, to_path
+from muster.simulation.referees.rules import GRACE_S, JUMP_M, is_in_force, polygon_distance
+
+WALKED_INTO, SEPARATION_BROKEN = 'walked_into', 'separation_broken'
+STILL_SPEED = 0.03
+"""[m/s] by which a true speed may exceed its limit."""
+KEPT_S = 10.0
+"""[s] of history, which is longer than any stop."""
+ESTIMATES_S = 0.7
+"""[s] before a stop begins, in which a robot learns how somebody moves."""
+STEADY_M = 0.1
+"""[m] by which a steady walk may differ from a straight line at one speed."""
+STEP_S = 0.2
+"""[s] of walking that somebody who is placed anew may do at once."""
+PARTED_M = 0.2
+"""[m] beyond a limit at which an encounter has ended."""
+
+
+class Motion(NamedTuple):
+    """One robot at one moment."""
+
+    pose: Pose2D
+    velocity: complex
+    """[m/s] in the map frame."""
+    sensed: Seen
+    """The people of whom it has been told."""
+    separation_m: float
+
+
+class _Moment(NamedTuple):
+    at_s: float
+    robots: Mapping[RobotId, Motion]
+    people: Seen
+
+
+class Encounters:
+    """Judges the robots of one run, in any simulator. Each encounter counts once."""
+
+    def __init__(
+        self,
+        bodies: Mapping[RobotId, FloorConfig],
+        person_speed: float,
+        report: Report,
+        still_speed: float = STILL_SPEED,
+    ) -> None:
+        self.counts = dict.fromkeys((WALKED_INTO, SEPARATION_BROKEN), 0)
+        self.nearest_m = math.inf
+        """Between the centres of a person and a robot that was faster than it may creep."""
+        self.exemptions: Counter[Exemption] = Counter()
+        self._bodies, self._person_speed, self._report = bodies, person_speed, report
+        self._still_speed = still_speed
+        self._history: deque[_Moment] = deque()
+        self._open: dict[tuple[RobotId, str], set[str | Exemption]] = {}
+        """What has been counted for each encounter that has not ended."""
+
+    def see(self, now_s: float, robots: Mapping[RobotId, Motion], people: Seen) -> None:
+        """Take one look. The caller must not change the arguments afterwards."""
+        self._history.append(_Moment(now_s, robots, people))
+        while self._history[0].at_s < now_s - KEPT_S:
+            self._history.popleft()
+        before, self._open = self._open, {}
+        for (robot, motion), (name, at) in itertools.product(robots.items(), people.items()):
+            metres = separation(motion.pose, at)
+            walks = abs(motion.velocity) > CREEP_SPEED + self._still_speed
+            if walks:
+                self.nearest_m = min(self.nearest_m, metres)
+            touch_m = self._bodies[robot].radius_m + PERSON_RADIUS_M
+            if metres > max(touch_m, motion.separation_m) + PARTED_M:
+                continue
+            self._open[robot, name] = before.get((robot, name), set())
+            offset = point_of(at) - point_of(motion.pose)
+            approaches = (motion.velocity * offset.conjugate()).real > self._still_speed * metres
+            if metres < touch_m and approaches:
+                self._judge(robot, name, WALKED_INTO, f'walks into {name}')
+            if metres < motion.separation_m and (walks or approaches):
+                text = f'moves at {abs(motion.velocity):.2f} m/s {metres:.2f} m from {name}'
+                self._judge(robot, name, SEPARATION_BROKEN, text)
+
+    def _judge(self, robot: RobotId, name: str, kind: str, text: str) -> None:
+        found, counted = self._exemption(robot, name, kind) or kind, self._open[robot, name]
+        if found in counted:
+            return
+        counted.add(found)
+        if isinstance(found, Exemption):
+            self.exemptions[found] += 1
+            return
+        self.counts[kind] += 1
+        at = self._history[-1].robots[robot].pose
+        self._report(robot, f'{robot} {text} at ({at.x:.2f}, {at.y:.2f})')
+
+    def _exemption(self, robot: RobotId, name: str, kind: str) -> Exemption | None:
+        stop, watched = self._last_stop(robot, 0.0), self._last_stop(robot, ESTIMATES_S)
+        now, motions = stop[0], [one.robots[robot] for one in stop]
+        is_carried = any(
+            separation(a.pose, b.pose) > JUMP_M for a, b in itertools.pairwise(motions)
+        )
+        if is_carried or any(name not in one.people for one in stop):
+            return Exemption.PERSON_PLACED
+        if any(name not in one.sensed for one in motions):
+            return Exemption.PERSON_HIDDEN
+        if kind == WALKED_INTO:
+            way = [motions[0].pose, motions[-1].pose]
+            touch_m = self._bodies[robot].radius_m + PERSON_RADIUS_M
+            is_in_way = all(to_path(one.sensed[name], way) < touch_m for one in motions)
+            is_foreseen = is_in_way or _is_steady(watched, robot, name)
+            return None if is_foreseen else Exemption.PERSON_STEPPED_IN
+        there = now.people[name]
+        if any(
+            separation(one.people[name], there)
+            > self._person_speed * (now.at_s - one.at_s + STEP_S)
+            for one in watched
+            if name in one.people
+        ):
+            return Exemption.PERSON_TOO_FAST
+        is_new = min(one.separation_m for one in motions) <= separation(motions[0].pose, there)
+        return Exemption.SEPARATION_BEGAN if is_new else None
+
+    def _last_stop(self, robot: RobotId, more_s: float) -> list[_Moment]:
+        """Return the moments back to the last one from which a robot would be standing now."""
+        body, moments, speed = self._bodies[robot], [], 0.0
+        for one in reversed(self._history):
+            moments.append(one)
+            speed = max(speed, abs(one.robots[robot].velocity))
+            if moments[0].at_s - one.at_s >= body.reaction_s + speed / body.deceleration + more_s:
+                break
+        return moments
+
+
+class PeopleChecker(Checker):
+    """Looks only at a team that has the section `people`."""
+
+    def __init__(self, run: Run, report: Report) -> None:
+        super().__init__(run, report)
+        configs = {name: run.robots[name].config for name in self._bodies}
+        self.config = next((one.people for one in configs.values()), None)
+        sizes = {name: one.body or FloorConfig() for name, one in configs.items()}
+        self.encounters = Encounters(sizes, (self.config or PeopleConfig()).speed, report)
+        if self.config is not None:
+            run.agenda.after(PERIOD_S, self._look)
+
+    def separation_m(self, at: Pose2D) -> float:
+        """Return the separation that applies at a pose now. That of an area is not checked once
+        the site has changed."""
+        run, team_m = self._run, self.config.separation_m if self.config else 0.0
+        sites = run.ledger.duty.sites if run.terrain.world.areas else None
+        if sites and sites.current.number > 1:
+            return team_m
+        return max(team_m, area_separation_m(run.terrain.world, at, run.node_time))
+
+    def _look(self) -> None:
+        run, sensor = self._run, self._run.terrain.people_sensor
+        assert sensor is not None
+        run.agenda.after(PERIOD_S, self._look)
+        now, motions = run.agenda.now, {}
+        for name, body in self._bodies.items():
+            at, twist = body.pose, body.legs.velocity
+            velocity = complex(twist.vx, twist.vy) * cmath.rect(1.0, at.yaw)
+            sensed = sensor.read(name, now)[1] if run.terrain.shows_neighbours else {}
+            motions[name] = Motion(at, velocity, sensed, self.separation_m(at))
+        self.encounters.see(now, motions, dict(run.terrain.people))
+
+
+def area_separation_m(world: World, at: Pose2D, now: float | None = None) -> float:
+    """Return the separation of the areas around a pose. Without a team time [s], only permanent
+    areas count."""
+    found = [0.0]
+    for area in world.areas.values():
+        if area.people is None or at.level != world.level_of(area.level):
+            continue
+        is_binding = not (area.until or area.cron) or (
+            now is not None and all(is_in_force(area, now + x) for x in (-GRACE_S, GRACE_S))
+        )
+        if is_binding and not polygon_distance(point_of(at), area.polygon):
+            found.append(area.people.separation_m)
+    return max(found)
+
+
+def _is_steady(moments: Sequence[_Moment], robot: RobotId, name: str) -> bool:
+    """Whether a robot has sensed a person throughout, who kept their direction and speed."""
+    if any(name not in one.people or name not in one.robots[robot].sensed for one in moments):
+        return False
+    last, first = moments[0], moments[-1]
+    start = point_of(first.people[name])
+    velocity = (point_of(last.people[name]) - start) / (last.at_s - first.at_s)
+    return all(
+        abs(point_of(one.people[name]) - start - velocity * (one.at_s - first.at_s)) < STEADY_M
+        for one in moments
+    )

@@ -1,0 +1,67 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The checker of I22 blames a robot for what it could have avoided, and for nothing else."""
+
+import pytest
+from tests.virtual_plant import GRID, Plant
+
+from muster.core.floor.config import FloorConfig
+from muster.core.types import Pose2D
+from muster.execution.skills import SensedPeople
+from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.referees.people import SEPARATION_BROKEN, WALKED_INTO, Encounters, Motion
+from muster.simulation.referees.referee import InvariantViolationError
+
+
+def judge(person, speed=0.5, separation_m=0.0, sensed_from_s=0.0, seconds=4.0):
+    """Return what is counted for a robot that walks along x and is at 0 after 4 s."""
+    told = []
+    judged = Encounters({'r': FloorConfig()}, 1.6, lambda robot, text: told.append(text))
+    for now in (tick / 10 for tick in range(round(10 * seconds))):
+        people = {'ann': Pose2D(*at)} if (at := person(now)) else {}
+        sensed = people if now >= sensed_from_s else {}
+        here = Pose2D(speed * (now - 4.0), 0.0)
+        judged.see(now, {'r': Motion(here, complex(speed), sensed, separation_m)}, people)
+    assert len(told) == sum(judged.counts.values())
+    return {what: n for what, n in (judged.counts | judged.exemptions).items() if n}
+
+
+@pytest.mark.parametrize(
+    ('person', 'options', 'found'),
+    [
+        (lambda now: (0.3, 0), {}, WALKED_INTO),
+        (lambda now: (0.3, 4.0 - now), {}, WALKED_INTO),
+        (lambda now: (0.3, 0.6), {}, None),
+        (lambda now: (-0.3 + 0.5 * (now - 4), 0), {}, None),
+        (lambda now: (0.3, 0), {'speed': 0.0}, None),
+        (lambda now: (0.3, 0), {'sensed_from_s': 3.0}, Exemption.PERSON_HIDDEN),
+        (lambda now: now > 3 and (0.3, 0), {}, Exemption.PERSON_PLACED),
+        (lambda now: (0.3, min(1.0, 1.5 * (4 - now))), {}, Exemption.PERSON_STEPPED_IN),
+        (lambda now: (0, 0.9), {'separation_m': 1.0}, SEPARATION_BROKEN),
+        (lambda now: (0.9, 0), {'separation_m': 1.0, 'speed': 0.1}, SEPARATION_BROKEN),
+        (lambda now: (-0.9, 0), {'separation_m': 1.0, 'speed': 0.1}, None),
+        (lambda now: (0, 0.6 + 3 * (4 - now)), {'separation_m': 1.0}, Exemption.PERSON_TOO_FAST),
+    ],
+)
+def test_an_encounter_is_counted_once_as_what_it_was(person, options, found):
+    assert judge(person, **options) == ({found: 1} if found else {})
+
+
+def test_a_robot_that_walks_on_after_it_has_sensed_a_hidden_person_is_to_blame():
+    found = judge(lambda now: (0.9, 0.6), separation_m=1.5, sensed_from_s=3.0, seconds=5.0)
+    assert found == {Exemption.PERSON_HIDDEN: 1, SEPARATION_BROKEN: 1}
+
+
+@pytest.mark.parametrize(
+    ('people', 'kind'), [({}, WALKED_INTO), ({'separation_m': 1}, SEPARATION_BROKEN)]
+)
+def test_a_robot_that_ignores_its_detections_breaks_i22(tmp_path, monkeypatch, people, kind):
+    monkeypatch.setattr(Terrain, 'people_near', lambda *_: SensedPeople())
+    plant = Plant(tmp_path, people=people)
+    with pytest.raises(InvariantViolationError, match=r'^I22 .* ann'), plant:
+        plant.place_person('ann', (GRID['s0'][0] + 2.5, GRID['s0'][1]))
+        plant.client.submit('go_to', ['s2']).wait(30)
+    assert plant.encounters[kind] == 1 and plant.encounters['nearest_m'] < 1.0
+    assert 'I22' not in plant.unchecked and 'I22' in Plant(tmp_path).unchecked
