@@ -106,6 +106,7 @@ nav:
           - Drivers, computers and DDS: deploying.md
           - Real bodies: bodies.md
           - Unitree G1 and Booster T1: humanoids.md
+          - People: people.md
           - Batteries: batteries.md
           - Gaps in the radio: radio.md
           - Health: health.md

@@ -18,6 +18,8 @@ CLEARANCE_M = 0.1
 """[m] between the outlines of a body and a person that it walks towards."""
 SHARES = (1.0, 0.8, 0.6, 0.45, 0.3, 0.15)
 """Of a command's speed, tried in turn."""
+COMING_SPEED = 0.2
+"""[m/s] towards a body from which a person approaches it."""
 MOMENTS = 8
 """At which a stop is compared with a person's way."""
 
@@ -70,12 +72,15 @@ def _meets(at: complex, velocity: complex, speed: float, near_m: float, body: Fl
 def speed_near_people(
     walk: Walk, tracks: Sequence[Track], age_s: float, body: FloorConfig, config: PeopleConfig
 ) -> float:
-    """Return the speed that keeps the separation. A body may creep away over floor in its view."""
+    """Return the speed that keeps the separation. A body may creep away, over floor in its view,
+    from somebody who is not coming towards it."""
     limit = math.inf
     for one in tracks:
         spare_m, towards = abs(one.at - walk.at) - config.separation_m, walk.towards(one.at)
         speed = separating_speed(spare_m, towards, age_s, body, config.speed)
-        may_creep = towards < 0.0 and _is_in_view(walk, config)
+        offset = walk.at - one.at
+        is_coming = (one.velocity * offset.conjugate()).real > COMING_SPEED * abs(offset)
+        may_creep = towards < 0.0 and not is_coming and _is_in_view(walk, config)
         limit = min(limit, max(speed, CREEP_SPEED) if may_creep else speed)
     return limit
 

@@ -1,0 +1,203 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Robots among people, judged by the true positions of both (invariant I22)."""
+
+import cmath
+import json
+import math
+import random
+
+import numpy as np
+import pytest
+
+from muster.core.floor.config import FloorConfig
+from muster.core.floor.people import CREEP_SPEED, PeopleConfig, separating_speed
+from muster.core.types import ConfigurationError, TaskState
+from muster.execution.people.corners import blind_corners
+from muster.execution.people.speed import Walk, speed_near_people, speed_within_sight
+from muster.execution.people.tracks import Track
+from muster.execution.skills import SkillStep, Twist2D
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.world_file import World
+from muster.testing import VirtualTeam
+
+STEP_S = 0.1
+HALL = {
+    'name': 'hall',
+    'bounds': [-2, -3.5, 12, 3.5],
+    'places': {'a': {'x': 0, 'y': 0}, 'b': {'x': 5, 'y': 0}, 'c': {'x': 10, 'y': 0}},
+    'lanes': [['a', 'b'], ['b', 'c']],
+}
+AISLE = [{'start': [2, y], 'end': [8, y]} for y in (-0.7, 0.7)]
+
+
+class Charge:
+    """A user's skill that walks straight on, whoever is there."""
+
+    def __init__(self, spec, world):
+        pass
+
+    def step(self, body):
+        return SkillStep(Twist2D(0.6))
+
+
+def team_in(folder, people, starts=((0, 0, 0),), more=None, **world):
+    team = {
+        'team': 'among',
+        'world': 'world.yaml',
+        'robots': [{'name': f'r{n}', 'start': at} for n, at in enumerate(starts, 1)],
+        'skills': {'go_to': {}, 'charge_on': {}},
+        'people': people,
+    }
+    (folder / 'world.yaml').write_text(json.dumps(HALL | world))
+    (folder / 'team.yaml').write_text(json.dumps(team | (more or {})))
+    return VirtualTeam(
+        folder / 'team.yaml', skills={'charge_on': Charge}, start=1.8e9, strict=True
+    )
+
+
+def where(team, robot='r1'):
+    return complex(team.pose(robot).x, team.pose(robot).y)
+
+
+def follow(team, seconds, person):
+    """Move a person by the time. Returns each distance between the two, and the robot's speed."""
+    rows = []
+    for number in range(round(seconds / STEP_S)):
+        at, before = person(number * STEP_S), where(team)
+        team.place_person('ann', (at.real, at.imag))
+        team.run(STEP_S)
+        rows.append((abs(at - where(team)), abs(where(team) - before) / STEP_S))
+    return np.array(rows).T
+
+
+@pytest.mark.parametrize('seed', range(20))
+def test_a_body_at_the_allowed_speed_stands_when_the_distance_is_used_up(seed):
+    draw = random.Random(seed).uniform
+    body = FloorConfig(reaction_s=draw(0, 1), deceleration=draw(0.3, 2))
+    spare_m, age_s, person_speed = draw(3.5, 8), draw(0, 0.5), draw(0.5, 2)
+    speed = separating_speed(spare_m, 1.0, age_s, body, person_speed)
+    stands_s = age_s + body.reaction_s + speed / body.deceleration
+    used_m = body.stopping_m(speed) + person_speed * stands_s + body.pose_error_m
+    assert used_m == pytest.approx(spare_m)
+    assert separating_speed(spare_m, 1.0, age_s + 0.5, body, person_speed) < speed
+
+
+def test_a_body_creeps_away_only_over_floor_in_its_view():
+    near, body = [Track(1 + 0j, 0j, 1 + 0j, 0.0)], FloorConfig()
+    for yaw, heading, wanted in ((0, 1, 0.0), (0, -1, 0.0), (math.pi, -1, CREEP_SPEED)):
+        walk, config = Walk(0j, yaw, complex(heading), 0.5), PeopleConfig(1.0, view_deg=120)
+        assert speed_near_people(walk, near, 0.1, body, config) == wanted
+
+
+@pytest.mark.parametrize('yaw', [0.0, 0.4, 2.0])
+def test_a_corner_slows_a_body_and_a_plain_wall_does_not(yaw):
+    def speed(end_m, sight_m=5.0):
+        ends = [cmath.rect(1, yaw) * complex(x, 0.8) for x in (-9, end_m)]
+        wall = dict(zip(('start', 'end'), ((x.real, x.imag) for x in ends), strict=True))
+        world = World(
+            **HALL | {'bounds': [-20, -20, 20, 20], 'places': {}, 'lanes': []}, walls=[wall]
+        )
+        corners = blind_corners(floor_of(world), 0j, sight_m)
+        walk, config = Walk(0j, yaw, cmath.rect(1, yaw), 0.6), PeopleConfig(0.8, sight_m=sight_m)
+        return speed_within_sight(walk, corners, 0.1, FloorConfig(), config)
+
+    assert speed(1.0) == CREEP_SPEED < speed(2.8) < 0.6 < speed(15.0)
+    assert speed(15.0, sight_m=3.0) < 0.6
+
+
+@pytest.mark.parametrize('aside_m', [0.0, 0.35])
+def test_no_skill_walks_into_a_person(tmp_path, aside_m):
+    with team_in(tmp_path, {}) as team:
+        team.client.submit('charge_on', ['c'])
+        gaps, speeds = follow(team, 12, lambda _: complex(3, aside_m))
+        assert speeds.max() > 0.5 and speeds[-1] == 0 and 0.55 < gaps.min() < 0.9
+        team.remove_person('ann')
+        team.run_until(lambda: where(team).real > 4, 6)
+
+
+@pytest.mark.parametrize('is_of_area', [False, True])
+def test_a_robot_stands_before_somebody_who_comes_at_it_is_too_near(tmp_path, is_of_area):
+    people = {'separation_m': 1.0}
+    area = {'kind': 'slow', 'speed': 1.0, 'polygon': [[-1, -3], [9, -3], [9, 3], [-1, 3]]}
+    areas = {'packing': area | {'people': people}} if is_of_area else {}
+    with team_in(tmp_path, {} if is_of_area else people, areas=areas) as team:
+        task = team.client.submit('go_to', ['c'])
+        team.run_until(lambda: where(team).real > 1)
+        gaps, speeds = follow(team, 7.5, lambda t: complex(11 - 1.6 * t, 0.7))
+        assert speeds.max() > 0.5 and gaps.min() < 1.0
+        approaching = np.arange(len(gaps)) <= gaps.argmin()
+        assert speeds[approaching & (gaps < 1.0)].max() < 0.02
+        team.remove_person('ann')
+        assert team.client.wait(task.id).state is TaskState.DONE
+
+
+def test_a_robot_passes_behind_somebody_who_crosses(tmp_path):
+    with team_in(tmp_path, {}) as team:
+        team.client.submit('charge_on', ['c'])
+        team.run_until(lambda: where(team).real > 1)
+        ahead_m = where(team).real + 1.8  # Both would be there after 3 s.
+        gaps, _ = follow(team, 6, lambda t: complex(ahead_m, t - 3))
+        assert gaps.min() > 0.55 and where(team).real > ahead_m
+
+
+def test_a_robot_waits_beside_the_lane_for_its_stop_and_a_teammate_passes(tmp_path):
+    with team_in(tmp_path, {}, starts=((0, 0, 0), (-1, 2, 0))) as team:
+        team.place_person('ann', 'b')
+        waiting = team.client.submit('go_to', ['b'], robot='r1')
+        team.run(15)
+        assert abs(where(team).imag) > 1.0 and abs(where(team) - 5) < 3
+        passing = team.client.submit('go_to', ['c'], robot='r2')
+        assert team.client.wait(passing.id).state is TaskState.DONE
+        assert team.now - team.start < 55 and not team.client.alerts()
+        team.run_until(lambda: [one.code for one in team.client.alerts()] == ['robot_stuck'], 60)
+        team.run(30)
+        team.remove_person('ann')
+        done = team.client.wait(waiting.id, timeout=15)
+        assert (done.state, done.attempt) == (TaskState.DONE, 1)
+
+
+def test_a_waiting_robot_gives_way_to_the_person_who_leaves_its_stop(tmp_path):
+    with team_in(tmp_path, {}) as team:
+        team.place_person('ann', 'b')
+        team.client.submit('go_to', ['b'])
+        team.run(15)
+        spot = where(team)
+        at = 5 + (spot - 5) / abs(spot - 5) * 0.6
+        gaps, _ = follow(team, 8, lambda _: at)
+        assert gaps[0] < 1.15 < gaps[-1]
+
+
+@pytest.mark.parametrize('people', [{}, {'separation_m': 1.0}])
+def test_somebody_who_stands_in_an_aisle_closes_no_lane_and_uses_no_retry(tmp_path, people):
+    with team_in(tmp_path, people, walls=AISLE, bounds=[-2, -1, 12, 1]) as team:
+        team.place_person('ann', 'b')
+        task = team.client.submit('go_to', ['c'])
+        team.run(50)
+        assert 1 < where(team).real < 4.5 and not team.client.alerts()
+        team.run(40)
+        assert [one.code for one in team.client.alerts()] == ['robot_stuck']
+        assert not team.simulation.robots['r1'].coordinator.ledger.blockers
+        team.remove_person('ann')
+        done = team.client.wait(task.id, timeout=60)
+        assert (done.state, done.attempt) == (TaskState.DONE, 1)
+
+
+def test_a_wait_for_a_person_is_not_learned(tmp_path):
+    with team_in(tmp_path, {}) as team:
+        coordinator = team.simulation.robots['r1'].coordinator
+        team.place_person('ann', 'b')
+        task = team.client.submit('go_to', ['b'])
+        team.run(25)
+        team.remove_person('ann')
+        team.client.wait(task.id)
+        delayed = coordinator.learning_memory()
+        team.client.wait(team.client.submit('go_to', ['c']).id)
+        assert not (delayed and delayed.records) and len(coordinator.learning_memory().records) == 1
+
+
+def test_people_in_an_area_that_robots_keep_out_of_are_a_mistake(tmp_path):
+    area = {'kind': 'keep_out', 'polygon': [[0, 2], [1, 2], [1, 3]], 'people': {'separation_m': 1}}
+    with pytest.raises(ConfigurationError, match='slow'):
+        team_in(tmp_path, {}, areas={'cell': area})
