@@ -111,6 +111,16 @@ def test_an_alert_without_a_cause_is_false(queue, code, kind, name, facts):
     assert queue.referee.found[finding.FALSE_ALERT] == before + 1
 
 
+def test_an_alert_is_true_although_no_look_has_met_its_wait(queue):
+    facts = Facts(Condition.WAITING, Wait(WaitKind.FLOOR))  # The robot itself names r2.
+    cause = Cause(Subject('robot', 'r1'), 'a short wait', facts=facts)
+    before = queue.referee.found[finding.FALSE_ALERT]
+    for is_active in (True, False):
+        queue.team.shared.on_published('r1', Warn.about('robot_stuck', [cause] * is_active))
+        queue.referee.check()
+    assert queue.referee.found[finding.FALSE_ALERT] == before
+
+
 def test_a_robot_that_waits_for_a_lift_on_a_site_without_one_breaks_i16(monkeypatch):
     monkeypatch.setattr(Waiting, '_while_busy', lambda *_: Wait(WaitKind.LIFT, 'east'))
     assert findings(QUEUE) == {finding.FALSE_CAUSE}

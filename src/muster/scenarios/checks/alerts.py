@@ -180,7 +180,9 @@ class Alerts:
     def _is_in(self, robot: RobotId, condition: Condition, wait: Wait | None) -> bool:
         true = {one for name, one in self._waits.true_at if name == robot}
         if condition is Condition.WAITING and wait and robot in self._truth.bodies:
-            return wait.after(None, 0.0) in true
+            is_stalled = self._truth.held(robot, Fact.STALLED)  # A short wait falls between looks.
+            is_true_now = is_stalled and bool(self._causes.of_robot(robot, wait))
+            return wait.after(None, 0.0) in true or is_true_now
         levels = {one.level for one in self._truth.run.terrain.places_of('evacuation')}
         has_no_place = self._truth.tracks[robot].pose.level not in levels
         is_late = condition is Condition.NOT_EVACUATED and (bool(true) or has_no_place)
