@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import random
-from unittest.mock import Mock
 
 import pytest
 
@@ -82,12 +81,11 @@ def test_a_battery_sinks_by_what_is_drawn_and_is_never_more_than_full_or_empty()
 def test_a_body_charges_until_it_is_full(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bodies, 'FAILURE_RATE', 0.0)
     patient = Patient(level=0.2)
-    patient.energy.charge_began = began = Mock(wraps=patient.energy.charge_began)
     patient.body.start(StartTask('charge@dock', 1, CHARGE))
     patient.agenda.run(30.0)
     assert patient.ends == [Outcome.SUCCEEDED]
     assert patient.body.battery.level > 0.95
-    assert began.call_count == 1
+    assert patient.energy.charges == 1
 
 
 def test_a_body_that_finds_no_contact_does_not_charge(monkeypatch: pytest.MonkeyPatch) -> None:

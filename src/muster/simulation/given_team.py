@@ -7,7 +7,7 @@ what befalls it, is for the caller to say."""
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 
@@ -37,7 +37,6 @@ from muster.simulation.faults import Fault
 from muster.simulation.no_body import NoBody
 from muster.simulation.referees.checker import bodies_of
 from muster.simulation.referees.checks import Checks
-from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.fairness import FairnessReferee
 from muster.simulation.referees.jobs import JobReferee
@@ -122,9 +121,8 @@ class GivenTeamRun(TeamRun):
         self._bounds_s = [referee.bound_s for referee in self.progress]
         self._limits_waits = not team.has_clients
         self.follow_calm(False)
-        self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)
-        self._mission_referee.vehicles = first.vehicles
-        self.fairness = FairnessReferee(self.agenda, self.robots, self._newest)
+        self._mission_referee = JobReferee(self.shared, first.vehicles)
+        self.fairness = FairnessReferee(self.shared)
         self.pose_error_m = team.pose_error_m
         self.checks = Checks(self)
         if self.traffic.crowd is not None:
@@ -268,25 +266,11 @@ class GivenTeamRun(TeamRun):
             self._add_vehicles(first)
 
     def _add_vehicles(self, config: CoordinatorConfig) -> None:
-        site = self.agenda, self.terrain, self.traffic.crowd or Crowd(self.agenda)
-        section, world = self._team.vda5050, self._team.world
-        assert section is not None and world is not None, 'vehicles need their section and a world'
-        setups = self._team.vehicles
-        self.fleet = Fleet(config, section, world, setups, *site, self._stream, self.bites)
-        self.fleet.held_floor = lambda: self.ledger.floor
-        self.fleet.cannot_move = self._blocked_spots
+        section, crowd = self._team.vda5050, self.traffic.crowd
+        assert section is not None and crowd is not None, 'vehicles need their section and a world'
+        self.fleet = Fleet(self.shared, config, section, self._team.vehicles, self.terrain, crowd)
         self.fleet.has_leader = lambda: bool(self.leader)
-        self.shared.broker = self.fleet.links
-        self._vehicle_referee = VehicleReferee(self.agenda, config, self.fleet, self.bites)
-
-    def _blocked_spots(self) -> Iterator[Pose2D]:
-        """Where the robots that cannot move are, and where the team takes them to be."""
-        for name, one in self.robots.items():
-            is_able = one.coordinator and one.coordinator.report.is_fit and not one.is_stalled
-            if not (is_able or one.config.profile.is_witness):
-                yield one.body.pose
-                for strip in self.ledger.floor[name].strips if name in self.ledger.floor else ():
-                    yield from (Pose2D(at.real, at.imag, 0.0, strip.level) for at in strip.line)
+        self._vehicle_referee = VehicleReferee(self.shared, config, self.fleet)
 
 
 def _thriftier(stated: MotionProfile, truth: MotionProfile) -> MotionProfile:

@@ -12,13 +12,11 @@ from __future__ import annotations
 
 import itertools
 import math
-import random
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import TypeAlias, TypeVar
 
-from muster.core.ledger.ledger import Ledger
 from muster.core.site.rules import Lane, lane
 from muster.core.types import Pose2D, RobotId, separation
 from muster.runtime.faults.failures import MEND, Failure, severity_of
@@ -33,6 +31,7 @@ from muster.simulation.operators.maintenance import Maintenance
 from muster.simulation.operators.mistakes import Mistakes
 from muster.simulation.operators.repair_shop import RepairShop
 from muster.simulation.operators.turnover import Turnover
+from muster.simulation.operators.workload import Operators
 from muster.simulation.radios import Radios
 from muster.simulation.robot import SimulatedRobot, Surroundings
 from muster.simulation.vehicles.faults import VehicleHalt
@@ -71,13 +70,9 @@ class FaultInjector:
 
     shared: Surroundings
     terrain: Terrain
-    newest: Callable[[], Ledger]
     schedule: Sequence[faults.Fault]
     """Some faults need preparation before the run begins."""
-    keys: random.Random
-    turnover: Turnover
-    repairs: RepairShop
-    confirmer: LateConfirmer
+    operators: Operators
     fleet: Fleet | None = None
     hoist_needs_company: bool = False
 
@@ -85,7 +80,9 @@ class FaultInjector:
         shared = self.shared
         self._agenda, self._robots = shared.agenda, shared.robots
         if any(isinstance(one, faults.Revocation) for one in self.schedule):
-            self._locksmith = Locksmith(shared.robots, self.keys)
+            self._locksmith = Locksmith(shared)
+        self.turnover, self.repairs = Turnover(shared), RepairShop(shared)
+        self.confirmer = LateConfirmer(shared, self.operators)
         self.foreman = Foreman(shared)
         self.maintenance = Maintenance(shared, self.schedule)
         self.mistakes = Mistakes(shared)
@@ -252,7 +249,7 @@ class FaultInjector:
 
     def _release_vehicle(self, vehicle: RobotId, is_repeat: bool = False) -> None:
         """Release a stop, and again whenever the vehicle is found stopped with no stop pressed."""
-        now, record = self._agenda.now, self.newest().vehicles.get(vehicle)
+        now, record = self._agenda.now, self.shared.newest().vehicles.get(vehicle)
         assert self.fleet is not None
         halts = (x for x in self.schedule if isinstance(x, VehicleHalt) and x.vehicle == vehicle)
         is_pressed = any(one.at <= now < one.at + one.lasts_s - 0.001 for one in halts)

@@ -13,7 +13,6 @@ from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.coverage import APPROACH_M, Outage, marks_of
 from muster.simulation.referees.offline_motion import INVARIANT, Stay
-from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 LOOK_S = 0.1
@@ -66,7 +65,7 @@ class Radios:
         speed = 0.0 if is_free else math.hypot(body.legs.velocity.vx, body.legs.velocity.vy)
         near = (one for one in marks if speed and one.covers(body.pose, APPROACH_M))
         if offence := stay.offence(now, speed, near):
-            raise InvariantViolationError(INVARIANT, now, f'{robot.name} {offence}')
+            self._shared.referee.fail(INVARIANT, f'{robot.name} {offence}')
 
     def _update(self) -> None:
         shared = self._shared

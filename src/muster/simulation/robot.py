@@ -36,7 +36,6 @@ from muster.core.coordinator.base.effects import (
     Warn,
 )
 from muster.core.coordinator.base.events import (
-    BrokerLinked,
     EnvelopeReceived,
     Event,
     ModelsSensed,
@@ -45,7 +44,6 @@ from muster.core.coordinator.base.events import (
     RequestReceived,
     SearchEnded,
     StorageFailed,
-    VehicleHeard,
     VehicleStopAsked,
 )
 from muster.core.coordinator.base.replica import Replica, belongs
@@ -58,6 +56,7 @@ from muster.core.coordinator.stop_relay import stoppable
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.history import Archive
+from muster.core.ledger.ledger import Ledger
 from muster.core.rollout.agent import LadderStatus
 from muster.core.stops.keeper import StopKeeper
 from muster.core.stops.table import NO_STOPS, Stops
@@ -83,7 +82,7 @@ from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
 from muster.simulation.referees.referee import Referee
-from muster.simulation.vehicles.links import Member, MemberLinks
+from muster.simulation.vehicles.links import MemberLinks
 from muster.vda5050.codec import Codec
 
 SEARCH_STEPS = 20
@@ -103,6 +102,12 @@ class Surroundings:
     bites: Counter[str]
     on_response: Callable[[RobotId, Response], None]
     on_report: Callable[[RobotId, Report], None]
+    note: Callable[[str], None]
+    """Adds a line to the trace."""
+    newest: Callable[[], Ledger]
+    """Returns the newest ledger of the whole team."""
+    stream: Callable[[str], random.Random]
+    """Returns the random numbers for one purpose."""
     sent: int = 0
     """Envelopes, by all robots."""
     sent_bytes: int = 0
@@ -115,8 +120,6 @@ class Surroundings:
     on_request: Callable[[Request], None] = lambda request: None
     dismissed: set[RobotId] = field(default_factory=set)
     """The robots that an operator has asked to leave the team."""
-    note: Callable[[str], None] = lambda text: None
-    """Adds a line to the trace."""
     longer_wait_s: Callable[[str, TaskId], float] = lambda holder, task_id: 0.0
     """See `Absences.wait_s`."""
     answers: dict[RequestId, Response] = field(default_factory=dict)
@@ -279,15 +282,10 @@ class SimulatedRobot:
         self._perform(self.host.start())
         life = self.lives
         link = ProcessLink(lambda: self.now().steady, self._lease_remaining_s)
-        self.body.process_started(partial(self._from_body, life), link)
+        self.body.process_started(partial(self._in_life, life), link)
         if self.shared.broker is not None:
             self._codec = self.shared.broker.attach(
-                Member(
-                    self.name,
-                    lambda is_up: self._step(BrokerLinked(is_up)),
-                    lambda vehicle, news: self._step(VehicleHeard(vehicle, news)),
-                    lambda alert: self._perform((alert,)),
-                )
+                self.name, self._step, lambda x: self._perform((x,))
             )
         self._tick(life)
 
@@ -355,21 +353,14 @@ class SimulatedRobot:
             self._doorkeeper.keyring = keyring
 
     def hear(self, envelope: EnvelopeReceived, cover: Cover, tag: bytes) -> None:
-        if self._doorkeeper is None or self._lets_in(self._doorkeeper, envelope, cover, tag):
+        door, now = self._doorkeeper, self.clock.steady(self.shared.agenda.now)
+        if door is None or (refusal := door.judge(cover, envelope.payload, tag, now)) is None:
             self._step(envelope)
-
-    def _lets_in(
-        self, doorkeeper: Doorkeeper, envelope: EnvelopeReceived, cover: Cover, tag: bytes
-    ) -> bool:
-        now = self.now().steady
-        refusal = doorkeeper.judge(cover, envelope.payload, tag, now)
-        if refusal is None:
-            return True
+            return
         self.shared.bites[f'envelopes refused: {refusal.value}'] += 1
-        complaint = doorkeeper.complaint(envelope.sender, refusal, now)
+        complaint = door.complaint(envelope.sender, refusal, now)
         if complaint is not None and self.is_up:
             self.shared.on_report(self.name, complaint)
-        return False
 
     def request(self, request: Request) -> None:
         self.shared.on_request(request)
@@ -425,7 +416,7 @@ class SimulatedRobot:
     def _lease_remaining_s(self, now: float) -> float:
         return self.host.coordinator.body_lease_s(now) if self.host is not None else 0.0
 
-    def _from_body(self, life: int, event: Event) -> None:
+    def _in_life(self, life: int, event: Event) -> None:
         if life == self.lives:
             self._step(event)
 
@@ -441,14 +432,6 @@ class SimulatedRobot:
             self.shared.bites['robots admitted'] += 1
             self.boot()
 
-    def _durable(self, life: int, group: GroupId, sequence: int) -> None:
-        if life == self.lives:
-            self._step(Persisted(sequence, group))
-
-    def _refused(self, life: int, group: GroupId) -> None:
-        if life == self.lives:
-            self._step(StorageFailed('the disk refuses to write', group))
-
     def _step(self, event: Event) -> None:
         if self.applicant is not None:
             self._ask_to_join(self.applicant, event)
@@ -459,7 +442,7 @@ class SimulatedRobot:
             return
         agenda = self.shared.agenda
         if agenda.now < self._busy_until:
-            agenda.at(self._busy_until, partial(self._from_body, self.lives, event))
+            agenda.at(self._busy_until, partial(self._in_life, self.lives, event))
             return
         try:
             self._perform(self.host.step(event, self.clock.read(agenda.now)))
@@ -519,13 +502,7 @@ class SimulatedRobot:
                 case Send():
                     self._send(effect)
                 case Persist():
-                    self.shared.referee.writes(self.name, effect)
-                    life, group = self.lives, effect.group
-                    self.disks[group].write(
-                        effect,
-                        partial(self._durable, life, group),
-                        partial(self._refused, life, group),
-                    )
+                    self._persist(effect)
                 case StartTask():
                     self.body.start(effect)
                 case StopTask():
@@ -562,6 +539,12 @@ class SimulatedRobot:
         self.shared.referee.observe(self.name)
         if self.host is not None and (self._is_braked or self.host.stops.known is not NO_STOPS):
             self._follow_stops(self.host)  # The body acts on the effects only after this.
+
+    def _persist(self, effect: Persist) -> None:
+        self.shared.referee.writes(self.name, effect)
+        tell, group = partial(self._in_life, self.lives), effect.group
+        refused = partial(tell, StorageFailed('the disk refuses to write', group))
+        self.disks[group].write(effect, lambda number: tell(Persisted(number, group)), refused)
 
     def _publish(self, effect: Reply | Report | Warn) -> None:
         if not self.has_radio:

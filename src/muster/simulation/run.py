@@ -59,10 +59,7 @@ from muster.simulation.faults import BuildingFault, Fault, Visit, draw_schedule
 from muster.simulation.injector import FaultInjector
 from muster.simulation.network import Network
 from muster.simulation.operators.jobs import EVERY_S, JobSystem
-from muster.simulation.operators.late_confirmer import LateConfirmer
 from muster.simulation.operators.releases import ReleaseManager
-from muster.simulation.operators.repair_shop import RepairShop
-from muster.simulation.operators.turnover import Turnover
 from muster.simulation.operators.workload import PLACES, Operators
 from muster.simulation.referees.absences import Absences
 from muster.simulation.referees.crowd import Crowd
@@ -187,8 +184,6 @@ class TeamRun:
     What is None is drawn from the seed.
     """
 
-    _releases: ReleaseManager | None = None
-
     def __init__(
         self,
         seed: int,
@@ -228,7 +223,9 @@ class TeamRun:
             self.bites,
             self._on_response,
             self._on_report,
-            note=self.note,
+            self.note,
+            self._newest,
+            self._stream,
         )
         if has_aisles:
             has_zones = has_levels = False
@@ -239,8 +236,6 @@ class TeamRun:
         guests = tuple(fault.robot for fault in self.faults if isinstance(fault, Visit))
         timing = timing or self._stream('timing').choice((LAN, WIFI))
         self._has_zones, self._has_levels = has_zones or has_levels, has_levels
-        self._turnover = Turnover(self.shared, self._newest)
-        self._repairs = RepairShop(self.shared, self._turnover.is_in_a_path)
         self._build((*names, *guests), timing)
         if self.traffic.crowd is not None:
             self.absences = Absences(self.shared, self.links, self.terrain)
@@ -248,26 +243,17 @@ class TeamRun:
             self.shared.longer_wait_s = self.absences.wait_s
             self.traffic.crowd.is_held_up = self.absences.hold_up
         self.progress = self._progress_referees()
-        asking = self._stream('operators')
-        starts = self._stream('starts')
-        self.operators = Operators(self.agenda, asking, self._hosts(), quiet_from, starts)
-        confirmer = LateConfirmer(self.shared, self.operators, self._newest)
-        people = self._stream('keys'), self._turnover, self._repairs, confirmer
-        self.injector = FaultInjector(
-            self.shared, self.terrain, self._newest, self.faults, *people
-        )
+        self.operators = Operators(self.shared, names, quiet_from)
+        self.injector = FaultInjector(self.shared, self.terrain, self.faults, self.operators)
         if has_operators:
             self.operators.begin()
         if has_jobs is None:
             has_jobs = self._stream('with jobs').random() < WITH_JOBS
-        self._jobs = JobReferee(self.agenda, self._newest, self.bites) if has_jobs else None
+        self._jobs = JobReferee(self.shared) if has_jobs else None
         if self._jobs is not None:
             self.referee.on_began = self._jobs.began
-            rng = self._stream('jobs')
-            JobSystem(self.agenda, rng, names, quiet_from, self.operators.ask, self._newest)
-        if has_rollouts:
-            asks = self._stream('roll-outs'), quiet_from, self.operators.ask, self._newest
-            self._releases = ReleaseManager(self.shared, names, *asks)
+            JobSystem(self.shared, self.operators)
+        self._releases = ReleaseManager(self.shared, self.operators) if has_rollouts else None
 
     def run(self) -> RunResult:
         """Run to the end, or to the first violation."""
@@ -303,7 +289,9 @@ class TeamRun:
             dock_waits=self._dock_waits,
             tasks=dict(sorted(states.items())),
             bites=dict(sorted(self.bites.items())),
-            sent_per_robot_s=round(self._sent_per_robot_s(), 2),
+            sent_per_robot_s=round(
+                self.shared.sent / len(self.robots) / max(self.agenda.now, 1.0), 2
+            ),
             worst_wait_s=round(max(one.worst_s for one in self.progress), 3),
             passages=self.traffic.passages,
             has_jobs=self._jobs is not None,
@@ -322,8 +310,8 @@ class TeamRun:
         """Start robots, faults and checkers, for a caller that runs the agenda itself."""
         for fault in self.faults:
             self.agenda.at(fault.at, partial(self.inflict, fault))
-        for robot in self._hosts().values():
-            self.agenda.at(0.0, robot.boot)
+        for name in self._founders:
+            self.agenda.at(0.0, self.robots[name].boot)
         for robot in self.robots.values():
             self.agenda.at(0.1, robot.body.sense)
         for referee in self.progress:
@@ -346,7 +334,7 @@ class TeamRun:
                 self._give_up_the_hopeless()
         self.referee.check_at_end(self._newest())
         self.injector.maintenance.check_at_end()
-        self._repairs.check_at_end()
+        self.injector.repairs.check_at_end()
         self.injector.clocks.check_at_end()
         if self._jobs is not None:
             self._jobs.check_at_end(EVERY_S)
@@ -394,10 +382,6 @@ class TeamRun:
         """Random numbers for one purpose: leaving out a fault must not change the rest of a
         run."""
         return random.Random(f'{self.seed}/{name}')
-
-    def _hosts(self) -> dict[RobotId, SimulatedRobot]:
-        """Those that are there from the start."""
-        return {name: self.robots[name] for name in self._founders}
 
     def _build(self, names: tuple[RobotId, ...], timing: Timing) -> None:
         rng = self._stream('team')
@@ -498,7 +482,7 @@ class TeamRun:
     def _is_there(self, name: RobotId) -> bool:
         """A body is on the floor from when its robot joins until an operator takes it away. They
         do that once a robot that they have dismissed, or given up as lost, has left the team."""
-        robot, is_lost = self.robots[name], name in self._repairs.missing
+        robot, is_lost = self.robots[name], name in self.injector.repairs.missing
         if is_lost and (robot.host is None or name not in self._newest().members):
             return False
         if robot.host is None:
@@ -556,9 +540,6 @@ class TeamRun:
         """Add a line to the trace."""
         self.trace.append(f'{self.agenda.now:9.4f} {text}')
 
-    def _sent_per_robot_s(self) -> float:
-        return self.shared.sent / len(self.robots) / max(self.agenda.now, 1.0)
-
     def _newest(self) -> Ledger:
         """Of the whole team."""
         replicas = self.shared.replicas(self._top)
@@ -566,7 +547,9 @@ class TeamRun:
 
     def _is_finished(self) -> bool:
         ledger = self._newest()
-        return not (self.injector.maintenance.recovering() or self._repairs.missing) and all(
+        return not (
+            self.injector.maintenance.recovering() or self.injector.repairs.missing
+        ) and all(
             ledger.has_forgotten(answer.task_id)
             or (answer.task_id in ledger.tasks and ledger.tasks[answer.task_id].state.is_final)
             for answer in self.referee.acknowledged()

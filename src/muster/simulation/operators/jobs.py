@@ -7,10 +7,7 @@ schedule."""
 from __future__ import annotations
 
 import itertools
-import random
-from collections.abc import Callable, Sequence
 
-from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
 from muster.core.types import (
@@ -21,7 +18,6 @@ from muster.core.types import (
     Interrupt,
     RemoveSchedule,
     Request,
-    RobotId,
     Schedule,
     SetSchedule,
     Step,
@@ -30,8 +26,8 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
-from muster.simulation.agenda import Agenda
-from muster.simulation.operators.workload import PLACES
+from muster.simulation.operators.workload import PLACES, Operators
+from muster.simulation.robot import Surroundings
 
 EVERY_S = 9.0
 """[s] between the occurrences of its schedule."""
@@ -43,34 +39,17 @@ _SCHEDULE = 'rounds'
 
 
 class JobSystem:
-    """Asks for new things until `until_s`, and sees to those that wait for it until the end.
+    """Asks for new things as long as the operators do, and sees to those that wait for it until
+    the end."""
 
-    Parameters
-    ----------
-    ask : repeats a request until it is answered.
-    newest : the team's ledger.
-    """
-
-    def __init__(
-        self,
-        agenda: Agenda,
-        rng: random.Random,
-        robots: Sequence[RobotId],
-        until_s: float,
-        ask: Callable[[Request], None],
-        newest: Callable[[], Ledger],
-    ) -> None:
-        self._agenda = agenda
-        self._rng = rng
-        self._robots = robots
-        self._until_s = until_s
-        self._ask = ask
-        self._newest = newest
+    def __init__(self, shared: Surroundings, operators: Operators) -> None:
+        agenda, rng = self._agenda, self._rng = shared.agenda, shared.stream('jobs')
+        self._operators, self._ask, self._newest = operators, operators.ask, shared.newest
         self._ids = (f'job_{number:03d}' for number in itertools.count())
         schedule = Schedule(name=_SCHEDULE, spec=self._plain(), every_s=EVERY_S)
-        agenda.at(0.5, lambda: ask(SetSchedule(next(self._ids), schedule)))
+        agenda.at(0.5, lambda: self._ask(SetSchedule(next(self._ids), schedule)))
         for _ in range(MISSIONS):
-            agenda.at(rng.uniform(0.5, until_s / 2), self._submit)
+            agenda.at(rng.uniform(0.5, operators.until_s / 2), self._submit)
         agenda.after(LOOK_S, self._look)
 
     def _submit(self) -> None:
@@ -83,7 +62,7 @@ class JobSystem:
             steps=steps,
             on_cancel=(self._step(0, first),) if rng.random() < 0.5 else (),
             on_failure=(self._step(0, first),) if rng.random() < 0.5 else (),
-            robot=rng.choice(self._robots) if rng.random() < 0.2 else '',
+            robot=rng.choice(self._operators.founders) if rng.random() < 0.2 else '',
             is_interruptible=rng.random() < 0.3,
             retries=rng.choice((0, 2)),
         )
@@ -102,7 +81,7 @@ class JobSystem:
 
     def _look(self) -> None:
         ledger = self._newest()
-        if self._agenda.now > self._until_s and _SCHEDULE in ledger.schedules:
+        if self._agenda.now > self._operators.until_s and _SCHEDULE in ledger.schedules:
             self._ask(RemoveSchedule(next(self._ids), _SCHEDULE))
         for task in ledger.open_tasks():
             if task.spec.steps and (request := self._answer(task)) is not None:
@@ -114,6 +93,6 @@ class JobSystem:
         if task.is_interrupted:
             return Interrupt(next(self._ids), task.id, False) if chance < 0.4 else None
         is_running = task.state is TaskState.EXECUTING
-        if is_running and chance < MEDDLING and self._agenda.now < self._until_s:
+        if is_running and chance < MEDDLING and self._agenda.now < self._operators.until_s:
             return self._rng.choice((Cancel, Interrupt))(next(self._ids), task.id)
         return Confirm(next(self._ids), task.id) if awaits_confirmation(task) else None

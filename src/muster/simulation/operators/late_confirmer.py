@@ -6,10 +6,8 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable
 from functools import partial
 
-from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.types import CONFIRM, Confirm, RequestId, Step, Submit, TaskSpec
 from muster.simulation.faults import LateConfirmation
@@ -25,12 +23,9 @@ MISSION = TaskSpec(
 class LateConfirmer:
     """Inflicts `LateConfirmation`. The check of I4 notices work that stays behind the mission."""
 
-    def __init__(
-        self, shared: Surroundings, operators: Operators, newest: Callable[[], Ledger]
-    ) -> None:
+    def __init__(self, shared: Surroundings, operators: Operators) -> None:
         self._shared = shared
         self._operators = operators
-        self._newest = newest
         self._ids = (f'late_{number}' for number in itertools.count())
 
     def submit(self, fault: LateConfirmation) -> None:
@@ -41,7 +36,7 @@ class LateConfirmer:
 
     def _watch(self, request_id: RequestId, left_s: float) -> None:
         answer = self._operators.answers.get(request_id)
-        task = self._newest().tasks.get(answer.task_id) if answer is not None else None
+        task = self._shared.newest().tasks.get(answer.task_id) if answer is not None else None
         if (answer is not None and not answer.accepted) or (task and task.state.is_final):
             return
         if task is not None and awaits_confirmation(task):

@@ -5,21 +5,17 @@
 
 from __future__ import annotations
 
-import random
-from collections.abc import Mapping
-
 from muster.core.trust.keyring import Keyring
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.core.types import RobotId
-from muster.simulation.robot import SimulatedRobot
+from muster.simulation.robot import Surroundings
 
 
 class Locksmith:
     """Does what people do with `muster keys`, and brings every change to everybody at once."""
 
-    def __init__(self, robots: Mapping[RobotId, SimulatedRobot], rng: random.Random) -> None:
-        self._robots = robots
-        self._rng = rng
+    def __init__(self, shared: Surroundings) -> None:
+        self._robots, self._rng = shared.robots, shared.stream('keys')
         self._keys = TeamKeys('simulated', (Key(self._secret(), 0.0),))
         self._hand_out()
 

@@ -16,7 +16,6 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.raft import Entry, Snapshot
 from muster.core.types import GroupId, RobotId
 from muster.simulation.faults import Fault, LostLog, OldRelease
-from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 POLL_S = 0.25
@@ -50,8 +49,7 @@ class Maintenance:
     def check_at_end(self) -> None:
         """I4: a robot recovers from the loss of its log without help."""
         for name in self.recovering():
-            now = self._shared.agenda.now
-            raise InvariantViolationError('I4', now, f'{name} has not recovered from its lost log')
+            self._shared.referee.fail('I4', f'{name} has not recovered from its lost log')
 
     def upgrade(self, fault: OldRelease) -> None:
         """Stop a robot of the release before, and start it with all features."""
@@ -70,8 +68,9 @@ class Maintenance:
                 is_used = ledger.enabled or ledger.blockers or ledger.logs or has_cargo
                 has_left = old in ledger.roster and old not in ledger.members
                 if is_used and not (has_left or self._shared.robots[old].contacts):
-                    text = f'{name} uses ledger features that {old} lacks'
-                    raise InvariantViolationError('I5', self._shared.agenda.now, text)
+                    self._shared.referee.fail(
+                        'I5', f'{name} uses ledger features that {old} lacks'
+                    )
 
     def _replace_when_recorded(
         self, robot: SimulatedRobot, backup: dict[GroupId, list[bytes]], fault: LostLog

@@ -18,7 +18,6 @@ from muster.core.site.roadmap import Roadmap
 from muster.core.types import RequestId, Response, Stop, Submit, TaskSpec
 from muster.simulation.faults import OtherFiles, ReusedId
 from muster.simulation.operators.workload import REPEAT_S
-from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 MOST_ACCEPTED = 12
@@ -84,7 +83,7 @@ class Mistakes:
         self._accepted[request_id] += self._answers.pop(request_id, None) is not None
         if refusal is not None or self._accepted[request_id] > MOST_ACCEPTED:
             text = f'other work under the id {request_id} is not refused, naming {first.task_id}'
-            raise InvariantViolationError('I3', agenda.now, text)
+            self._shared.referee.fail('I3', text)
         self._send(request_id, 'place_22')
         agenda.after(REPEAT_S, lambda: self._reuse(first))
 

@@ -9,9 +9,7 @@ from __future__ import annotations
 import hashlib
 import itertools
 import math
-import random
 from collections import defaultdict
-from collections.abc import Callable, Sequence
 
 from muster.core.ledger.ledger import Ledger
 from muster.core.model_versions import (
@@ -27,7 +25,7 @@ from muster.core.rollout.agent import LadderStatus, ModelOrder
 from muster.core.rollout.plans import version_of
 from muster.core.rollout.stages import SILENCE_S
 from muster.core.types import Request, RobotId, StartRollout, SteerRollout
-from muster.simulation.referees.referee import InvariantViolationError
+from muster.simulation.operators.workload import Operators
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 LADDER = 'grasp'
@@ -38,39 +36,21 @@ FAILS_IN = (None, None, 'shadow', 'act')
 
 
 class ReleaseManager:
-    """Starts one roll-out after the other until `until_s`.
+    """Starts one roll-out after the other, as long as the operators ask for work."""
 
-    Parameters
-    ----------
-    ask : repeats a request until it is answered.
-    newest : the team's ledger.
-    """
-
-    def __init__(
-        self,
-        shared: Surroundings,
-        robots: Sequence[RobotId],
-        rng: random.Random,
-        until_s: float,
-        ask: Callable[[Request], None],
-        newest: Callable[[], Ledger],
-    ) -> None:
-        self._shared = shared
-        self._rng = rng
-        self._until_s = until_s
-        self._ask = ask
-        self._newest = newest
+    def __init__(self, shared: Surroundings, operators: Operators) -> None:
+        self._shared, self._operators, self._rng = shared, operators, shared.stream('roll-outs')
         self._ids = (f'release_{number:03d}' for number in itertools.count())
         self._open_request = ''
         self._fails_in: dict[str, str | None] = {}
         self._acted: defaultdict[str, set[RobotId]] = defaultdict(set)
-        self._models = {name: _Model(shared.robots[name], self._fails_in) for name in robots}
-        shared.agenda.at(rng.uniform(0.5, 3.0), self._look)
+        self._models = {x: _Model(shared.robots[x], self._fails_in) for x in operators.founders}
+        shared.agenda.at(self._rng.uniform(0.5, 3.0), self._look)
 
     @property
     def is_finished(self) -> bool:
         """No roll-out is under way, and every member runs the team's version."""
-        rollout = self._newest().rollouts.by_ladder.get(LADDER)
+        rollout = self._shared.newest().rollouts.by_ladder.get(LADDER)
         if rollout is None:
             return True
         wanted = rollout.stable.id if rollout.stable else ''
@@ -80,23 +60,24 @@ class ReleaseManager:
     def check_at_end(self) -> None:
         if not self.is_finished:
             runs = {name: one.version for name, one in self._models.items()}
-            self._fail(f'the robots run {runs} after {self._newest().rollouts}')
+            text = f'the robots run {runs} after {self._shared.newest().rollouts}'
+            self._shared.referee.fail('I13', text)
 
     def _look(self) -> None:
         agenda = self._shared.agenda
         for name, model in self._models.items():
             model.tick(agenda.now)
             if self._fails_in.get(model.version):
-                self._acted[model.version].add(name)
+                (acted := self._acted[model.version]).add(name)
                 self._shared.bites['bad versions acted on'] += 1
-                if len(self._acted[model.version]) > 1:
-                    self._fail(f'{sorted(self._acted[model.version])} act on a bad version')
-        ledger = self._newest()
+                if len(acted) > 1:
+                    self._shared.referee.fail('I13', f'{sorted(acted)} act on a bad version')
+        ledger = self._shared.newest()
         if not self._open_request or ledger.answer_to(self._open_request) is not None:
             self._open_request = ''
-            if (request := self._decide(ledger, agenda.now < self._until_s)) is not None:
+            if (request := self._decide(ledger, agenda.now < self._operators.until_s)) is not None:
                 self._open_request = request.request_id
-                self._ask(request)
+                self._operators.ask(request)
         agenda.after(LOOK_S, self._look)
 
     def _decide(self, ledger: Ledger, may_begin: bool) -> Request | None:
@@ -117,9 +98,6 @@ class ReleaseManager:
         version = version_of([ModelFile(LADDER_FILE, 1, digest, digest)])
         self._fails_in[version.id] = self._rng.choice(FAILS_IN)
         return StartRollout(request_id, RolloutPlan(ladder=LADDER, version=version, gates=GATES))
-
-    def _fail(self, text: str) -> None:
-        raise InvariantViolationError('I13', self._shared.agenda.now, text)
 
 
 class _Model:

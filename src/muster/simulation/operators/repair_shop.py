@@ -10,7 +10,6 @@ invariant checkers stay on.
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from functools import partial
 
 from muster.core.coordinator.base.recovery import recovery_records
@@ -18,27 +17,19 @@ from muster.core.coordinator.base.replica import encode_records
 from muster.core.ledger.commands import RecoverTeam
 from muster.core.types import RobotId
 from muster.simulation.faults import LostMajority
-from muster.simulation.referees.referee import InvariantViolationError
+from muster.simulation.operators.turnover import is_in_a_path
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 POLL_S = 0.25
 
 
 class RepairShop:
-    """Inflicts `LostMajority` on a team of one squad.
+    """Inflicts `LostMajority` on a team of one squad."""
 
-    Parameters
-    ----------
-    is_in_a_path : whether a robot's body could not be put on the floor safely at the moment.
-    """
-
-    def __init__(
-        self, shared: Surroundings, is_in_a_path: Callable[[SimulatedRobot], bool]
-    ) -> None:
+    def __init__(self, shared: Surroundings) -> None:
         self.missing: set[RobotId] = set()
         """Robots that were given up, and do not work again yet."""
         self._shared = shared
-        self._is_in_a_path = is_in_a_path
 
     def lose_majority(self, fault: LostMajority) -> None:
         """Stop all robots, and start the survivors on a recovered log."""
@@ -69,8 +60,7 @@ class RepairShop:
     def check_at_end(self) -> None:
         """I4: repaired robots were turned away, and have joined again."""
         for name in sorted(self.missing):
-            text = f'{name} does not work again after the recovery'
-            raise InvariantViolationError('I4', self._shared.agenda.now, text)
+            self._shared.referee.fail('I4', f'{name} does not work again after the recovery')
 
     def _switch_on(self, fault: LostMajority) -> None:
         shared, network = self._shared, self._shared.network
@@ -89,7 +79,7 @@ class RepairShop:
     def _await_farewell(self, robot: SimulatedRobot, fault: LostMajority) -> None:
         machine = robot.coordinator
         has_parted = machine is not None and machine.replica.has_parted
-        if not has_parted or robot.disks[''].is_writing or self._is_in_a_path(robot):
+        if not has_parted or robot.disks[''].is_writing or is_in_a_path(robot):
             self._shared.agenda.after(POLL_S, partial(self._await_farewell, robot, fault))
             return
         self._shared.bites['repaired robots turned away'] += 1

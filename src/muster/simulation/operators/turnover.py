@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable
 from functools import partial
 
-from muster.core.ledger.ledger import Ledger
 from muster.core.types import Leave, RobotId, separation
 from muster.simulation.bodies.executor_body import ExecutorBody
 from muster.simulation.faults import Replacement, Visit
@@ -20,17 +20,11 @@ CLEAR_M = 1.5
 
 
 class Turnover:
-    """Operators who start robots and have them leave.
+    """Operators who start robots and have them leave."""
 
-    Parameters
-    ----------
-    ledger : tells the newest that there is.
-    """
-
-    def __init__(self, shared: Surroundings, ledger: Callable[[], Ledger]) -> None:
+    def __init__(self, shared: Surroundings) -> None:
         self._shared, self._agenda, self._robots = shared, shared.agenda, shared.robots
-        self._ledger = ledger
-        self._asked = 0
+        self._ids = (f'leave_{number}' for number in itertools.count(1))
 
     def visit(self, visit: Visit) -> None:
         """Start a robot that nobody knows, for some time."""
@@ -42,7 +36,7 @@ class Turnover:
 
         def send_successor() -> None:
             robot = self._robots[replacement.robot]
-            if self.is_in_a_path(robot):
+            if is_in_a_path(robot):
                 self._agenda.after(REPEAT_S, send_successor)
                 return
             robot.join_again()
@@ -51,28 +45,26 @@ class Turnover:
             replacement.robot, partial(self._agenda.after, replacement.lasts_s, send_successor)
         )
 
-    def is_in_a_path(self, robot: SimulatedRobot) -> bool:
-        """Whether a walking body could not stop before this one, if it were put down now."""
-        others = (one.body for one in self._robots.values() if one is not robot)
-        return robot.config.floor is not None and any(
-            isinstance(body, ExecutorBody)
-            and (body.last.command.vx or body.last.command.vy)
-            and separation(body.pose, robot.body.pose) < CLEAR_M
-            for body in others
-        )
-
-    def _dismiss(self, robot: RobotId, then: Callable[[], None]) -> None:
-        self._asked += 1
-        self._see_off(robot, Leave(f'leave_{self._asked}', robot), then)
-
-    def _see_off(self, robot: RobotId, request: Leave, then: Callable[[], None]) -> None:
-        """Ask until it is answered, and wait until the robot has left."""
-        ledger = self._ledger()
+    def _dismiss(self, robot: RobotId, then: Callable[[], None], request_id: str = '') -> None:
+        """Ask until it is accepted, and wait until the robot has left."""
+        request_id = request_id or next(self._ids)
+        ledger = self._shared.newest()
         if robot in ledger.duty.left or (ledger.members and robot not in ledger.members):
             self._shared.bites['robots gone'] += 1
             then()
             return
-        if (answer := self._shared.ask_all(request)) is not None and not answer.accepted:
-            self._asked += 1
-            request = Leave(f'leave_{self._asked}', robot)
-        self._agenda.after(REPEAT_S, partial(self._see_off, robot, request, then))
+        answer = self._shared.ask_all(Leave(request_id, robot))
+        if answer is not None and not answer.accepted:
+            request_id = next(self._ids)
+        self._agenda.after(REPEAT_S, partial(self._dismiss, robot, then, request_id))
+
+
+def is_in_a_path(robot: SimulatedRobot) -> bool:
+    """Whether a walking body could not stop before this one, if it were put down now."""
+    others = (one.body for one in robot.shared.robots.values() if one is not robot)
+    return robot.config.floor is not None and any(
+        isinstance(body, ExecutorBody)
+        and (body.last.command.vx or body.last.command.vy)
+        and separation(body.pose, robot.body.pose) < CLEAR_M
+        for body in others
+    )

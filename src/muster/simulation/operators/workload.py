@@ -7,7 +7,7 @@ it."""
 from __future__ import annotations
 
 import math
-import random
+from collections.abc import Sequence
 from functools import partial
 
 import msgspec
@@ -27,8 +27,7 @@ from muster.core.types import (
     TaskId,
     TaskSpec,
 )
-from muster.simulation.agenda import Agenda
-from muster.simulation.robot import SimulatedRobot
+from muster.simulation.robot import Surroundings
 
 REPEAT_S = 1.0
 ANSWERS_LOST = 0.1
@@ -38,26 +37,18 @@ PLACES = tuple(f'place_{x}{y}' for x in range(3) for y in range(3))
 
 
 class Operators:
-    """Everybody who asks the team for something."""
+    """Everybody who asks the founders of the team for something, for new work until `until_s`."""
 
-    def __init__(
-        self,
-        agenda: Agenda,
-        rng: random.Random,
-        robots: dict[RobotId, SimulatedRobot],
-        until_s: float,
-        starts: random.Random,
-    ) -> None:
-        self._starts = starts
+    def __init__(self, shared: Surroundings, founders: Sequence[RobotId], until_s: float) -> None:
+        self.founders, self.until_s = founders, until_s
         self.answers: dict[RequestId, Response] = {}
-        self._agenda = agenda
-        self._rng = rng
-        self._robots = list(robots.values())
+        self._agenda = shared.agenda
+        self._rng, self._starts = shared.stream('operators'), shared.stream('starts')
+        self._robots = [shared.robots[name] for name in founders]
         self._tasks: dict[TaskId, TaskSpec] = {}
         self._asked: dict[RequestId, TaskSpec] = {}
         self._given_up: set[RequestId] = set()
         self._lanes_closed = 0
-        self._until_s = until_s
         self._team_ahead_s = math.nan
 
     @property
@@ -70,15 +61,22 @@ class Operators:
 
     def begin(self) -> None:
         """Plan when to ask for what."""
-        rng, robots, until_s = self._rng, self._robots, self._until_s
+        rng, robots, until_s = self._rng, self._robots, self.until_s
         count, rush_s = rng.choice(((3 * len(robots) + 3, until_s), (5 * len(robots), 5.0)))
         for number in range(count):
             at = rng.uniform(0.5, min(rush_s, until_s))
-            self._agenda.at(at, partial(self._ask, f'request_{number:02d}'))
+            self._agenda.at(at, partial(self._ask_any, f'request_{number:02d}'))
 
-    def ask(self, request: Request) -> None:
+    def ask(self, request: Request, is_repeat: bool = False) -> None:
         """Ask for something of the caller's choice, again and again until it is answered."""
-        self._send(request, is_repeat=False)
+        is_answered = request.request_id in self.answers
+        if is_answered and is_repeat and self._rng.random() < 0.7:
+            return
+        hearers = self._rng.sample(self._robots, self._rng.randint(1, len(self._robots)))
+        for robot in hearers:
+            delay = self._rng.uniform(0.001, 0.02)
+            self._agenda.after(delay, partial(robot.request, request))
+        self._agenda.after(REPEAT_S, partial(self.ask, request, is_repeat=True))
 
     def answered(self, response: Response) -> None:
         """An answer was published; not all of them arrive."""
@@ -94,27 +92,14 @@ class Operators:
         request = Cancel(f'give_up_{task_id}', task_id)
         if request.request_id not in self._given_up:
             self._given_up.add(request.request_id)
-            self._send(request, is_repeat=False)
+            self.ask(request)
 
-    def _ask(self, request_id: RequestId) -> None:
-        self.ask(self._draw(request_id))
-
-    def _send(self, request: Request, is_repeat: bool) -> None:
-        is_answered = request.request_id in self.answers
-        if is_answered and is_repeat and self._rng.random() < 0.7:
-            return
-        hearers = self._rng.sample(self._robots, self._rng.randint(1, len(self._robots)))
-        for robot in hearers:
-            delay = self._rng.uniform(0.001, 0.02)
-            self._agenda.after(delay, partial(robot.request, request))
-        self._agenda.after(REPEAT_S, partial(self._send, request, is_repeat=True))
-
-    def _draw(self, request_id: RequestId) -> Request:
-        rng = self._rng
-        if self._tasks and rng.random() < 0.25:
-            return self._draw_change(request_id)
-        spec = self._asked[request_id] = self._draw_spec()
-        return Submit(request_id, spec)
+    def _ask_any(self, request_id: RequestId) -> None:
+        if self._tasks and self._rng.random() < 0.25:
+            self.ask(self._draw_change(request_id))
+        else:
+            spec = self._asked[request_id] = self._draw_spec()
+            self.ask(Submit(request_id, spec))
 
     def _draw_change(self, request_id: RequestId) -> Request:
         """Somebody changes their mind, or a door."""

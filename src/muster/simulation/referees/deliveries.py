@@ -24,7 +24,6 @@ from muster.execution.skills import SkillStep
 from muster.invariants.deliveries import LoadState, ordered_load, own_loads
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.referees.checker import Checker, Report, Run, poses_of
-from muster.simulation.referees.referee import InvariantViolationError
 
 ASTRAY_M = 3.0
 """[m] from its source at which a load was carried off, and not just caught by mistake."""
@@ -99,8 +98,7 @@ class DeliveryChecker(Checker):
                 if wrong := '; '.join(filter(None, drops.values())):
                     self._report(task.id, f'{task.id} is done, but {wrong}')
                 if wrong := '; '.join(filter(None, faults.values())):
-                    text = f'{task.id} is done, but {wrong}'
-                    raise InvariantViolationError('I17', self._run.agenda.now, text)
+                    self._run.shared.referee.fail('I17', f'{task.id} is done, but {wrong}')
 
     def _faults(self, task: Task, index: int, goal: Pose2D) -> Iterator[str]:
         parcels, seen, spec = self._parcels, self._tasks[task.id], task.spec

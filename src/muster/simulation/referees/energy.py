@@ -38,6 +38,7 @@ class EnergyReferee:
         skills: Mapping[str, SkillProfile],
         docks: tuple[str, ...],
     ) -> None:
+        self.charges = 0
         self.own: dict[RobotId, MotionProfile] = {}
         """Of robots that are unlike the others."""
         self._warned: set[RobotId] = set()
@@ -104,6 +105,7 @@ class EnergyReferee:
 
     def charge_began(self, robot: RobotId, dock: str) -> None:
         """Nobody else is there."""
+        self.charges += 1
         other = self._at_dock.setdefault(dock, robot)
         if other != robot:
             self._fail(f'{robot} goes to {dock}, but {other} is there')

@@ -12,43 +12,34 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Callable, Mapping
 
 from muster.core.allocation.capabilities import shortfall, slots
 from muster.core.allocation.config import AUCTION
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.coordinator.base.effects import StartTask
-from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.queues import PROMOTED
 from muster.core.types import RobotId, TaskId, TaskSpec
-from muster.simulation.agenda import Agenda
 from muster.simulation.referees.progress import has_ample_charge, is_barred
-from muster.simulation.referees.referee import InvariantViolationError
-from muster.simulation.robot import SimulatedRobot
+from muster.simulation.robot import SimulatedRobot, Surroundings
 
 
 class FairnessReferee:
     """Counts how often each robot passes each old task."""
 
-    def __init__(
-        self,
-        agenda: Agenda,
-        robots: Mapping[RobotId, SimulatedRobot],
-        ledger: Callable[[], Ledger],
-    ) -> None:
+    def __init__(self, shared: Surroundings) -> None:
         self.starved: set[TaskId] = set()
         """The tasks that any robot has passed too often, even if it could not have done them."""
-        self._agenda, self._robots, self._ledger = agenda, robots, ledger
-        self._auction = next(iter(robots.values())).config.auction
+        self._shared, self._robots = shared, shared.robots
+        self._auction = next(iter(shared.robots.values())).config.auction
         self._passed: dict[TaskId, Counter[RobotId]] = {}
         self._unexcused: dict[TaskId, Counter[RobotId]] = {}
         self._begun: set[TaskId] = set()
 
     def began(self, robot: RobotId, start: StartTask) -> None:
         """Judge a start. The run ends if all who could begin an old task keep passing it."""
-        ledger, auction = self._ledger(), self._auction
+        ledger, auction = self._shared.newest(), self._auction
         new = ledger.tasks.get(start.task_id)
         if new is None or new.id in self._begun or robot not in self._robots:
             return
@@ -82,7 +73,7 @@ class FairnessReferee:
             unexcused[robot.name] += 1
             if all(unexcused[name] > allowed for name in answerable):
                 text = f'{robot.name} keeps beginning much younger tasks before {old.id}'
-                raise InvariantViolationError('starvation', self._agenda.now, text)
+                self._shared.referee.fail('starvation', text)
 
     def _answerable(self, task: Task) -> list[RobotId]:
         """The robot that holds a task in its squad's ledger, or else all that could get it."""

@@ -5,8 +5,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Container, Sequence
+from collections.abc import Container, Sequence
 from itertools import pairwise
 
 from muster.core.conditions import find_step
@@ -17,24 +16,16 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.schedules import OCCURRENCE
 from muster.core.missions import GO_TO, restart_point
 from muster.core.types import RobotId, Step, TaskId, TaskState
-from muster.simulation.agenda import Agenda
-from muster.simulation.referees.referee import InvariantViolationError
+from muster.simulation.robot import Surroundings
 
 
 class JobReferee:
-    """Judges by what bodies begin, not by what the ledger says of it.
+    """Judges by what bodies begin, not by what the ledger says of it."""
 
-    Parameters
-    ----------
-    newest : the team's ledger.
-    """
-
-    def __init__(self, agenda: Agenda, newest: Callable[[], Ledger], bites: Counter[str]) -> None:
-        self.vehicles: Container[RobotId] = ()
+    def __init__(self, shared: Surroundings, vehicles: Container[RobotId] = ()) -> None:
+        self._vehicles = vehicles
         """Their steps are judged by the referee of vehicles."""
-        self._agenda = agenda
-        self._newest = newest
-        self._bites = bites
+        self._newest, self._bites, self._fail = shared.newest, shared.bites, shared.referee.fail
         self._begun: dict[TaskId, tuple[int, int]] = {}
         """By mission: the attempt and the step that a body began last."""
         self._once: set[tuple[TaskId, int]] = set()
@@ -92,7 +83,7 @@ class JobReferee:
                 steps
                 and task.state is TaskState.DONE
                 and is_by_robot
-                and task.robot not in self.vehicles
+                and task.robot not in self._vehicles
             ):
                 self._bites['missions done'] += 1
                 if any(one.is_skill and not one.status for one in steps[last + 1 :]):
@@ -109,9 +100,6 @@ class JobReferee:
             was_missed = one.submitted_at - due >= MISSED_AFTER_S
             if next_due <= due or (abs(next_due - due - every_s) > 0.01 and not was_missed):
                 self._fail('I12', f'{one.id} was due at {due:.3f}, {other.id} at {next_due:.3f}')
-
-    def _fail(self, invariant: str, text: str) -> None:
-        raise InvariantViolationError(invariant, self._agenda.now, text)
 
 
 def _next_on_body(steps: Sequence[Step], index: int) -> int:

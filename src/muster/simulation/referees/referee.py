@@ -82,7 +82,7 @@ class Referee:
         self.on_committed: Callable[[GroupId, Command | None, Ledger], None] = lambda *_: None
         """Called with everything that a group agrees on, and its ledger with it."""
         self.on_began: Callable[[RobotId, StartTask], None] = lambda *_: None
-        self.on_stall: Callable[[str], None] = partial(self._fail, 'I4')
+        self.on_stall: Callable[[str], None] = partial(self.fail, 'I4')
         self.reused: set[RequestId] = set()
         """Ids that were sent with other work too, which is to be refused."""
         self._sent: defaultdict[RobotId, deque[float]] = defaultdict(deque)
@@ -117,7 +117,7 @@ class Referee:
         if start.spec.exclusive:
             new = Execution(start.task_id, start.attempt, robot, self._agenda.now)
             for offence in self._executing.begin(new, start.spec.robots_needed > 1):
-                self._fail('I1', offence.text)
+                self.fail('I1', offence.text)
 
     def execution_ended(self, robot: RobotId, start: StartTask) -> None:
         self._executing.end(start.task_id, robot)
@@ -127,7 +127,7 @@ class Referee:
         if response.reason.startswith(REUSED) and response.request_id in self.reused:
             return
         if before := self._intake.answered(response):
-            self._fail('I3', f'request {response.request_id}: first {before}, then {response}')
+            self.fail('I3', f'request {response.request_id}: first {before}, then {response}')
 
     def sends(self, robot: RobotId) -> None:
         """I8: nobody floods the network."""
@@ -139,7 +139,7 @@ class Referee:
             host = self._hosts.get(robot)
             peers = len(host.coordinator.peers) if host is not None else 0
             if len(sent) > MOST_SENT * max(peers, FEWEST_PEERS):
-                self._fail('I8', f'{robot} sent {len(sent)} envelopes in {TALK_WINDOW_S:g} s')
+                self.fail('I8', f'{robot} sent {len(sent)} envelopes in {TALK_WINDOW_S:g} s')
 
     def writes(self, robot: RobotId, effect: Persist) -> None:
         """Records on their way to the disk."""
@@ -180,7 +180,7 @@ class Referee:
         for name, replica in host.replicas.items():
             group = self._groups.get(name)
             if group is None:
-                agreement = Agreement(partial(self._fail, 'I5', of=name))
+                agreement = Agreement(partial(self.fail, 'I5', of=name))
                 group = self._groups[name] = _Group(agreement)
             if group.replicas.get(robot) is not replica:
                 group.replicas[robot], group.applied[robot] = replica, 0
@@ -205,7 +205,7 @@ class Referee:
             task = ledger.tasks.get(answer.task_id)
             loss = loss_of(task.state if task else None, task.detail if task else '', may_be_open)
             if loss and not ledger.has_forgotten(answer.task_id):
-                self._fail('I2', f'{answer.task_id}: {loss}')
+                self.fail('I2', f'{answer.task_id}: {loss}')
 
     def _check_awards(self, group: GroupId, entry: Entry, ledger: Ledger) -> None:
         """I6: a body has stopped exclusive work before anyone is awarded it."""
@@ -219,7 +219,7 @@ class Referee:
                 continue
             for begun in self._executing.under_way.get(award.task_id, ()):
                 if _is_before(begun.attempt, award.attempt):
-                    self._fail(
+                    self.fail(
                         'I6',
                         f'{award.task_id} is awarded to {award.robot} (attempt {award.attempt}) '
                         f'while {begun.robot} is still at it (attempt {begun.attempt})',
@@ -232,9 +232,9 @@ class Referee:
             return
         digest = ledger_digest(replica.ledger)
         if group.digests.setdefault(applied, digest) != digest:
-            self._fail('I5', f'{robot} has another ledger at entry {applied} than others')
+            self.fail('I5', f'{robot} has another ledger at entry {applied} than others')
 
-    def _fail(self, invariant: str, text: str, of: GroupId = '') -> NoReturn:
+    def fail(self, invariant: str, text: str, of: GroupId = '') -> NoReturn:
         text = f'{of}: {text}' if of and len(self._groups) > 1 else text
         raise InvariantViolationError(invariant, self._agenda.now, text)
 

@@ -5,15 +5,13 @@
 
 from __future__ import annotations
 
-import random
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor.geometry import between, segments, to_line
-from muster.core.floor.messages import Hold
 from muster.core.missions import DROP, PICK
 from muster.core.types import ConfigurationError, Pose2D, RobotId, separation
 from muster.core.vehicles.config import VehicleConfig
@@ -28,10 +26,9 @@ from muster.core.vehicles.messages import (
 )
 from muster.runtime.files.vehicles.dialect import Dialect
 from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
-from muster.runtime.files.world_file import World
-from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.referees.crowd import WORK_M, Crowd
+from muster.simulation.robot import Surroundings
 from muster.simulation.vehicles import faults
 from muster.simulation.vehicles.broker import Broker, Client
 from muster.simulation.vehicles.habits import Habits
@@ -72,27 +69,21 @@ class _Occupant:
 
 
 class Fleet:
-    """Moves the vehicles, and shows their true poses to the checkers of traffic.
-
-    Parameters
-    ----------
-    stream : gives the random numbers for a purpose.
-    """
+    """Moves the vehicles, and shows their true poses to the checkers of traffic."""
 
     def __init__(
         self,
+        shared: Surroundings,
         config: CoordinatorConfig,
         section: Vda5050Entry,
-        world: World,
         setups: Mapping[RobotId, VehicleSetup],
-        agenda: Agenda,
         terrain: Terrain,
         crowd: Crowd,
-        stream: Callable[[str], random.Random],
-        bites: Counter[str],
     ) -> None:
-        self.broker = Broker(agenda, stream('broker'), bites)
-        self.links = MemberLinks(self.broker, agenda, section, world)
+        self.broker = Broker(shared.agenda, shared.stream('broker'), shared.bites)
+        self.links = shared.broker = MemberLinks(
+            self.broker, shared.agenda, section, terrain.world
+        )
         self.vehicles: dict[RobotId, ModelledVehicle] = {}
         self.states: dict[RobotId, tuple[float, VehicleState]] = {}
         """The newest true state of each vehicle that has reached the broker, with the time."""
@@ -100,20 +91,16 @@ class Fleet:
         """Called with each order of the team that has arrived, and why it was refused, if so."""
         self.on_action: Callable[[RobotId, Action], None] = lambda *_: None
         """Called with each action that a vehicle has finished."""
-        self.held_floor: Callable[[], Mapping[RobotId, Hold]] = dict
-        self.cannot_move: Callable[[], Iterable[Pose2D]] = tuple
-        """The floor of robots that are dead, fallen, unfit or stopped."""
         self.may_wait_for_ever = False
         self.has_leader: Callable[[], bool] = lambda: True
-        self._agenda = agenda
+        self._shared, self._agenda, self._bites = shared, shared.agenda, shared.bites
         self._terrain = terrain
         self._crowd = crowd
-        self._bites = bites
         self._wires: dict[RobotId, tuple[str, Wire]] = {}
         """With the vehicle's topic."""
         self._controls: dict[RobotId, OtherControl] = {}
         self._troubles: Counter[tuple[RobotId, str]] = Counter()
-        lanes, layout = _driving_lanes(config), Layout(world)
+        lanes, layout = _driving_lanes(config), Layout(terrain.world)
         for entry in section.vehicles:
             name = entry.name
             setup = setups.get(name, VehicleSetup())
@@ -129,9 +116,9 @@ class Fleet:
             crowd.appears(name, start, traits.radius_m)
             self._switch_on(name)
             if not entry.is_commanded:
-                rng, is_clear = stream(f'control {name}'), partial(self._is_clear, name)
+                rng, is_clear = shared.stream(f'control {name}'), partial(self._is_clear, name)
                 self._controls[name] = OtherControl(config.roadmap, lanes, rng, is_clear)
-        agenda.after(TICK_S, self._tick)
+        shared.agenda.after(TICK_S, self._tick)
 
     def inflict(self, fault: faults.FleetFault) -> Callable[[], None]:
         """Have a fault begin, and return what ends it."""
@@ -177,10 +164,7 @@ class Fleet:
                 self._publish(name, self.vehicles[name].connect())
 
         def take(message: Publication) -> None:
-            vehicle, commands = (
-                self.vehicles[name],
-                wire.read(_last_level(message), message.payload),
-            )
+            commands = wire.read(message.topic.rpartition('/')[2], message.payload)
             self._bites['messages that a vehicle could not read'] += not commands
             for command in commands:
                 before = len(vehicle.refused)
@@ -189,7 +173,7 @@ class Fleet:
                     refusal = ''.join(error.description for _, error in vehicle.refused[before:])
                     self.on_order(name, command, refusal)
 
-        topic, wire = self._wires[name]
+        vehicle, (topic, wire) = self.vehicles[name], self._wires[name]
         level, payload = wire.will(EPOCH_S + self._agenda.now)
         will = Publication(f'{topic}/{level}', payload, is_retained=True)
         topics = (f'{topic}/order', f'{topic}/instantActions')
@@ -233,17 +217,26 @@ class Fleet:
         if not vehicle.route:
             return False
         line = [complex(at.x, at.y) for at in (vehicle.pose, *vehicle.route)]
-        stuck = (at for at in self.cannot_move() if at.level == vehicle.pose.level)
+        stuck = (at for at in self._blocked_spots() if at.level == vehicle.pose.level)
         return any(to_line(complex(at.x, at.y), line) < WORK_M for at in stuck)
+
+    def _blocked_spots(self) -> Iterator[Pose2D]:
+        """Where the robots that cannot move are, and where the team takes them to be."""
+        for name, one in self._shared.robots.items():
+            is_able = one.coordinator and one.coordinator.report.is_fit and not one.is_stalled
+            if not (is_able or one.config.profile.is_witness):
+                yield one.body.pose
+                hold = self._shared.newest().floor.get(name)
+                for strip in hold.strips if hold else ():
+                    yield from (Pose2D(at.real, at.imag, 0.0, strip.level) for at in strip.line)
 
     def _is_clear(self, name: RobotId, route: Sequence[Pose2D]) -> bool:
         """The team can keep off a route only if it hears of it, and is not on it already."""
         if not (self.broker.is_calm and self.broker.is_linked(name)):
             return False
         level, bodies = route[0].level, self._terrain.bodies
-        strips = (
-            x for other, hold in self.held_floor().items() if other != name for x in hold.strips
-        )
+        floor = self._shared.newest().floor
+        strips = (x for other, hold in floor.items() if other != name for x in hold.strips)
         poses = (body.pose for other, body in bodies.items() if other != name)
         taken = [
             *(strip.line for strip in strips if strip.level == level),
@@ -266,10 +259,6 @@ class Fleet:
             if all(separation(places[name], at) > FREE_M for at in taken):
                 return places[name]
         raise ConfigurationError(f'no place is free for {entry.name} to start at; give it a home')
-
-
-def _last_level(message: Publication) -> str:
-    return message.topic.rpartition('/')[2]
 
 
 def _for_each(act: Callable[[RobotId], None], names: Iterable[RobotId]) -> None:

@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
 
 from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.base.events import BrokerLinked, Event, VehicleHeard
 from muster.core.types import RobotId
-from muster.core.vehicles.messages import VehicleCommand, VehicleNews
+from muster.core.vehicles.messages import VehicleCommand
 from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
@@ -19,16 +19,6 @@ from muster.vda5050.codec import Codec, Publication
 
 EPOCH_S = 1.8e9
 """[s] since 1970 in the timestamps of messages when a run begins."""
-
-
-@dataclass(frozen=True)
-class Member:
-    """What a member's process is told."""
-
-    name: RobotId
-    on_link: Callable[[bool], None]
-    on_news: Callable[[RobotId, VehicleNews], None]
-    on_alert: Callable[[Warn], None]
 
 
 class MemberLinks:
@@ -42,18 +32,20 @@ class MemberLinks:
         self._broker, self._agenda, self._section, self._world = broker, agenda, section, world
         self._codecs: dict[RobotId, Codec] = {}
 
-    def attach(self, member: Member) -> Codec:
+    def attach(
+        self, name: RobotId, tell: Callable[[Event], None], warn: Callable[[Warn], None]
+    ) -> Codec:
         """A member's process has started. Returns its codec."""
-        codec = self._codecs[member.name] = Codec(self._section, self._world)
+        codec = self._codecs[name] = Codec(self._section, self._world)
 
         def take(message: Publication) -> None:
             for result in (codec.decode(message, self._agenda.now), codec.tick(self._agenda.now)):
                 if isinstance(result, Warn):
-                    member.on_alert(result)
+                    warn(result)
                 elif result is not None:
-                    member.on_news(result.vehicle, result.news)
+                    tell(VehicleHeard(result.vehicle, result.news))
 
-        self._broker.attach(Client(member.name, member.on_link, take, codec.topics))
+        self._broker.attach(Client(name, lambda up: tell(BrokerLinked(up)), take, codec.topics))
         return codec
 
     def detach(self, name: RobotId) -> None:

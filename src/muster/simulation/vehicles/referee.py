@@ -16,11 +16,9 @@ The last two hold however long a vehicle is silent, until an operator clears its
 from __future__ import annotations
 
 import itertools
-from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import partial
-from typing import NoReturn
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor import geometry
@@ -40,8 +38,7 @@ from muster.core.vehicles.messages import (
 )
 from muster.core.vehicles.work import CARRY
 from muster.invariants.separation import TOUCH_M
-from muster.simulation.agenda import Agenda
-from muster.simulation.referees.referee import InvariantViolationError
+from muster.simulation.robot import Surroundings
 from muster.simulation.vehicles.fleet import Fleet
 
 
@@ -70,10 +67,9 @@ class _Seen:
 class VehicleReferee:
     """Judges by what vehicles truly do, and by what the ledger has committed."""
 
-    def __init__(
-        self, agenda: Agenda, config: CoordinatorConfig, fleet: Fleet, bites: Counter[str]
-    ) -> None:
-        self._agenda, self._config, self._fleet, self._bites = agenda, config, fleet, bites
+    def __init__(self, shared: Surroundings, config: CoordinatorConfig, fleet: Fleet) -> None:
+        self._agenda, self._config, self._fleet = shared.agenda, config, fleet
+        self._bites, self._fail = shared.bites, partial(shared.referee.fail, 'I14')
         self._seen = {name: _Seen() for name, one in config.vehicles.items() if one.is_commanded}
         self._steps: dict[str, tuple[TaskId, int, Pose2D]] = {}
         """By the id of an action: the task and the step that it is for, and where."""
@@ -209,9 +205,6 @@ class VehicleReferee:
             pairs = itertools.product(geometry.segments(base), geometry.segments(strip.line))
             if any(geometry.between(*one, *other) < reach_m for one, other in pairs):
                 self._fail(f'{holder} is granted floor that {name} is on or has been released')
-
-    def _fail(self, text: str) -> NoReturn:
-        raise InvariantViolationError('I14', self._agenda.now, text)
 
 
 def _is_busy(state: VehicleState) -> bool:
