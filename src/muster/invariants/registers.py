@@ -57,19 +57,23 @@ RegisterRequest: TypeAlias = Read | Write | CompareAndSet | Append
 RegisterAnswer: TypeAlias = str | bool
 
 
+def value_after(value: str, request: RegisterRequest | None) -> str:
+    """Return what a key holds after a request, if it held some value before."""
+    match request:
+        case Write(value=new):
+            return new
+        case CompareAndSet(expected=expected, value=new) if value == expected:
+            return new
+        case Append(text=text):
+            return value + text
+    return value
+
+
 def _step(
     value: str, request: RegisterRequest, answer: RegisterAnswer | Unknown
 ) -> tuple[bool, str]:
-    match request:
-        case Read():
-            right, after = value, value
-        case Write(value=new):
-            return answer is UNKNOWN or answer is True, new
-        case CompareAndSet(expected=expected, value=new):
-            right, after = value, new if value == expected else value
-        case Append(text=text):
-            right, after = value, value + text
-    return answer is UNKNOWN or answer == right, after
+    is_right = answer is True if isinstance(request, Write) else answer == value
+    return answer is UNKNOWN or is_right, value_after(value, request)
 
 
 def _noticed(history: Sequence[Operation]) -> Sequence[Operation]:

@@ -6,7 +6,6 @@ fails, which is run again with ever fewer faults."""
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Callable, Iterable
 
 import msgspec
@@ -19,15 +18,15 @@ from muster.simulation.crew import results_of
 class GroupCampaignResult(msgspec.Struct, frozen=True, kw_only=True):
     """What many runs came to."""
 
-    runs: int
-    failure: GroupResult | None
+    runs: int = 0
+    failure: GroupResult | None = None
     """The first failing run by seed, shrunk; None when every promise held in every run."""
-    events: int
-    elections: int
-    commands: int
-    requests: dict[str, int]
-    bites: dict[str, int]
-    worst_recovery_s: float
+    events: int = 0
+    elections: int = 0
+    commands: int = 0
+    requests: dict[str, int] = {}
+    bites: dict[str, int] = {}
+    worst_recovery_s: float = 0.0
 
 
 def run_group_campaign(
@@ -47,34 +46,26 @@ def run_group_campaign(
     on_progress : called after every run with the number of runs so far and its result.
     scheduler : address of a Dask scheduler, whose workers are used instead.
     """
-    total: Counter[str] = Counter()
-    requests: Counter[str] = Counter()
-    bites: Counter[str] = Counter()
-    worst = 0.0
-    failure: GroupResult | None = None
-    done = 0
+    total = GroupCampaignResult()
     runs = ((seed, members, seconds) for seed in seeds)
     for result in results_of(_run_one, runs, jobs, scheduler):
-        done += 1
-        for name in ('events', 'elections', 'commands'):
-            total[name] += getattr(result, name)
-        requests.update(result.requests)
-        bites.update(result.bites)
-        worst = max(worst, result.recovery_s)
-        on_progress(done, result)
+        total = GroupCampaignResult(
+            runs=total.runs + 1,
+            events=total.events + result.events,
+            elections=total.elections + result.elections,
+            commands=total.commands + result.commands,
+            requests=_added(total.requests, result.requests),
+            bites=_added(total.bites, result.bites),
+            worst_recovery_s=max(total.worst_recovery_s, result.recovery_s),
+        )
+        on_progress(total.runs, result)
         if result.violation:
-            failure = shrink_group_failure(result)
-            break
-    return GroupCampaignResult(
-        runs=done,
-        failure=failure,
-        events=total['events'],
-        elections=total['elections'],
-        commands=total['commands'],
-        requests=dict(sorted(requests.items())),
-        bites=dict(sorted(bites.items())),
-        worst_recovery_s=worst,
-    )
+            return msgspec.structs.replace(total, failure=shrink_group_failure(result))
+    return total
+
+
+def _added(one: dict[str, int], other: dict[str, int]) -> dict[str, int]:
+    return {name: one.get(name, 0) + other.get(name, 0) for name in sorted(one | other)}
 
 
 def shrink_group_failure(result: GroupResult) -> GroupResult:

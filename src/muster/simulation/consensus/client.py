@@ -33,6 +33,7 @@ from muster.invariants.registers import (
     RegisterAnswer,
     RegisterRequest,
     Write,
+    value_after,
 )
 from muster.simulation.consensus.key_values import decode_answer, encode_command
 from muster.simulation.consensus.member import GroupSurroundings
@@ -92,7 +93,7 @@ class Client:
 
     def start(self) -> None:
         self._sit_at(self._seat)
-        self._later(self._rng.uniform(0.0, 1.0), self._go_on)
+        self._shared.agenda.after(self._rng.uniform(0.0, 1.0), self._go_on)
 
     # What it is told by the member at which it sits
 
@@ -207,7 +208,7 @@ class Client:
             case Done(number=number, result=result):
                 self.done.append((session, number))
                 answer = decode_answer(result)
-                self._seen[self._key] = _value_after(self._request, answer)
+                self._seen[self._key] = value_after(str(answer), self._request)
                 self._wall()
                 self._end('done', answer)
             case NotDone():
@@ -255,20 +256,7 @@ class Client:
         """Do something in a while, unless something else is waited for by then."""
         self._waits_for += 1
         waits_for = self._waits_for
-        self._later(delay_s, lambda: action() if waits_for == self._waits_for else None)
+        self._shared.agenda.after(
+            delay_s, lambda: action() if waits_for == self._waits_for else None
+        )
         return waits_for
-
-    def _later(self, delay_s: float, action: Callable[[], None]) -> None:
-        self._shared.agenda.after(delay_s, action)
-
-
-def _value_after(request: RegisterRequest | None, answer: RegisterAnswer) -> str:
-    """What a key holds once a request was answered so."""
-    match request:
-        case Append(text=text):
-            return f'{answer}{text}'
-        case CompareAndSet(expected=expected) if answer != expected:
-            return str(answer)
-        case CompareAndSet(value=value) | Write(value=value):
-            return value
-    return str(answer)

@@ -153,8 +153,8 @@ class _Draw:
     def _one(self) -> RobotId:
         return LEADER if self._rng.random() < 0.35 else self._rng.choice(self._members)
 
-    def _several(self, fewest: int = 1, left_out: int = 0) -> tuple[RobotId, ...]:
-        count = self._rng.randint(fewest, len(self._members) - left_out)
+    def _several(self, left_out: int = 0) -> tuple[RobotId, ...]:
+        count = self._rng.randint(1, len(self._members) - left_out)
         return tuple(sorted(self._rng.sample(self._members, count)))
 
     def _some(self) -> tuple[RobotId, ...]:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from muster.core.raft import Record
 from muster.simulation.disk import Disk
@@ -21,25 +21,15 @@ class Batch:
     is_checkpoint: bool
 
 
+@dataclass
 class GroupCommit:
-    """The writes of one process.
+    """The writes of one process."""
 
-    Parameters
-    ----------
-    on_durable : called with the sequence up to which all is durable; `go_on` is due then.
-    on_refused : called when the disk refuses.
-    """
-
-    def __init__(
-        self,
-        disk: Disk[Record],
-        on_durable: Callable[[int], None],
-        on_refused: Callable[[], None],
-    ) -> None:
-        self._disk = disk
-        self._on_durable = on_durable
-        self._on_refused = on_refused
-        self._waiting: list[Batch] = []
+    disk: Disk[Record]
+    on_durable: Callable[[int], None]
+    """Called with the sequence up to which all is durable; `go_on` is due then."""
+    on_refused: Callable[[], None]
+    _waiting: list[Batch] = field(default_factory=list)
 
     def write(self, batch: Batch) -> None:
         self._waiting.append(batch)
@@ -47,7 +37,7 @@ class GroupCommit:
 
     def go_on(self) -> None:
         """Hand over what waits, if the disk is free. A checkpoint goes alone."""
-        if self._disk.is_writing or not self._waiting:
+        if self.disk.is_writing or not self._waiting:
             return
         count = 1
         if not self._waiting[0].is_checkpoint:
@@ -56,4 +46,4 @@ class GroupCommit:
         together, self._waiting = self._waiting[:count], self._waiting[count:]
         records = tuple(record for one in together for record in one.records)
         batch = Batch(together[-1].sequence, records, together[0].is_checkpoint)
-        self._disk.write(batch, self._on_durable, self._on_refused)
+        self.disk.write(batch, self.on_durable, self.on_refused)

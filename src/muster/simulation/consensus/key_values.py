@@ -13,8 +13,8 @@ from muster.invariants.registers import (
     Append,
     CompareAndSet,
     RegisterAnswer,
-    RegisterRequest,
     Write,
+    value_after,
 )
 
 
@@ -51,7 +51,9 @@ class KeyValues:
     def apply(self, command: bytes) -> bytes:
         """Change a key; returns the encoded answer."""
         one = _COMMANDS.decode(command)
-        return _ENCODER.encode(self._change(one.key, one.request))
+        before = self[one.key]
+        self._values[one.key] = value_after(before, one.request)
+        return _ENCODER.encode(True if isinstance(one.request, Write) else before)
 
     def encode(self) -> bytes:
         return _ENCODER.encode(self._values)
@@ -61,15 +63,3 @@ class KeyValues:
             self._values = _STATES.decode(data)
         except UNREADABLE as error:
             raise ProtocolError(f'not texts by key: {error}') from error
-
-    def _change(self, key: str, request: RegisterRequest) -> RegisterAnswer:
-        before = self[key]
-        match request:
-            case Write(value=value):
-                self._values[key] = value
-                return True
-            case CompareAndSet(expected=expected, value=value):
-                self._values[key] = value if before == expected else before
-            case Append(text=text):
-                self._values[key] = before + text
-        return before

@@ -93,7 +93,7 @@ class Member:
     """Won, in all lives."""
     _lives: int = 0
     _alarm: float = 0.0
-    _backlog: list[Callable[[], None]] = field(default_factory=list)
+    _backlog: list[Callable[[], object]] = field(default_factory=list)
     _writes: GroupCommit = field(init=False)
     _reads: dict[int, _Read] = field(default_factory=dict)
     _waiting: list[tuple[int, _Read]] = field(default_factory=list)
@@ -135,7 +135,7 @@ class Member:
         self.shared.referee.booted(self.name, self.node, self.now)
         for guest in tuple(self.guests):
             guest.on_gap()
-        self._attend(self.node)
+        self.attend(self.node)
 
     def crash(self) -> None:
         """Kill the process; unsynced writes are lost."""
@@ -181,15 +181,7 @@ class Member:
             self.shared.bites['messages reordered'] += 1
         else:
             self._heard[sender] = number
-        self._do(partial(self._hear, sender, message))
-
-    def ask(self, action: Callable[[RaftNode, float], None]) -> bool:
-        """Have the process do something with its node; False, and nothing is done, if it is
-        dead."""
-        if self.node is None:
-            return False
-        self._do(partial(self._ask, action))
-        return True
+        self._ask(lambda node, now: node.step(sender, message, now))
 
     def propose(self, data: bytes, refuse: Callable[[], None]) -> bool:
         """Have a command appended, here or by the leader; `refuse` is called when that was not
@@ -205,7 +197,7 @@ class Member:
             except NotLeaderError:
                 refuse()
 
-        return self.ask(propose)
+        return self._ask(propose)
 
     def read(self, key: str, answer: Callable[[str | None], None]) -> bool:
         """Have a value read; the answer None says to ask again. Returns False, without a call, if
@@ -214,7 +206,7 @@ class Member:
         def read(node: RaftNode, now: float) -> None:
             self._reads_asked += 1
             kind = 'ReadIndex reads' if node.is_leader else 'forwarded reads'
-            committed = self.shared.referee.committed_index
+            committed = self.shared.referee.agreement.committed_index
             self._reads[self._reads_asked] = _Read(key, answer, kind, committed)
             try:
                 node.read(self._reads_asked, now)
@@ -229,30 +221,31 @@ class Member:
                     self._note_lease_read(node)
             self._perform(node, ready)
 
-        return self.ask(read)
+        return self._ask(read)
 
-    def _do(self, action: Callable[[], None]) -> None:
+    def _do(self, action: Callable[[], object]) -> None:
         if self.is_paused:
             self._backlog.append(action)
         else:
             action()
 
-    def _hear(self, sender: RobotId, message: Message) -> None:
-        if self.node is not None:
-            self.node.step(sender, message, self.now())
-            self._attend(self.node)
-
-    def _ask(self, action: Callable[[RaftNode, float], None]) -> None:
-        if self.node is not None:
+    def _ask(self, action: Callable[[RaftNode, float], None]) -> bool:
+        """Have the process do something with its node; False if it is dead."""
+        if self.is_paused:
+            self._backlog.append(partial(self._ask, action))
+        elif self.node is None:
+            return False
+        else:
             action(self.node, self.now())
-            self._attend(self.node)
+            self.attend(self.node)
+        return True
 
     def _durable(self, life: int, sequence: int) -> None:
         if life != self._lives or self.node is None:
             return
         self._writes.go_on()
         self.node.persisted(sequence, self.now())
-        self._attend(self.node)
+        self.attend(self.node)
 
     def _refused(self, life: int) -> None:
         """A process whose disk refuses to write must not go on."""
@@ -265,7 +258,7 @@ class Member:
             return
         self._alarm = 0.0
         self.node.tick(self.now())
-        self._attend(self.node)
+        self.attend(self.node)
 
     def _set_alarm(self) -> None:
         """Ask for a tick when the node needs one, unless an earlier one is on its way."""
@@ -280,7 +273,8 @@ class Member:
 
     # What it does
 
-    def _attend(self, node: RaftNode) -> None:
+    def attend(self, node: RaftNode) -> None:
+        """Do what a call of the node has left to its caller."""
         ready = node.ready()
         if not ready.is_empty:
             self._perform(node, ready)
@@ -290,7 +284,7 @@ class Member:
         """The duties of a caller, in their order."""
         referee = self.shared.referee
         if ready.records:
-            referee.writes(self.name, ready.records)
+            referee.agreement.writes(self.name, ready.records)
             self._writes.write(Batch(ready.sequence, ready.records, ready.is_checkpoint))
         for recipient, message in ready.messages:
             referee.says(self.name, node, recipient, message)
@@ -315,7 +309,7 @@ class Member:
         state = self.sessions.encode()
         self.shared.referee.has_state(self.name, self.applied_index, state)
         node.compact(self.applied_index, state, self.config.compact_every // 4)
-        self._attend(node)
+        self.attend(node)
 
     def _restore(self, node: RaftNode, snapshot: Snapshot) -> None:
         if node.metrics().snapshots_installed:
@@ -343,18 +337,16 @@ class Member:
         elif change.role is RaftRole.LEADER:
             self.elections += 1
             if self._takes_over_from:
-                self._note_transfer(self.shared.members[self._takes_over_from])
+                self.shared.bites['transfers done'] += 1
+                disk = self.shared.members[self._takes_over_from].disk
+                if disk.held_until > self.shared.agenda.now or disk.sync_s:
+                    self.shared.bites['leaders with a bad disk replaced'] += 1
         if change.role is not RaftRole.CANDIDATE:
             self._takes_over_from = ''
         self.shared.tell(
             f'{self.name} {change.role.value} in term {change.term}, '
             f'follows {change.leader or "nobody"}: {change.cause}'
         )
-
-    def _note_transfer(self, before: Member) -> None:
-        self.shared.bites['transfers done'] += 1
-        if before.disk.held_until > self.shared.agenda.now or before.disk.sync_s:
-            self.shared.bites['leaders with a bad disk replaced'] += 1
 
     # Reading
 
@@ -378,8 +370,6 @@ class Member:
 
     def _answer_reads(self) -> None:
         """Those for which the log has been applied far enough."""
-        if not self._waiting:
-            return
         due = [read for index, read in self._waiting if index <= self.applied_index]
         self._waiting = [one for one in self._waiting if one[0] > self.applied_index]
         for read in due:

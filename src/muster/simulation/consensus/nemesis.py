@@ -166,62 +166,44 @@ class Nemesis:
 
     def _ask(self, fault: MembershipChange | Transfer) -> None:
         """Ask one that believes to lead, now or as soon as there is one that agrees."""
-        leaders = [
-            member
-            for member in self._shared.members.values()
-            if member.is_running and member.node is not None and member.node.is_leader
-        ]
-        is_done = False
-        if leaders:
-            leader = leaders[fault.draw % len(leaders)]
-            is_done = (
-                self._change(leader, fault)
-                if isinstance(fault, MembershipChange)
-                else self._transfer(leader, fault)
-            )
-        if not is_done and self._shared.agenda.now + ASK_AGAIN_S < fault.at + fault.lasts_s:
+        running = (one for one in self._shared.members.values() if one.is_running)
+        if leaders := [(one, one.node) for one in running if one.node and one.node.is_leader]:
+            leader, node = leaders[fault.draw % len(leaders)]
+            if isinstance(fault, Transfer):
+                is_begun = self._transfer(node, fault, leader.now())
+            else:
+                is_begun = self._change(node, fault, leader.now())
+            leader.attend(node)
+            if is_begun:
+                return
+        if self._shared.agenda.now + ASK_AGAIN_S < fault.at + fault.lasts_s:
             self._shared.agenda.after(ASK_AGAIN_S, partial(self._ask, fault))
 
-    def _transfer(self, leader: Member, fault: Transfer) -> bool:
-        is_done = False
+    def _transfer(self, node: RaftNode, fault: Transfer, now: float) -> bool:
+        others = [one for one in node.membership.voters if one != node.config.me]
+        try:
+            node.transfer(others[fault.draw % len(others)] if others else '', now)
+        except (NotLeaderError, TransferRefusedError):
+            self._shared.bites['transfers refused'] += 1
+            return False
+        self._shared.bites['transfers begun'] += 1
+        return True
 
-        def transfer(node: RaftNode, now: float) -> None:
-            nonlocal is_done
-            others = [one for one in node.membership.voters if one != leader.name]
-            try:
-                node.transfer(others[fault.draw % len(others)] if others else '', now)
-            except (NotLeaderError, TransferRefusedError):
-                self._shared.bites['transfers refused'] += 1
-                return
-            is_done = True
-            self._shared.bites['transfers begun'] += 1
-
-        leader.ask(transfer)
-        return is_done
-
-    def _change(self, leader: Member, fault: MembershipChange) -> bool:
-        is_done = False
-
-        def change(node: RaftNode, now: float) -> None:
-            nonlocal is_done
-            rng = random.Random(fault.draw)
-            before = node.membership
-            spare = [one for one in self._shared.members if one not in before.everyone]
-            target = changed(before, fault.kind, leader.name, spare, rng)
-            if target is None:
-                return
-            try:
-                node.change_membership(target.voters, target.learners, now)
-                is_done = True
-            except (NotLeaderError, MembershipRefusedError):
-                self._shared.bites['membership changes refused'] += 1
-                if not self._invite(node, before, target, now):
-                    return
+    def _change(self, node: RaftNode, fault: MembershipChange, now: float) -> bool:
+        before, leader, is_begun = node.membership, node.config.me, True
+        spare = [one for one in self._shared.members if one not in before.everyone]
+        target = changed(before, fault.kind, leader, spare, random.Random(fault.draw))
+        if target is None:
+            return False
+        try:
+            node.change_membership(target.voters, target.learners, now)
+        except (NotLeaderError, MembershipRefusedError):
+            self._shared.bites['membership changes refused'] += 1
+            is_begun = False
+        if is_begun or self._invite(node, before, target, now):
             self._shared.bites['membership changes begun'] += 1
-            self._shared.tell(f'{leader.name} begins a change to {target}')
-
-        leader.ask(change)
-        return is_done
+            self._shared.tell(f'{leader} begins a change to {target}')
+        return is_begun
 
     def _invite(self, node: RaftNode, before: Membership, target: Membership, now: float) -> bool:
         """Let newcomers join as learners first, as the refusal advises."""

@@ -54,7 +54,7 @@ ROUNDING_S = 1e-6
 class GroupReferee:
     """Judges one run."""
 
-    def __init__(self, agenda: Agenda, bites: Counter[str]) -> None:
+    def __init__(self, agenda: Agenda, bites: Counter[str], membership: Membership) -> None:
         self.agreement = Agreement(partial(self.fail, 'agreement'))
         self.stored: dict[RobotId, Stored] = {}
         self._agenda = agenda
@@ -68,7 +68,7 @@ class GroupReferee:
         self._commit_seen: dict[RobotId, int] = {}
         self._alive: dict[RobotId, tuple[RaftNode, Callable[[], float]]] = {}
         """With their steady clocks, which go on while a process is paused."""
-        self._membership: Membership | None = None
+        self._membership = membership
 
     def fail(self, promise: str, text: str) -> NoReturn:
         raise InvariantViolationError(promise, self._agenda.now, text)
@@ -83,9 +83,6 @@ class GroupReferee:
     def crashed(self, member: RobotId) -> None:
         del self._alive[member]
         self.agreement.crashed(member)
-
-    def writes(self, member: RobotId, records: tuple[Record, ...]) -> None:
-        self.agreement.writes(member, records)
 
     def kept(self, member: RobotId, records: tuple[Record, ...]) -> None:
         """Records have become durable."""
@@ -121,7 +118,9 @@ class GroupReferee:
             self._elected.sort()
             for term in self._followed:
                 self._check_authority(term)
-            self._check_leases()
+            for name, (other, steady) in self._alive.items():
+                if other.term < self._elected[-1][0] and other.has_lease(steady()):
+                    self.read_by_lease(name, other)
         if node.is_leader:
             if node.commit_index > self._commit_seen[member]:
                 self._check_quorum(member, node)
@@ -132,15 +131,14 @@ class GroupReferee:
                 self._note_membership(member, node, entry)
 
     def read_by_lease(self, member: RobotId, node: RaftNode) -> None:
-        """A leader answers a read by its lease alone."""
+        """A leader answers a read by its lease alone, or could do so."""
         newest = self._elected[-1][0]
         if newest > node.term:
-            self._fail_lease(member, node.term)
-
-    @property
-    def committed_index(self) -> int:
-        """As far as anybody has called the log committed."""
-        return self.agreement.committed_index
+            self.fail(
+                'lease',
+                f'{member} may answer reads by its lease of term {node.term}, though '
+                f'{self.agreement.leaders[newest]} leads term {newest}',
+            )
 
     def read_answered(self, member: RobotId, index: int, asked_at_index: int) -> None:
         """A read will see the log up to an index; when it was asked, it was committed up to
@@ -206,21 +204,6 @@ class GroupReferee:
                     f'leads term {later}, takes it for {others_until:.4f} s',
                 )
 
-    def _check_leases(self) -> None:
-        """Somebody was elected."""
-        newest = self._elected[-1][0]
-        for member, (node, clock) in self._alive.items():
-            if node.term < newest and node.has_lease(clock()):
-                self._fail_lease(member, node.term)
-
-    def _fail_lease(self, member: RobotId, term: int) -> NoReturn:
-        newest = self._elected[-1][0]
-        self.fail(
-            'lease',
-            f'{member} may answer reads by its lease of term {term}, though '
-            f'{self.agreement.leaders[newest]} leads term {newest}',
-        )
-
     # Counting
 
     def _note_membership(self, member: RobotId, node: RaftNode, entry: Entry) -> None:
@@ -230,8 +213,6 @@ class GroupReferee:
             self._bites['joint memberships committed'] += 1
             return
         before, self._membership = self._membership, after
-        if before is None:
-            return
         joined = set(after.voters) - set(before.voters)
         left = set(before.voters) - set(after.voters)
         counts = {
@@ -242,10 +223,4 @@ class GroupReferee:
             'leaders removed': len({member} & left),
             'several voters exchanged at once': int(len(joined) > 0 and len(left) > 1),
         }
-        for what, count in counts.items():
-            if count:
-                self._bites[what] += count
-
-    def begin_with(self, membership: Membership) -> None:
-        """The members with which the group begins."""
-        self._membership = membership
+        self._bites.update(+Counter(counts))

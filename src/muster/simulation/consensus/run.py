@@ -8,7 +8,9 @@ from __future__ import annotations
 import random
 from collections import Counter
 from collections.abc import Sequence
+from dataclasses import asdict
 from functools import partial
+from typing import Any
 
 import msgspec
 
@@ -96,7 +98,7 @@ class GroupRun:
         self.trace: list[str] = []
         self.agenda = Agenda()
         self.bites: Counter[str] = Counter()
-        self.referee = GroupReferee(self.agenda, self.bites)
+        self.referee = GroupReferee(self.agenda, self.bites, Membership(names[: self.size]))
         self.members: dict[str, Member] = {}
         self.shared = GroupSurroundings(
             self.agenda,
@@ -127,9 +129,7 @@ class GroupRun:
             violation = f'{type(error).__name__} at {self.agenda.now:.3f} s: {error}'
         if violation:
             self._tell(violation)
-        requests: Counter[str] = Counter()
-        for client in self.clients:
-            requests.update(client.ends)
+        requests = sum((client.ends for client in self.clients), Counter[str]())
         return GroupResult(
             seed=self.seed,
             members=self.size,
@@ -175,9 +175,8 @@ class GroupRun:
 
     def _build(self, names: tuple[str, ...], drift: float, rng: random.Random) -> None:
         voters = names[: self.size]
-        self.referee.begin_with(Membership(voters))
-        timing = rng.choice((LAN, WIFI, RARE_HEARTBEATS))
-        limits = {
+        limits: dict[str, Any] = {
+            **asdict(rng.choice((LAN, WIFI, RARE_HEARTBEATS))),
             'compact_every': rng.choice((6, 15, 40)),
             'chunk_bytes': rng.choice((64, 200, 1000)),
             'max_append_bytes': rng.choice((100, 1000, 48_000)),
@@ -191,9 +190,6 @@ class GroupRun:
             config = RaftConfig(
                 me=name,
                 voters=voters,
-                heartbeat_s=timing.heartbeat_s,
-                election_min_s=timing.election_min_s,
-                election_max_s=timing.election_max_s,
                 clock_drift=drift,
                 disk_stall_s=stall_s,
                 **limits,
