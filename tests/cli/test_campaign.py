@@ -28,8 +28,9 @@ from muster.cli.main import cli as program
 from muster.core.raft.timing import LAN
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
-from muster.scenarios.campaigns.analysis import estimates, smallest_teams, team_of
+from muster.scenarios.campaigns.analysis import smallest_teams, team_of
 from muster.scenarios.campaigns.campaign_file import METRICS, read_campaign
+from muster.scenarios.campaigns.estimates import estimates
 from muster.scenarios.campaigns.report import write_report
 from muster.scenarios.campaigns.running import OK, Job, Outcome, play, run_job
 from muster.scenarios.campaigns.staging import check_plan, idle_docks, stage_run

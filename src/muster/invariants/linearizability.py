@@ -63,10 +63,6 @@ class Operation:
         return f'[{self.invoked:.4f}, {end}] {self.client}: {self.request} -> {self.answer!r}'
 
 
-def _all(history: Sequence[Operation]) -> Sequence[Operation]:
-    return history
-
-
 @dataclass(frozen=True)
 class Model:
     """What a single copy of the state would do.
@@ -82,7 +78,7 @@ class Model:
 
     initial: State
     step: Callable[[Any, Any, Any], tuple[bool, State]]
-    noticed: Callable[[Sequence[Operation]], Sequence[Operation]] = _all
+    noticed: Callable[[Sequence[Operation]], Sequence[Operation]] = list
 
 
 @dataclass(frozen=True)

@@ -135,7 +135,6 @@ def check_progress(history: History, bounds: ProgressBounds) -> Verdict:
             replay.elapse(before.at, max(0.0, record.steady - before.steady - lost_s))
         replay.apply(record)
         before = record
-    replay.close()
     return replay.verdict()
 
 
@@ -157,9 +156,9 @@ class _Replay:
             'task_done': self._over,
             'task_failed': self._over,
             'task_cancelled': self._over,
-            'robot_joined': self._joined,
+            'robot_joined': lambda one: self._team.alive.add(one.subject or one.robot),
             'robot_fit': self._fit,
-            'robot_unfit': self._unfit,
+            'robot_unfit': lambda one: self._team.unfit.add(one.subject or one.robot),
             'robot_sent_home': lambda record: self._team.at_home.add(record.subject),
             'robot_called_back': lambda record: self._team.at_home.discard(record.subject),
             'robot_paused': lambda record: self._team.paused.add(record.subject),
@@ -175,7 +174,7 @@ class _Replay:
             FAULT_INJECTED: self._hit,
             RADIO_CHANGED: self._radio_changed,
             PROCESS_EXITED: self._died,
-            PROCESS_STARTED: self._started,
+            PROCESS_STARTED: lambda record: self._team.dead.discard(record.subject),
         }
 
     def elapse(self, node_time: float, seconds: float) -> None:
@@ -187,16 +186,13 @@ class _Replay:
         self._timer.elapse(seconds, (x for x in free if self._is_awardable(x.task_id, node_time)))
 
     def apply(self, record: Record) -> None:
-        step = self._steps.get(record.kind)
-        if step is not None:
+        if step := self._steps.get(record.kind):
             step(record)
 
-    def close(self) -> None:
+    def verdict(self) -> Verdict:
         """The run is over: what still waits has waited until here."""
         for wait in self._waits.values():
             self._judge(wait, None)
-
-    def verdict(self) -> Verdict:
         orphans = [wait for wait in self._awards if wait.is_orphan]
         evidence = f'{len(self._awards)} awards, {len(orphans)} of them of work of dead robots'
         for name, waits, bound in (
@@ -236,7 +232,8 @@ class _Replay:
             self._wait(record.task_id, record, is_orphan=False)
 
     def _awarded(self, record: Record) -> None:
-        if not self._is_news(record):
+        known = self._team.attempts.get(record.task_id, 0)
+        if record.attempt <= known or record.task_id in self._team.over:
             return
         self._team.attempts[record.task_id] = record.attempt
         wait = self._waits.pop(record.task_id, None)
@@ -288,18 +285,9 @@ class _Replay:
         self._team.holds.pop(record.task_id, None)
         self._waits.pop(record.task_id, None)
 
-    def _joined(self, record: Record) -> None:
-        self._team.alive.add(record.subject or record.robot)
-
     def _fit(self, record: Record) -> None:
         self._team.unfit.discard(record.subject or record.robot)
         self._team.down_until.pop(record.subject or record.robot, None)
-
-    def _unfit(self, record: Record) -> None:
-        self._team.unfit.add(record.subject or record.robot)
-
-    def _started(self, record: Record) -> None:
-        self._team.dead.discard(record.subject)
 
     def _died(self, record: Record) -> None:
         self._team.dead.add(record.subject)
@@ -312,10 +300,6 @@ class _Replay:
         for task_id in orphaned:
             del self._team.holds[task_id]
             self._wait(task_id, record, is_orphan=True)
-
-    def _is_news(self, record: Record) -> bool:
-        known = self._team.attempts.get(record.task_id, 0)
-        return record.attempt > known and record.task_id not in self._team.over
 
     def _wait(self, task_id: TaskId, since: Record, *, is_orphan: bool) -> None:
         if task_id not in self._team.over:

@@ -6,7 +6,7 @@ cannot know whether the former one has told of it, and tells it to be sure."""
 
 from __future__ import annotations
 
-from collections import deque
+from collections import OrderedDict
 from typing import Any, Protocol
 
 REMEMBERED = 4096
@@ -30,8 +30,7 @@ class Retelling:
     """Remembers the newest changes by their place in the log."""
 
     def __init__(self) -> None:
-        self._known: set[tuple[str, ...]] = set()
-        self._order: deque[tuple[str, ...]] = deque()
+        self._known: OrderedDict[tuple[str, ...], None] = OrderedDict()
 
     def is_first(self, event: Told) -> bool:
         """Whether an event is new; one that is no change of a ledger always is.
@@ -44,8 +43,7 @@ class Retelling:
         key = (str(entry), event.kind, event.subject, event.task_id)
         if key in self._known:
             return False
-        self._known.add(key)
-        self._order.append(key)
-        if len(self._order) > REMEMBERED:
-            self._known.discard(self._order.popleft())
+        self._known[key] = None
+        if len(self._known) > REMEMBERED:
+            self._known.popitem(last=False)
         return True

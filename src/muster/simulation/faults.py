@@ -44,6 +44,7 @@ UNCONFIRMED = 0.15
 """Share of the runs in which a mission waits long for a confirmation."""
 CLOCK_ERRORS_S = (-1.8e9, -86_400.0, 3600.0, 5e6, 3.2e8)
 FILE_CHANGES = ('skill', 'requirement', 'place', 'tool', 'dock', 'capability', 'cost')
+_Squad: TypeAlias = tuple[RobotId, ...]
 
 
 class _OfRobot(Span, frozen=True):
@@ -263,10 +264,11 @@ def draw_schedule(
             break
         faults.append(_draw(rng, robots, round(at, 3), round(lasts_s, 3)))
     part = partial(_draw_part, rng, quiet_from_s)
+    any_squad = partial(_draw_squad, rng, robots, squads)
     if len(robots) > 2 and rng.random() < 0.3:
         faults += _draw_scattering(rng, robots, part(0.2, 0.4), part(0.45))
     if squads > 1 and rng.random() < 0.6:
-        faults.append(_draw_loss_of_squad(rng, robots, squads, part(0.2, 0.7), quiet_from_s))
+        faults.append(_draw_loss_of_squad(rng, part(0.2, 0.7), any_squad(), quiet_from_s))
     if len(robots) > 2 and rng.random() < 0.5:
         at = part(0.7, 1.0)
         absences.append(_draw_absence(rng, robots, at, round(until_s - at, 3)))
@@ -276,7 +278,7 @@ def draw_schedule(
     if squads == 1 and len(robots) > 2 and rng.random() < 0.5:
         faults += _draw_turnover(rng, robots, part)
     if squads > 1 and rng.random() < 0.5:
-        faults.append(_draw_loss_of_majority(rng, robots, squads, part(0.1, 0.8), until_s))
+        faults.append(_draw_loss_of_majority(rng, part(0.1, 0.8), any_squad(), until_s))
     if len(robots) > 2 and rng.random() < STOLEN:
         faults.append(Revocation(part(0.1, 0.7), part(0.05, 0.3), rng.choice(robots)))
     if rng.random() < STEERED:
@@ -324,28 +326,20 @@ def _draw_part(rng: random.Random, whole_s: float, least: float, most: float = 0
     return round((rng.uniform(least, most) if most else least) * whole_s, 3)
 
 
-def _draw_loss_of_squad(
-    rng: random.Random, robots: tuple[RobotId, ...], squads: int, at: float, until_s: float
-) -> Fault:
+def _draw_loss_of_squad(rng: random.Random, at: float, squad: _Squad, until_s: float) -> Fault:
     """A whole squad is off, or out of reach, perhaps for so long that its work goes elsewhere."""
-    squad = _draw_squad(rng, robots, squads)
     lasts_s = round(rng.choice((0.2, 0.5, 1.0)) * (until_s - at), 3)
     return rng.choice((Crash(at, lasts_s, squad), Partition(at, lasts_s, squad)))
 
 
-def _draw_loss_of_majority(
-    rng: random.Random, robots: tuple[RobotId, ...], squads: int, at: float, until_s: float
-) -> Fault:
+def _draw_loss_of_majority(rng: random.Random, at: float, squad: _Squad, until_s: float) -> Fault:
     """Most robots of a squad are off for so long that the others are of no use there. When they
     are back, their squad may be no more."""
-    squad = _draw_squad(rng, robots, squads)
     lost = tuple(sorted(rng.sample(squad, len(squad) // 2 + 1)))
     return Crash(at, round(until_s + rng.uniform(0.0, 20.0) - at, 3), lost)
 
 
-def _draw_squad(
-    rng: random.Random, robots: tuple[RobotId, ...], squads: int
-) -> tuple[RobotId, ...]:
+def _draw_squad(rng: random.Random, robots: tuple[RobotId, ...], squads: int) -> _Squad:
     number = rng.randrange(squads)
     return tuple(
         robot for place, robot in enumerate(robots) if place * squads // len(robots) == number

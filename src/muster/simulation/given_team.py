@@ -228,10 +228,9 @@ class GivenTeamRun(TeamRun):
             world, self.agenda, team.spare_parcels, self._is_there, first.people
         )
         self.terrain.shows_neighbours = team.has_neighbours
-        self.terrain.parcels.equip(
-            Mishaps(team.handling, self._stream('handling'), self.bites),
-            {name: capacity_of(one.profile.quantities) for name, one in team.configs.items()},
-        )
+        parcels, configs = self.terrain.parcels, team.configs.items()
+        parcels.mishaps = Mishaps(team.handling, self._stream('handling'), self.bites)
+        parcels.capacities = {name: capacity_of(one.profile.quantities) for name, one in configs}
         judges = self.referee, energy, self.traffic
         setting = Setting(self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end))
         for name in names:

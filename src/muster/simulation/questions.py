@@ -84,18 +84,14 @@ class _Run:
         self.day.asked_twice = sum(one.asked_twice for one in self._callers.values())
         return self.day
 
-    @property
-    def _now(self) -> float:
-        return self._agenda.now
-
     def _ask_later(self, robot: RobotId, until: float) -> None:
-        at = self._now + self._random.expovariate(self._squad.per_second)
+        at = self._agenda.now + self._random.expovariate(self._squad.per_second)
         if at < until:
             self._agenda.at(at, partial(self._ask, robot, until))
 
     def _ask(self, robot: RobotId, until: float) -> None:
-        number, deeds = self._callers[robot].put(self._squad.within_s, self._now)
-        self._asked_at[robot, number] = self._now
+        number, deeds = self._callers[robot].put(self._squad.within_s, self._agenda.now)
+        self._asked_at[robot, number] = self._agenda.now
         self._perform(robot, deeds)
         self._ask_later(robot, until)
 
@@ -103,13 +99,15 @@ class _Run:
         for deed in deeds:
             match deed:
                 case Put(number, robot, within_s):
-                    come = partial(self._come, robot, (caller, number), self._now + within_s)
+                    come = partial(
+                        self._come, robot, (caller, number), self._agenda.now + within_s
+                    )
                     self._agenda.after(self._way_s(caller, robot), come)
                 case Withdraw(number, robot):
-                    drop = partial(self._drop, robot, (caller, number))
+                    drop = partial(self._counters[robot].withdraw, (caller, number))
                     self._agenda.after(self._way_s(caller, robot), drop)
                 case Settled(number, robot):
-                    took_s = self._now - self._asked_at.pop((caller, number))
+                    took_s = self._agenda.now - self._asked_at.pop((caller, number))
                     if robot:
                         self.day.took_s.append(took_s)
                     else:
@@ -120,28 +118,25 @@ class _Run:
 
     def _tick(self, caller: RobotId, due_at: float) -> None:
         if self._callers[caller].due_at == due_at:
-            self._perform(caller, self._callers[caller].tick(self._now))
+            self._perform(caller, self._callers[caller].tick(self._agenda.now))
 
     def _come(self, robot: RobotId, question: Question, until: float) -> None:
         """A question arrives at a robot."""
         counter = self._counters[robot]
-        if not counter.offer(question, until, self._now):
+        if not counter.offer(question, until, self._agenda.now):
             self._reply(robot, question, None)
         self.day.longest_queue = max(self.day.longest_queue, len(counter))
         self._work(robot)
 
-    def _drop(self, robot: RobotId, question: Question) -> None:
-        self._counters[robot].withdraw(question)
-
     def _work(self, robot: RobotId) -> None:
         if robot in self._at_work:
             return
-        chosen, late = self._counters[robot].next(self._now)
+        chosen, late = self._counters[robot].next(self._agenda.now)
         for one in late:
             self._reply(robot, one.item, None)
         if chosen:
             self._at_work.add(robot)
-            took_s = self._squad.takes[robot](self._random, self._now)
+            took_s = self._squad.takes[robot](self._random, self._agenda.now)
             self._agenda.after(took_s, partial(self._answer, robot, chosen, took_s))
 
     def _answer(self, robot: RobotId, chosen: list[Waiting[Question]], took_s: float) -> None:
@@ -150,7 +145,7 @@ class _Run:
         counter.answered(took_s)
         for one in chosen:
             self.day.answered_by[robot] += 1
-            waited_s = self._now - took_s - one.came_at
+            waited_s = self._agenda.now - took_s - one.came_at
             self._reply(robot, one.item, Told(waited_s, took_s, len(counter)))
         self._work(robot)
 
@@ -161,7 +156,7 @@ class _Run:
         )
 
     def _hear(self, caller: RobotId, number: int, robot: RobotId, told: Told | None) -> None:
-        self._perform(caller, self._callers[caller].hear(number, robot, told, self._now))
+        self._perform(caller, self._callers[caller].hear(number, robot, told, self._agenda.now))
 
     def _way_s(self, one: RobotId, other: RobotId) -> float:
         return 0.0 if one == other else self._squad.way_s

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import random
 from collections import Counter
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, field, replace
 from functools import partial
 
@@ -132,10 +132,11 @@ class Surroundings:
                 robot.request(request)
         return answer
 
-    def replicas(self, group: GroupId) -> list[Replica]:
-        """The copies of one group's ledger, on all robots that are up."""
-        hosts = [robot.host for robot in self.robots.values() if robot.host is not None]
-        return [host.replicas[group] for host in hosts if group in host.replicas]
+
+def replicas_of(group: GroupId, robots: Iterable[SimulatedRobot]) -> list[Replica]:
+    """The copies of one group's ledger, on those of some robots that are up."""
+    hosts = [robot.host for robot in robots if robot.host is not None]
+    return [host.replicas[group] for host in hosts if group in host.replicas]
 
 
 @dataclass

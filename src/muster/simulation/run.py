@@ -72,7 +72,7 @@ from muster.simulation.referees.route_referee import RouteReferee
 from muster.simulation.referees.team_progress import AdoptionProgress, SquadProgress, TeamProgress
 from muster.simulation.referees.traffic import LAMP, TOOLED, TROLLEY, TrafficReferee, draw_zones
 from muster.simulation.referees.zone_progress import TeamZoneProgress, ZoneProgress
-from muster.simulation.robot import SimulatedRobot, Surroundings
+from muster.simulation.robot import SimulatedRobot, Surroundings, replicas_of
 from muster.simulation.sites import among_shelves, grid, world_of
 from muster.skills.charge import Charge
 from muster.skills.go_to import GoTo
@@ -542,7 +542,7 @@ class TeamRun:
 
     def _newest(self) -> Ledger:
         """Of the whole team."""
-        replicas = self.shared.replicas(self._top)
+        replicas = replicas_of(self._top, self.robots.values())
         return max(replicas, key=lambda one: one.applied_index).ledger if replicas else Ledger()
 
     def _is_finished(self) -> bool:

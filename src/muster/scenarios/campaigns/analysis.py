@@ -10,22 +10,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from muster.scenarios.campaigns.campaign_file import Configuration, Plan
-from muster.scenarios.campaigns.estimates import Estimate, estimates
 from muster.scenarios.campaigns.measuring import ROBOTS
 from muster.scenarios.campaigns.rows import Row, rows
 from muster.scenarios.campaigns.search import next_jobs
 from muster.scenarios.campaigns.store import Store
-
-__all__ = [
-    'SIZE_AXES',
-    'Answer',
-    'Estimate',
-    'Row',
-    'estimates',
-    'rows',
-    'smallest_teams',
-    'team_of',
-]
 
 SIZE_AXES = ('robots', 'docks', 'squads')
 """What makes a team small, the most important first."""

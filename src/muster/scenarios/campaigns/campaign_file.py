@@ -10,7 +10,7 @@ import itertools
 import json
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from functools import cached_property
 from pathlib import Path
 from typing import Annotated, Any, Literal
@@ -356,7 +356,7 @@ class Plan:
             unused.add('warmup_s')
         fields = self.campaign.model_dump(exclude=unused)
         del fields['workload']['orders'], fields['learned']
-        fields |= {'learned': self.learned.content()} if self.learned else {}
+        fields |= {'learned': asdict(self.learned)} if self.learned else {}
         release = self.release or __version__
         if self.slows_heartbeats and release != '0.2.0':
             fields['heartbeats'] = 'slow'

@@ -25,7 +25,7 @@ import math
 import re
 import statistics
 from collections.abc import Iterable, Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -105,10 +105,6 @@ class Learned:
     """All that a robot draws during a skill."""
     parameters: dict[str, float] = field(default_factory=dict)
     """The rest, as a team's model has it."""
-
-    def content(self) -> dict[str, Any]:
-        """All that decides a run's result."""
-        return asdict(self)
 
     def motion_of(self, robot: str, stated: Mapping[str, float]) -> dict[str, float]:
         """A robot's own values. One that the real team lacks gets the mean over the robots that

@@ -113,13 +113,12 @@ def _play_once(performance: Performance, stage: Stage) -> tuple[Path, RunSummary
             performance.allows_network,
         )
         with TeamRun(plan, stop) as run:
-            run.recorder.note(
-                RUN_STARTED, data=msgspec.to_builtins(_facts(performance, stage, scenario))
-            )
+            facts = _facts(performance, stage, scenario)
+            run.recorder.note(RUN_STARTED, data=msgspec.to_builtins(facts))
             board = Board(
                 scenario.title,
                 run.observer,
-                expected_tasks=_count_tasks(stage, scenario),
+                expected_tasks=facts.expected_tasks,
                 footer=_footer(run, plan),
             )
             with view_of(
@@ -177,13 +176,8 @@ def _announce(performance: Performance, scenario: Scenario, folder: Path) -> Non
         )
 
 
-def _count_tasks(stage: Stage, scenario: Scenario) -> int:
-    """A hand-over becomes three."""
-    orders = [one for one in scenario.tasks if one.kind == HAND_OVER not in stage.team.skills]
-    return len(scenario.tasks) + 2 * len(orders)
-
-
 def _facts(performance: Performance, stage: Stage, scenario: Scenario) -> RunFacts:
+    hand_overs = sum(one.kind == HAND_OVER not in stage.team.skills for one in scenario.tasks)
     reaward_s, award_s = progress_bounds(stage.team.coordination)
     return RunFacts(
         title=scenario.title,
@@ -193,7 +187,7 @@ def _facts(performance: Performance, stage: Stage, scenario: Scenario) -> RunFac
         seed=performance.seed,
         rate=performance.rate,
         robots=stage.team.member_names,
-        expected_tasks=_count_tasks(stage, scenario),
+        expected_tasks=len(scenario.tasks) + 2 * hand_overs,  # A hand-over becomes three.
         schedule_capacity=stage.team.coordination.schedule_capacity,
         reaward_s=reaward_s,
         award_s=award_s,

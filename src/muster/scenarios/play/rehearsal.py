@@ -146,7 +146,8 @@ class Rehearsal:
                 pose_error_m=scenario.sensors.pose_error_m,
                 pose_lag_s=scenario.sensors.pose_lag_s,
             )
-        self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s, faults)
+        self.team_run = self._run = GivenTeamRun(team, seed, scenario.time_limit_s, faults)
+        """The simulated team, to look at."""
         self._run.is_over = self._is_over
         self._run.checks.is_strict |= scenario.strict
         if scenario.loads:
@@ -183,11 +184,6 @@ class Rehearsal:
         """The scenario's times count from here."""
         self.asked_at: dict[str, float] = {}
         """[s] team time at which each request was first sent, by its id."""
-
-    @property
-    def team_run(self) -> GivenTeamRun:
-        """The simulated team, to look at."""
-        return self._run
 
     @property
     def elapsed_s(self) -> float:

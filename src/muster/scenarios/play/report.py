@@ -27,10 +27,8 @@ def report(summary: RunSummary) -> Iterable[RenderableType]:
         yield _tasks(summary)
     if summary.faults:
         yield _faults(summary)
-    for failover in summary.failovers:
-        yield _failover_line(failover)
-    for back in summary.returns:
-        yield _return_line(back)
+    yield from map(_failover_line, summary.failovers)
+    yield from map(_return_line, summary.returns)
     for request in summary.requests:
         yield Text(f'Request: {request}', style='red' if request.problem else '')
     if summary.missed_deadlines:
@@ -81,9 +79,8 @@ def _tasks(summary: RunSummary) -> Table:
 
 
 def _faults(summary: RunSummary) -> Table:
-    table = titled_table('Faults')
-    for heading in ('at', 'robot', 'failure', 'took effect', 'measured'):
-        table.add_column(heading, justify='right' if heading == 'at' else 'left')
+    table = titled_table('Faults', 'at', 'robot', 'failure', 'took effect', 'measured')
+    table.columns[0].justify = 'right'
     for fault in summary.faults:
         what = fault.failure.replace('_', ' ') + (' (the leader)' if fault.was_leader else '')
         bit = Text('yes', style='green') if fault.has_bitten else Text('NO', style='bold red')

@@ -7,7 +7,7 @@ file."""
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any
+from typing import TypeVar
 
 import msgspec
 
@@ -41,6 +41,7 @@ from muster.runtime.files.team_file import Coordination
 from muster.scenarios.play.requests import RequestLine, cancelled_by
 from muster.simulation.vehicles.vehicle import TOUCHED
 
+T = TypeVar('T')
 INVARIANTS = tuple(f'I{number}' for number in range(1, 22))
 SENSORS = Sensors(pose_error_m=0.01)
 """Those of the physics simulation."""
@@ -194,42 +195,28 @@ def summarise(history: History) -> RunSummary:
     ledger = ledger_of(history)
     start = next((record.at for record in history if record.kind == RUN_READY), 0.0)
     end = history[-1].at
-    tasks = tuple(_task_line(task_id, task) for task_id, task in sorted(ledger.items()))
-    faults = tuple(_fault_line(one, start) for one in history if one.kind == FAULT_INJECTED)
-    failovers = tuple(_failovers(history, start))
-    returns = tuple(_returns(history))
     verdicts = check_all(history, facts.bounds)
     verdicts += tuple(check_separation(one) for one in history if one.kind == SEPARATION_MEASURED)
-    verdicts += tuple(
-        msgspec.convert(x.data, Verdict)
-        for x in history
-        if x.kind in (OFFLINE_MOTION_JUDGED, DELIVERIES_JUDGED)
-    )
-    fallbacks = fallbacks_in(history)
-    cameras = tuple(
-        msgspec.convert(x.data, CameraWalk) for x in history if x.kind == CAMERA_JUDGED
-    )
+    verdicts += _decoded(history, Verdict, OFFLINE_MOTION_JUDGED, DELIVERIES_JUDGED)
+    cameras = _decoded(history, CameraWalk, CAMERA_JUDGED)
     by_camera = ' Those with a camera ladder for people sensed them only by that.'
-    return RunSummary(
+    summary = RunSummary(
         facts=facts,
         lasted_s=end - start,
-        tasks=tasks,
-        faults=faults,
-        failovers=failovers,
-        returns=returns,
+        tasks=tuple(_task_line(task_id, task) for task_id, task in sorted(ledger.items())),
+        faults=tuple(_fault_line(one, start) for one in history if one.kind == FAULT_INJECTED),
+        failovers=tuple(_failovers(history, start)),
+        returns=tuple(_returns(history)),
         verdicts=verdicts,
         apart=tuple(_apart(history)),
-        requests=_requests(history),
+        requests=_decoded(history, RequestLine, REQUEST_PLAYED),
         missed_deadlines=tuple(key for key in sorted(ledger) if ledger[key].misses_deadline(end)),
-        fallbacks=fallbacks,
+        fallbacks=fallbacks_in(history),
         cameras=cameras,
         sensed=SENSORS.describe() + by_camera * any(one.guards for one in cameras),
-        shortcomings=(
-            *_shortcomings(history, facts, tasks, faults, failovers, returns, verdicts),
-            *defects(fallbacks),
-            *(text for one in cameras for text in one.offences),
-        ),
+        shortcomings=(),
     )
+    return msgspec.structs.replace(summary, shortcomings=tuple(_shortcomings(history, summary)))
 
 
 def facts_of(history: History) -> RunFacts:
@@ -240,15 +227,7 @@ def facts_of(history: History) -> RunFacts:
     raise ConfigurationError('the record has no run_started: it is not that of a demo')
 
 
-def _shortcomings(
-    history: History,
-    facts: RunFacts,
-    tasks: tuple[TaskLine, ...],
-    faults: tuple[FaultLine, ...],
-    failovers: tuple[Failover, ...],
-    returns: tuple[Return, ...],
-    verdicts: tuple[Verdict, ...],
-) -> Iterable[str]:
+def _shortcomings(history: History, run: RunSummary) -> Iterable[str]:
     """Everything that keeps a run from having passed, in words."""
     ending = next((record for record in history if record.kind == RUN_ENDED), None)
     if ending is None:
@@ -256,12 +235,12 @@ def _shortcomings(
     elif ending.detail:
         yield ending.detail
     told = ending.detail if ending is not None else ''
-    asked = sum(not task.is_own for task in tasks)
-    requests = _requests(history)
+    asked = sum(not task.is_own for task in run.tasks)
+    requests, expected = run.requests, run.facts.expected_tasks
     yield from (str(one) for one in requests if one.problem)
-    if asked < facts.expected_tasks or (asked > facts.expected_tasks and not requests):
-        yield f'{asked} tasks are in the ledger, but {facts.expected_tasks} were asked for'
-    for task in tasks:
+    if asked < expected or (asked > expected and not requests):
+        yield f'{asked} tasks are in the ledger, but {expected} were asked for'
+    for task in run.tasks:
         is_meant = task.is_own or task.task_id in cancelled_by(requests)
         is_void = is_meant and task.state == TaskState.CANCELLED.name
         if not TaskState[task.state].is_final:
@@ -271,13 +250,13 @@ def _shortcomings(
     for answer in history:
         if answer.kind == REQUEST_ANSWERED and not answer.data.get('accepted'):
             yield f'request {answer.data.get("request_id")} was refused: {answer.detail}'
-    for fault in faults:
+    for fault in run.faults:
         if not fault.has_bitten:
             yield f'{fault.failure} of {fault.robot} had no effect: {fault.detail}'
-    for failover in failovers:
+    for failover in run.failovers:
         if failover.took_s is None:
             yield f'nobody took over from {failover.died}'
-    for back in returns:
+    for back in run.returns:
         if not back.joined:
             yield f'{back.robot} restarted but did not rejoin'
     for record in history:
@@ -286,13 +265,15 @@ def _shortcomings(
     alerts = (record.detail for record in history if record.kind == ALERT_RAISED)
     if contact := next((text for text in alerts if TOUCHED.description in text), ''):
         yield contact
-    for verdict in verdicts:
+    for verdict in run.verdicts:
         if not verdict.holds:
             yield f'{verdict.invariant} ({verdict.promise}) is broken: {verdict.offences[0].text}'
+    yield from defects(run.fallbacks)
+    yield from (text for one in run.cameras for text in one.offences)
 
 
-def _requests(history: History) -> tuple[RequestLine, ...]:
-    return tuple(msgspec.convert(x.data, RequestLine) for x in history if x.kind == REQUEST_PLAYED)
+def _decoded(history: History, as_type: type[T], *kinds: str) -> tuple[T, ...]:
+    return tuple(msgspec.convert(one.data, as_type) for one in history if one.kind in kinds)
 
 
 def _task_line(task_id: TaskId, task: LedgerTask) -> TaskLine:
@@ -314,13 +295,12 @@ def _task_line(task_id: TaskId, task: LedgerTask) -> TaskLine:
 
 
 def _fault_line(record: Record, start: float) -> FaultLine:
-    data: dict[str, Any] = record.data
     return FaultLine(
         at_s=record.at - start,
         robot=record.subject,
-        failure=str(data.get('failure', '')),
-        was_leader=bool(data.get('was_leader')),
-        has_bitten=bool(data.get('has_bitten')),
+        failure=str(record.data.get('failure', '')),
+        was_leader=bool(record.data.get('was_leader')),
+        has_bitten=bool(record.data.get('has_bitten')),
         detail=record.detail,
     )
 
@@ -332,17 +312,13 @@ def _failovers(history: History, start: float) -> Iterable[Failover]:
         if record.kind in ('leader_elected', RUN_READY):
             leader = record.subject or record.robot
             if died is not None and leader != died.subject:
-                took = record.steady - died.steady
-                yield _failover(died, start, leader, took)
+                at_s, took = died.at - start, record.steady - died.steady
+                yield Failover(at_s=at_s, died=died.subject, successor=leader, took_s=took)
                 died = None
         elif record.kind == PROCESS_EXITED and leader and record.subject == leader:
             died = record
     if died is not None:
-        yield _failover(died, start, '', None)
-
-
-def _failover(died: Record, start: float, successor: RobotId, took_s: float | None) -> Failover:
-    return Failover(at_s=died.at - start, died=died.subject, successor=successor, took_s=took_s)
+        yield Failover(at_s=died.at - start, died=died.subject, successor='', took_s=None)
 
 
 def _apart(history: History) -> Iterable[ApartLine]:

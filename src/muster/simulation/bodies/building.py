@@ -56,14 +56,10 @@ class Building:
         self._on_door = on_door
         self._lift_names = tuple(world.lifts)
         self._lifts = Lifts(world)
-        self._opening: set[str] = set()
+        self.opening_doors: set[str] = set()
         self._asked_at: dict[str, float] = {}
         if world.lifts or self.automatic:
             agenda.after(TICK_S, self._tick)
-
-    @property
-    def opening_doors(self) -> frozenset[str]:
-        return frozenset(self._opening)
 
     @property
     def moving_lifts(self) -> frozenset[str]:
@@ -111,12 +107,12 @@ class Building:
         return False
 
     def _slide_open(self, name: str) -> None:
-        if name in self.shut and name not in self._opening:
-            self._opening.add(name)
+        if name in self.shut and name not in self.opening_doors:
+            self.opening_doors.add(name)
             self._agenda.after(SLIDE_S, partial(self._open, name))
 
     def _open(self, name: str) -> None:
-        self._opening.remove(name)
+        self.opening_doors.remove(name)
         del self.shut[name]
         self._on_door()
 

@@ -111,7 +111,8 @@ class ExecutorBody(SimulatedBody):
         self._traffic = setting.traffic
         self._link = ProcessLink()
         self._authority = Authority()
-        self._work: StartTask | None = None
+        self.work: StartTask | None = None
+        """The attempt under way."""
         self._occupying: StartTask | None = None
         """The attempt for which the checkers count the body as working."""
         self._ending: tuple[Execution, SkillStep] | None = None
@@ -127,16 +128,11 @@ class ExecutorBody(SimulatedBody):
 
     @property
     def doing(self) -> tuple[TaskId, float]:
-        return ('', 0.0) if self._work is None else (self._work.task_id, self.last.progress)
-
-    @property
-    def work(self) -> StartTask | None:
-        """The attempt under way."""
-        return self._work
+        return ('', 0.0) if self.work is None else (self.work.task_id, self.last.progress)
 
     @property
     def is_getting_on(self) -> bool:
-        if self._work is None or self.executor is None:
+        if self.work is None or self.executor is None:
             return False
         cleared = self._authority.cleared(self._link.steady()).zone
         at = self.executor.whereabouts
@@ -152,7 +148,7 @@ class ExecutorBody(SimulatedBody):
         if self._due == math.inf:
             self._step()
         self._report()
-        if (work := self._work) is not None:
+        if (work := self.work) is not None:
             last = self.last
             self.tell(SkillProgressed(work.task_id, work.attempt, last.progress, last.activity))
 
@@ -161,7 +157,7 @@ class ExecutorBody(SimulatedBody):
 
     def stop(self, effect: StopTask) -> None:
         def stop() -> None:
-            work, attempt = self._work, (effect.task_id, effect.attempt)
+            work, attempt = self.work, (effect.task_id, effect.attempt)
             if self.executor is not None and work and (work.task_id, work.attempt) == attempt:
                 self.executor.stop(effect.reason or 'stopped by the coordinator')
 
@@ -226,7 +222,7 @@ class ExecutorBody(SimulatedBody):
 
     def process_died(self) -> None:
         super().process_died()
-        self.executor = self._work = self._ending = None
+        self.executor = self.work = self._ending = None
         self._authority = Authority()
         self._terrain.building.lose(self.robot)
         self._traffic.told(self.robot, RouteConditions())
@@ -284,11 +280,11 @@ class ExecutorBody(SimulatedBody):
         output = executor.step(self._view(), now)
         self._terrain.building.ask(self.robot, output.needs)
         step, self._is_keeping_place = output.step, output.is_keeping_place
-        if output.execution is not None and self._work is not None:
-            if not self._is_at_work(self._work, step):
+        if output.execution is not None and self.work is not None:
+            if not self._is_at_work(self.work, step):
                 self._vacate()
             elif self._occupying is None:
-                self._occupy(self._work)  # the attempt has outlived a stall or a suspension
+                self._occupy(self.work)  # the attempt has outlived a stall or a suspension
         if output.execution is not None and step.outcome is not None:
             output.execution.cancel()
             self._ending = (output.execution, step)
@@ -311,7 +307,7 @@ class ExecutorBody(SimulatedBody):
         before, self.last = self.last, step
         period_s = self._carry_out(step)
         self._watch_zone()
-        if self._work is not None and self._silent_since is None and period_s == math.inf:
+        if self.work is not None and self._silent_since is None and period_s == math.inf:
             period_s = PERIOD_S
         if self._is_slowed and period_s == PERIOD_S and _is_steady(before, step):
             period_s = STEADY_PERIOD_S
@@ -327,13 +323,13 @@ class ExecutorBody(SimulatedBody):
             return  # the process has died meanwhile
         token = start.task_id, start.attempt
         if (
-            self._work is not None
+            self.work is not None
             or self.is_stopped
             or not executor.admit(*token, start.spec.first_step, start.repeat)
         ):
             self.tell(SkillEnded(*token, Outcome.ROBOT_FAILED, 'refused'))
             return
-        self._work, self.last, is_driven = start, IDLE, start.spec.kind == DRIVE
+        self.work, self.last, is_driven = start, IDLE, start.spec.kind == DRIVE
         self.watch.begin()
         try:
             executor.begin(*token, start.spec if is_driven else self._prepare(start), LIMITS)
@@ -349,7 +345,7 @@ class ExecutorBody(SimulatedBody):
         self.tell(SkillProgressed(*token, 0.0, 'starting'))
 
     def _end(self, last: SkillStep) -> None:
-        work, self._work, self._ending, self.last = self._work, None, None, IDLE
+        work, self.work, self._ending, self.last = self.work, None, None, IDLE
         assert work is not None and last.outcome is not None
         self._vacate()
         self._setting.on_ended(work, last)

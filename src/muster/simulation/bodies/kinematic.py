@@ -231,7 +231,7 @@ class KinematicBody(ExecutorBody):
         is_holding = bool(terrain.parcels.held_by(self.robot))
         sigma_m = self.odometry.sigma_m if self.odometry is not None else 0.0
         people = terrain.people_near(self.robot)
-        if self._work is None and not (is_holding or self.has_scanner):
+        if self.work is None and not (is_holding or self.has_scanner):
             # An idle executor reads no more than this.
             state = self._agenda.now, here, self.legs.velocity, 1.0, self.has_fallen
             return BodyView(

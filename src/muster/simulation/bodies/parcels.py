@@ -67,7 +67,8 @@ class Parcels:
         """Called before a parcel leaves the spot where it lay, without a robot for a person."""
         self.is_scripted = False
         """A scenario or a test supplies the parcels, so no spare ones appear."""
-        self._capacities: Mapping[RobotId, int] = {}
+        self.capacities: Mapping[RobotId, int] = {}
+        """How many parcels each robot can hold."""
         self._held: dict[RobotId, list[str]] = {}
         self._aims: dict[RobotId, str] = {}
         self._put_down: dict[RobotId, list[str]] = {}
@@ -97,10 +98,6 @@ class Parcels:
                 self.poses[name] = self.poses[box]
             else:
                 del self.poses[name], self.inside[name]
-
-    def equip(self, mishaps: Mishaps, capacities: Mapping[RobotId, int]) -> None:
-        """Set the flaws of all hands, and how many parcels each robot can hold."""
-        self.mishaps, self._capacities = mishaps, capacities
 
     def end_supply(self) -> None:
         """Let no more spare parcels appear."""
@@ -194,7 +191,7 @@ class Parcels:
         Returns whether they have made a grasp at a parcel for one, even a failed one.
         """
         held, aim = self.all_held_by(robot), self._aims.get(robot, '')
-        if len(held) >= self._capacities.get(robot, 1) or (held and aim in ('', *held)):
+        if len(held) >= self.capacities.get(robot, 1) or (held and aim in ('', *held)):
             return False
         self._put_down.pop(robot, None)
         handles = (
@@ -231,7 +228,7 @@ class Parcels:
 
     def set_down(self, robot: RobotId, name: str) -> None:
         """Obey a command to set down one parcel, or all of them if none is named."""
-        if not name or self._capacities.get(robot, 1) == 1:
+        if not name or self.capacities.get(robot, 1) == 1:
             self.release(robot, is_told=True)
         elif name in self.all_held_by(robot):
             self._lay_down(robot, name, is_told=True)

@@ -169,7 +169,7 @@ class TimedBody(ExecutorBody):
 
     def _carry_out(self, step: SkillStep) -> float:
         """The body is moved to the end of its stride at once, and then waits for it to pass."""
-        work, command, here = self._work, step.command, self.pose
+        work, command, here = self.work, step.command, self.pose
         if self._silent_since is not None or work is None or step.outcome is not None:
             self.battery.rest()
             return math.inf

@@ -13,7 +13,7 @@ from __future__ import annotations
 import math
 from collections import Counter
 
-from muster.core.allocation.capabilities import shortfall, slots
+from muster.core.allocation.capabilities import slots
 from muster.core.allocation.config import AUCTION
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
@@ -21,7 +21,7 @@ from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.task import Task
 from muster.core.queues import PROMOTED
 from muster.core.types import RobotId, TaskId, TaskSpec
-from muster.simulation.referees.progress import has_ample_charge, is_barred
+from muster.simulation.referees.progress import has_ample_charge, has_route, is_equipped
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 
@@ -95,12 +95,11 @@ def _is_plain(task: Task) -> bool:
 
 
 def _is_equipped(robot: SimulatedRobot, spec: TaskSpec) -> bool:
-    profile, skill = robot.config.profile, skill_of(spec, robot.config.skills)
-    if skill is None or profile.is_witness or robot.body.unfit_reason:
-        return False
-    has = tuple(x for x in profile.capabilities if x not in robot.body.lost_capabilities)
-    return spec.robot in ('', robot.name) and not shortfall(
-        spec, skill, slots(spec)[0], has, profile.quantities
+    config = robot.config
+    is_able = not (config.profile.is_witness or robot.body.unfit_reason)
+    is_known = skill_of(spec, config.skills) is not None
+    return (
+        is_able and is_known and is_equipped(robot, config.profile, spec, config, slots(spec)[0])
     )
 
 
@@ -110,5 +109,4 @@ def _could_begin(robot: SimulatedRobot, task: Task) -> bool:
     skill = skill_of(spec, config.skills) or UNKNOWN_SKILL
     if machine is None or skill.tools or robot.name in task.avoid or machine.awaits_turn(task):
         return False
-    is_blocked = is_barred(robot, task) or machine.finds_blocked(task)
-    return not is_blocked and has_ample_charge(robot, [task])
+    return has_route(robot, task) and has_ample_charge(robot, [task])

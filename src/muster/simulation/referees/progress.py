@@ -16,11 +16,14 @@ from muster.core.allocation.capabilities import shortfall, slots, unfilled
 from muster.core.allocation.config import AUCTION
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
+from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.standstill import standstill
+from muster.core.coordinator.machine import Coordinator
+from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
-from muster.core.types import RobotId, TaskState
+from muster.core.types import RobotId, RobotProfile, Role, TaskSpec, TaskState
 from muster.invariants.progress import Waits
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
@@ -39,7 +42,7 @@ ENERGY_MARGIN = 1.5
 class ProgressReferee:
     """Checks at regular times whether something that should move has stood still for too long."""
 
-    def __init__(self, shared: Surroundings) -> None:
+    def __init__(self, shared: Surroundings, groups: tuple[UpperGroup, ...] = ()) -> None:
         config = next(iter(shared.robots.values())).config
         self.election_max_s = config.raft.election_max_s
         self.bound_s = (
@@ -53,7 +56,7 @@ class ProgressReferee:
         self.is_suspended = False
         self.worst_s = 0.0
         """Longest that anything stood still while it should have moved."""
-        self._shared = shared
+        self._shared, self._upper = shared, groups
         self._vehicles = config.vehicles
         """They have no lease, so their tasks stay with them however long they are silent."""
         self._period_s = CHECK_S * config.poll_scale
@@ -137,12 +140,8 @@ class ProgressReferee:
         return list(sides.values())
 
     def _newest_ledger(self, group: frozenset[RobotId]) -> Ledger:
-        coordinators = [self._shared.robots[name].coordinator for name in sorted(group)]
-        newest = max(
-            (one for one in coordinators if one is not None),
-            key=lambda one: one.replica.applied_index,
-        )
-        return newest.ledger
+        machines = filter(None, (self._shared.robots[name].coordinator for name in sorted(group)))
+        return max(machines, key=lambda one: one.replica.applied_index).ledger
 
     def _should_move(
         self, task: Task, ledger: Ledger, group: frozenset[RobotId], fit: frozenset[RobotId]
@@ -190,36 +189,37 @@ class ProgressReferee:
             ledger.members.keys() - ledger.leaving - {*ledger.duty.at_home, *ledger.duty.paused}
         )
         free = [
-            robot
-            for robot in sorted(fit & at_work)
-            if sum(task.state is TaskState.AWARDED for task in ledger.held_by(robot))
+            self._shared.robots[name]
+            for name in sorted(fit & at_work)
+            if sum(task.state is TaskState.AWARDED for task in ledger.held_by(name))
             < config.auction.schedule_capacity
-            and self._shared.robots[robot].body.battery.level > CHARGED_ENOUGH
-            and not _is_held_up(self._shared.robots[robot])
-            and not _must_stand(self._shared.robots[robot])
-            and not (len(parts) > 1 and _is_promised(robot, ledger))
+            and _may_begin(self._shared.robots[name])
+            and not (len(parts) > 1 and _is_promised(name, ledger))
         ]
         able = [
             [
-                mate.spec.robot in ('', robot)
-                and not is_barred(self._shared.robots[robot], mate)
-                and not _is_blocked(self._shared.robots[robot], mate)
-                and not shortfall(
-                    mate.spec,
-                    skill_of(mate.spec, config.skills) or UNKNOWN_SKILL,
-                    role,
-                    self._capabilities(robot, ledger),
-                    ledger.members[robot].quantities,
-                )
+                is_equipped(robot, ledger.members[robot.name], mate.spec, config, role)
+                and has_route(robot, mate)
                 for robot in free
             ]
             for mate, role in parts
         ]
         return bool(free) and not unfilled(able)
 
-    def _capabilities(self, robot: RobotId, ledger: Ledger) -> tuple[str, ...]:
-        lost = self._shared.robots[robot].body.lost_capabilities
-        return tuple(one for one in ledger.members[robot].capabilities if one not in lost)
+
+def is_equipped(
+    robot: SimulatedRobot,
+    has: RobotProfile,
+    spec: TaskSpec,
+    config: CoordinatorConfig,
+    role: Role | None,
+) -> bool:
+    """Whether a robot may have a task, and can truly fill one of its roles."""
+    skill = skill_of(spec, config.skills) or UNKNOWN_SKILL
+    left = tuple(one for one in has.capabilities if one not in robot.body.lost_capabilities)
+    return spec.robot in ('', robot.name) and not shortfall(
+        spec, skill, role, left, has.quantities
+    )
 
 
 def could_decide(group: list[SimulatedRobot]) -> bool:
@@ -267,11 +267,17 @@ def _has_brought_its_clock(robot: SimulatedRobot) -> bool:
     )
 
 
-def is_barred(robot: SimulatedRobot, task: Task) -> bool:
+def has_route(robot: SimulatedRobot, task: Task) -> bool:
+    """Whether neither a rule nor a teammate that cannot move keeps it from a task. The check of
+    I15 tests that such a teammate is truly there."""
+    machine = robot.coordinator
+    return machine is None or not (_is_barred(robot, machine, task) or machine.finds_blocked(task))
+
+
+def _is_barred(robot: SimulatedRobot, machine: Coordinator, task: Task) -> bool:
     """An area or a restriction leaves it no way from where it is, or will be free, or
     none to a dock afterwards."""
-    machine = robot.coordinator
-    if machine is None or not machine.own_roadmap.conditions.rules.names:
+    if not machine.own_roadmap.conditions.rules.names:
         return False
     roadmap, ledger = machine.own_roadmap, machine.ledger
     ends = (stop for one in ledger.held_by(robot.name) for stop in one.spec.stops[-1:])
@@ -282,21 +288,15 @@ def is_barred(robot: SimulatedRobot, task: Task) -> bool:
     return bool(has_no_dock) or any(roadmap.rules_against((at, *stops)) for at in starts)
 
 
-def _is_blocked(robot: SimulatedRobot, task: Task) -> bool:
-    """A teammate that cannot move leaves it no way. The check of I15 tests that this is true."""
-    return robot.coordinator is not None and robot.coordinator.finds_blocked(task)
-
-
-def _must_stand(robot: SimulatedRobot) -> bool:
-    """A robot may not move until it has the team's version of the site."""
+def _may_begin(robot: SimulatedRobot) -> bool:
+    """It has charge, is not held up, and has the team's version of the site."""
     machine = robot.coordinator
-    return machine is not None and (
-        bool(standstill(machine.config, machine.ledger) or machine.file_check.unfit_reason)
+    must_wait = machine is not None and (
+        machine.is_held_up
+        or standstill(machine.config, machine.ledger)
+        or machine.file_check.unfit_reason
     )
-
-
-def _is_held_up(robot: SimulatedRobot) -> bool:
-    return robot.coordinator is not None and robot.coordinator.is_held_up
+    return robot.body.battery.level > CHARGED_ENOUGH and not must_wait
 
 
 def _is_behind_confirmation(task: Task, ledger: Ledger) -> bool:

@@ -22,7 +22,7 @@ from muster.core.ledger.task import Task
 from muster.core.raft.membership import Membership
 from muster.core.types import GroupId, RobotId, TaskState
 from muster.simulation.referees.progress import Able, ProgressReferee, could_decide
-from muster.simulation.robot import SimulatedRobot, Surroundings
+from muster.simulation.robot import SimulatedRobot, Surroundings, replicas_of
 
 
 class SquadProgress(ProgressReferee):
@@ -31,9 +31,8 @@ class SquadProgress(ProgressReferee):
     def __init__(
         self, shared: Surroundings, groups: tuple[UpperGroup, ...], squad: GroupId
     ) -> None:
-        super().__init__(shared)
+        super().__init__(shared, groups)
         self.bound_s += groups[-1].membership.release_wait_s
-        self._upper = groups
         self._squad = squad
 
     def _who_is_able(self) -> Able | None:
@@ -48,25 +47,21 @@ class TeamProgress(ProgressReferee):
     """Judges what is in the ledger at the top."""
 
     def __init__(self, shared: Surroundings, groups: tuple[UpperGroup, ...]) -> None:
-        super().__init__(shared)
-        self._upper = groups
+        super().__init__(shared, groups)
         self._able_now: dict[GroupId, Able] = {}
         waits = (group.membership.release_wait_s for group in groups)
         elections = 3 * len(groups) * station.PACE * self.election_max_s
         self.bound_s += elections + sum(waits) + len(groups) * (agent.PATIENCE_S + dealer.REST_S)
 
     def _who_is_able(self) -> Able | None:
-        for side in self._groups():
-            if can_decide(side, self._upper):
-                return self._talking_and_fit(side)
-        return None
+        side = next((one for one in self._groups() if can_decide(one, self._upper)), None)
+        return None if side is None else self._talking_and_fit(side)
 
     def _newest_ledger(self, group: frozenset[RobotId]) -> Ledger:
         return self._newest_of(self._upper[-1].name, group)
 
     def _newest_of(self, name: GroupId, group: frozenset[RobotId]) -> Ledger:
-        hosts = [self._shared.robots[robot].host for robot in sorted(group)]
-        replicas = [host.replicas[name] for host in hosts if host and name in host.replicas]
+        replicas = replicas_of(name, (self._shared.robots[robot] for robot in sorted(group)))
         return max(replicas, key=lambda one: one.applied_index).ledger
 
     def _standstills(
@@ -106,8 +101,7 @@ class AdoptionProgress(ProgressReferee):
     """Judges whether robots stay for long in squads that can give them nothing to do."""
 
     def __init__(self, shared: Surroundings, groups: tuple[UpperGroup, ...]) -> None:
-        super().__init__(shared)
-        self._upper = groups
+        super().__init__(shared, groups)
         times = groups[0].membership
         config = next(iter(shared.robots.values())).config
         elections = 3 * (1 + station.PACE) * self.election_max_s
@@ -175,9 +169,7 @@ def is_dissolved(
 ) -> bool:
     """By the newest ledger of the group above it."""
     above = next(group.name for group in groups if origin_of(squad) in group.units)
-    hosts = [robot.host for robot in side if robot.host is not None]
-    ledgers = [host.replicas[above] for host in hosts if above in host.replicas]
-    newest = max(ledgers, key=lambda one: one.applied_index, default=None)
+    newest = max(replicas_of(above, side), key=lambda one: one.applied_index, default=None)
     return newest is not None and newest.ledger.is_dissolved(squad)
 
 
@@ -185,9 +177,5 @@ def can_decide(side: list[SimulatedRobot], groups: tuple[UpperGroup, ...]) -> bo
     """Whether every group above the squads has a quorum among these robots, by the newest of their
     logs."""
     names = {robot.name for robot in side}
-    hosts = [robot.host for robot in side if robot.host is not None]
-    for group in groups:
-        replicas = [host.replicas[group.name] for host in hosts if group.name in host.replicas]
-        if not replicas or not _newest_membership(replicas).has_quorum(names):
-            return False
-    return True
+    copies = (replicas_of(group.name, side) for group in groups)
+    return all(one and _newest_membership(one).has_quorum(names) for one in copies)

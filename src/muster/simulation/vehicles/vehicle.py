@@ -80,11 +80,7 @@ class ModelledVehicle:
     """
 
     def __init__(
-        self,
-        pose: Pose2D,
-        traits: VehicleTraits | None = None,
-        battery: float = 1.0,
-        now: float = 0.0,
+        self, pose: Pose2D, traits: VehicleTraits | None = None, battery: float = 1.0
     ) -> None:
         self.pose = pose
         self.traits = traits or VehicleTraits()
@@ -109,8 +105,7 @@ class ModelledVehicle:
         self.fails_next_action = False
         self.is_automatic = True
         self.is_paused = self.is_charging = False
-        self._now = self._reported_at = now
-        self._worked_s = 0.0
+        self._now = self._reported_at = self._worked_s = 0.0
         self._forget_order()
 
     @property

@@ -21,7 +21,6 @@ from muster.core.vehicles.messages import (
     START_PAUSE,
     STOP_PAUSE,
     Action,
-    ActionStatus,
     Connection,
     Factsheet,
     InstantAction,
@@ -176,7 +175,9 @@ class Wire:
             'driving': state.is_driving,
             'paused': state.is_paused,
             'loads': [{'loadId': str(number)} for number in range(state.loads or 0)],
-            'actionStates': [_action_state(*one) for one in state.actions.items()],
+            'actionStates': [
+                {'actionId': key, 'actionStatus': one.name} for key, one in state.actions.items()
+            ],
             'batteryState': {'batteryCharge': 100 * state.battery, 'charging': state.is_charging},
             'operatingMode': 'AUTOMATIC' if state.is_automatic else 'MANUAL',
             'errors': [_error(one) for one in state.errors],
@@ -219,10 +220,6 @@ def _action(action: Json) -> Action:
     parameters = {one['key']: one['value'] for one in action.get('actionParameters', ())}
     text = json.dumps(parameters) if parameters else ''
     return Action(action['actionId'], action['actionType'], text)
-
-
-def _action_state(action_id: str, status: ActionStatus) -> Json:
-    return {'actionId': action_id, 'actionStatus': status.name}
 
 
 def _factsheet(sheet: Factsheet) -> Json:
