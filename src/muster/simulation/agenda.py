@@ -28,17 +28,17 @@ class Agenda:
         self.now = 0.0
         self.count = 0
         """Actions performed so far."""
-        self._entries: list[tuple[float, int, Callable[[], None]]] = []
+        self._entries: list[tuple[float, int, Callable[[], object]]] = []
         self._entered = 0
 
-    def at(self, time: float, action: Callable[[], None]) -> None:
+    def at(self, time: float, action: Callable[[], object]) -> None:
         """Perform an action at a time; in the past means now."""
         self._entered += 1
         heapq.heappush(
             self._entries, (time if time > self.now else self.now, self._entered, action)
         )
 
-    def after(self, delay: float, action: Callable[[], None]) -> None:
+    def after(self, delay: float, action: Callable[[], object]) -> None:
         self.at(self.now + delay, action)
 
     def run(self, until: float) -> None:

@@ -142,21 +142,16 @@ class Guest:
     def _scene(self) -> Scene:
         team = self._link.observer.team
         assert team is not None
+        excluded = {name for name, life in self._killed.items() if life == self._incarnation(name)}
+        excluded |= {one.robot for one in team.robots if one.is_witness}
         return Scene(
             now=self._played_s,
             node_time=self._link.now,
             leader=team.leader,
-            alive=[
-                one.robot
-                for one in team.robots
-                if one.is_alive and not (one.is_witness or self._is_killed(one.robot))
-            ],
+            alive=[x.robot for x in team.robots if x.is_alive and x.robot not in excluded],
             busy=[one.robot for one in team.robots if one.task_id],
             answers=self._link.desk.answers,
         )
-
-    def _is_killed(self, robot: RobotId) -> bool:
-        return self._killed.get(robot) == self._incarnation(robot)
 
     def _incarnation(self, robot: RobotId) -> int:
         view = self._link.observer.robots.get(robot)

@@ -193,14 +193,13 @@ class Player:
         self._injector.inject(action.failure, answered)
 
     def _give_up_waiting(self) -> None:
-        for one in self._asked.values():
+        silent = Bite(False, False, f'the simulator did not answer within {PATIENCE_S:.0f} s')
+        for number, one in list(self._asked.items()):
             if self._run.now >= one.due_s:
                 one.deadline = min(one.deadline, time.monotonic() + PATIENCE_S)
-        late = [number for number, one in self._asked.items() if time.monotonic() > one.deadline]
-        for number in late:
-            one = self._asked.pop(number)
-            silent = Bite(False, False, f'the simulator did not answer within {PATIENCE_S:.0f} s')
-            self._note_fault(one.action, one.was_leader, silent)
+            if time.monotonic() > one.deadline:
+                del self._asked[number]
+                self._note_fault(one.action, one.was_leader, silent)
 
     def _note_fault(self, action: Break, was_leader: bool, bite: Bite) -> None:
         fault = action.fault

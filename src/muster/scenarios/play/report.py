@@ -116,10 +116,8 @@ def _verdicts(verdicts: Iterable[Verdict]) -> Table:
         'Invariants, from the recorded events', '', 'invariant', 'verdict', 'evidence'
     )
     for verdict in verdicts:
-        told = _verdict_word(verdict)
-        table.add_row(
-            verdict.invariant, verdict.promise, told, Text(verdict.evidence, style='dim')
-        )
+        evidence = Text(verdict.evidence, style='dim')
+        table.add_row(verdict.invariant, verdict.promise, _verdict_word(verdict), evidence)
     return table
 
 

@@ -39,9 +39,8 @@ def estop(
     run, hosts = link.run, link.observer.hosts
     if not (hosts or robots):
         raise NoTeamError('no robot was found; robots that are there may still move')
-    vehicles = {
-        k: x for k, x in (run.fleet.vehicles if run.fleet else {}).items() if _is_ours(link, k)
-    }
+    fleet, config = run.fleet.vehicles if run.fleet else {}, next(iter(run.robots.values())).config
+    vehicles = {name: one for name, one in fleet.items() if config.vehicles[name].is_commanded}
     bodies = {k: x.body for k, x in run.robots.items() if isinstance(x.body, KinematicBody)}
     members = {one.robot for one in link.observer.team.robots} if link.observer.team else bodies
     asked = sorted({*robots} or {*hosts, *vehicles, *(bodies.keys() & members)})
@@ -98,10 +97,6 @@ def estop(
         is_committed=committed,
         without_radio={name: bounds[name] for name in silent if name in bounds},
     )
-
-
-def _is_ours(link: VirtualLink, vehicle: RobotId) -> bool:
-    return next(iter(link.run.robots.values())).config.vehicles[vehicle].is_commanded
 
 
 def locate(
