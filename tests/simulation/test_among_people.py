@@ -122,7 +122,7 @@ def test_a_robot_stands_before_somebody_who_comes_at_it_is_too_near(tmp_path, is
     people = {'separation_m': 1.0}
     area = {'kind': 'slow', 'speed': 1.0, 'polygon': [[-1, -3], [9, -3], [9, 3], [-1, 3]]}
     areas = {'packing': area | {'people': people}} if is_of_area else {}
-    with team_in(tmp_path, {} if is_of_area else people, areas=areas) as team:
+    with team_in(tmp_path, None if is_of_area else people, areas=areas) as team:
         task = team.client.submit('go_to', ['c'])
         team.run_until(lambda: where(team).real > 1)
         gaps, speeds = follow(team, 7.5, lambda t: complex(11 - 1.6 * t, 0.7))
@@ -130,6 +130,15 @@ def test_a_robot_stands_before_somebody_who_comes_at_it_is_too_near(tmp_path, is
         approaching = np.arange(len(gaps)) <= gaps.argmin()
         assert speeds[approaching & (gaps < 1.0)].max() < 0.02
         team.remove_person('ann')
+        assert team.client.wait(task.id).state is TaskState.DONE
+
+
+def test_a_team_with_a_separation_passes_a_corner_slowly(tmp_path):
+    walls = [{'start': [1.5, 0.8], 'end': [1.5, 3.5]}]
+    with team_in(tmp_path, {'separation_m': 1.0}, ((0, 0, 0), (-1, -2, 0)), walls=walls) as team:
+        task = team.client.submit('go_to', ['b'], robot='r1')
+        team.run(8)
+        assert 0.5 < where(team).real < 8 * CREEP_SPEED
         assert team.client.wait(task.id).state is TaskState.DONE
 
 

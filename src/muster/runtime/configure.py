@@ -102,7 +102,7 @@ def coordinator_config(
             times.work_wait_s, times.load_wait_s, times.retreat_m, times.dead_spot_m
         ),
         leave_keeps_floor=times.leave_keeps_floor,
-        people=PeopleConfig(**team.people.model_dump()) if team.people is not None else None,
+        people=_people(team, world),
         next_cron=next_cron,
         zones=world.one_at_a_time(),
         levels=len(groups_above(robot, upper_groups(team))),
@@ -126,6 +126,13 @@ def coordinator_config(
         bends=world.bends(),
         site_digests=world.digests(),
     )
+
+
+def _people(team: Team, world: World) -> PeopleConfig | None:
+    """An area with people asks for them as an empty section of the team file does."""
+    if team.people is not None:
+        return PeopleConfig(**team.people.model_dump())
+    return PeopleConfig() if any(one.people for one in world.areas.values()) else None
 
 
 def upper_groups(team: Team, newcomer: RobotId = '') -> tuple[UpperGroup, ...]:

@@ -19,13 +19,13 @@ STEP_M = 0.1
 RAYS = np.exp(1j * np.linspace(-np.pi, np.pi, 90, endpoint=False))
 
 
-def blind_corners(floor: Floor, here: complex, within_m: float) -> NDArray[np.complex128]:
+def blind_corners(floor: Floor, here: complex, within_m: float) -> tuple[complex, ...]:
     """Return the points past which a line of sight leads on to floor with room for a person."""
     return _corners(floor, round(here.real / CELL_M), round(here.imag / CELL_M), within_m)
 
 
 @lru_cache(4096)
-def _corners(floor: Floor, column: int, row: int, within_m: float) -> NDArray[np.complex128]:
+def _corners(floor: Floor, column: int, row: int, within_m: float) -> tuple[complex, ...]:
     here, metres = CELL_M * complex(column, row), np.arange(STEP_M, within_m + 1.0, STEP_M)
     is_solid = _room(floor, here + np.outer(RAYS, metres)) <= STEP_M / 2
     reach = np.where(is_solid.any(axis=1), metres[is_solid.argmax(axis=1)], metres[-1])
@@ -37,7 +37,7 @@ def _corners(floor: Floor, column: int, row: int, within_m: float) -> NDArray[np
         is_open = _room(floor, here + RAYS[rays, None] * behind) >= PERSON_RADIUS_M / 2
         rays = rays[is_open.any(axis=1)]
         found.append(here + RAYS[rays] * reach[rays])
-    return np.concatenate(found)
+    return tuple(np.concatenate(found).tolist())
 
 
 def _room(floor: Floor, points: NDArray[np.complex128]) -> NDArray[np.float64]:
