@@ -8,6 +8,7 @@ from tests.virtual_plant import GRID, Plant
 
 from muster.core.floor.config import FloorConfig
 from muster.core.types import Pose2D
+from muster.core.waits import WaitKind
 from muster.execution.skills import SensedPeople
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.referees.exemptions import Exemption
@@ -65,3 +66,25 @@ def test_a_robot_that_ignores_its_detections_breaks_i22(tmp_path, monkeypatch, p
         plant.client.submit('go_to', ['s2']).wait(30)
     assert plant.encounters[kind] == 1 and plant.encounters['nearest_m'] < 1.0
     assert 'I22' not in plant.unchecked and 'I22' in Plant(tmp_path).unchecked
+
+
+def test_a_long_wait_for_a_person_is_true_and_so_is_its_alert(tmp_path):
+    with Plant(tmp_path, people={'separation_m': 1}) as plant:
+        plant.simulation.limit_waits(True)
+        plant.place_person('ann', 's1')
+        order = plant.client.submit('go_to', ['s1'])
+        plant.run(170)
+        assert 'a person to move on' in plant.alert('robot_stuck').text
+        plant.remove_person('ann')
+        plant.finish(order)
+    assert plant.encounters['nearest_m'] > 1.0
+
+
+def test_a_wait_for_a_person_who_is_not_there_breaks_i16(tmp_path, monkeypatch):
+    monkeypatch.setattr(Terrain, 'people_near', lambda *_: SensedPeople((Pose2D(4.0, 0.0),), 0.2))
+    false_cause = f'^I16 .* false cause of the kind {WaitKind.PERSON.value}'
+    with (
+        pytest.raises(InvariantViolationError, match=false_cause),
+        Plant(tmp_path, people={}) as plant,
+    ):
+        plant.client.submit('go_to', ['s1']).wait(60)

@@ -126,7 +126,9 @@ class GivenTeamRun(TeamRun):
         self.pose_error_m = team.pose_error_m
         self.checks = Checks(self)
         if self.traffic.crowd is not None:
-            self.checks.people.encounters.exemptions = self.traffic.crowd.exemptions
+            people, crowd = self.checks.people, self.traffic.crowd
+            people.encounters.exemptions = crowd.exemptions
+            crowd.is_behind_person = lambda way: people.holds_up(way, self.terrain.people.values())
         if team.has_clients:
             self.checks.unchecked['I4 and I10'] = 'while a fault or an order may block the work'
             self.shared.referee.on_stall = partial(self.checks.report, 'I4', '')

@@ -29,6 +29,7 @@ from muster.runtime.routes import roadmap_of
 from muster.scenarios.checks.orders import lane_name
 from muster.scenarios.checks.truth import IMMOBILE, STALE_S, UNSEEN_S, Fact, Truth
 from muster.simulation.referees.absences import SPOT_ERROR_M
+from muster.simulation.referees.checker import poses_of
 from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.geometry import to_path
 
@@ -105,6 +106,10 @@ class Causes:
                 return self._door_or_lift(robot, by)
             case WaitKind.OBSTACLE:
                 return self._obstacles(robot)
+            case WaitKind.PERSON:  # It may wait aside, so its route need not lead to its stop.
+                stops = poses_of(body.work.spec.stops, body) if body.work else ()
+                ways = self._route_of(robot), *([at] for at in stops)
+                return only_if(any(map(truth.has_person_held_up, ways)), PERSON)
             case WaitKind.EVACUATION_PLACE:
                 return self._lack_of_refuge(robot, wait.detail)
             case WaitKind.LEADER:
@@ -113,6 +118,7 @@ class Causes:
                 return self._no_crossing(robot, wait)
             case WaitKind.INPUT:
                 is_faulty = truth.held(robot, Fact.DEFECTIVE, Fact.DISPLACED)
+                is_faulty |= by == 'people' and truth.run.terrain.people_near(robot) is None
                 return only_if(is_faulty, robot) | only_if(is_cut_off, LEADER)
             case WaitKind.SKILL:
                 kinds = (x.spec.kind for x in own if x.id == truth.task_of(robot))

@@ -57,6 +57,7 @@ class TrueRoutes:
             (Exemption.RULE_ON_ROUTE, ()),
             (Exemption.BUILDING_ON_ROUTE, self._building()),
             (Exemption.CRATES_ON_ROUTE, self._crates()),
+            (Exemption.PERSON_ON_ROUTE, self._people()),
             (Exemption.BODY_ON_ROUTE, self._bodies(robot)),
             (Exemption.SILENCE_ON_ROUTE, self._silent_spots()),
             (Exemption.NO_CROSSING, self._marks()),
@@ -115,6 +116,11 @@ class TrueRoutes:
     def _crates(self) -> Iterator[Blocks]:
         truth = self._truth
         return (_near(at, AROUND_M) for at, x in truth.crates.items() if truth.now - x < RETRIES_S)
+
+    def _people(self) -> Iterator[Blocks]:
+        truth = self._truth
+        if standing := truth.people[0].intersection(*truth.people):
+            yield lambda a, b: truth.run.checks.people.holds_up((a, b), standing)
 
     def _silent_spots(self) -> Iterator[Blocks]:
         absences = self._truth.run.absences

@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import enum
 import math
-from collections import Counter
-from collections.abc import Container, Iterator
+from collections import Counter, deque
+from collections.abc import Container, Iterator, Sequence
 
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.task import Task
@@ -125,7 +125,8 @@ class Truth:
         """When crates last lay at each spot."""
         self._people: dict[Pose2D, float] = {}
         """When a person last stood still at each spot. People stop for robots, and rest."""
-        self._people_at: set[Pose2D] = set()
+        self.people: deque[set[Pose2D]] = deque(maxlen=round(STALE_S / PERIOD_S))
+        """Where all people were at each of the last looks."""
         self.disturbed_at = -math.inf
         """When any fault or order was last in force."""
         self.failures: Counter[TaskId] = Counter()
@@ -150,9 +151,10 @@ class Truth:
             self.omit('I15 and I16', f'for waiting tasks behind the oldest {MOST_WATCHED}')
         self.advanced_at = {one: self.advanced_at.get(one, self.now) for one in self.tasks}
         self.crates |= dict.fromkeys(run.terrain.obstacles, self.now)
-        before, self._people_at = self._people_at, set(run.terrain.people.values())
+        before = self.people[-1] if self.people else set()
+        self.people.append(set(run.terrain.people.values()))
         self._people = {at: x for at, x in self._people.items() if self.now - x <= UNSEEN_S}
-        self._people |= dict.fromkeys(before & self._people_at, self.now)
+        self._people |= dict.fromkeys(before & self.people[-1], self.now)
         facts = [*self._of_site(), *self._of_orders()]
         for name, track in self.tracks.items():
             states = self._of_robot(name) if name in self.bodies else self._of_vehicle(name)
@@ -197,6 +199,10 @@ class Truth:
     def has_person_stood(self, pose: Pose2D, metres: float, within_s: float = STALE_S) -> bool:
         """Whether somebody has lately stood still near a pose."""
         return bool(self._near(self._people, pose, metres, within_s))
+
+    def has_person_held_up(self, route: Sequence[Pose2D]) -> bool:
+        """Whether somebody has lately been in the way of a team that tells people from things."""
+        return self.run.checks.people.holds_up(route, set().union(*self.people))
 
     def _near(
         self, seen: dict[Pose2D, float], pose: Pose2D, metres: float, within_s: float

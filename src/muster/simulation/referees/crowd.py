@@ -5,7 +5,7 @@
 
 I9: no two bodies touch, and no large body or load touches a wall.
 I10: no robot stands or paces for others beyond a bound, unless one of them works on its path
-meanwhile.
+meanwhile. Time in which a person holds it up does not count.
 """
 
 from __future__ import annotations
@@ -40,6 +40,7 @@ class _Walk:
     def __init__(self, at: Pose2D, now: float) -> None:
         self.since = now
         """When it last made headway."""
+        self.seen_s = now
         self._marks = [at]
         """Its track towards its destination, with `STILL_M` between two marks."""
         self._destination: Pose2D | None = None
@@ -79,6 +80,7 @@ class Crowd:
         self.linked_s = linked_s
         self.is_held_up: Callable[[Sequence[Pose2D]], bool] = lambda route: False
         """Whether a route must wait for a robot that has lost its radio."""
+        self.is_behind_person: Callable[[Sequence[Pose2D]], bool] = lambda route: False
         self.exemptions: Counter[Exemption] = Counter()
         self.longest_standstill_s = 0.0
         self.on_stall: Callable[[str], None] = lambda text: self._found('I10', text)
@@ -170,7 +172,10 @@ class Crowd:
             return
         now = self._agenda.now
         walk = self._walks.get(robot) or self._walks.setdefault(robot, _Walk(at, now))
-        stood_s = now - walk.since
+        if now - walk.since > STILL_S and self.is_behind_person((at, *path)):
+            self.exemptions[Exemption.BEHIND_PERSON] += int(now) - int(walk.seen_s)
+            walk.since += now - walk.seen_s
+        stood_s, walk.seen_s = now - walk.since, now
         if walk.advances(at, path) or (stood_s > STILL_S and self._is_behind_work(at, path)):
             walk.since = now
             return

@@ -13,6 +13,7 @@ class Exemption(enum.Enum):
 
     DISTURBED = 'I4, I10: a fault or an order was in force, so I15 and I16 applied (s)'
     BEHIND_SILENCE = 'I10: a robot stood before a crossing, or where one fell silent (waits)'
+    BEHIND_PERSON = 'I10: a robot stood while a person was near it or on its route (robot s)'
 
     OVERLAP_AT_START = 'I9: bodies overlapped when they were put down (pairs)'
     TAKEN_AWAY = 'I9: a body passed the spot of one that had been taken away (passes)'
@@ -33,6 +34,7 @@ class Exemption(enum.Enum):
     TOOL_TAKEN = 'I15: another robot had a tool that the task needed (task s)'
     BODY_ON_ROUTE = 'I15: a vehicle or a stalled robot was near every route (task s)'
     CRATES_ON_ROUTE = 'I15: crates lay, or had lately lain, near every route (task s)'
+    PERSON_ON_ROUTE = 'I15: a person had lately stood for long near every route (task s)'
     BUILDING_ON_ROUTE = 'I15: every route had a door or lift that had lately failed (task s)'
     RULE_ON_ROUTE = 'I15: closed lanes, areas or restrictions barred every route (task s)'
     SILENCE_ON_ROUTE = 'I15: a robot had lately fallen silent near every route (task s)'

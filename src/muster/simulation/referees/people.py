@@ -16,7 +16,7 @@ import cmath
 import itertools
 import math
 from collections import Counter, deque
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from muster.core.floor.config import FloorConfig
@@ -42,6 +42,10 @@ STEP_S = 0.2
 """[s] of walking that somebody who is placed anew may do at once."""
 PARTED_M = 0.2
 """[m] beyond a limit at which an encounter has ended."""
+HOLDS_UP_M = 2.5
+"""[m] beyond the separation, within which a person may stop a robot."""
+ON_ROUTE_M = 1.0
+"""[m] beyond the separation, within which a person may keep a robot from a route or a stop."""
 
 
 class Motion(NamedTuple):
@@ -163,6 +167,8 @@ class PeopleChecker(Checker):
         self.config = next((one.people for one in configs.values()), None)
         sizes = {name: one.body or FloorConfig() for name, one in configs.items()}
         self.encounters = Encounters(sizes, (self.config or PeopleConfig()).speed, report)
+        stated = (self.config, *(area.people for area in run.terrain.world.areas.values()))
+        self._widest_m = max((one.separation_m for one in stated if one), default=0.0)
         if self.config is not None:
             run.agenda.after(PERIOD_S, self._look)
 
@@ -174,6 +180,14 @@ class PeopleChecker(Checker):
         if sites and sites.current.number > 1:
             return team_m
         return max(team_m, area_separation_m(run.terrain.world, at, run.node_time))
+
+    def holds_up(self, route: Sequence[Pose2D], people: Iterable[Pose2D]) -> bool:
+        """Whether one of some people may keep a robot from a route, which starts at the robot."""
+        return self.config is not None and any(
+            separation(at, route[0]) < self._widest_m + HOLDS_UP_M
+            or to_path(at, route) < self._widest_m + ON_ROUTE_M
+            for at in people
+        )
 
     def _look(self) -> None:
         run, sensor = self._run, self._run.terrain.people_sensor
