@@ -9,13 +9,13 @@ A simulated second of 32 robots takes about a second of processor time.
 from __future__ import annotations
 
 import gc
-import json
 import random
 import statistics
 import sys
 from pathlib import Path
 
 from aims import Aim, Bound
+from floors import FLOORS, Floor, load_floor
 from harness import Report, parser, publish
 from team_gap import gaps
 from traffic_floor import starts, warehouse
@@ -75,19 +75,10 @@ def on_warehouse(
 
 
 def on_floor(
-    path: Path, seconds: float, seeds: range, warm_up_s: float, has_neighbours: bool
+    floor: Floor, seconds: float, seeds: range, warm_up_s: float, has_neighbours: bool
 ) -> dict[str, float]:
-    """The figures of one floor: a JSON object with `world`, `starts`, `picks` and `drops`."""
-    runs = []
-    try:
-        floor = json.loads(path.read_text(encoding='utf-8-sig'))
-        placed, stops = floor['starts'], (floor['picks'], floor['drops'])
-        if unknown := {*stops[0], *stops[1]} - floor['world']['places'].keys():
-            raise ValueError(f'the world has no place {min(unknown)!r}')
-    except (OSError, ValueError, KeyError, TypeError) as error:
-        raise SystemExit(
-            f'{path}: {error!r}; give a JSON object with world, starts, picks and drops'
-        ) from error
+    """The figures of one floor."""
+    runs, placed, stops = [], floor['starts'], (floor['picks'], floor['drops'])
     for seed in seeds:
         run = TrafficRun(
             floor['world'], placed, stops, seed, warm_up_s=warm_up_s, has_neighbours=has_neighbours
@@ -148,7 +139,10 @@ def main() -> int:
     options.add_argument(
         '--tier', choices=('kinematic', 'dynamic'), default='kinematic', help='of bodies on a site'
     )
-    options.add_argument('--floor', type=Path, help='run this floor instead of the parts')
+    options.add_argument(
+        '--floor', help=f'run this instead of the parts: a JSON file, or {", ".join(FLOORS)}'
+    )
+    options.add_argument('--robots', type=int, default=8, help='on a named floor; by default 8')
     options.add_argument(
         '--neighbours', action='store_true', help='robots on that floor sense each other'
     )
@@ -162,7 +156,8 @@ def main() -> int:
         runs = [on_warehouse(int(part), seconds, seed, warm_up_s=warm_up_s) for seed in seeds]
         found |= figures_of(part, runs)
     if chosen.floor:
-        found |= on_floor(chosen.floor, seconds, seeds, warm_up_s, chosen.neighbours)
+        floor = load_floor(chosen.floor, chosen.robots)
+        found |= on_floor(floor, seconds, seeds, warm_up_s, chosen.neighbours)
     if 'dead' in parts:
         found |= figures_of('dead', [on_warehouse(32, seconds, n, kills=True) for n in seeds])
     if 'walking' in parts:
