@@ -13,7 +13,7 @@ SOLVERS := build/bench/solvers
 OPERATORS := build/mutants/operators
 FLEET := build/bench/fleet
 GAZEBO := gz-sim9 gz-transport14-python gz-msgs11-python python=3.11
-BENCHMARKS := api campaign consensus allocation awards recovery inference learning simulation operators rollout trust talk scale sites startup traffic planner hand_over vda5050 shift radio jobs interruptions dispatch month
+BENCHMARKS := api campaign consensus allocation awards recovery inference learning simulation operators rollout trust talk scale sites startup traffic planner hand_over vda5050 shift radio jobs interruptions dispatch month people
 
 # A Python that somebody asked for is used as it is; else a better one may be picked (tools/bootstrap).
 THIS_PYTHON := $(if $(filter command environment,$(firstword $(origin PYTHON))),--this-python)
@@ -131,7 +131,7 @@ lock: ready ## Bring the locked packages up to date
 		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \
 			--no-deps --python-version 3.10 robots.in -o robots.txt && \
 		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \
-			--python-version 3.10 bench.in -o bench.txt && \
+			--python-version 3.10 --excludes bench-excludes.in bench.in -o bench.txt && \
 		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \
 			--python-version 3.10 solvers.in -o solvers.txt && \
 		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \

@@ -14,7 +14,7 @@ import math
 import random
 import tempfile
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -81,7 +81,12 @@ class WalkingLegs:
 
 
 class TrafficRun:
-    """One team on one floor. A task leads through a random pick place to a random station."""
+    """One team on one floor. A task leads through a random pick place to a random station.
+
+    Parameters
+    ----------
+    sections : further sections of the team file.
+    """
 
     def __init__(
         self,
@@ -93,10 +98,11 @@ class TrafficRun:
         search_steps: int = SEARCH_STEPS,
         warm_up_s: float = 0.0,
         has_neighbours: bool = False,
+        sections: Mapping[str, Any] | None = None,
     ) -> None:
         self._counts_from = START_S + warm_up_s
         warm_up.warm()
-        team, self.world = _read(floor, starts)
+        team, self.world = _read(floor, starts, sections or {})
         configs = {one.name: coordinator_config(team, self.world, one.name) for one in team.robots}
         poses = {name: team.start_pose(name) for name in configs}
         self._physics = physics_of(team, self.world) if tier == 'dynamic' else None
@@ -189,13 +195,15 @@ class TrafficRun:
             result.longest_standstill_s = max(result.longest_standstill_s, stood_s)
 
 
-def _read(floor: dict[str, Any], starts: Sequence[Sequence[float]]) -> tuple[Team, World]:
+def _read(
+    floor: dict[str, Any], starts: Sequence[Sequence[float]], sections: Mapping[str, Any]
+) -> tuple[Team, World]:
     robots = [{'name': f'r{n:02}', 'start': list(at)} for n, at in enumerate(starts)]
     skills = {'go_to': {'stops': [1, 8]}}
     contents = {'team': 'crowd', 'world': 'floor.yaml', 'robots': robots, 'skills': skills}
     with tempfile.TemporaryDirectory() as folder:
         (Path(folder) / 'floor.yaml').write_text(yaml.safe_dump(floor))
-        (Path(folder) / 'team.yaml').write_text(yaml.safe_dump(contents))
+        (Path(folder) / 'team.yaml').write_text(yaml.safe_dump({**contents, **sections}))
         return read_team(Path(folder) / 'team.yaml')
 
 

@@ -88,6 +88,12 @@ SHORT_RUNS = (
         ),
     ),
     short_run(
+        'people',
+        f'--quick --against {ROOT} --walks {ROOT}/tests/bench/walks.csv',
+        '',
+        ('throughput_vs_empty', 'tasks_stop', 'separation_broken', 'walked_into_release'),
+    ),
+    short_run(
         'planner',
         f'--quick --against {ROOT}',
         'import planner_teams; planner_teams.SETTLE_S = 0.0',

@@ -1,0 +1,86 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The floors, the people and the judge of `bench/people.py`."""
+
+import importlib
+from pathlib import Path
+
+import pytest
+
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.world_file import World
+
+
+@pytest.fixture
+def bench(monkeypatch):
+    monkeypatch.syspath_prepend(Path(__file__).parents[2] / 'bench')
+    return importlib.import_module
+
+
+def test_each_floor_has_room_at_its_starts_and_stops(bench):
+    floors = bench('floors')
+    for name in floors.FLOORS:
+        floor = floors.load_floor(name, 6)
+        world = World.model_validate(floor['world'])
+        poses = [world.pose_of(one) for one in (*floor['picks'], *floor['drops'])]
+        poses += [type(poses[0])(*start) for start in floor['starts']]
+        assert min(map(floor_of(world).room_at, poses)) > 0.59, name
+    with pytest.raises(SystemExit, match='no starts for 99'):
+        floors.load_floor('rooms', 99)
+
+
+@pytest.mark.parametrize(
+    ('speed', 'separation_m', 'is_open', 'person', 'counted'),
+    [
+        (0.6, 0.0, True, lambda s: 3.0, {'walked_into', 'touched_while_walking'}),
+        (0.6, 0.0, False, lambda s: 3.0, {'touched_while_walking'}),
+        (0.6, 0.0, True, lambda s: 3.0 + 0.9j * (s < 4.5), {'touched_while_walking'}),
+        (0.6, 0.0, True, lambda s: 3.0 + 0.9j, set()),
+        (0.6, 1.0, False, lambda s: 3.0 + 0.9j, {'separation_broken'}),
+        (0.15, 1.0, True, lambda s: 1.5, {'separation_broken'}),
+        (0.15, 1.0, False, lambda s: 1.5, {'surprised_while_creeping'}),
+        (0.15, 1.0, True, lambda s: -0.6, set()),
+        (0.0, 1.0, True, lambda s: 3.0 - s, set()),
+    ],
+)
+def test_the_judge_blames_a_robot_for_what_it_could_avoid(
+    bench, speed, separation_m, is_open, person, counted
+):
+    mover = bench('people_walkers').Mover
+    judge = bench('people_judge').Judge(separation_m, lambda a, b: is_open)
+    for now in (step / 10 for step in range(50)):
+        judge.look(now, [mover(speed * now + 0j, speed + 0j)], {'a': mover(person(now) + 0j, 0j)})
+    assert {kind: n for kind, n in judge.counts.items() if n} == dict.fromkeys(counted, 1)
+
+
+def test_a_recorded_walk_is_interpolated_and_a_gap_is_an_absence(bench, tmp_path):
+    file = tmp_path / 'walks.csv'
+    file.write_text('time,id,x,y\n51,a,1,2\n50,a,0,0\n60,a,9,9\n')
+    crowd = bench('people_walkers').RecordedCrowd(file)
+    seen = [list(crowd.step(()).values()) for _ in range(105)]
+    assert seen[4] == seen[104] == [(0.5 + 1j, 1 + 2j)] and not seen[50]
+
+
+@pytest.mark.parametrize('text', ['', 't,id,x,y\n0,a,0,0', 'time,id,x,y\n0,a,0,0\n1,a,nan,0'])
+def test_a_bad_recording_is_refused(bench, tmp_path, text):
+    (tmp_path / 'walks.csv').write_text(text)
+    with pytest.raises(SystemExit, match='time,id,x,y'):
+        bench('people_walkers').RecordedCrowd(tmp_path / 'walks.csv')
+
+
+@pytest.mark.soak
+def test_a_robot_in_an_aisle_delays_only_a_pedestrian_who_heeds_it(bench):
+    pytest.importorskip('pyrvo')
+    walkers = bench('people_walkers')
+    world = World.model_validate(bench('floors').stubs(4)['world'])
+
+    def walk(heeds_robots):
+        one = walkers.Pedestrian(world, walkers.Ways(world), ['p2_1', 'p2_8'], heeds_robots, 0.0)
+        for _ in range(250):
+            one.step((), [walkers.Mover(3 + 7.8j, 0j)])
+        return one.trips_s[0], one.squeezes
+
+    assert walk(False) == (pytest.approx(8.4 / walkers.SPEED, abs=0.3), 0)
+    seconds, squeezes = walk(True)
+    assert seconds > 11 and squeezes == 1
