@@ -30,6 +30,7 @@ HALL = {
     'lanes': [['a', 'b'], ['b', 'c']],
 }
 AISLE = [{'start': [2, y], 'end': [8, y]} for y in (-0.7, 0.7)]
+DOORWAY = [{'start': [4, 0.6 * side], 'end': [4, 3.5 * side]} for side in (-1, 1)]
 
 
 class Charge:
@@ -178,13 +179,31 @@ def test_a_waiting_robot_gives_way_to_the_person_who_leaves_its_stop(tmp_path):
         assert gaps[0] < 1.15 < gaps[-1]
 
 
+@pytest.mark.parametrize(('walls', 'from_m', 'mouth_m'), [(DOORWAY, 1.5, 4), (AISLE, 3.0, 2)])
+def test_a_robot_leaves_a_narrow_place_to_somebody_who_comes_the_other_way(
+    tmp_path, walls, from_m, mouth_m
+):
+    with team_in(tmp_path, {}, walls=walls) as team:
+        task = team.client.submit('go_to', ['c'])
+        team.run_until(lambda: where(team).real > from_m)
+        at = from_m + 4.4
+        while at > -1.5:  # She waits for the robot whenever it is in her way.
+            assert team.now - team.start < 40
+            is_free = abs(where(team) - at) > 1.0 or abs(where(team).imag) > 0.7
+            at -= 0.1 * is_free
+            follow(team, STEP_S, lambda _, at=at: complex(at))
+            assert abs(at - mouth_m) > 0.2 or abs(where(team).imag) > 0.7
+        done = team.client.wait(task.id)
+        assert (done.state, done.attempt) == (TaskState.DONE, 1)
+
+
 @pytest.mark.parametrize('people', [{}, {'separation_m': 1.0}])
 def test_somebody_who_stands_in_an_aisle_closes_no_lane_and_uses_no_retry(tmp_path, people):
     with team_in(tmp_path, people, walls=AISLE, bounds=[-2, -1, 12, 1]) as team:
         team.place_person('ann', 'b')
         task = team.client.submit('go_to', ['c'])
         team.run(50)
-        assert 1 < where(team).real < 4.5 and not team.client.alerts()
+        assert where(team).real < 4.5 and not team.client.alerts()
         team.run(40)
         assert [one.code for one in team.client.alerts()] == ['robot_stuck']
         assert not team.simulation.robots['r1'].coordinator.ledger.blockers
@@ -203,7 +222,9 @@ def test_a_wait_for_a_person_is_not_learned(tmp_path):
         team.client.wait(task.id)
         delayed = coordinator.learning_memory()
         team.client.wait(team.client.submit('go_to', ['c']).id)
-        assert not (delayed and delayed.records) and len(coordinator.learning_memory().records) == 1
+        assert (
+            not (delayed and delayed.records) and len(coordinator.learning_memory().records) == 1
+        )
 
 
 def test_people_in_an_area_that_robots_keep_out_of_are_a_mistake(tmp_path):

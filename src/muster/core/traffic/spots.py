@@ -62,6 +62,8 @@ class Spots:
         self._refuges = [spot for zone in zones.names for spot in zones.refuges(zone)]
         self.is_in_aisle = lru_cache(4096)(self._is_in_aisle)
         """Whether a body at a pose would leave nobody room to pass on its lane."""
+        self.is_tight = lru_cache(4096)(self._is_tight)
+        """The same, also in a zone and near a place for long stays."""
         self.near = lru_cache(1024)(self._find)
         """Spots with a straight walk to a pose, the best first, a body's room apart."""
 
@@ -95,11 +97,21 @@ class Spots:
         steps = sum(np.cumprod(room[count::side] >= radius_m).sum() for side in (1, -1))
         return bool(radius_m > 0 and (steps + 1) * ACROSS_M + 2 * radius_m < self._passing_m)
 
-    def _is_in_aisle(self, at: Pose2D) -> bool:
+    def is_against_traffic(self, start: Pose2D, end: Pose2D) -> bool:
+        """Whether a straight walk from a one-way lane goes the wrong way."""
+        one_way, walk = self._roadmap.rules.one_way, complex(end.x - start.x, end.y - start.y)
+        near = self._roadmap.lanes_near(start, ON_LANE_M)[:2] if one_way else ()
+        arcs = (arc for lane, _ in near for arc in (lane, lane[::-1]) if arc in one_way)
+        return any((walk * (b - a).conjugate()).real < 0 for a, b in map(self._ends, arcs))
+
+    def _is_tight(self, at: Pose2D) -> bool:
         if not (self._passing_m or self._marked):
             return False
         nearest = self._roadmap.lanes_near(at, ON_LANE_M)[:2]
-        if not any(self.is_narrow(lane, at) for lane, _ in nearest) or self._zones.at(at):
+        return any(self.is_narrow(lane, at) for lane, _ in nearest)
+
+    def _is_in_aisle(self, at: Pose2D) -> bool:
+        if not self.is_tight(at) or self._zones.at(at):
             return False
         return not (_is_near(at, self._stays, STAY_M) or _is_near(at, self._refuges, REFUGE_M))
 

@@ -18,7 +18,7 @@ from muster.core.traffic.spots import Spots
 from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution.people.corners import blind_corners
-from muster.execution.people.occupied_stop import ON_STOP_M, OccupiedStop
+from muster.execution.people.giving_way import IN_WAY_M, GivingWay
 from muster.execution.people.speed import (
     Walk,
     contact_speed,
@@ -27,7 +27,7 @@ from muster.execution.people.speed import (
 )
 from muster.execution.people.tracks import PeopleTracks
 from muster.execution.safeguards.obstacle_stop import LEAST_SPEED
-from muster.execution.safeguards.rule_keeper import OF_THE_WAY, RuleKeeper
+from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import STANDING, BodyView, SkillStep, Trouble
 from muster.execution.speed_limit import no_faster_than
 from muster.execution.values import replace
@@ -35,6 +35,7 @@ from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 
 PERSON, NO_SOURCE = Wait(WaitKind.PERSON), Wait(WaitKind.INPUT, 'people')
+HINDERED = (Trouble.WAY_BLOCKED, Trouble.OCCUPIED, Trouble.OFF_PLACE)
 NEAR_M = 1.7
 """[m] within which a person can be what hinders a body."""
 YIELDS_S = 1.5
@@ -46,7 +47,7 @@ class PeopleKeeper:
 
     def __init__(self, config: PeopleConfig, body: FloorConfig, rules: RuleKeeper) -> None:
         self.wait_at: Pose2D | None = None
-        """Where the body waits while a person stands on its next stop."""
+        """Where the body waits while a person has its next stop, or a narrow place before it."""
         self.is_slowed = False
         """A person has lowered its last command."""
         self.stood_s = 0.0
@@ -54,7 +55,7 @@ class PeopleKeeper:
         self._config = self._team = config
         self._body, self._rules = body, rules
         self._people = PeopleTracks(config.speed)
-        self._waiting = OccupiedStop(self._people, body, rules)
+        self._giving_way = GivingWay(self._people, body, rules)
         self._stopped: tuple[Walk, float] | None = None
         """The walk that a person has stopped, and since when."""
         self._now = 0.0
@@ -91,13 +92,15 @@ class PeopleKeeper:
         from the team."""
         if step.obstacle is not None and self._is_by_person(step.obstacle):
             step = replace(step, obstacle=None)
-        is_stuck = (
-            step.trouble in (*OF_THE_WAY, Trouble.OCCUPIED) and step.trouble != Trouble.NO_WAY
-        )
-        if step.outcome is Outcome.TASK_FAILED and is_stuck and self.is_cause(view):
+        if (
+            step.outcome is Outcome.TASK_FAILED
+            and step.trouble in HINDERED
+            and self.is_cause(view)
+        ):
             detail = f'a person is in the way: {step.detail}'
             return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
-        self.wait_at = spots and self._waiting.spot(step, view, spots, self._config.separation_m)
+        metres = self._config.separation_m
+        self.wait_at = spots and self._giving_way.spot(step, view, spots, metres, self._now)
         if self.wait_at is not None:
             step = replace(step, path=(self.wait_at,), stops=(self.wait_at,)).waiting(PERSON)
         if self._yields(view) and step.path:
@@ -149,7 +152,7 @@ class PeopleKeeper:
         if not (self._stopped and self.stood_s > YIELDS_S and self._config.separation_m):
             return False
         walk = self._stopped[0]
-        is_same = abs(walk.at - complex(view.pose.x, view.pose.y)) < ON_STOP_M
+        is_same = abs(walk.at - complex(view.pose.x, view.pose.y)) < IN_WAY_M
         return (
             is_same
             and view.people is not None
@@ -157,4 +160,4 @@ class PeopleKeeper:
         )
 
     def _is_by_person(self, at: Pose2D) -> bool:
-        return any(abs(one.at - complex(at.x, at.y)) < ON_STOP_M for one in self._people.tracks)
+        return any(abs(one.at - complex(at.x, at.y)) < IN_WAY_M for one in self._people.tracks)
