@@ -192,12 +192,12 @@ def test_a_robot_leaves_a_narrow_place_to_somebody_who_comes_the_other_way(
             is_free = abs(where(team) - at) > 1.0 or abs(where(team).imag) > 0.7
             at -= 0.1 * is_free
             follow(team, STEP_S, lambda _, at=at: complex(at))
-            assert abs(at - mouth_m) > 0.2 or abs(where(team).imag) > 0.7
+            assert abs(at - mouth_m) > 0.2 or where(team).real < mouth_m - 0.3
         done = team.client.wait(task.id)
         assert (done.state, done.attempt) == (TaskState.DONE, 1)
 
 
-@pytest.mark.parametrize('people', [{}, {'separation_m': 1.0}])
+@pytest.mark.parametrize('people', [{}, {'separation_m': 1.0}, {'view_deg': 120}])
 def test_somebody_who_stands_in_an_aisle_closes_no_lane_and_uses_no_retry(tmp_path, people):
     with team_in(tmp_path, people, walls=AISLE, bounds=[-2, -1, 12, 1]) as team:
         team.place_person('ann', 'b')

@@ -40,8 +40,10 @@ HIDDEN_S = 8.0
 class GivingWay:
     """Of one body."""
 
-    def __init__(self, people: PeopleTracks, body: FloorConfig, rules: RuleKeeper) -> None:
-        self._people, self._body, self._rules = people, body, rules
+    def __init__(
+        self, people: PeopleTracks, body: FloorConfig, rules: RuleKeeper, sight_m: float
+    ) -> None:
+        self._people, self._body, self._rules, self._sight_m = people, body, rules, sight_m
         self._spot: Pose2D | None = None
         self._left: list[Pose2D] = []
         """The spots on which the body has been in somebody's way during this wait."""
@@ -52,6 +54,8 @@ class GivingWay:
         self._stop: Pose2D | None = None
         self._wide_at: Pose2D | None = None
         """Where the body last had room to be passed."""
+        self._is_settled = False
+        """False while the body makes do with where it stands, or with the end of an aisle."""
 
     def spot(
         self, step: SkillStep, view: BodyView, spots: Spots, separation_m: float, now: float
@@ -74,16 +78,28 @@ class GivingWay:
         elif not self._is_hidden(now):
             self._spot = None
             return None
-        if self._spot is not None:
+        if self._spot is not None and self._is_settled:
             people = (abs(one.at - _point(self._spot)) for one in self._people.tracks)
-            if self._spot in self._left or min(people, default=room_m) >= room_m:
+            if min(people, default=room_m) >= room_m:
                 return self._spot
             self._left.append(self._spot)
-        anchors = [stop] if abs(self._awaited[0] - _point(stop)) < IN_WAY_M else []
-        anchors += [self._wide_at] if self._wide_at and self._wide_at.level == here.level else []
-        found = (self._choose(anchor, view, spots, room_m) for anchor in anchors)
-        self._spot = next(filter(None, found), self._spot or here)
+        awaited = self._awaited[0]
+        # The body keeps somebody who stands in sight, or it would come back to look for them.
+        must_see = [x for x in self._people.standing if abs(x - awaited) < IN_WAY_M]
+        wide = self._wide_at if self._wide_at and self._wide_at.level == here.level else at
+        anchors = (stop, wide) if abs(awaited - _point(stop)) < IN_WAY_M else (wide,)
+        ranked = [*(x for anchor in anchors for x in spots.near(anchor)), *[wide] * (wide != at)]
+        seeing = (x for x in ranked if all(self._sees(x, one, spots) for one in must_see))
+        found = next((x for x in seeing if self._can_take(x, view, spots, room_m)), None)
+        self._is_settled = found not in (None, wide)
+        self._spot = found or self._spot or here
         return self._spot
+
+    def _sees(self, spot: Pose2D, person: complex, spots: Spots) -> bool:
+        if abs(person - _point(spot)) > self._sight_m - PROBE_M:
+            return False
+        line = np.linspace((spot.x, spot.y), (person.real, person.imag), 100)
+        return bool(spots.clearance(line, spot.level).min() > 0.0)
 
     def _is_hidden(self, now: float) -> bool:
         at, seen_at = self._awaited
@@ -122,25 +138,22 @@ class GivingWay:
         probes = np.arange(metres, min(CLEARS_M, metres - PROBE_M), -PROBE_M).tolist()
         return any(spots.is_tight(_on_grid(geometry.prefix(before, x)[-1], level)) for x in probes)
 
-    def _choose(self, near: Pose2D, view: BodyView, spots: Spots, room_m: float) -> Pose2D | None:
-        """The best free spot with a straight walk that brings the body no nearer to anybody."""
-        here, start = view.pose, _point(view.pose)
+    def _can_take(self, spot: Pose2D, view: BodyView, spots: Spots, room_m: float) -> bool:
+        """Whether a spot is free, and a straight walk there brings the body nearer to nobody."""
+        here, start, end = view.pose, _point(view.pose), _point(spot)
         people = [one.at for one in self._people.tracks]
-        for spot in spots.near(near):
-            end, line = _point(spot), np.linspace((here.x, here.y), (spot.x, spot.y))
-            if (
-                all(separation(spot, one) > IN_WAY_M for one in self._left)
-                and not is_taken(spot, here, view.neighbours)
-                and all(abs(at - end) > room_m for at in people)
-                and all(
-                    geometry.to_segment(at, start, end) >= min(room_m, abs(at - start) - 0.05)
-                    for at in people
-                )
-                and spots.clearance(line, here.level).min() >= self._body.radius_m
-                and not (self._rules.bars([start, end]) or spots.is_against_traffic(here, spot))
-            ):
-                return spot
-        return None
+        line = np.linspace((here.x, here.y), (spot.x, spot.y))
+        return (
+            all(separation(spot, one) > IN_WAY_M for one in self._left)
+            and not is_taken(spot, here, view.neighbours)
+            and all(abs(at - end) > room_m for at in people)
+            and all(
+                geometry.to_segment(at, start, end) >= min(room_m, abs(at - start) - 0.05)
+                for at in people
+            )
+            and spots.clearance(line, here.level).min() >= self._body.radius_m
+            and not (self._rules.bars([start, end]) or spots.is_against_traffic(here, spot))
+        )
 
 
 def _path_to(stop: Pose2D, step: SkillStep, here: Pose2D, metres: float) -> list[complex]:

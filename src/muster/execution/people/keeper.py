@@ -55,7 +55,7 @@ class PeopleKeeper:
         self._config = self._team = config
         self._body, self._rules = body, rules
         self._people = PeopleTracks(config.speed)
-        self._giving_way = GivingWay(self._people, body, rules)
+        self._giving_way = GivingWay(self._people, body, rules, config.sight_m)
         self._stopped: tuple[Walk, float] | None = None
         """The walk that a person has stopped, and since when."""
         self._now = 0.0

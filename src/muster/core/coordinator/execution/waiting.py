@@ -172,7 +172,8 @@ class Waiting:
         report, request = self._state.report, self.body.floor
         goals = request.goals if request is not None else None
         # Another attempt at an errand is no progress, and neither is another free spot.
-        if goals != self._goals and not (goals and self._is_before_zone(goals)):
+        gives_way = self.body.wait is not None and self.body.wait.kind is WaitKind.PERSON
+        if goals != self._goals and not (gives_way or (goals and self._is_before_zone(goals))):
             self._goal = goals and goals.centimetres[-2:]
         self._goals, goal = goals, None if running.errand in TO_ANY_SPOT else self._goal
         aim = running.task_id, running.errand or running.attempt, goal
