@@ -108,7 +108,8 @@ class Causes:
                 return self._obstacles(robot)
             case WaitKind.PERSON:  # It may wait aside, so its route need not lead to its stop.
                 stops = poses_of(body.work.spec.stops, body) if body.work else ()
-                ways = self._route_of(robot), *([at] for at in stops)
+                here, route = truth.tracks[robot].pose, roadmap_of(truth.world).route
+                ways = self._route_of(robot), *([here, *route(here, x), x] for x in stops)
                 return only_if(any(map(truth.has_person_held_up, ways)), PERSON)
             case WaitKind.EVACUATION_PLACE:
                 return self._lack_of_refuge(robot, wait.detail)
