@@ -197,6 +197,14 @@ def test_a_robot_leaves_a_narrow_place_to_somebody_who_comes_the_other_way(
         assert (done.state, done.attempt) == (TaskState.DONE, 1)
 
 
+def test_a_robot_that_the_separation_has_stopped_creeps_out_of_an_aisle(tmp_path):
+    with team_in(tmp_path, {'separation_m': 1.0}, ((3.5, 0, 0),), walls=AISLE) as team:
+        team.place_person('ann', 'b')
+        team.client.submit('go_to', ['c'])
+        gaps, speeds = follow(team, 18, lambda _: 5 + 0j)
+        assert where(team).real < 2 and speeds[gaps < 2.2].max() < CREEP_SPEED + 0.02
+
+
 @pytest.mark.parametrize('people', [{}, {'separation_m': 1.0}, {'view_deg': 120}])
 def test_somebody_who_stands_in_an_aisle_closes_no_lane_and_uses_no_retry(tmp_path, people):
     with team_in(tmp_path, people, walls=AISLE, bounds=[-2, -1, 12, 1]) as team:

@@ -100,7 +100,9 @@ class PeopleKeeper:
             detail = f'a person is in the way: {step.detail}'
             return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
         metres = self._config.separation_m
-        self.wait_at = spots and self._giving_way.spot(step, view, spots, metres, self._now)
+        spot = spots and self._giving_way.spot(step, view, spots, metres, self._now)
+        if spot != self.wait_at:  # The body now heads elsewhere, which may be allowed.
+            self.wait_at, self._stopped = spot, None
         if self.wait_at is not None:
             step = replace(step, path=(self.wait_at,), stops=(self.wait_at,)).waiting(PERSON)
         if self._yields(view) and step.path:
