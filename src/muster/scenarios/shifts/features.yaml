@@ -83,7 +83,17 @@ marks:
 people:
   needs: [neighbours]
   share: 0.1
-  world: {people: [{places: [shelf, bench], speed: 0.7, rests_s: 3}]}
+  team:
+    people: {any: [{}, {}, {view_deg: 200, sight_m: 4}, {separation_m: 0.8, speed: 1.2}]}
+    progress: {person: {alert_s: 10}}
+  world:
+    areas: {any: [{}, {}, {busy: {kind: slow, speed: 0.6, polygon: $square, level: ground, people: {separation_m: 0.8}}}]}
+    people:
+      - any:
+          - {places: [shelf, bench], speed: 0.7, rests_s: 3}
+          - {places: [shelf, desk], speed: 0.9, rests_s: 20}
+          - {places: [bench, $far], speed: 1.2, rests_s: 8, looks: false, lingers_s: 10}
+          - {places: [shelf, $far], rests_s: 8, follows_s: 15, looks: $coin}
 
 # The team
 squads: {robots: 4, share: 0.1}

@@ -149,6 +149,7 @@ class Draft:
             'robot': lambda: self._robots,
             'home': lambda: [f'home_{robot + 1}'],
             'place': lambda: list(self._world['places']),
+            'far': lambda: ['cabin' if 'lift' in self._features else 'desk'],
             'corridor': lambda: [CORRIDOR],
             'lift': lambda: ['', *self._world.get('lifts', ())],
             'square': lambda: list(map(self._square, (*STATIONS, *CORRIDOR, 'dock', 'home_1'))),
