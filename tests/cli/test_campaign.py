@@ -160,6 +160,16 @@ def test_docks_that_no_robot_needs_are_pointed_out(tmp_path, fields, is_idle):
     assert bool(idle_docks(plan, check_plan(plan))) == is_idle
 
 
+def test_a_seed_draws_the_same_people_for_every_team(tmp_path):
+    plan = read_campaign(written(tmp_path, team='', site='warehouse'))
+    none, few, many, other = (
+        stage_run(plan, {'pedestrians': count, 'robots': 1 + count}, seed, tmp_path).world.people
+        for count, seed in ((0, 0), (1, 0), (3, 0), (1, 1))
+    )
+    assert not none and few == many[:1] != other
+    assert [(len(one.places), one.looks) for one in many] == [(4, True), (4, True), (4, False)]
+
+
 def test_more_squads_than_robots_are_left_out(tmp_path):
     plan = read_campaign(written(tmp_path, axes={'robots': [1, 2], 'squads': [1, 2]}))
     assert [tuple(one.values()) for one in plan.configurations()] == [(1, 1), (2, 1), (2, 2)]

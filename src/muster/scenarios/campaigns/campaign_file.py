@@ -144,6 +144,8 @@ class Conditions(Strict):
     """Left out, as in the team."""
     docks: int | None = Field(default=None, ge=0)
     """Left out, those of the site."""
+    pedestrians: int = Field(default=0, ge=0, le=100)
+    """[People](docs/campaigns.md#axes) whom each seed draws, in addition to those of the site."""
     timing: Literal['lan', 'wifi'] | None = None
     """`lan` or `wifi`; left out, as in the team."""
     loss: float = Field(default=0.0, ge=0, le=1)
@@ -354,6 +356,8 @@ class Plan:
         unused |= {'search', 'max_seeds', 'heartbeats'}
         if self.campaign.warmup_s is None:
             unused.add('warmup_s')
+        if not self.campaign.pedestrians:
+            unused.add('pedestrians')
         fields = self.campaign.model_dump(exclude=unused)
         del fields['workload']['orders'], fields['learned']
         fields |= {'learned': asdict(self.learned)} if self.learned else {}

@@ -52,6 +52,7 @@ from muster.scenarios.campaigns.campaign_file import (
     label,
 )
 from muster.scenarios.campaigns.learned import with_learned
+from muster.scenarios.campaigns.pedestrians import draw_people
 from muster.simulation.workers.executors import ClusterError
 from muster.sites import connected_places
 from muster.sites.checking import require_runnable
@@ -80,6 +81,8 @@ def stage_run(plan: Plan, configuration: Configuration, seed: int, folder: Path)
         # Robots first: where they start must not depend on the docks that are compared.
         robots, world = _robots(plan, conditions, site)
         world = _with_docks(world, conditions.docks)
+        if drawn := draw_people(site, conditions.pedestrians, seed):
+            world = world.model_copy(update={'people': (*world.people, *drawn)})
         (folder / 'world.yaml').write_text(world_text(world), encoding='utf-8')
         team = _team(plan, conditions, configuration, robots)
         if plan.health:

@@ -145,8 +145,7 @@ class Pedestrians:
     """
 
     def __init__(self, world: World, period_s: float = 0.02) -> None:
-        shut = frozenset(door.name for door in world.doors if not (door.is_open or door.automatic))
-        router = Router(world, shut) if world.people else None
+        router = router_for_people(world) if world.people else None
         self._walkers = [_Walker(world, router, one, period_s) for one in world.people if router]
         self.levels = [one.level for one in self._walkers]
         self.poses: Array = np.array([(*x.way[0][0], 0.0) for x in self._walkers]).reshape(-1, 3)
@@ -165,6 +164,11 @@ class Pedestrians:
             others = np.vstack((robots, np.delete(self.poses[:, :2], number, axis=0)))
             beside = robots[[one == walker.level for one in levels]] if levels else robots
             walker.walk(now_s, self.poses[number], others, beside)
+
+
+def router_for_people(world: World) -> Router:
+    """Return a router that avoids the doors which would have to be opened by hand."""
+    return Router(world, frozenset(x.name for x in world.doors if not (x.is_open or x.automatic)))
 
 
 def _metres(points: Array, to: Array | tuple[float, float]) -> Array:
