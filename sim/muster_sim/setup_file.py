@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from itertools import combinations
 from pathlib import Path
 
+from muster.core.floor.people import PeopleConfig
 from muster.core.loads import capacity_of
 from muster.core.types import ConfigurationError, separation
 from muster.models.serving.ladder_file import LadderFile, camera_ladders
@@ -116,6 +117,7 @@ def read_setup(
         with_window=with_window,
         command_timeout_s=described.coordination.command_timeout_s,
         vehicles=tuple(_vehicles(described, place)),
+        people=described.people and PeopleConfig(**described.people.model_dump()),
     )
 
 

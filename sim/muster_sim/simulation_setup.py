@@ -8,6 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import Literal
 
+from muster.core.floor.people import PeopleConfig
 from muster.core.types import ConfigurationError
 from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.robots.battery_traits import (
@@ -110,6 +111,8 @@ class Setup:
     """[s] without a velocity command after which a robot brakes."""
     vehicles: tuple[VehicleStart, ...] = ()
     handling: Handling = field(default_factory=Handling)
+    people: PeopleConfig | None = None
+    """With it, robots are told of people on a topic of their own, and only of those in sight."""
 
     def __post_init__(self) -> None:
         if not (self.world.levels or self.world.maps):

@@ -18,6 +18,7 @@ from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.world_file import World
+from muster_sim import rotations
 from muster_sim.scene.props import OBSTACLE_POINTS
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
@@ -133,16 +134,22 @@ def read_reel(path: Path) -> tuple[Scene, NDArray[np.void]]:
 
 
 def true_positions(
-    path: Path, with_people: bool = False
+    path: Path, with_people: bool = False, with_states: bool = False
 ) -> tuple[list[str], NDArray[np.float64], NDArray[np.float32]]:
     """The robots' names, the time of each frame, and x and y of each robot in each frame.
 
     Levels lie side by side, so robots on different levels are far apart. `with_people` adds the
-    positions of the people after those of the robots.
+    positions of the people after those of the robots. `with_states` adds a row for each door, and
+    a third column: the yaw of a robot or a person, or how far a door is open.
     """
     scene, frames = read_reel(path)
     bodies = ('position', 'people') if with_people else ('position',)
     positions = np.concatenate([frames[one][:, :, :2] for one in bodies], axis=1)
+    if with_states:
+        yaws = rotations.yaw(frames['orientation'].reshape(-1, 4)).reshape(len(frames), -1)
+        states = np.hstack((yaws, *[frames['people'][:, :, 2]] * with_people, frames['doors']))
+        positions = np.pad(positions, ((0, 0), (0, frames['doors'].shape[1]), (0, 0)))
+        positions = np.dstack((positions, states))
     return [name for name, _ in scene.robots], frames['time_s'], positions
 
 

@@ -88,7 +88,8 @@ TOPICS = {
             me.robot,
             me.sensing_range_m(),
             me.setup.layout,
-            with_people='neighbours' not in me.setup.robots[me.robot].camera_topics,
+            with_people=me.setup.people is None
+            and 'neighbours' not in me.setup.robots[me.robot].camera_topics,
         ),
     ),
     'level': Topic(

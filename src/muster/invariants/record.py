@@ -79,6 +79,8 @@ OFFLINE_MOTION_JUDGED = 'offline_motion_judged'
 """How the simulated bodies moved without radio; data holds the fields of a `Verdict`."""
 DELIVERIES_JUDGED = 'deliveries_judged'
 """Whether the simulated loads have arrived; data holds the fields of a `Verdict`."""
+ENCOUNTERS_JUDGED = 'encounters_judged'
+"""How the simulated bodies moved among people; data holds the fields of a `Verdict`."""
 CAMERA_RESULT = 'camera_result'
 """subject = robot; data: a `CameraResult`."""
 CAMERA_JUDGED = 'camera_judged'

@@ -13,6 +13,7 @@ from typing import Any
 import msgspec
 
 from muster.core.allocation.mission_profile import kinds_of
+from muster.core.floor.people import PeopleConfig
 from muster.core.loads import HANDLING
 from muster.core.types import ConfigurationError
 from muster.dashboard.recorder import Recorder
@@ -22,14 +23,17 @@ from muster.invariants.deliveries import DeliveryLog
 from muster.invariants.record import (
     COMMANDS_MEASURED,
     DELIVERIES_JUDGED,
+    ENCOUNTERS_JUDGED,
     OFFLINE_MOTION_JUDGED,
     RADIO_CHANGED,
     SEPARATION_MEASURED,
 )
 from muster.invariants.separation import Separation, measure_separation
+from muster.models.serving.ladder_file import camera_ladders
 from muster.runtime.files.scenario_file import Scenario
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
+from muster.scenarios.play.encounters import judge_encounters
 from muster.scenarios.play.offline_motion import judge_offline_motion
 from muster.scenarios.runs.team_run import TeamRun
 from muster.simulation.coverage import marks_of
@@ -63,6 +67,31 @@ def note_offline_motion(
             frames = read_film('true_positions', film), read_film('command_ages', film)[2]
             verdict = judge_offline_motion(changes, *frames, marks, retreat_m, rate)
             recorder.note(OFFLINE_MOTION_JUDGED, data=msgspec.to_builtins(verdict))
+
+
+def note_encounters(
+    recorder: Recorder, team: Team, team_file: Path, world: World, film: Path | None
+) -> None:
+    """Record whether robots have kept from people (I22).
+
+    Left out are sites with several levels, and robots that find people with a camera ladder.
+    """
+    if team.people is None or not world.people or len(world.levels) > 1:
+        return
+    bodies = {
+        robot.name: team.body_of(robot)
+        for robot in team.robots
+        for ladders in [camera_ladders(team.ladders_of(robot), team_file.parent)]
+        if not any(one.camera and one.camera.neighbours for one in ladders)
+    }
+    with suppress(ConfigurationError):  # The verdict on I9 reports an unreadable film.
+        frames = read_film('true_positions', film, with_people=True, with_states=True)
+        config = PeopleConfig(**team.people.model_dump())
+        verdict = judge_encounters(
+            frames, read_film('command_ages', film)[2], world, bodies, config
+        )
+        if verdict.checked:
+            recorder.note(ENCOUNTERS_JUDGED, data=msgspec.to_builtins(verdict))
 
 
 def note_deliveries(run: TeamRun, world: World, scenario: Scenario, log: DeliveryLog) -> None:

@@ -35,6 +35,7 @@ from muster.scenarios.play.cameras import CameraRecorder
 from muster.scenarios.play.director import Director, random_kill
 from muster.scenarios.play.ground_truth import (
     note_deliveries,
+    note_encounters,
     note_ground_truth,
     note_offline_motion,
 )
@@ -159,6 +160,7 @@ def _play(run: TeamRun, board: Board, view: View, director: Director) -> None:
     note_ground_truth(run.recorder, run.plan.team, run.plan.simulator.film)
     simulator, world = run.plan.simulator, read_team(run.plan.team_file)[1]
     note_offline_motion(run.recorder, run.plan.team, world, simulator.film, simulator.rate)
+    note_encounters(run.recorder, run.plan.team, run.plan.team_file, world, simulator.film)
     note_deliveries(run, world, director.scenario, player.loads.log)
     cameras.judge()
     run.recorder.note(RUN_ENDED, detail=ending)

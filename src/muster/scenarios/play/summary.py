@@ -21,6 +21,7 @@ from muster.invariants.record import (
     ALERT_RAISED,
     CAMERA_JUDGED,
     DELIVERIES_JUDGED,
+    ENCOUNTERS_JUDGED,
     FAULT_INJECTED,
     OFFLINE_MOTION_JUDGED,
     PROCESS_EXITED,
@@ -42,7 +43,7 @@ from muster.scenarios.play.requests import RequestLine, cancelled_by
 from muster.simulation.vehicles.vehicle import TOUCHED
 
 T = TypeVar('T')
-INVARIANTS = tuple(f'I{number}' for number in range(1, 22))
+INVARIANTS = tuple(f'I{number}' for number in range(1, 23))
 SENSORS = Sensors(pose_error_m=0.01)
 """Those of the physics simulation."""
 NEWS_S = 1.0
@@ -197,7 +198,9 @@ def summarise(history: History) -> RunSummary:
     end = history[-1].at
     verdicts = check_all(history, facts.bounds)
     verdicts += tuple(check_separation(one) for one in history if one.kind == SEPARATION_MEASURED)
-    verdicts += _decoded(history, Verdict, OFFLINE_MOTION_JUDGED, DELIVERIES_JUDGED)
+    verdicts += _decoded(
+        history, Verdict, OFFLINE_MOTION_JUDGED, DELIVERIES_JUDGED, ENCOUNTERS_JUDGED
+    )
     cameras = _decoded(history, CameraWalk, CAMERA_JUDGED)
     by_camera = ' Those with a camera ladder for people sensed them only by that.'
     summary = RunSummary(
