@@ -117,7 +117,7 @@ def read_setup(
         with_window=with_window,
         command_timeout_s=described.coordination.command_timeout_s,
         vehicles=tuple(_vehicles(described, place)),
-        people=described.people and PeopleConfig(**described.people.model_dump()),
+        people=PeopleConfig(**described.people.model_dump()) if described.people else None,
     )
 
 

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 import pybullet
 
 from muster.runtime.files.world_file import World
@@ -31,8 +33,8 @@ class People(Pedestrians):
         """What each of Bullet's bodies is called."""
         return {body: f'person {number}' for number, body in enumerate(self._bodies)}
 
-    def tick(self, now_s: float, robots: Array) -> None:
-        super().tick(now_s, robots)
+    def tick(self, now_s: float, robots: Array, levels: Sequence[str] = ()) -> None:
+        super().tick(now_s, robots, levels)
         for number, body in enumerate(self._bodies):
             x, y, yaw = self.poses[number].tolist()
             ground = float(self._ground.height(self.poses[number : number + 1, :2])[0])

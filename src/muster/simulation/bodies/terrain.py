@@ -86,7 +86,7 @@ class Terrain:
         """The names of the world's own people."""
         self.people = dict(self._walker_poses())
         """Where everybody truly is, by name. A caller may add, move and remove its own."""
-        self.people_sensor = people and PeopleSensor(world, people)
+        self.people_sensor = PeopleSensor(world, people) if people else None
         if world.people or people:
             agenda.after(TICK_S, self._move_people)
 
