@@ -3,6 +3,9 @@
 
 """Rungs with other output types, and the options of their execution providers."""
 
+import os
+import time
+
 import numpy as np
 import onnx
 import onnxruntime
@@ -12,6 +15,7 @@ from onnx import TensorProto
 from tiny_models import write_onnx
 
 from muster.core.types import ConfigurationError
+from muster.models.serving import model_process, priority
 from muster.models.serving.respondent import Respondent
 
 TYPES = {'float': TensorProto.FLOAT, 'double': TensorProto.DOUBLE, 'int64': TensorProto.INT64}
@@ -81,3 +85,10 @@ def test_a_rung_is_left_out_after_its_load_time(tmp_path):
     file = write_casts(tmp_path, 'float', in_process=False, load_s=0.001)
     with pytest.raises(ConfigurationError, match=r'0\.001 s'):
         Respondent(file)
+
+
+def test_waiting_for_a_processor_does_not_count_as_load_time(tmp_path, monkeypatch):
+    assert priority.queued_s(os.getpid()) >= 0.0 == priority.queued_s(0)
+    monkeypatch.setattr(model_process, 'queued_s', lambda pid: time.monotonic())
+    with Respondent(write_casts(tmp_path, 'float', in_process=False, load_s=0.001)) as starved:
+        assert starved.rungs and not starved.left_out

@@ -80,7 +80,8 @@ class RungEntry(Strict):
     """Options for ONNX Runtime, by provider as it is spelled under `providers`."""
     load_s: float = Field(default=60.0, gt=0, allow_inf_nan=False)
     """[s] that loading the model may take, and with `providers` the first call of each shape. With
-    TensorRT, which builds an engine then, the default is 1,800."""
+    TensorRT, which builds an engine then, the default is 1,800. Waiting for a processor while
+    loading does not count."""
     threads: int = Field(default=1, ge=1, le=256)
     """Threads of ONNX Runtime for one call."""
     size: str | None = Field(default=None, pattern=SIZE)

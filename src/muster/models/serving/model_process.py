@@ -18,6 +18,7 @@ from muster.models.selection.state import RecurrentState
 from muster.models.selection.verdict import Shapes, Values
 from muster.models.serving.messages import Load, Loaded, Reply
 from muster.models.serving.model_line import ModelLine
+from muster.models.serving.priority import queued_s
 
 HUNG_S = 1.0
 """[s] without a reply after which a process is replaced."""
@@ -92,13 +93,17 @@ class ModelProcess:
         return 0 if self._loaded is None else self._loaded.memory_bytes
 
     def load(self, within_s: float) -> Loaded:
-        """Wait until the model is loaded, or tell why it is not."""
+        """Wait until the model is loaded, or tell why it is not.
+
+        Time in which its process waits for a processor does not count. A robot is busiest while
+        it starts, and would otherwise lose its best rung for good.
+        """
         self.wanted_at = time.monotonic()
         self.is_ready()
         if self._next is not None:
             self._line, self._next = self._next.result(), None
-        model, until = self._model.model, time.monotonic() + within_s
-        patience_s = min(SLOW_S, within_s)
+        model, until = self._model.model, time.monotonic() + within_s - queued_s(self.pid)
+        patience_s, has_warned = min(SLOW_S, within_s), False
         while self._loaded is None:
             try:
                 message = self._line.hear(patience_s)
@@ -107,10 +112,12 @@ class ModelProcess:
             if message is not None:
                 self._take(message)
                 continue
-            patience_s = until - time.monotonic()
+            patience_s = until + queued_s(self.pid) - time.monotonic()
             if patience_s <= 0.0:
                 return Loaded(trouble=f'{model} does not load within {within_s:g} s')
-            _log.warning('%s is still being loaded, and has %.0f s left', model, patience_s)
+            if not has_warned:
+                _log.warning('%s is still being loaded, and has %.0f s left', model, patience_s)
+            has_warned = True
         return self._loaded
 
     def rest(self) -> None:

@@ -12,6 +12,7 @@ import os
 import platform
 import signal
 import struct
+from pathlib import Path
 
 import psutil
 
@@ -28,6 +29,14 @@ PAUSE_EVERY_S = 0.001
 def is_ordinary() -> bool:
     """Whether the calling thread takes turns with everybody else."""
     return os.sched_getscheduler(0) & ~os.SCHED_RESET_ON_FORK == os.SCHED_OTHER
+
+
+def queued_s(pid: int) -> float:
+    """[s] for which a process's main thread has waited for a processor; 0 if that is not known."""
+    try:
+        return 1e-9 * int(Path(f'/proc/{pid}/schedstat').read_text(encoding='ascii').split()[1])
+    except OSError:
+        return 0.0
 
 
 def move_to_background(pid: int) -> None:
