@@ -100,7 +100,7 @@ class PeopleKeeper:
             detail = f'a person is in the way: {step.detail}'
             return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
         metres = self._config.separation_m
-        spot = spots and self._giving_way.spot(step, view, spots, metres, self._now)
+        spot = self._giving_way.spot(step, view, spots, metres, self._now) if spots else None
         if spot != self.wait_at:  # The body now heads elsewhere, which may be allowed.
             self.wait_at, self._stopped = spot, None
         if self.wait_at is not None:
