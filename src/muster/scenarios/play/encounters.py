@@ -42,6 +42,7 @@ def judge_encounters(
     Parameters
     ----------
     film : the robots, the times, and the true positions with people and states.
+    command_ages : read after those, so there may be more frames of them.
     """
     robots, times, rows = film
     offences: list[Offence] = []
@@ -53,7 +54,7 @@ def judge_encounters(
     sensor, level = PeopleSensor(world, config), world.level_of('')
     leaves, count = list(map(world.leaf, world.doors)), len(robots) + len(world.people)
     velocities = _velocities(times, rows[:, : len(robots), 0] + 1j * rows[:, : len(robots), 1])
-    velocities[command_ages[:, :, 1] > BRAKES_S] = 0.0
+    velocities[command_ages[: len(times), :, 1] > BRAKES_S] = 0.0
     for now, frame, speeds in zip(times.tolist(), rows.tolist(), velocities.tolist(), strict=True):
         poses = [Pose2D(x, y, yaw, level) for x, y, yaw in frame[:count]]
         people = {f'person_{n}': at for n, at in enumerate(poses[len(robots) :])}
