@@ -38,8 +38,11 @@ def test_people_are_among_the_neighbours_once():
         assert xs_of(view.neighbours) == [3.0, 3.2, 4.0, 6.0]
 
 
-def test_without_the_section_people_are_only_neighbours():
+def test_without_the_section_the_topic_is_read_only_as_a_named_sensor():
     with lone_robot() as robot:
+        tell(robot, 'people', 3.0)
+        assert not robot.body.view(robot.now).neighbours
+        robot.body.require(['people'])
         tell(robot, 'people', 3.0)
         view = robot.body.view(robot.now)
         assert view.people is None and xs_of(view.neighbours) == [3.0]

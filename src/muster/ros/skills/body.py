@@ -142,6 +142,8 @@ class Body:
         self.needs_battery = names.BATTERY in topics
         for topic, watch in self._watches.items():
             watch.is_expected |= topic in topics
+        if names.PEOPLE in topics:
+            self.detections.listen_for_people()
 
     def wait_for(self, source: str) -> None:
         """Stay fit while this camera ladder makes the body stand for a short time."""

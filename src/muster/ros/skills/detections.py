@@ -81,8 +81,8 @@ class Detections:
         self._looking: Subscription | None = None
         self._sightings: Publisher | None = None
         self._memory = PeopleMemory()
-        for topic in (names.NEIGHBOURS, names.PEOPLE):
-            self._subscribe(PoseArray, topic, partial(self._hear, topic))
+        self._people_input: Subscription | None = None
+        self._subscribe(PoseArray, names.NEIGHBOURS, partial(self._hear, names.NEIGHBOURS))
         self._subscribe(SensedObjects, names.OBJECTS, self._on_objects)
 
     def _subscribe(self, kind: type, topic: str, hear: Callable[[Any, float], None]) -> Any:
@@ -114,6 +114,14 @@ class Detections:
         watch = self.watches[names.PEOPLE]
         watch.is_required = keeps_separation
         watch.is_expected |= keeps_separation and watch.was_heard
+        if tells_people:
+            self.listen_for_people()
+
+    def listen_for_people(self) -> None:
+        """A team whose files do not ask for people may use a topic of that name otherwise."""
+        if self._people_input is None:
+            hear = partial(self._hear, names.PEOPLE)
+            self._people_input = self._subscribe(PoseArray, names.PEOPLE, hear)
 
     def note_pose(self, pose: Pose2D, base_frame: str, stamp_s: float) -> None:
         """Take the robot's newest pose, with the child frame and the stamp of its odometry."""
@@ -189,10 +197,8 @@ class Detections:
     def doubts(self) -> Iterator[str]:
         """Describe the detectors whose delays cannot be told from their stamps."""
         ages = {name: one.age for name, one in self.watches.items() if name != CAMERA}
-        limit_s = max(self._limit_s, self._sight_max_age_s)
         for topic, age in (*ages.items(), (names.SIGHTINGS, self._sight_age)):
-            most_s = limit_s if topic == names.SIGHTINGS else self._limit_s
-            is_behind = most_s < age.least_s < math.inf
+            is_behind = topic in ages and self._limit_s < age.least_s < math.inf
             if problem := age.problem or is_behind * f'is always late, or {OTHER_CLOCK}':
                 yield f'{self._node.resolve_topic_name(topic)} {problem}'
 
