@@ -20,7 +20,7 @@ from muster.core.floor.messages import FloorGrant, Immobility, Stall, Strip
 from muster.core.ledger.state import DOCK, TOOL, ZONE
 from muster.core.progress.failures import RepeatedFailures
 from muster.core.progress.headway import Headway
-from muster.core.progress.monitor import PERIOD_S
+from muster.core.progress.monitor import IN_TRAFFIC, PERIOD_S
 from muster.core.progress.obstructions import wait_for
 from muster.core.progress.recovery import STALL_S, expected_s
 from muster.core.types import OUT_OF_RETRIES, STOPPED, STUCK, Instant, Outcome, Pose2D
@@ -64,7 +64,7 @@ class Waiting:
         self._goal: object = None
         self._immobile_since = math.inf
         self._waited_s = 0.0
-        self._obstructed_at = self._stood_by_choice_at = -math.inf
+        self._obstructed_at = self._stood_by_choice_at = self._queued_at = -math.inf
 
     def tick(self, standstill: Wait | None, now: Instant) -> None:
         """Update `wait`, given why the body must stand."""
@@ -172,8 +172,7 @@ class Waiting:
         report, request = self._state.report, self.body.floor
         goals = request.goals if request is not None else None
         # Another attempt at an errand is no progress, and neither is another free spot.
-        gives_way = self.body.wait is not None and self.body.wait.kind is WaitKind.PERSON
-        if goals != self._goals and not (gives_way or (goals and self._is_before_zone(goals))):
+        if goals != self._goals and not (goals and self._is_before_zone(goals)):
             self._goal = goals and goals.centimetres[-2:]
         self._goals, goal = goals, None if running.errand in TO_ANY_SPOT else self._goal
         aim = running.task_id, running.errand or running.attempt, goal
@@ -209,6 +208,14 @@ class Waiting:
             self._stood_by_choice_at = now
         elif cause is not None and cause.kind is WaitKind.PARTNER and not self._goals:
             last = None  # A follower has no route of its own to wait for.
+        if wait is not None and wait.kind in IN_TRAFFIC:
+            self._queued_at = now
+        elif (
+            cause is not None
+            and cause.kind is WaitKind.OBSTACLE
+            and now - self._queued_at < STALL_S
+        ):
+            cause = None  # The queue explains its stall, and not what it brushes as it sets out.
         held_up_s = min(stalled_s, now - self._stood_by_choice_at)
         if wait is not None and wait.kind is WaitKind.OBSTACLE:
             self._obstructed_at = now
