@@ -9,19 +9,23 @@ must be able to leave. If somebody comes up to the waiting robot, it moves on to
 
 from __future__ import annotations
 
+import cmath
 import itertools
+import math
 from collections.abc import Sequence
 
 import numpy as np
 
 from muster.core.floor import geometry
 from muster.core.floor.config import FloorConfig
+from muster.core.floor.people import PeopleConfig
 from muster.core.traffic.spots import Spots, is_taken
 from muster.core.types import Pose2D, separation
 from muster.execution.people.speed import COMING_SPEED
 from muster.execution.people.tracks import PeopleTracks, Track
+from muster.execution.route_follower import TURN_LIMIT
 from muster.execution.safeguards.rule_keeper import RuleKeeper
-from muster.execution.skills import BodyView, SkillStep
+from muster.execution.skills import BodyView, SkillStep, Twist2D
 
 IN_WAY_M = 0.75
 """[m] from a stop or a path within which a person is in a robot's way."""
@@ -33,6 +37,8 @@ ROOM_M = 1.15
 CLEARS_M = 1.0
 """[m] of a narrow place that a robot would rather finish than back out of."""
 PROBE_M = 0.25
+MOVING = 0.1
+"""[m/s and rad/s] from which a body walks or turns."""
 HIDDEN_S = 8.0
 """[s] for which a robot goes on waiting for somebody whom it no longer sees from its spot."""
 
@@ -41,9 +47,9 @@ class GivingWay:
     """Of one body."""
 
     def __init__(
-        self, people: PeopleTracks, body: FloorConfig, rules: RuleKeeper, sight_m: float
+        self, people: PeopleTracks, body: FloorConfig, rules: RuleKeeper, config: PeopleConfig
     ) -> None:
-        self._people, self._body, self._rules, self._sight_m = people, body, rules, sight_m
+        self._people, self._body, self._rules, self._config = people, body, rules, config
         self._spot: Pose2D | None = None
         self._left: list[Pose2D] = []
         """The spots on which the body has been in somebody's way during this wait."""
@@ -75,6 +81,8 @@ class GivingWay:
         person = self._in_way(stop, here, spots, separation_m)
         if person is not None:
             self._awaited = person, now
+        elif self._spot is not None and self.turn(here) and _is_moving(view.velocity):
+            self._awaited = self._awaited[0], now  # It has yet to turn round and look.
         elif not self._is_hidden(now):
             self._spot = None
             return None
@@ -95,8 +103,15 @@ class GivingWay:
         self._spot = found or self._spot or here
         return self._spot
 
+    def turn(self, here: Pose2D) -> float:
+        """Return the rate [rad/s] that brings the awaited person well into view; 0 if they are."""
+        bearing = cmath.phase((self._awaited[0] - _point(here)) / cmath.rect(1.0, here.yaw))
+        unseen = math.radians(360.0 - self._config.view_deg) / 2
+        is_in_view = not unseen or abs(bearing) < (math.pi - unseen) / 2
+        return 0.0 if is_in_view else math.copysign(TURN_LIMIT, bearing)
+
     def _sees(self, spot: Pose2D, person: complex, spots: Spots) -> bool:
-        if abs(person - _point(spot)) > self._sight_m - PROBE_M:
+        if abs(person - _point(spot)) > self._config.sight_m - PROBE_M:
             return False
         line = np.linspace((spot.x, spot.y), (person.real, person.imag), 100)
         return bool(spots.clearance(line, spot.level).min() > 0.0)
@@ -154,6 +169,10 @@ class GivingWay:
             and spots.clearance(line, here.level).min() >= self._body.radius_m
             and not (self._rules.bars([start, end]) or spots.is_against_traffic(here, spot))
         )
+
+
+def _is_moving(velocity: Twist2D) -> bool:
+    return math.hypot(velocity.vx, velocity.vy, velocity.wz) > MOVING
 
 
 def _path_to(stop: Pose2D, step: SkillStep, here: Pose2D, metres: float) -> list[complex]:

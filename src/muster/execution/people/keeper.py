@@ -28,7 +28,7 @@ from muster.execution.people.speed import (
 from muster.execution.people.tracks import PeopleTracks
 from muster.execution.safeguards.obstacle_stop import LEAST_SPEED
 from muster.execution.safeguards.rule_keeper import RuleKeeper
-from muster.execution.skills import STANDING, BodyView, SkillStep, Trouble
+from muster.execution.skills import STANDING, BodyView, SkillStep, Trouble, Twist2D
 from muster.execution.speed_limit import no_faster_than
 from muster.execution.values import replace
 from muster.runtime.files.floor import floor_of
@@ -55,7 +55,7 @@ class PeopleKeeper:
         self._config = self._team = config
         self._body, self._rules = body, rules
         self._people = PeopleTracks(config.speed)
-        self._giving_way = GivingWay(self._people, body, rules, config.sight_m)
+        self._giving_way = GivingWay(self._people, body, rules, config)
         self._stopped: tuple[Walk, float] | None = None
         """The walk that a person has stopped, and since when."""
         self._now = 0.0
@@ -105,6 +105,8 @@ class PeopleKeeper:
             self.wait_at, self._stopped = spot, None
         if self.wait_at is not None:
             step = replace(step, path=(self.wait_at,), stops=(self.wait_at,)).waiting(PERSON)
+            if step.command == STANDING:
+                step = replace(step, command=Twist2D(wz=self._giving_way.turn(view.pose)))
         if self._yields(view) and step.path:
             return replace(step, command=STANDING, path=(), stops=()).waiting(PERSON)
         return step
