@@ -28,8 +28,6 @@ from muster.runtime.separation import keeps_separation
 
 PATIENCE_S, STARTS_S = 2.0, 10.0
 """[s] that a problem lasts before its alert, and that drivers and models get to start."""
-DETECTORS = 'detectors'
-"""The source of the speed limit for old detections."""
 STATES = (names.IS_FALLEN, names.IS_HOLDING, names.IS_SITTING, names.LEVEL, names.POSE_ESTIMATE)
 REMEDIES = {
     'input_incompatible': '{}: it is not heard until that is changed',
@@ -108,7 +106,7 @@ class InputWatch:
         self._started_at = min(self._started_at, now)
         has_started, at, battery = now - self._started_at > STARTS_S, body.pose, body.battery
         has_lost_charge = battery.was_known and not battery.is_known(body.time())
-        body.note(DETECTORS, body.detections.handicap())
+        body.note('detectors', body.detections.handicap())
         found = {
             'input_incompatible': '; '.join(x for one in self.publishers for x in one.problems()),
             'sensor_ignored': self._sensors.ignored,
