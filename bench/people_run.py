@@ -75,16 +75,19 @@ class PeopleRun(TrafficRun):
             terrain._person_poses, terrain._people_levels = self._people.values, ['']
 
     def walking_times(self) -> tuple[float, float]:
-        """[s] of the people's finished walks, and of the same walks without robots."""
+        """[s] of the people's walks, and of the same walks without robots. An unfinished walk
+        counts once it has taken longer than it would."""
         if not isinstance(self.crowd, OrcaCrowd):
             return 0.0, 0.0
         alone = self._new_crowd()
         pairs = list(zip(self.crowd.people, alone.people, strict=True))
         for _ in range(round(2 * self.run.agenda.now / STEP_S)):
-            if all(len(b.trips_s) >= len(a.trips_s) for a, b in pairs):
+            if all(len(b.trips_s) > len(a.trips_s) for a, b in pairs):
                 break
             alone.step(())
         trips = [x for a, b in pairs for x in zip(a.trips_s, b.trips_s, strict=False)]
+        for a, b in pairs:
+            trips += [(a.walked_s, x) for x in b.trips_s[len(a.trips_s) :][:1] if a.walked_s > x]
         return sum(a for a, _ in trips), sum(b for _, b in trips)
 
     def _is_open(self, a: complex, b: complex) -> bool:

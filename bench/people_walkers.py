@@ -37,6 +37,8 @@ AT_M, TAKEN_M, BESIDE_M = 0.2, 0.6, 1.0
 """A person works at a place, or beside it if somebody else has taken it."""
 KEEPS_RIGHT = cmath.rect(1.0, -0.03)
 """Turns the preferred velocity, since ORCA cannot resolve an exactly head-on meeting."""
+STALLED = 0.001
+"""The share of the preferred speed below which ORCA has found no velocity."""
 GAP_S = 2.0
 """[s] without a sample after which a recorded person has left."""
 
@@ -82,7 +84,9 @@ class Pedestrian:
         self._spot = complex(ways.points[self._places[0]])
         self.state = Mover(self._spot, 0j)
         self._orca = _simulator(world)
-        self._works_s, self._walked_s = starts_s, 0.0
+        self._works_s = starts_s
+        self.walked_s = 0.0
+        """Of the walk that is under way."""
         self._mark = (math.inf, 0.0)
         """The metres left and the time of the walk, at the last progress."""
         self._squeezes_until_m = math.inf
@@ -95,18 +99,18 @@ class Pedestrian:
             return
         goal = self._places[(len(self.trips_s) + 1) % len(self._places)]
         target, left_m = self._target(goal)
-        self._walked_s += STEP_S
+        self.walked_s += STEP_S
         is_taken = any(abs(x.at - self._ways.points[goal]) < TAKEN_M for x in (*people, *robots))
         if left_m < (BESIDE_M if is_taken else AT_M):
-            self.trips_s.append(self._walked_s)
-            self._works_s, self._walked_s, self._spot = WORKS_S, 0.0, here
+            self.trips_s.append(self.walked_s)
+            self._works_s, self.walked_s, self._spot = WORKS_S, 0.0, here
             self._mark, self._squeezes_until_m = (math.inf, 0.0), math.inf
             self._move(0j, people, ())
             return
         if left_m < self._mark[0] - PROGRESS_M:
-            self._mark = (left_m, self._walked_s)
-        elif self._walked_s - self._mark[1] > PATIENCE_S:
-            self._mark, self._squeezes_until_m = (left_m, self._walked_s), left_m - SQUEEZE_M
+            self._mark = (left_m, self.walked_s)
+        elif self.walked_s - self._mark[1] > PATIENCE_S:
+            self._mark, self._squeezes_until_m = (left_m, self.walked_s), left_m - SQUEEZE_M
             self.squeezes += 1
         if left_m <= self._squeezes_until_m:
             self._squeezes_until_m = math.inf
@@ -143,7 +147,12 @@ class Pedestrian:
         orca.set_agent_pref_velocity(0, _pair(wanted))
         orca.do_step()
         at, velocity = orca.get_agent_position(0), orca.get_agent_velocity(0)
-        self.state = Mover(complex(at.x, at.y), complex(velocity.x, velocity.y))
+        here, state = self.state.at, Mover(complex(at.x, at.y), complex(velocity.x, velocity.y))
+        is_free = all(abs(one.at - here) > BESIDE_M for one in (*people, *robots))
+        if is_free and self.walked_s and abs(state.velocity) < STALLED * abs(wanted):
+            # RVO2 can give no velocity at all to an agent that touches a wall.
+            state = Mover(here + wanted * STEP_S, wanted)
+        self.state = state
 
 
 class OrcaCrowd:

@@ -84,3 +84,15 @@ def test_a_robot_in_an_aisle_delays_only_a_pedestrian_who_heeds_it(bench):
     assert walk(False) == (pytest.approx(8.4 / walkers.SPEED, abs=0.3), 0)
     seconds, squeezes = walk(True)
     assert seconds > 11 and squeezes == 1
+
+
+@pytest.mark.soak
+def test_a_pedestrian_who_was_pushed_against_a_wall_walks_on(bench):
+    pytest.importorskip('pyrvo')
+    walkers = bench('people_walkers')
+    world = World.model_validate(bench('floors').stubs(4)['world'])
+    one = walkers.Pedestrian(world, walkers.Ways(world), ['p6_6', 'p8_6'], True, 0.0)
+    one.state = walkers.Mover(8.149998664855957 + 7.79799747467041j, 0j)
+    for _ in range(100):
+        one.step((), ())
+    assert one.trips_s and not one.squeezes
