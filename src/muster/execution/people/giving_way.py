@@ -21,7 +21,7 @@ from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PeopleConfig
 from muster.core.traffic.spots import Spots, is_taken
 from muster.core.types import Pose2D, separation
-from muster.execution.people.speed import COMING_SPEED
+from muster.execution.people.speed import WALKING_SPEED
 from muster.execution.people.tracks import PeopleTracks, Track
 from muster.execution.route_follower import TURN_LIMIT
 from muster.execution.safeguards.rule_keeper import RuleKeeper
@@ -147,7 +147,7 @@ class GivingWay:
         if abs(foot - person.at) > IN_WAY_M or metres < PROBE_M:
             return False
         onward = (foot - before[-2]) or foot - before[0]
-        is_coming = -(person.velocity * onward.conjugate()).real > COMING_SPEED * abs(onward)
+        is_coming = -(person.velocity * onward.conjugate()).real > WALKING_SPEED * abs(onward)
         if not is_coming:
             return stays and spots.is_tight(_on_grid(foot, level))
         probes = np.arange(metres, min(CLEARS_M, metres - PROBE_M), -PROBE_M).tolist()

@@ -18,8 +18,8 @@ CLEARANCE_M = 0.1
 """[m] between the outlines of a body and a person that it walks towards."""
 SHARES = (1.0, 0.8, 0.6, 0.45, 0.3, 0.15)
 """Of a command's speed, tried in turn."""
-COMING_SPEED = 0.2
-"""[m/s] towards a body from which a person approaches it."""
+WALKING_SPEED = 0.2
+"""[m/s] from which a person walks."""
 MOMENTS = 8
 """At which a stop is compared with a person's way."""
 
@@ -57,14 +57,14 @@ def contact_speed(walk: Walk, tracks: Sequence[Track], age_s: float, body: Floor
 
 def _meets(at: complex, velocity: complex, speed: float, near_m: float, body: FloorConfig) -> bool:
     """Whether a body that walks along the real axis and then brakes comes near to a person who is
-    ahead of it."""
+    ahead of it, or who walks and so may get there."""
     stop_s = body.reaction_s + speed / body.deceleration
     if abs(at) > near_m + (speed + abs(velocity)) * stop_s:
         return False
     for seconds in (stop_s * number / MOMENTS for number in range(MOMENTS + 1)):
         braked_m = body.deceleration * max(0.0, seconds - body.reaction_s) ** 2 / 2
         offset = at + velocity * seconds - (speed * seconds - braked_m)
-        if offset.real > 0.0 and abs(offset) < near_m:
+        if abs(offset) < near_m and (offset.real > 0.0 or abs(velocity) > WALKING_SPEED):
             return True
     return False
 
@@ -73,14 +73,14 @@ def speed_near_people(
     walk: Walk, tracks: Sequence[Track], age_s: float, body: FloorConfig, config: PeopleConfig
 ) -> float:
     """Return the speed that keeps the separation. A body may creep away, over floor in its view,
-    from somebody who is not coming towards it."""
+    from somebody who stands. Where one who walks is by now is too uncertain."""
     limit = math.inf
     for one in tracks:
         spare_m, towards = abs(one.at - walk.at) - config.separation_m, walk.towards(one.at)
         speed = separating_speed(spare_m, towards, age_s, body, config.speed)
-        offset = walk.at - one.at
-        is_coming = (one.velocity * offset.conjugate()).real > COMING_SPEED * abs(offset)
-        may_creep = towards < 0.0 and not is_coming and _is_in_view(walk, config)
+        may_creep = (
+            towards < 0.0 and abs(one.velocity) < WALKING_SPEED and _is_in_view(walk, config)
+        )
         limit = min(limit, max(speed, CREEP_SPEED) if may_creep else speed)
     return limit
 

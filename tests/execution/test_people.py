@@ -15,7 +15,12 @@ from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig, separating_speed
 from muster.core.types import ConfigurationError, TaskState
 from muster.execution.people.corners import blind_corners
-from muster.execution.people.speed import Walk, speed_near_people, speed_within_sight
+from muster.execution.people.speed import (
+    Walk,
+    contact_speed,
+    speed_near_people,
+    speed_within_sight,
+)
 from muster.execution.people.tracks import Track
 from muster.execution.skills import SkillStep, Twist2D
 from muster.runtime.files.floor import floor_of
@@ -92,6 +97,13 @@ def test_a_body_creeps_away_only_over_floor_in_its_view():
         assert speed_near_people(walk, near, 0.1, body, config) == wanted
 
 
+@pytest.mark.parametrize('velocity', [1.2, 1.2j, 0.5 - 0.5j])
+def test_a_body_stands_while_somebody_walks_past_close_behind_it(velocity):
+    passing, walk = [Track(-0.3 + 0.3j, velocity, 0j, 0.0)], Walk(0j, 0.0, 1 + 0j, 0.3)
+    assert contact_speed(walk, passing, 0.1, FloorConfig()) == 0.0
+    assert speed_near_people(walk, passing, 0.1, FloorConfig(), PeopleConfig(1.0)) == 0.0
+
+
 @pytest.mark.parametrize('yaw', [0.0, 0.4, 2.0])
 def test_a_corner_slows_a_body_and_a_plain_wall_does_not(yaw):
     def speed(end_m, sight_m=5.0):
@@ -152,6 +164,7 @@ def test_a_robot_passes_behind_somebody_who_crosses(tmp_path):
         assert gaps.min() > 0.55 and where(team).real > ahead_m
 
 
+@pytest.mark.slow
 def test_a_robot_waits_beside_the_lane_for_its_stop_and_a_teammate_passes(tmp_path):
     with team_in(tmp_path, {}, starts=((0, 0, 0), (-1, 2, 0))) as team:
         team.place_person('ann', 'b')
@@ -205,6 +218,8 @@ def test_a_robot_that_the_separation_has_stopped_creeps_out_of_an_aisle(tmp_path
         assert where(team).real < 2 and speeds[gaps < 2.2].max() < CREEP_SPEED + 0.02
 
 
+@pytest.mark.slow
+@pytest.mark.sweep
 @pytest.mark.parametrize('people', [{}, {'separation_m': 1.0}, {'view_deg': 120}])
 def test_somebody_who_stands_in_an_aisle_closes_no_lane_and_uses_no_retry(tmp_path, people):
     with team_in(tmp_path, people, walls=AISLE, bounds=[-2, -1, 12, 1]) as team:
