@@ -13,7 +13,7 @@ import pytest
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig, separating_speed
-from muster.core.types import ConfigurationError, TaskState
+from muster.core.types import ConfigurationError, Outcome, TaskState
 from muster.execution.people.corners import blind_corners
 from muster.execution.people.speed import (
     Walk,
@@ -22,7 +22,7 @@ from muster.execution.people.speed import (
     speed_within_sight,
 )
 from muster.execution.people.tracks import Track
-from muster.execution.skills import SkillStep, Twist2D
+from muster.execution.skills import SkillStep, Trouble, Twist2D
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.testing import VirtualTeam
@@ -48,18 +48,31 @@ class Charge:
         return SkillStep(Twist2D(0.6))
 
 
+class GiveUp(Charge):
+    """A user's skill that takes whoever is near for a lasting obstacle."""
+
+    def step(self, body):
+        if not body.neighbours:
+            return SkillStep(outcome=Outcome.SUCCEEDED)
+        at, outcome = body.neighbours[0], Outcome.TASK_FAILED
+        return SkillStep(outcome=outcome, trouble=Trouble.WAY_BLOCKED, obstacle=at)
+
+
 def team_in(folder, people, starts=((0, 0, 0),), more=None, **world):
     team = {
         'team': 'among',
         'world': 'world.yaml',
         'robots': [{'name': f'r{n}', 'start': at} for n, at in enumerate(starts, 1)],
-        'skills': {'go_to': {}, 'charge_on': {}},
+        'skills': {'go_to': {}, 'charge_on': {}, 'give_up': {}},
         'people': people,
     }
     (folder / 'world.yaml').write_text(json.dumps(HALL | world))
     (folder / 'team.yaml').write_text(json.dumps(team | (more or {})))
     return VirtualTeam(
-        folder / 'team.yaml', skills={'charge_on': Charge}, start=1.8e9, strict=True
+        folder / 'team.yaml',
+        skills={'charge_on': Charge, 'give_up': GiveUp},
+        start=1.8e9,
+        strict=True,
     )
 
 
@@ -233,6 +246,18 @@ def test_somebody_who_stands_in_an_aisle_closes_no_lane_and_uses_no_retry(tmp_pa
         team.remove_person('ann')
         done = team.client.wait(task.id, timeout=60)
         assert (done.state, done.attempt) == (TaskState.DONE, 1)
+
+
+def test_a_skill_that_gives_up_before_a_person_fails_no_task(tmp_path):
+    with team_in(tmp_path, {}) as team:
+        team.place_person('ann', (1.0, 0.0))
+        team.run(1)
+        task = team.client.submit('give_up', ['c'], max_attempts=1)
+        team.run(5)
+        assert team.client.task(task.id).attempt > 1
+        assert not team.simulation.robots['r1'].coordinator.ledger.blockers
+        team.remove_person('ann')
+        assert team.client.wait(task.id).state is TaskState.DONE
 
 
 def test_a_wait_for_a_person_is_not_learned(tmp_path):
