@@ -252,7 +252,7 @@ def test_a_skill_that_gives_up_before_a_person_fails_no_task(tmp_path):
     with team_in(tmp_path, {}) as team:
         team.place_person('ann', (1.0, 0.0))
         team.run(1)
-        task = team.client.submit('give_up', ['c'], max_attempts=1)
+        task = team.client.submit('give_up', ['c'], retries=0)
         team.run(5)
         assert team.client.task(task.id).attempt > 1
         assert not team.simulation.robots['r1'].coordinator.ledger.blockers

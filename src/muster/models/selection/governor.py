@@ -35,8 +35,10 @@ TRIAL_S, FEWEST_TRIALS = 2.5, 3
 """A trial ends after so many seconds of computing, but no fewer calls."""
 MEMORY_S, FEWEST_CALLS, MOST_CALLS = 5.0, 8, 100
 """Likewise for the calls from which the computer's slowness is judged."""
-LATE_FACTOR = 2.0
-"""A camera's call that was given up is taken to need so many deadlines."""
+PACED_SHARE = 0.9
+"""`Caution.most_of_deadline` of a camera's ladder, for which a late call loses only one picture."""
+AFTER_LATE_SHARE = 0.4
+"""Of the time of a camera's rung whose call was given up, that its successor may need."""
 PAUSE_PERIODS = 1.5
 """Without a request, from which on the caller has paused."""
 
@@ -95,6 +97,8 @@ class Governor:
         self.rejected = 0
         """Outputs so far that were flawed other than by being late."""
         self.last_rejection = ''
+        if ladder.is_paced:
+            caution = replace(caution, most_of_deadline=max(caution.most_of_deadline, PACED_SHARE))
         self._caution = caution
         self._slowness = _slowness_for(ladder)
         self._patience = [caution.patience_s] * len(ladder.rungs)
@@ -198,7 +202,7 @@ class Governor:
             self._patience[rung] = self._caution.patience_s
         if not self._fits(rung, self._caution.most_of_deadline):
             return self._fall(now, f'the computer is {self.slowness:.3g} times slower than usual')
-        return None
+        return self._rise_untried(took_s, now) if self.ladder.is_paced else None
 
     def begin_request(self, now: float) -> None:
         """For callers that may pause, and to which no old answer is repeated: a pause after a good
@@ -257,6 +261,15 @@ class Governor:
             self._trials_passed = 0
         return found
 
+    def _rise_untried(self, took_s: float, now: float) -> Change | None:
+        """A trial that overlaps a camera's next picture slows both calls, and so would fail on a
+        computer that has recovered. Such a rung takes charge, and the pictures are its trial."""
+        better = self.trial(now)
+        gap_s = self.ladder.period_s * self.ladder.rungs[self.rung].every - took_s
+        if better is None or self._expected_s(better) <= gap_s:
+            return None
+        return self._change(better, now, 'it is expected to be in time again')
+
     def _correct_best(self, took_s: float) -> None:
         """A quicker call shows that the best rung was timed on a busy computer, as rungs that load
         side by side are. It might otherwise never be predicted to fit."""
@@ -293,7 +306,7 @@ class Governor:
         """A call that was given up does not tell how slow the computer is, and each further late
         rung would cost a camera another picture."""
         rungs, within = self.ladder.rungs, self._caution.most_of_deadline
-        most_s = within * rungs[self.rung].typical_s / LATE_FACTOR
+        most_s = AFTER_LATE_SHARE * rungs[self.rung].typical_s
         below = self._candidates(range(self.rung + 1, len(rungs)), now, within)
         return next(
             (x for x in below if rungs[x].typical_s <= most_s and rungs[x].every == 1), None
