@@ -159,7 +159,8 @@ def borrowed_bytes(
             requests.append(heard[0])
     timer.cancel()
     camera.shown, total, jpegs = None, 0, io.BytesIO()
-    time.sleep(ladder.max_age_s)  # until then, the node keeps its time for its own camera
+    # The node still takes its last picture, and then keeps its time for its own camera.
+    time.sleep(ladder.max_age_s + 3 * ladder.period_s)
     client = node.create_client(InferTensors, '/r1/infer_tensors', qos_profile=qos.REQUESTS)
     wait_for(client.service_is_ready, "the node's service")
     for scene, request in zip(scenes, requests, strict=True):

@@ -36,7 +36,7 @@ TRIAL_S, FEWEST_TRIALS = 2.5, 3
 MEMORY_S, FEWEST_CALLS, MOST_CALLS = 5.0, 8, 100
 """Likewise for the calls from which the computer's slowness is judged."""
 PACED_SHARE = 0.9
-"""`Caution.most_of_deadline` of a camera's ladder, for which a late call loses only one picture."""
+"""`Caution.most_of_deadline` for a camera, where a late call loses only one picture."""
 AFTER_LATE_SHARE = 0.4
 """Of the time of a camera's rung whose call was given up, that its successor may need."""
 PAUSE_PERIODS = 1.5
