@@ -190,7 +190,7 @@ def test_listed_slow_tests_take_turns_unless_they_are_asked_for(run_tier, tmp_pa
 
 def test_the_rotation_names_tests_that_exist(repository):
     for prefix in (*rotation.ONE_IN, *(one for each in rotation.ONE_OF.values() for one in each)):
-        path, _, test = prefix.partition('::')
+        path, _, test = prefix.partition('[')[0].partition('::')
         files = (one for one in (repository / 'tests').glob(f'{path}*') if one.suffix == '.py')
         assert any(f'def {test}' in one.read_text() for one in files), prefix
 

@@ -14,6 +14,7 @@ from muster.core.squads.sizes import SizeLimits
 from muster.core.types import RobotId, Stop, Submit, TaskSpec
 from muster.simulation import run as simulated
 from muster.simulation.faults import BodyFault, Crash, DiskFailure, Fault, Partition
+from muster.simulation.robot import replicas_of
 from muster.simulation.run import TeamRun
 
 SQUAD_2 = ('robot_4', 'robot_5', 'robot_6')
@@ -38,7 +39,9 @@ def squads(run: TeamRun, robots: tuple[RobotId, ...]) -> set[str]:
 
 def members(run: TeamRun) -> set[RobotId]:
     """Of all squads but the one that was lost, as their ledgers have them."""
-    ledgers = [run.shared.replicas(squad)[0].ledger for squad in ('squad_1', 'squad_3')]
+    ledgers = [
+        replicas_of(squad, run.robots.values())[0].ledger for squad in ('squad_1', 'squad_3')
+    ]
     return {robot for ledger in ledgers for robot in ledger.members}
 
 

@@ -12,6 +12,7 @@ from muster.core.coordinator.requests.rescue import STAND_BY
 from muster.core.types import TaskState
 from muster.simulation import run as simulated
 from muster.simulation.faults import BodyFault, Crash
+from muster.simulation.robot import replicas_of
 from muster.simulation.run import TeamRun
 
 
@@ -24,7 +25,7 @@ def test_a_robot_of_another_squad_comes_where_a_whole_squad_has_fallen(
     run = TeamRun(1, 6, 30.0, falls, squads=2, has_operators=False, has_zones=False)
     result = run.run()
     assert result.violation == ''
-    tasks = run.shared.replicas('simulated')[0].ledger.tasks.values()
+    tasks = replicas_of('simulated', run.robots.values())[0].ledger.tasks.values()
     assert {task.spec.kind for task in tasks} == {STAND_BY}
     assert {task.spec.parameters for task in tasks} == {f'{{"robot":"{one}"}}' for one in squad}
     assert {task.robot for task in tasks if task.state is TaskState.DONE} == {'squad_2'}
@@ -41,6 +42,6 @@ def test_company_still_comes_to_a_fallen_robot_that_has_fallen_silent(
     result = run.run()
     assert result.violation == ''
     assert result.bites['falls'] == 6
-    tasks = run.shared.replicas(group)[0].ledger.tasks.values()
+    tasks = replicas_of(group, run.robots.values())[0].ledger.tasks.values()
     about = [task for task in tasks if task.spec.parameters == '{"robot":"robot_1"}']
     assert [task.state for task in about] == [TaskState.DONE]

@@ -11,6 +11,7 @@ from muster.core.squads.sizes import SizeLimits
 from muster.core.types import RobotId, Stop, Submit, TaskSpec
 from muster.simulation import run as simulated
 from muster.simulation.faults import Crash
+from muster.simulation.robot import replicas_of
 from muster.simulation.run import TeamRun
 
 LOST = ('robot_1', 'robot_4', 'robot_7')
@@ -19,7 +20,7 @@ FOR_GOOD = 1000.0
 
 def voters(run: TeamRun) -> set[RobotId]:
     """By the newest log."""
-    newest = max(run.shared.replicas('simulated'), key=lambda one: one.applied_index)
+    newest = max(replicas_of('simulated', run.robots.values()), key=lambda one: one.applied_index)
     return set(newest.raft.membership.voters)
 
 
