@@ -38,6 +38,24 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   msg/TaskResponse.msg
   msg/TeamStatus.msg
   msg/Tensor.msg
+  msg/Position.msg
+  msg/LoadEvent.msg
+  msg/Load.msg
+  msg/LoadArray.msg
+  msg/StationValue.msg
+  msg/Station.msg
+  msg/StationArray.msg
+  msg/Lane.msg
+  msg/HelpRequest.msg
+  msg/Acknowledgement.msg
+  msg/Vehicle.msg
+  msg/Controls.msg
+  msg/Schedule.msg
+  msg/SavedJob.msg
+  msg/ScheduleArray.msg
+  msg/Wait.msg
+  msg/WaitArray.msg
+  msg/RequestRefusal.msg
   srv/ExplainTask.srv
   srv/Infer.srv
   srv/InferTensors.srv

@@ -1,0 +1,7 @@
+# The team's loads, by its leader, on change, latched.
+
+builtin_interfaces/Time stamp
+string leader                 # robot name
+uint64 term                   # Raft term of that leader; a former leader's message has a lower one
+uint64 log_index              # ledger position that this shows
+Load[] loads                  # those under way first
