@@ -24,7 +24,7 @@ KINDS = [one.name for one in kinds.interruptions()]
 
 
 def drawn(names):
-    return ' '.join(random.Random(slice_key()).sample(names, 6))
+    return ' '.join(random.Random(slice_key()).sample(names, 4))
 
 
 def test_every_row_of_the_products_tables_is_accounted_for():

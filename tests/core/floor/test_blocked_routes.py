@@ -5,6 +5,7 @@
 
 import pytest
 
+from muster.core import kernel
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.messages import FloorReport, FloorRequest, Strip
 from muster.core.site.rules import RouteConditions
@@ -30,6 +31,7 @@ def one_way_corridor(hall_m):
 
 
 @pytest.mark.parametrize('hall_m', [2.2, 3.4, 6.0])
+@kernel.quickened()
 def test_a_robot_does_not_pace_behind_one_that_queues_on_a_one_way_lane(hall_m):
     controller = TrafficController(floor_graph_of(one_way_corridor(hall_m), CONFIG), {}, 0.0)
     wishes = {'holder': (12, {'zone': 'z'}), 'queuer': (7.2, {'waits': True})}

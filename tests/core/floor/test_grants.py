@@ -96,7 +96,8 @@ class Rover:
 
 @pytest.mark.parametrize('seed', range(6))
 @pytest.mark.parametrize(
-    'is_compiled', [True, pytest.param(False, marks=(pytest.mark.slow, pytest.mark.sweep))]
+    'is_compiled',
+    [True, pytest.param(False, marks=(pytest.mark.slow, pytest.mark.sweep('long runs')))],
 )
 def test_held_floor_never_overlaps_under_loss_delay_and_changes_of_leader(seed, is_compiled):
     kernel.use_compiled(is_compiled)
