@@ -119,6 +119,7 @@ def test_only_ignored_fields_that_are_set_are_named(tmp_path: Path) -> None:
     assert line.startswith('world: parcels.mass_kg')
 
 
+@pytest.mark.slow
 def test_a_long_task_is_done_and_one_beyond_the_limit_is_not_done(tmp_path: Path) -> None:
     tasks = [GO | {'kind': 'hold', 'duration_s': 150}]
     assert took_s(stage_in(tmp_path, tasks=tasks, time_limit_s=200)) == pytest.approx(155, abs=1)

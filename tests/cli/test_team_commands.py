@@ -289,6 +289,7 @@ for words in sys.argv[2:]:
 """
 
 
+@pytest.mark.slow
 def test_a_computer_without_ros_watches_the_team_over_http(server):
     shown = {
         'submit go_to far --wait': 'task_0001',

@@ -26,6 +26,7 @@ def test_the_leader_hands_over_and_carries_a_load_across(tmp_path, squads):
         assert 0.3 < team.fastest < 0.43
 
 
+@pytest.mark.slow
 def test_voters_cross_in_turn(tmp_path):
     with Site(tmp_path, marked(), in_band) as team:
         names = 'r1', 'r2', 'r3'
@@ -34,6 +35,7 @@ def test_voters_cross_in_turn(tmp_path):
         )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ('kind', 'stops', 'seconds'),
     [
@@ -57,18 +59,20 @@ def test_a_robot_comes_out_although_its_link_had_lasted_far_into_the_area(tmp_pa
         assert_undisturbed(team, order)
 
 
+@pytest.mark.slow
 def test_a_robot_comes_out_before_its_lease_ends(tmp_path):
     with Site(tmp_path, marked(max_silence_s=50), in_band) as team:
         assert_undisturbed(team, team.client.submit('hold', ['middle'], duration_s=50))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize('squads', ['aaa', 'ababab'])
 def test_a_load_rides_a_lift_that_has_no_radio_even_with_open_doors(tmp_path, squads):
     with Site(tmp_path, HOUSE, in_cabin, squads) as team:
         assert_undisturbed(team, team.client.submit('carry_parcel', ['near', 'room']))
 
 
-@pytest.mark.parametrize('squads', ['aaaaa', 'abbcc'])
+@pytest.mark.parametrize('squads', ['aaaaa', pytest.param('abbcc', marks=pytest.mark.slow)])
 def test_work_is_taken_from_a_crossing_robot_only_after_its_lease(tmp_path, squads):
     with Site(tmp_path, marked(max_silence_s=40), in_band, squads) as team:
         order = team.client.submit('hold', ['middle'], duration_s=100)
@@ -81,6 +85,7 @@ def test_work_is_taken_from_a_crossing_robot_only_after_its_lease(tmp_path, squa
         assert not robot.coordinator.has_lease(robot.now().steady)
 
 
+@pytest.mark.slow
 def test_an_overdue_robot_is_named_although_its_teammates_have_restarted(tmp_path):
     with Site(tmp_path, marked(max_silence_s=60), in_band) as team:
         team.client.submit('hold', ['middle'], duration_s=100, robot='r1')

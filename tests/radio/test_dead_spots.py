@@ -35,6 +35,7 @@ def test_a_robot_retreats_slowly_and_the_spot_is_closed(tmp_path, squads, leads)
         assert len(team.alerts('dead_spot')) == 1
 
 
+@pytest.mark.slow
 def test_the_lack_of_a_leader_is_not_taken_for_a_dead_spot(tmp_path):
     with Site(tmp_path, squads='aaaaa', retreat_m=4) as team:
         order = team.client.submit('go_to', ['east'])
@@ -53,6 +54,7 @@ def test_a_retreat_ends_well_before_the_place_of_the_last_answer(tmp_path):
         assert team.offline_s['r1'] > 5
 
 
+@pytest.mark.slow
 def test_a_team_of_two_finds_the_spot_that_takes_its_leader(tmp_path):
     with Site(tmp_path, is_dead=in_band, squads='aa', retreat_m=4) as team:
         walk_in(team)
@@ -69,6 +71,7 @@ def test_a_retreat_is_no_longer_than_the_file_says(tmp_path):
         assert 0.2 < deepest - team.pose('r1').x < 0.65
 
 
+@pytest.mark.slow
 def test_a_load_is_carried_round_a_dead_spot(tmp_path):
     world = HALL | {
         'places': HALL['places'] | places(a=(3, 5), b=(14, 5)),
@@ -81,6 +84,7 @@ def test_a_load_is_carried_round_a_dead_spot(tmp_path):
         assert (team.task(order).attempt, team.count('parcel_left')) == (1, 0)
 
 
+@pytest.mark.slow
 def test_a_spot_is_forgotten_when_its_coverage_has_returned(tmp_path):
     with Site(tmp_path, is_dead=in_band, retreat_m=4) as team:
         order = walk_in(team)

@@ -44,6 +44,7 @@ def test_work_on_the_spot_resumes_and_the_gap_does_not_count_as_work(tmp_path):
         assert 4 < team.now - back_at < 15
 
 
+@pytest.mark.slow
 def test_queued_work_goes_at_once_and_begun_work_at_the_limit_whoever_leads(tmp_path):
     with Site(tmp_path, squads='aaaaa', work_wait_s=20) as team:
         order = holding(team, 60)
@@ -78,6 +79,7 @@ def test_nobody_waits_for_a_process_that_has_ended(tmp_path):
         assert team.task(order).crew != ('r1',)
 
 
+@pytest.mark.slow
 def test_a_robot_gives_its_load_up_when_the_team_stops_waiting(tmp_path):
     with Site(tmp_path, load_wait_s=10) as team:
         order = carrying(team)
@@ -90,6 +92,7 @@ def test_a_robot_gives_its_load_up_when_the_team_stops_waiting(tmp_path):
         assert team.count('parcel_left') == 1
 
 
+@pytest.mark.slow
 def test_repeated_restarts_raise_an_alert(tmp_path):
     with Site(tmp_path, work_wait_s=0) as team:
         order = holding(team, robot='r1')
@@ -102,6 +105,7 @@ def test_repeated_restarts_raise_an_alert(tmp_path):
         team.run_until(lambda: not team.alerts('task_keeps_restarting'), 5)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize('robot', ['r1', 'r2'])
 def test_a_pair_keeps_its_load_while_one_of_them_has_no_radio(tmp_path, robot):
     beam = {'name': 'beam', 'place': 'near', 'size': [2.2, 0.12, 0.12], 'carriers': 2}

@@ -83,6 +83,7 @@ def test_steps_without_a_stop_run_inside_a_marked_area(tmp_path, squads):
         assert team.locate_load('tote').place == 'middle'
 
 
+@pytest.mark.slow
 def test_work_that_outlasts_a_crossing_goes_on_at_its_place_and_heading(tmp_path):
     with Workshop(tmp_path, marked(max_silence_s=45), in_band) as team:
         order = team.client.submit('work', ['middle'], duration_s=22)
@@ -168,6 +169,7 @@ def stop_and_release(team):
     team.client.release_estop('r1')
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     'interrupt',
     [lambda team: team.gap(6, 'r1'), restart, stop_and_release],
@@ -201,6 +203,7 @@ def test_a_nearly_empty_robot_finishes_a_once_step_and_sits_where_it_has_radio(t
         team.run_until(lambda: metres(team.pose('r1'), -3) < 0.3, 30)
 
 
+@pytest.mark.slow
 def test_a_nearly_empty_robot_sits_down_during_an_evacuation(tmp_path):
     world = with_places(HALL, seat=(3, 2, 'seat', 'near'), out=(17, 0, 'evacuation', 'east'))
     with Workshop(tmp_path, world, members={'motion': BATTERY | {'sit_below': 0.05}}) as team:
@@ -223,6 +226,7 @@ def test_a_dead_spot_that_is_closed_bars_no_evacuation(tmp_path):
         team.run_until(lambda: team.pose('r1').x > 12, 30)
 
 
+@pytest.mark.slow
 def test_no_robot_walks_in_and_out_of_a_marked_area(tmp_path):
     world = with_places(marked(), out=(9, 2, 'evacuation', 'middle'))
     robots = [{'name': f'r{n + 1}', 'start': [*STARTS[n], 0]} for n in range(3)]
@@ -245,6 +249,7 @@ def test_a_robot_that_may_retreat_rides_an_unmarked_lift_only_with_radio(tmp_pat
         assert team.pose('r1').level == ('top' if has_radio else 'ground')
 
 
+@pytest.mark.slow
 def test_the_alert_names_the_marked_area_in_which_a_robot_has_lost_power(tmp_path):
     with Workshop(tmp_path, marked(max_silence_s=40), in_band) as team:
         team.client.submit('go_to', ['east'])
@@ -257,7 +262,8 @@ def test_the_alert_names_the_marked_area_in_which_a_robot_has_lost_power(tmp_pat
         assert not team.alerts('dead_spot')
 
 
-@pytest.mark.parametrize('squads', ['aaa', pytest.param('aaab', marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize('squads', ['aaa', 'aaab'])
 def test_a_place_does_not_move_under_a_robot_that_cannot_hear_of_it(tmp_path, squads):
     moved = json.dumps(
         marked() | {'places': HALL['places'] | {'middle': {'x': 9, 'y': 2}}}, indent=1
@@ -308,6 +314,7 @@ def test_the_brake_alone_ends_the_walk_back_between_two_steps(tmp_path):
         assert body.last.command == SkillStep().command
 
 
+@pytest.mark.slow
 def test_a_load_in_the_hands_of_a_stopped_robot_is_not_delivered(tmp_path):
     with Workshop(tmp_path, loads={'tote': 'near'}) as team:
         order = team.client.submit('carry_parcel', ['near', 'west'])

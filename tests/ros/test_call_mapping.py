@@ -111,6 +111,7 @@ def test_only_a_capable_robot_needs_the_type(team_file: Path) -> None:
     assert load(team_file, 'action: a, type: no_such_msgs/B', 'arms')[0] is None
 
 
+@pytest.mark.slow
 def test_check_and_rehearse_need_no_types(team_file: Path) -> None:
     team_file.write_text(
         team_file.read_text() + '  own: {ros: {action: a, type: no_msgs/B, goal: {at: $pose}}}\n'

@@ -147,6 +147,7 @@ def check_it_comes_back(team: DiskedTeam, former: str) -> None:
     team.close()
 
 
+@pytest.mark.slow
 def test_a_leader_on_a_full_disk_leaves_and_returns_when_there_is_room(
     small_disks: Path,
 ) -> None:

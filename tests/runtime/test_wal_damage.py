@@ -96,6 +96,7 @@ def test_an_acknowledged_block_that_reads_as_zeros_is_refused(
     assert refused > 100
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize('size', [16, 64])
 def test_a_block_that_the_disk_wrote_twice_is_refused_or_harmless(
     specimen: Specimen, size: int

@@ -152,6 +152,7 @@ def test_there_is_a_matrix_of_no_poses() -> None:
 # Lanes that close and open
 
 
+@pytest.mark.slow
 @given(roadmaps(), st.data())
 def test_after_any_closings_all_is_as_if_the_world_had_been_made_so(
     roadmap: Roadmap, data: st.DataObject

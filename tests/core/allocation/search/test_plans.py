@@ -64,6 +64,7 @@ def test_trades_keep_a_plan_sound_and_never_make_it_worse(problem: Problem, seed
     assert (len(plan.unassigned), plan.cost) <= (len(before.unassigned), before.cost)
 
 
+@pytest.mark.slow
 @settings(max_examples=20, deadline=None)
 @given(robots=st.integers(2, 4), tasks=st.integers(4, 10), seed=st.integers(0, 2**20))
 def test_no_two_robots_are_at_one_dock_at_once(robots: int, tasks: int, seed: int) -> None:
