@@ -5,6 +5,9 @@
 
 Each attempt's output and result are kept in build/release-check/COMMIT, so a stage that passes
 only when it is repeated is reported as such. The exit status is 0 once all stages have passed.
+
+The stages that fill every core come first. Those that wait for a clock follow, one at a time,
+while the slow tests in virtual time run beside them at idle priority, as in `tools/run_tests`.
 """
 
 from __future__ import annotations
@@ -12,16 +15,39 @@ from __future__ import annotations
 import argparse
 import fcntl
 import os
+import signal
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Collection, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
+from typing import IO
 
 ROOT = Path(__file__).resolve().parents[1]
 SHIFTS, SHIFTS_PER_STAGE = 100, 20
 FIRST_FRESH_SEED = 1_000_000
 """Above the seeds that tests use."""
+BACKGROUND = 'slow-background'
+"""Stages whose names begin so run one after the other, beside the stages that follow them."""
+OWN_STAGE = ('simulation', 'sim', 'cli')
+"""Folders with so many tests in virtual time that each is worth resuming after."""
+IDLE = """
+{ echo 19 >/proc/self/autogroup; } 2>/dev/null || true
+chrt --idle --pid 0 $$
+"""
+SLOW_TESTS = """
+export OMP_NUM_THREADS=1 OPENBLAS_NUM_THREADS=1
+test ! -e "$KEPT/all-have-run" || set -- --last-failed
+.venv/bin/python -m pytest -m 'slow and not soak' --no-rotation -o cache_dir="$KEPT/cache" \\
+    --junitxml "$KEPT/junit-$ATTEMPT.xml" "$@" {arguments} || {{
+    test $? != 1 || touch "$KEPT/all-have-run"
+    exit 1
+}}
+"""
+"""Once every test of a stage has run, a further attempt repeats only those that failed."""
 PIP_INSTALLATION = """
 .venv/bin/python -m venv "$SCRATCH/env"
 cd "$SCRATCH"
@@ -42,24 +68,35 @@ def stages_of(root: Path, commit: str) -> dict[str, str]:
     first = FIRST_FRESH_SEED + int(commit, 16) % 100_000 * SHIFTS
     scenarios = sorted(file.stem for file in root.glob('config/scenarios/*.yaml'))
     muster = '.venv/bin/muster'
+    workers = f'-n {min(len(os.sched_getaffinity(0)), 8)} --dist worksteal'
+    folders = {name: f'tests/{name}' for name in OWN_STAGE}
+    folders['others'] = ' '.join(f'--ignore {one}' for one in folders.values())
     return {
         'lint': 'make lint docs',
-        'coverage': 'tools/run_tests quick',
         'quick': 'tools/run_tests quick --no-rotation',
-        'slow': 'tools/run_tests slow --no-rotation',
-        **{
-            f'scenario-{name}': f'{muster} demo config/scenarios/{name}.yaml --no-view'
-            for name in scenarios
-        },
-        'mutants': 'make mutants MUTANT_ARGS=',
-        'interruptions': '.venv/bin/python bench/interruptions.py',
         **{
             f'shifts-{n}': f'{muster} simulate --group shifts --seeds {n}:{n + SHIFTS_PER_STAGE}'
             for n in range(first, first + SHIFTS, SHIFTS_PER_STAGE)
         },
+        'mutants': 'cd tools; ../.venv/bin/python -m mutants',
+        'interruptions': '.venv/bin/python bench/interruptions.py',
+        **{
+            f'{BACKGROUND}-{name}': IDLE + slow_tests(f'{workers} --part background {paths}')
+            for name, paths in folders.items()
+        },
+        'slow-timed': slow_tests(f'{workers} --part timed'),
+        'slow-team': slow_tests('--part team'),
+        **{
+            f'scenario-{name}': f'{muster} demo config/scenarios/{name}.yaml --no-view'
+            for name in scenarios
+        },
         'install-pip': PIP_INSTALLATION,
         'install-colcon': '.venv/bin/python -m pytest --soak tests/installation/test_colcon.py',
     }
+
+
+def slow_tests(arguments: str) -> str:
+    return SLOW_TESTS.format(arguments=arguments)
 
 
 def clean_commit(root: Path) -> str:
@@ -86,6 +123,9 @@ class ReleaseCheck:
         self.root = root
         self.commit = clean_commit(root)
         self.folder = root / 'build' / 'release-check' / self.commit
+        self._sessions: set[int] = set()
+        """Of the stages that run in the background, where Ctrl-C does not reach them."""
+        self._is_ending = False
 
     def logs(self, stage: str, result: str) -> list[Path]:
         return sorted(self.folder.glob(f'{stage}.*.{result}.log'))
@@ -98,9 +138,12 @@ class ReleaseCheck:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 raise RefusedError('another check runs in this clone; wait for it') from None
-            for stage, script in stages.items():
-                if not self.logs(stage, 'passed'):
-                    self._attempt(stage, script)
+            with ThreadPoolExecutor(1) as background:
+                try:
+                    self._run_open(stages, background)
+                except BaseException:
+                    self._end_background(background)
+                    raise
 
     def report(self, stages: Collection[str]) -> bool:
         """Print the result of each stage, and return whether all have passed."""
@@ -113,25 +156,70 @@ class ReleaseCheck:
             print(f'  {stage:24} {result}', *(log.relative_to(self.root) for log in failures))
         return all(self.logs(stage, 'passed') for stage in stages)
 
+    def _run_open(self, stages: Mapping[str, str], background: ThreadPoolExecutor) -> None:
+        begun = []
+        for stage, script in stages.items():
+            if self.logs(stage, 'passed'):
+                continue
+            if stage.startswith(BACKGROUND):
+                begun.append(background.submit(self._attempt, stage, script))
+            else:
+                self._attempt(stage, script)
+        for one in begun:
+            one.result()
+
+    def _end_background(self, background: ThreadPoolExecutor) -> None:
+        self._is_ending = True
+        background.shutdown(wait=False, cancel_futures=True)
+        for session in tuple(self._sessions):
+            with suppress(ProcessLookupError):
+                os.killpg(session, signal.SIGTERM)
+
     def _attempt(self, stage: str, script: str) -> None:
-        name = f'{stage}.{len(self.logs(stage, "*")) + 1}'
-        log = self.folder / f'{name}.unfinished.log'
+        number = len(self.logs(stage, '*')) + 1
+        log, began = self.folder / f'{stage}.{number}.unfinished.log', time.monotonic()
         print(f'{stage}: {log.relative_to(self.root)}', flush=True)
+        kept = self.folder / stage
+        kept.mkdir(exist_ok=True)
         with log.open('wb') as output, tempfile.TemporaryDirectory() as scratch:
             variables = {
                 **os.environ,
                 'PATH': f'{os.environ["PATH"]}:{self.root}/build/test-tools/bin',
                 'MUSTER_REQUIRE_TOOLS': '1',
                 'PYTEST_ADDOPTS': '',  # It could leave tests out.
+                'PYTHONDONTWRITEBYTECODE': '',
+                'ATTEMPT': str(number),
+                'KEPT': str(kept),
                 'SCRATCH': scratch,
                 'SOURCE_URL': f'git+{self.root.as_uri()}@{self.commit}',
             }
-            status = subprocess.call(
-                ['sh', '-exc', script], cwd=self.root, env=variables, stdout=output, stderr=output
-            )
+            status = self._call(script, variables, output, stage.startswith(BACKGROUND))
+        if self._is_ending:
+            return
         if clean_commit(self.root) != self.commit:
             raise RefusedError(f'the commit changed during {stage}; run the check again')
-        log.rename(self.folder / f'{name}.{"failed" if status else "passed"}.log')
+        result = 'failed' if status else 'passed'
+        log.rename(self.folder / f'{stage}.{number}.{result}.log')
+        print(f'{stage}: {result} after {time.monotonic() - began:.0f} s', flush=True)
+
+    def _call(
+        self, script: str, variables: Mapping[str, str], output: IO[bytes], has_session: bool
+    ) -> int:
+        with subprocess.Popen(
+            ['sh', '-exc', script],
+            cwd=self.root,
+            env=variables,
+            stdout=output,
+            stderr=output,
+            start_new_session=has_session,
+        ) as process:
+            if has_session:
+                self._sessions.add(process.pid)
+                if self._is_ending:
+                    os.killpg(process.pid, signal.SIGTERM)
+            status = process.wait()
+        self._sessions.discard(process.pid)
+        return status
 
 
 def main() -> int:

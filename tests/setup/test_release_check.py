@@ -3,14 +3,28 @@
 
 """A release check can be resumed, and its results count for one commit only."""
 
+import os
 import subprocess
+import sys
+from pathlib import Path
 
 import pytest
-from release_check import ROOT, RefusedError, ReleaseCheck, stages_of
+from release_check import BACKGROUND, IDLE, ROOT, RefusedError, ReleaseCheck, slow_tests, stages_of
 
 COMMIT = (
     'git -c user.name=a -c user.email=a@example.org commit -q --no-gpg-sign --allow-empty -m a'
 )
+THREE_TESTS = """
+import os, pytest
+
+@pytest.mark.slow
+@pytest.mark.parametrize('name', 'abc')
+def test_one(name):
+    with open('build/ran', 'a') as file:
+        file.write(name)
+    if name == 'b' and not os.path.exists('build/mended'):
+        {trouble}
+"""
 
 
 @pytest.fixture
@@ -44,6 +58,49 @@ def test_a_stage_does_not_count_if_the_source_changed_meanwhile(clone, change):
     with pytest.raises(RefusedError):
         check.run({'a': change})
     assert not check.report(['a'])
+
+
+def test_background_stages_run_at_idle_priority_beside_later_ones(clone):
+    stages = {
+        BACKGROUND: IDLE + 'read -r word <build/pipe; chrt --pid $$ | grep SCHED_IDLE',
+        'later': 'echo go >build/pipe',
+    }
+    (clone / 'build').mkdir()
+    os.mkfifo(clone / 'build/pipe')
+    assert passes(clone, stages)
+
+
+def test_a_check_that_ends_early_ends_its_background_and_records_nothing_of_it(clone):
+    (clone / 'build').mkdir()
+    os.mkfifo(clone / 'build/pipe')
+    stages = {
+        BACKGROUND: 'echo $$ >build/pipe; exec tail -f /dev/null',
+        f'{BACKGROUND}-next': 'touch build/next',
+        'later': 'cat build/pipe >build/pid; touch new.py',
+    }
+    check = ReleaseCheck(clone)
+    with pytest.raises(RefusedError):
+        check.run(stages)
+    assert not Path('/proc', (clone / 'build/pid').read_text().strip()).exists()
+    assert not (clone / 'build/next').exists()
+    assert [one.name for one in check.logs(BACKGROUND, '*')] == [f'{BACKGROUND}.1.unfinished.log']
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(('trouble', 'ran'), [('assert 0', 'abcb'), ('pytest.exit("")', 'ababc')])
+def test_only_failed_tests_are_repeated_once_all_have_run(clone, trouble, ran):
+    (clone / '.git/info/exclude').write_text('.venv\n')
+    (clone / '.venv').symlink_to(sys.prefix)
+    (clone / 'build').mkdir()
+    (clone / 'build/conftest.py').write_text(
+        'def pytest_addoption(parser): parser.addoption("--no-rotation", action="store_true")'
+    )
+    (clone / 'build/test_three.py').write_text(THREE_TESTS.format(trouble=trouble))
+    stages = {'slow': slow_tests('build/test_three.py')}
+    assert not passes(clone, stages)
+    (clone / 'build/mended').touch()
+    assert passes(clone, stages)
+    assert (clone / 'build/ran').read_text() == ran
 
 
 def test_uncommitted_work_is_refused(clone):
