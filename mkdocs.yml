@@ -155,7 +155,6 @@ nav:
       - Interrupted work: resuming.md
       - Robots and machines: machine-access.md
       - Allocation: allocation.md
-      - Allocation constants: reference/allocation.md
       - Expecting demand: demand.md
       - Shared resources: resources.md
       - Traffic: traffic.md

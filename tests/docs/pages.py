@@ -15,7 +15,8 @@ DOCS = ROOT / 'docs'
 REFERENCE = DOCS / 'reference'
 FOLLOWED = [
     page
-    for page in (DOCS / 'concepts.md', *sorted(DOCS.glob('guides/*.md')))
+    for pattern in ('concepts.md', 'troubleshooting.md', 'maintenance.md', 'guides/*.md')
+    for page in sorted(DOCS.glob(pattern))
     if '```console' in page.read_text(encoding='utf-8')
 ]
 """Guides whose `console` blocks are run in their order, and compared with the real output."""

@@ -10,7 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from .pages import DOCS, ROOT, all_pages, links, relative
+from muster.core.waits import WaitKind
+
+from .pages import DOCS, ROOT, all_pages, links, relative, table, unquoted
 
 
 @pytest.mark.parametrize('page', all_pages(), ids=relative)
@@ -46,6 +48,21 @@ def test_the_contents_are_in_the_order_of_the_navigation(page: Path) -> None:
     following = navigation[navigation.index(page) + 1 :]
     assert following[: len(listed)] == listed
     assert following[len(listed)] in (*CONTENTS, CONTRIBUTING)
+
+
+def test_each_guide_ends_with_its_limits() -> None:
+    rows = re.findall(r'^\| \[.*?\]\((\S+\.md)\)', (DOCS / 'index.md').read_text(), re.M)
+    guides = set(rows) - {'concepts.md', 'guides/limits.md'}  # One has no steps, one only limits.
+    assert len(guides) >= 16
+    for name in guides:
+        last = re.findall(r'^## (.+)', (DOCS / name).read_text(encoding='utf-8'), re.M)[-1]
+        assert last in ('Safety limits', 'Limits'), name
+
+
+def test_the_api_names_every_kind_of_wait() -> None:
+    rows = table(DOCS / 'api.md', 'Why a robot or task waits')
+    named = {kind for row in rows for kind in unquoted(row['kind']).split(', ')}
+    assert named == {kind.value for kind in WaitKind}
 
 
 def test_the_quality_declaration_names_every_library_that_muster_needs() -> None:

@@ -42,7 +42,8 @@ def exists(address: str) -> bool:
 def test_old_addresses_lead_to_new_ones() -> None:
     moved = yaml.safe_load((ROOT / 'tools/reference/moved.yaml').read_bytes())
     for old, new in moved.items():
-        assert exists(old.partition('#')[0]) and not exists(old), old
+        page = old.partition('#')[0]
+        assert (exists(page) or page in moved) and not exists(old), old
         assert exists(new), new
 
 

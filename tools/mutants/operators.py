@@ -1,7 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Draws mutants with the operators of Cosmic Ray: first a place in the source, then a change."""
+"""Draws mutants with the operators of Cosmic Ray: first a place in the source, then a change.
+
+It uses the operators of Cosmic Ray that change a number, a comparison, an arithmetic or logical
+operator, a condition or a loop. Every place in the source is equally likely, including tuning
+constants and cache sizes. Annotations, `frozen=True` and changes that mostly raise a `TypeError`,
+such as `+` to `<<`, are left out.
+"""
 
 from __future__ import annotations
 

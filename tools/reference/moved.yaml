@@ -1,4 +1,4 @@
-# Sections of the manual that have moved: the old address and the new one, below docs/.
+# Pages and sections of the manual that have moved: the old address and the new one, below docs/.
 guarantees.md#behaviour-under-failure: guides/limits.md#behaviour-under-failure
 integrations.md#when-to-choose-something-else: guides/limits.md#when-to-choose-something-else
 sites.md#try-your-site: guides/site.md#3-watch-robots-walk-it
@@ -43,3 +43,5 @@ architecture.md#the-table-of-operations: architecture.md#requests
 progress.md#alerts: reference/alerts.md
 deploying.md#measure-the-links: guides/network.md#2-measure-the-links
 leases.md#ended-tasks: machine-access.md#the-rules
+reference/allocation.md: reference/files.md#allocation
+vehicles.md#takeover: vehicles.md#a-vehicle-has-no-lease

@@ -17,7 +17,7 @@ from reference.failures import describe_failures
 from reference.fields import MODELS, anchor, describe_fields
 from reference.interfaces import describe_actions, describe_messages, describe_services
 from reference.operations import describe_operations
-from reference.python_api import describe_client, describe_skill_interface
+from reference.python_api import describe_client, describe_skill_interface, describe_virtual_team
 from reference.recovery import describe_recovery
 from reference.routes import describe_routes
 from reference.scenarios import describe_scenarios
@@ -39,6 +39,7 @@ PARTS: dict[str, Callable[[], str]] = {
     'routes': describe_routes,
     'client': describe_client,
     'skill-interface': describe_skill_interface,
+    'virtual-team': describe_virtual_team,
     'task-life': describe_task_life,
     'failures': describe_failures,
     'activities': describe_activities,

@@ -66,6 +66,7 @@ SKILL_INTERFACE = {
     ),
     'Policies': ('skills.policy.player.PolicyPlayer', 'execution.policy_link.JointCommand'),
 }
+VIRTUAL_TEAM = {'The class': ('testing.team.VirtualTeam', 'testing.team.TrueLoad')}
 FIELDS_ONLY = {'WorkOptions', 'StepModel', 'Task', 'TaskSpec', 'Stop', 'Parameter'}
 """Their methods are for muster's own use."""
 MESSAGES = {
@@ -95,6 +96,11 @@ def describe_client() -> str:
 def describe_skill_interface() -> str:
     """What a skill implements, receives and returns."""
     return '\n\n'.join(_sections(SKILL_INTERFACE))
+
+
+def describe_virtual_team() -> str:
+    """The team that a test runs in virtual time."""
+    return '\n\n'.join(_sections(VIRTUAL_TEAM))
 
 
 @functools.cache

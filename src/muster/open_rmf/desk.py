@@ -5,6 +5,9 @@
 
 It does no I/O and has no clock. Its owner hands in what is heard from both sides, asks the team
 for what `hear` and `answered` return, and sends what it finds in `outbox`.
+
+RMF's tools leave old requests latched. During its first 10 s, the adapter therefore refuses
+requests older than 60 s, and ignores those older than 10 minutes.
 """
 
 from __future__ import annotations

@@ -77,13 +77,16 @@ class VirtualTeam:
 
     Parameters
     ----------
-    team : a team file, or the name of one that ships with muster; by default `trio`.
+    team : a team file, or the name of one that ships with muster; by default `trio`. It may have
+        several squads, witnesses and vehicles.
     world : a world file in place of the team's.
-    scenario : a scenario that is played meanwhile. It names its own team and world.
+    scenario : a scenario that is played meanwhile. It names its own team and world, and sets the
+        robots' `sensors`.
     seed : draws latencies and clocks.
     skills : by task kind, in addition to the installed ones. The team file must list the kinds.
     off : members that are left switched off.
-    start : the date at which team time begins, or seconds since 1970; by default, now.
+    start : the date at which team time begins, or seconds since 1970; by default now, rounded down
+        to 10 s.
     handling : limits of sight and grasps, with the fields of a scenario's `handling`.
     loads : where loads lie at the start, by name, as for `add_load`.
     strict : raise every broken invariant, also those that otherwise give an `InvariantWarning`.
@@ -167,8 +170,9 @@ class VirtualTeam:
 
     @property
     def fallbacks(self) -> tuple[Fallback, ...]:
-        """The costs and skills that have failed or were replaced so far. Those that the test has
-        not read here are logged when the context is left; a defect gives a `FallbackWarning`."""
+        """The costs and skills that have failed or were replaced so far, each with `kind`, `name`,
+        `cause` and `is_defect`. Those that the test has not read here are logged when the context
+        is left; a defect gives a `FallbackWarning`."""
         with self._link.lock:
             found = self._rehearsal.fallbacks
         self._fallbacks_read = len(found)
@@ -221,7 +225,8 @@ class VirtualTeam:
     def inject(self, failure: str, robot: RobotId = LEADER, **options: Any) -> RobotId:
         """Begin a failure of `muster inject`, and return the robot that it hits.
 
-        Options are `severity`, `duration_s`, `companions`, `lane`, `center` and `period_s`.
+        Options are `severity`, `duration_s`, `companions`, `lane`, `center` and `period_s`. The
+        failure `mend` ends a robot's failures.
         """
         wanted = Failure(self._robot(robot).name, failure, **options)
         for name in wanted.companions:
@@ -302,7 +307,7 @@ class VirtualTeam:
 
     def place_person(self, name: str, at: StopEntry | Pose2D) -> None:
         """Have a person stand at a place, at `(x, y)` or at a pose. To make somebody walk, place
-        them anew after each short `run`."""
+        them anew after each `run(0.1)`; nothing then keeps them out of walls and robots."""
         world = self._stage.world
         if not name or name in self.simulation.terrain.walkers:
             raise ConfigurationError(f'{name!r} is empty or a person of the world: choose another')

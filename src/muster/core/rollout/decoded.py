@@ -5,6 +5,14 @@
 
 Any change to a model moves some scores across that threshold. A box therefore counts by how far
 its score is above it: not at all at the threshold, and fully at e times the threshold's odds.
+
+- Two boxes show the same object if they have the same label, and an intersection over union of
+  0.4.
+- The disagreement is the share of boxes that are lost or invented, or by which their number
+  changes, in all classes together or in the worst one. Within a class, one picture counts as at
+  most one box.
+- If the camera has `neighbours` and no `sightings`, only those classes count.
+- A classifier differs where its best class changes, unless both versions find that a close call.
 """
 
 from __future__ import annotations

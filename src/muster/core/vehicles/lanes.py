@@ -1,7 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The lanes on which one vehicle may drive. Its nodes are the site's places."""
+"""The lanes on which one vehicle may drive. Its nodes are the site's places.
+
+Where an import merges a layout's nodes at one position, the one that it keeps stands for all.
+"""
 
 from __future__ import annotations
 

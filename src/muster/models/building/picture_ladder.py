@@ -4,6 +4,13 @@
 """Makes the rungs of a picture ladder: lower resolutions, 8 bits, and a lower frame rate.
 
 Detectors and classifiers are judged by their decoded results, so resolutions can be compared.
+
+The candidates are the model and its 8-bit version. If the model takes any size and has a decoder,
+each is also tried at six, five, four and three eighths of the width and height. A size on which
+the model fails is left out; ViT takes only its own. With a camera, the fastest rung is repeated
+with `every: 2`.
+
+Every fourth photograph, up to 16, calibrates the quantisation, and the others are measured.
 """
 
 from __future__ import annotations

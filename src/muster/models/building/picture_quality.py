@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Judges the candidates of a picture ladder by what they find in the photographs."""
+"""Judges the candidates of a picture ladder by what they find in the photographs.
+
+A crowd (`iscrowd`) is neither missed nor invented. Without labels, the objects are those that the
+full rung finds, and boxes just above `min_score` that come and go cancel out. A classifier finds a
+photograph's object if its best class is right.
+"""
 
 from __future__ import annotations
 

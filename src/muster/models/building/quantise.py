@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Makes 8-bit versions of a model with ONNX Runtime's quantisation tools."""
+"""Makes 8-bit versions of a model with ONNX Runtime's quantisation tools.
+
+Static quantisation leaves the last layers in floating point, since one 8-bit scale cannot hold
+both pixels and scores.
+"""
 
 from __future__ import annotations
 

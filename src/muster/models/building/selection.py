@@ -1,7 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Orders measured candidates, and drops those that gain nothing over a better one."""
+"""Orders measured candidates, and drops those that gain nothing over a better one.
+
+The candidates are ordered by quality. One is kept if it is at least 10 % faster than every rung
+above it, or as fast with 25 % less memory. A rung of a picture ladder must save 25 % of the time
+or of the memory, because each holds its own copy of the weights. It is also dropped if its
+precision is below half that of the full rung.
+"""
 
 from __future__ import annotations
 

@@ -13,6 +13,8 @@ Failing calls never leave the caller without an answer: the last good one stands
 (`Governor.may_repeat`), and when that is over, the safe answer does. Until then the lowest rung
 stays in charge even when it is late, since a computer that hangs for an instant hangs for all of
 them. Afterwards no rung is (`Governor.is_safe`), unless one has only just taken charge.
+
+A better rung that needs 50 to 80 % of the deadline waits ten seconds for its trial.
 """
 
 from __future__ import annotations

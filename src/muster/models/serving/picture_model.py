@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A model that takes picture files, and gives decoded results."""
+"""A model that takes picture files, and gives decoded results.
+
+A better rung is tried between two pictures. If that gap is too short, it takes charge as soon as
+it is expected to fit, and a wrong guess loses one picture.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Reads the real input that a ladder keeps."""
+"""Reads the real input that a ladder keeps.
+
+Without a sample, muster learns shapes and times from the first calls. Until then it knows only the
+time of a made-up input, for rows and sequences in several lengths.
+"""
 
 from __future__ import annotations
 

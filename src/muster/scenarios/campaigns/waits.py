@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The distribution of waiting times, of which some had not ended when their run did."""
+"""The distribution of waiting times, of which some had not ended when their run did.
+
+If a task has not started when its run ends, only a lower bound of its wait is known. The figures
+allow for that by the Kaplan-Meier method.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A modelled operator who acts only on alerts, does what they say, and is sometimes slow."""
+"""A modelled operator who acts only on alerts, does what they say, and is sometimes slow.
+
+The operator ends a dead spot that an alert names, carries a stranded robot out of a marked area,
+and acts on the `team_silent` that a server would post while no robot runs.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Plays the shifts of many seeds, and shrinks one that fails to a shift that can be stored."""
+"""Plays the shifts of many seeds, and shrinks one that fails to a shift that can be stored.
+
+After the first 50 runs, a seed gives its place to one that is `STRIDE` or twice that higher, if
+that draws more of the lacking pairs of features.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Checks I9 for what is not a circle: the length of a fallen robot, and a load between two."""
+"""Checks I9 for what is not a circle: the length of a fallen robot, and a load between two.
+
+A robot must not walk into a carried load, or into a robot whose fall the leader has known, or
+could have known, for 4.5 s. The fallen body may lie forwards, backwards or to either side. A
+carried load, or a robot with a radius above 0.3 m, must not touch a wall.
+"""
 
 from __future__ import annotations
 

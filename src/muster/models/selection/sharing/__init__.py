@@ -9,5 +9,7 @@ gives up at the deadline. Who answers has a `Counter`: questions wait there in t
 deadlines, few enough that each can be answered in time; the others are turned away at once, so
 that they can be put elsewhere. Neither knows what is asked, nor how it travels.
 
+Up to 5 % of the requests also go to a second robot with as good a rung, if the first is slow.
+
 May import `core.inference`, `core.types` and `core.site`.
 """
