@@ -45,7 +45,8 @@ def follow(page: Path, folder: Path) -> Iterator[tuple[str, str, str]]:
             if block.title:
                 Path(block.title).write_text(block.code, encoding='utf-8')
             for line, shown in conversation(block) if block.language == 'console' else ():
-                yield line, shown, terminal.run(line)
+                remark = re.search(rf'{re.escape(line)} +# ends with status (\d)', block.code)
+                yield line, shown, terminal.run(line, int(remark[1]) if remark else 0)
 
 
 def missing_lines(shown: str, printed: str) -> list[str]:
@@ -68,7 +69,7 @@ class _Terminal:
         self._patch, self._teams = patch, teams
         self._team: VirtualTeam | None = None
 
-    def run(self, line: str) -> str:
+    def run(self, line: str, status: int = 0) -> str:
         match shlex.split(line):
             case ['cd', folder]:
                 self._patch.chdir(folder)
@@ -76,8 +77,10 @@ class _Terminal:
                 self._team = self._teams.enter_context(VirtualTeam(team, strict=True))
             case ['sleep', seconds] if self._team:
                 self._team.run(float(seconds))
+            case ['muster', *words, '>', file]:
+                Path(file).write_text(self._muster(words, status), encoding='utf-8')
             case ['muster', *words]:
-                return self._muster(words)
+                return self._muster(words, status)
             case ['python', program] if self._team:
                 client = partial(Client, transport=self._team.transport())
                 self._patch.setattr(muster, 'Client', client)
@@ -91,10 +94,10 @@ class _Terminal:
                 return done.stdout
         return ''
 
-    def _muster(self, words: list[str]) -> str:
+    def _muster(self, words: list[str], status: int) -> str:
         transport = self._team.transport() if self._team else None
         result = CliRunner().invoke(cli, words, obj=transport)
-        assert result.exit_code == 0, f'{shlex.join(words)}: {result.output}'
+        assert result.exit_code == status, f'{shlex.join(words)}: {result.output}'
         if self._team:
             self._team.run(TYPING_S)
         return result.output

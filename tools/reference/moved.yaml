@@ -45,3 +45,7 @@ deploying.md#measure-the-links: guides/network.md#2-measure-the-links
 leases.md#ended-tasks: machine-access.md#the-rules
 reference/allocation.md: reference/files.md#allocation
 vehicles.md#takeover: vehicles.md#a-vehicle-has-no-lease
+security.md#rotate-keys: guides/network.md#rotate-keys
+security.md#revoke-a-robot: guides/network.md#revoke-a-robot
+backup.md#restore-a-team: maintenance.md#restore-a-team
+backup.md#make-a-backup: backup.md#what-a-backup-holds
