@@ -38,8 +38,11 @@ def follow(page: Path, folder: Path) -> Iterator[tuple[str, str, str]]:
     with pytest.MonkeyPatch.context() as patch, ExitStack() as teams:
         patch.chdir(folder)
         patch.setenv('COLUMNS', '200')
-        for name in ('HOME', 'XDG_RUNTIME_DIR', 'XDG_CONFIG_HOME'):
-            patch.setenv(name, str(folder))
+        patch.setenv('HOME', str(folder))
+        # Not the home folder itself, in which `muster` is the clone.
+        (state := folder / '.state').mkdir()
+        for name in ('XDG_RUNTIME_DIR', 'XDG_CONFIG_HOME'):
+            patch.setenv(name, str(state))
         terminal = _Terminal(patch, teams)
         for block in blocks(page):
             if block.title:
