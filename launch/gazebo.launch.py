@@ -21,12 +21,12 @@ from launch.actions import (
     IncludeLaunchDescription,
     OpaqueFunction,
 )
-from launch.substitutions import LaunchConfiguration, ThisLaunchFileDir
+from launch.substitutions import ThisLaunchFileDir
 from launch_ros.actions import Node
 from launch_ros.substitutions import ExecutableInPackage
 
 from muster.core.types import ConfigurationError
-from muster.ros.base.launching import ending_all
+from muster.ros.base.launching import BOOLEAN, ending_all, ending_with_launch, given_arguments
 from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
@@ -57,7 +57,7 @@ ARGUMENTS = (
         'walk',
         default_value='true',
         description='Robots walk by their gaits. If false, they glide, which is cheaper.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
         'speed',
@@ -68,23 +68,20 @@ ARGUMENTS = (
         'headless',
         default_value='false',
         description='Run without a window.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
         'allow_network',
         default_value='false',
         description='Let the simulation discover other computers.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
 )
 
 
 def gazebo_and_robots(context: LaunchContext) -> list[Action]:
     """Gazebo with the scene, the bridge, what bodies need beside it, the team, and its work."""
-    given = {
-        argument.name: LaunchConfiguration(argument.name).perform(context)
-        for argument in ARGUMENTS
-    }
+    given = given_arguments(context, ARGUMENTS, includes=('team',))
     if shutil.which('gz') is None:
         raise ConfigurationError(
             'gz is not on the PATH: install Gazebo Harmonic or later. From Jazzy on, the ROS '
@@ -128,6 +125,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
     options = {
         'additional_env': {**environment, 'MUSTER_NAMESPACE': ''},
         'output': 'both',
+        'prefix': ending_with_launch(context, 'gz'),
     }
     actions = [
         # The launch file of ros_gz_sim starts it through a shell, which would end without it.

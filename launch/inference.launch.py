@@ -8,10 +8,9 @@ from pathlib import Path
 
 from launch import LaunchContext, LaunchDescription
 from launch.actions import DeclareLaunchArgument, OpaqueFunction
-from launch.substitutions import LaunchConfiguration
 from launch_ros.actions import Node
 
-from muster.ros.base.launching import starting_again
+from muster.ros.base.launching import BOOLEAN, ending_with_launch, given_arguments, starting_again
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import inference_spec, ladder_files, namespace_of
@@ -39,29 +38,26 @@ ARGUMENTS = (
         'use_sim_time',
         default_value='false',
         description="Follow /clock, and reach other robots by the simulator's radios.",
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
         'shares',
         default_value='false',
         description='Robots of the squad answer questions for each other.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
         'allow_network',
         default_value='false',
         description='With use_sim_time, discover other computers.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
 )
 
 
 def models(context: LaunchContext) -> list[Node]:
     """`muster_inference`."""
-    given = {
-        argument.name: LaunchConfiguration(argument.name).perform(context)
-        for argument in ARGUMENTS
-    }
+    given = given_arguments(context, ARGUMENTS)
     team_file = find_config(given['team'], 'teams')
     team, _ = read_team(team_file)
     ladders = filter(None, (given['ladder'], *ladder_files(team, team_file, given['robot'])))
@@ -88,7 +84,8 @@ def models(context: LaunchContext) -> list[Node]:
             parameters=[{'use_sim_time': given['use_sim_time'] == 'true'}],
             additional_env=dict(spec.environment),
             output='both',
-            on_exit=starting_again(start, spec.restart.delay_s),
+            prefix=ending_with_launch(context, spec.executable),
+            on_exit=starting_again(context, spec.name, start, spec.restart.delay_s),
         )
 
     return [start()]

@@ -16,11 +16,11 @@ from pathlib import Path, PurePosixPath
 
 from launch import LaunchContext, LaunchDescription
 from launch.actions import DeclareLaunchArgument, OpaqueFunction
-from launch.substitutions import LaunchConfiguration
 from launch_ros.actions import Node
 
 from muster.core.types import ConfigurationError
 from muster.ros.base import names
+from muster.ros.base.launching import BOOLEAN, ending_with_launch, given_arguments
 from muster.runtime.files.share import share_folder
 from muster.runtime.processes.process_specs import namespace_of
 
@@ -56,7 +56,7 @@ ARGUMENTS = (
         'docking',
         default_value='false',
         description='Also start the docking server.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
         'namespace',
@@ -67,17 +67,14 @@ ARGUMENTS = (
         'use_sim_time',
         default_value='false',
         description='Follow /clock.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
 )
 
 
 def servers(context: LaunchContext) -> list[Node]:
     """Nav2's servers, and the lifecycle manager that activates them."""
-    given = {
-        argument.name: LaunchConfiguration(argument.name).perform(context)
-        for argument in ARGUMENTS
-    }
+    given = given_arguments(context, ARGUMENTS)
     files = [
         share_folder() / 'config/nav2' / f'{one}.yaml' for one in ('common', given['release'])
     ]
@@ -103,6 +100,7 @@ def servers(context: LaunchContext) -> list[Node]:
             parameters=[*map(str, files), clock | wiring if 'monitor' in program else clock],
             remappings=[*remappings, (names.COMMAND, velocities)],
             output='both',
+            prefix=ending_with_launch(context, program),
         )
         for package, program, velocities in chosen
     ]
@@ -114,6 +112,7 @@ def servers(context: LaunchContext) -> list[Node]:
         namespace=namespace,
         parameters=[*map(str, files), clock | {'autostart': True, 'node_names': managed}],
         output='both',
+        prefix=ending_with_launch(context, 'lifecycle_manager'),
     )
     return [*nodes, manager]
 

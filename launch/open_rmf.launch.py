@@ -10,8 +10,9 @@ import os
 
 from launch import LaunchContext, LaunchDescription
 from launch.actions import DeclareLaunchArgument, ExecuteProcess, OpaqueFunction
-from launch.substitutions import LaunchConfiguration
 from launch_ros.substitutions import ExecutableInPackage
+
+from muster.ros.base.launching import BOOLEAN, ending_with_launch, given_arguments
 
 ARGUMENTS = (
     DeclareLaunchArgument(
@@ -29,17 +30,14 @@ ARGUMENTS = (
         'beside_dispatcher',
         default_value='false',
         description="RMF's own dispatcher and other fleets are there too.",
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
 )
 
 
 def adapter(context: LaunchContext) -> list[ExecuteProcess]:
     """`muster open-rmf`, in the domain of the launch."""
-    given = {
-        argument.name: LaunchConfiguration(argument.name).perform(context)
-        for argument in ARGUMENTS
-    }
+    given = given_arguments(context, ARGUMENTS)
     options = [f'--{name}={given[name]}' for name in ('fleet', 'level', 'server') if given[name]]
     if given['beside_dispatcher'] == 'true':
         options.append('--beside-dispatcher')
@@ -49,6 +47,7 @@ def adapter(context: LaunchContext) -> list[ExecuteProcess]:
             cmd=[program, 'open-rmf', *options],
             additional_env={'ROS_DOMAIN_ID': os.environ.get('ROS_DOMAIN_ID') or '0'},
             output='both',
+            prefix=ending_with_launch(context, 'muster'),
         )
     ]
 

@@ -17,10 +17,10 @@ from launch.actions import (
     IncludeLaunchDescription,
     OpaqueFunction,
 )
-from launch.substitutions import LaunchConfiguration, ThisLaunchFileDir
+from launch.substitutions import ThisLaunchFileDir
 from launch_ros.actions import Node
 
-from muster.ros.base.launching import ending_all
+from muster.ros.base.launching import BOOLEAN, ending_all, ending_with_launch, given_arguments
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions, process_specs
@@ -50,23 +50,20 @@ ARGUMENTS = (
         'gui',
         default_value='false',
         description='Show the PyBullet window.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
         'allow_network',
         default_value='false',
         description='Let the simulation discover other computers.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
 )
 
 
 def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescription]:
     """The simulator, and the launch files of the team and of its detectors."""
-    given = {
-        argument.name: LaunchConfiguration(argument.name).perform(context)
-        for argument in ARGUMENTS
-    }
+    given = given_arguments(context, ARGUMENTS, includes=('team', 'inference'))
     team_file = find_config(given['team'], 'teams')
     team, _ = read_team(team_file)
     data = given['data'] or tempfile.mkdtemp(prefix='muster_')
@@ -97,6 +94,7 @@ def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescrip
             parameters=[{'robots_detect': bool(given['detector'])}],
             additional_env=dict(simulator.environment),
             output='both',
+            prefix=ending_with_launch(context, simulator.executable),
             on_exit=ending_all('the simulator'),
         ),
         # With a detector, the node that is started for it serves the team's ladders too.

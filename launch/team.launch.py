@@ -10,16 +10,17 @@ started is decided by `muster.runtime.processes.process_specs`, as it is for `mu
 import os
 import shlex
 import sys
+from collections.abc import Collection
 from pathlib import Path
 
 from launch import LaunchContext, LaunchDescription
 from launch.actions import DeclareLaunchArgument, ExecuteProcess, OpaqueFunction
-from launch.substitutions import LaunchConfiguration
 from launch_ros.actions import Node
 from launch_ros.substitutions import ExecutableInPackage
 
 from muster.core.types import ConfigurationError
-from muster.ros.base.launching import starting_again
+from muster.ros.base.launching import BOOLEAN, ending_with_launch, given_arguments, starting_again
+from muster.ros.base.names import require_team_namespace
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import (
@@ -30,6 +31,7 @@ from muster.runtime.processes.process_specs import (
     namespace_of,
     process_specs,
 )
+from muster.scenarios.runs import name_check
 
 ARGUMENTS = (
     DeclareLaunchArgument(
@@ -52,7 +54,7 @@ ARGUMENTS = (
         'use_sim_time',
         default_value='false',
         description='Follow /clock.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
         'parameters', default_value='', description="ROS parameters that win over muster's own."
@@ -66,7 +68,7 @@ ARGUMENTS = (
         'nav2',
         default_value='false',
         description='Nav2 brings the robots to places.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
         'without_skills',
@@ -88,13 +90,13 @@ ARGUMENTS = (
         'inference',
         default_value='true',
         description='Start the inference node of each robot that has ladders in the team file.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
         'dashboard',
         default_value='false',
         description="Serve the operators' web page and the HTTP API on this computer too.",
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
         'dashboard_options',
@@ -105,27 +107,32 @@ ARGUMENTS = (
         'allow_network',
         default_value='false',
         description='With use_sim_time, discover other computers.',
-        choices=['true', 'false'],
+        choices=BOOLEAN,
     ),
 )
 
 
 def processes(context: LaunchContext) -> list[ExecuteProcess]:
     """One action for each robot, inference node and body node, and one for the page."""
-    given = {
-        argument.name: LaunchConfiguration(argument.name).perform(context)
-        for argument in ARGUMENTS
-    }
+    given = given_arguments(context, ARGUMENTS)
     team_file = find_config(given['team'], 'teams')
     team, _ = read_team(team_file)
-    parameter_file = Path(given['parameters']).resolve() if given['parameters'] else None
+    is_simulated = given['use_sim_time'] == 'true'
+    if not (given['robot'] or is_simulated):
+        _refuse_misplaced_name(context, team.member_names)
+    # What PushRosNamespace has pushed counts as well, also for processes that are no nodes.
+    above = (context.launch_configurations.get('ros_namespace', ''), given['namespace'])
+    require_team_namespace(namespace_of('', *above), team.member_names)
+    parameter_file = None
+    if given['parameters']:
+        parameter_file = Path(given['parameters']).expanduser().resolve()
     specs = process_specs(
         team,
         team_file,
         Path(given['data']) / team.team,
         robots=[given['robot']] if given['robot'] else [],
         dashboard_port=DASHBOARD_PORT if given['dashboard'] == 'true' else None,
-        use_sim_time=given['use_sim_time'] == 'true',
+        use_sim_time=is_simulated,
         have_nav2=given['nav2'] == 'true',
         contacts=given['join'].split(),
         parameter_file=parameter_file,
@@ -136,7 +143,7 @@ def processes(context: LaunchContext) -> list[ExecuteProcess]:
         runs_models=given['inference'] == 'true',
     )
     if given['body'] != 'none':
-        if given['use_sim_time'] == 'true':
+        if is_simulated:
             raise ConfigurationError(
                 'body drives a real robot, and use_sim_time is for simulations; leave one out'
             )
@@ -150,18 +157,37 @@ def processes(context: LaunchContext) -> list[ExecuteProcess]:
             inherited=os.environ,
         )
         specs = (*specs, body)
-    # What PushRosNamespace has pushed counts as well, also for processes that are no nodes.
-    above = (context.launch_configurations.get('ros_namespace', ''), given['namespace'])
-    return [_action(spec, above) for spec in specs]
+    if not is_simulated:
+        members = [given['robot']] if given['robot'] else team.member_names
+        variables = {**specs[0].environment, 'MUSTER_NAMESPACE': namespace_of('', *above)}
+        name_check.require_not_running(members, {**os.environ, **variables})
+    return [_action(context, spec, above) for spec in specs]
 
 
-def _action(spec: ProcessSpec, above: tuple[str, str]) -> ExecuteProcess:
+def _refuse_misplaced_name(context: LaunchContext, members: Collection[str]) -> None:
+    """A member's name under another argument, even of an including file, is meant for `robot`."""
+    for name, value in context.launch_configurations.items():
+        if name not in ('team', 'data', 'join') and (robot := str(value).strip('/')) in members:
+            raise ConfigurationError(
+                f'{name}:={value} does not choose a robot, so every member would start on this '
+                f'computer: give team.launch.py robot:={robot}'
+            )
+
+
+def _action(context: LaunchContext, spec: ProcessSpec, above: tuple[str, str]) -> ExecuteProcess:
+    is_vital = spec.name in (spec.robot, f'{spec.robot}_body')
+    on_exit = starting_again(
+        context,
+        spec.name,
+        lambda: _action(context, spec, above),
+        spec.restart.delay_s,
+        spec.robot if is_vital else '',
+    )
     options = {
         'additional_env': {**spec.environment, 'MUSTER_NAMESPACE': namespace_of('', *above)},
         'output': 'both',
-        'on_exit': starting_again(lambda: _action(spec, above), spec.restart.delay_s)
-        if spec.restart.limit
-        else None,
+        'prefix': ending_with_launch(context, spec.executable),
+        'on_exit': on_exit,
     }
     if spec.is_module:
         namespace = ['-r', f'__ns:={namespace_of(spec.robot, *above)}']

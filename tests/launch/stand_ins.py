@@ -4,11 +4,14 @@
 """Stand-ins for the parts of `launch` and `launch_ros` that muster's launch files use.
 
 They record their arguments and start nothing, so tests can check which processes a file describes.
-They cannot show that the real packages accept those arguments or act on them as expected.
+They follow launch 3.4.3: an undeclared argument is no error, `choices` are case-sensitive, and
+included files share all configurations. `Launch` runs the described processes as `ros2 launch`
+does. `test_launch_files.py` tries the same files with the real packages, where they are installed.
 """
 
 import importlib.util
 import runpy
+import shlex
 import sys
 from contextlib import contextmanager
 from types import ModuleType, SimpleNamespace
@@ -22,11 +25,15 @@ class LaunchContext:
     def __init__(self, configurations=(), is_shutdown=False):
         self.launch_configurations = dict(configurations)
         self.is_shutdown = is_shutdown
+        self.locals = SimpleNamespace()
 
 
 class LaunchDescription:
     def __init__(self, entities):
         self.entities = entities
+
+    def get_launch_arguments(self):
+        return [one for one in self.entities if isinstance(one, DeclareLaunchArgument)]
 
 
 class Action:
@@ -61,14 +68,14 @@ class IncludeLaunchDescription(Action):
 
     def visit(self, context):
         """Like the real action, it sets its arguments in the context of the including file."""
-        context.launch_configurations.update(self.arguments)
         return _expand(self.path, self.arguments, context)
 
 
 class ExecuteProcess(Action):
-    def __init__(self, *, cmd, output, additional_env, on_exit=None):
+    def __init__(self, *, cmd, output, additional_env, on_exit=None, prefix=''):
         assert all(isinstance(word, str) for word in [*cmd, *additional_env.values()])
         self.cmd, self.environment, self.on_exit = cmd, additional_env, on_exit
+        self.prefix = shlex.split(prefix)
 
 
 class Node(ExecuteProcess):
@@ -141,14 +148,50 @@ def installed(monkeypatch):
         yield
 
 
-def processes(name, **arguments):
+def processes(name, /, **arguments):
     """The processes that `ros2 launch muster NAME.launch.py` describes, with included files."""
-    declared = {key: value for key, value in arguments.items() if key != 'ros_namespace'}
-    return _expand(FOLDER / f'{name}.launch.py', declared, LaunchContext(arguments))
+    return _expand(FOLDER / f'{name}.launch.py', arguments, LaunchContext())
 
 
 def _expand(path, arguments, context):
-    entities = runpy.run_path(str(path))['generate_launch_description']().entities
-    declared = {one.name for one in entities if isinstance(one, DeclareLaunchArgument)}
-    assert arguments.keys() <= declared, f'{path} declares only {sorted(declared)}'
-    return [found for entity in entities for found in entity.visit(context)]
+    description = runpy.run_path(str(path))['generate_launch_description']()
+    vars(context.locals).setdefault('event', SimpleNamespace(launch_description=description))
+    context.launch_configurations.update(arguments)
+    return [found for entity in description.entities for found in entity.visit(context)]
+
+
+class Launch:
+    """Follows the ends of described processes as `ros2 launch` does, without running any."""
+
+    def __init__(self, name, /, **arguments):
+        self.context = LaunchContext()
+        self.running = _expand(FOLDER / f'{name}.launch.py', arguments, self.context)
+        self._has_raised = False
+
+    @property
+    def status(self):
+        """None while it runs. Only an exception gives 1, whatever the processes ended with."""
+        return None if self.running else int(self._has_raised)
+
+    def end(self, process, returncode):
+        self.running.remove(process)
+        event = SimpleNamespace(returncode=returncode)
+        try:
+            actions = process.on_exit(event, self.context) if process.on_exit else []
+        except Exception:
+            self._has_raised, actions = True, [Shutdown()]
+        for action in actions:
+            if isinstance(action, TimerAction):
+                self.running += action.actions
+            elif not self.context.is_shutdown:
+                self.interrupt()
+
+    def interrupt(self):
+        """Ctrl-C ends every process."""
+        self.context.is_shutdown = True
+        while self.running:
+            self.end(self.running[0], 0)
+
+    def terminate(self):
+        """SIGTERM ends only the launch. Return the processes that the kernel does not end."""
+        return [one for one in self.running if one.prefix[:2] != ['setpriv', '--pdeathsig']]

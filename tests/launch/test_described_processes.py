@@ -14,12 +14,13 @@ import click
 import pytest
 import stand_ins
 import yaml
-from stand_ins import FOLDER, LaunchContext, Node, Shutdown, processes
+from stand_ins import FOLDER, Launch, LaunchContext, Node, Shutdown, processes
 
 from muster.cli.main import cli
 from muster.core.types import ConfigurationError, MusterError
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.member_service import member_specs
 from muster.runtime.processes.process_specs import process_specs
 from muster.runtime.processes.supervisor import CANNOT_START
 from muster.scenarios.runs import name_check
@@ -42,6 +43,7 @@ def launch(monkeypatch, tmp_path):
     for name in ('ROS_DOMAIN_ID', 'ROS_AUTOMATIC_DISCOVERY_RANGE'):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setattr(name_check, 'require_unused_names', lambda robots, environment: None)
+    monkeypatch.setattr(name_check, 'require_not_running', lambda robots, environment: None)
     with stand_ins.installed(monkeypatch):
         yield
 
@@ -141,8 +143,99 @@ def test_a_process_that_crashes_is_restarted_each_time(name):
 @pytest.mark.parametrize('name', ['team', 'inference'])
 def test_nothing_is_restarted_after_a_configuration_error_or_during_shutdown(name):
     (process,) = processes(name, robot='g1_1')
-    assert after_exit(process, CANNOT_START) == []
     assert after_exit(process, -9, is_shutdown=True) == []
+    for status in (CANNOT_START, 2):
+        started = Launch(name, robot='g1_1')
+        started.end(started.running[0], status)
+        assert started.status == 1
+
+
+def test_a_wrong_configuration_ends_no_other_robot_but_shows_in_the_exit_status():
+    started = Launch('team', team='trio', dashboard='true')
+    first, *others, page = started.running
+    started.end(first, CANNOT_START)
+    started.end(page, 2)
+    assert started.running == others
+    started.interrupt()
+    assert started.status == 1
+
+
+def test_the_launch_ends_with_its_last_robot_and_with_0_after_ctrl_c():
+    failing, well = (Launch('team', robot='g1_1', dashboard='true') for _ in range(2))
+    failing.end(failing.running[0], CANNOT_START)
+    well.interrupt()
+    assert (failing.status, well.status) == (1, 0)
+
+
+@pytest.mark.parametrize('name', EVERYTHING)
+def test_no_process_outlives_its_launch(name):
+    assert Launch(name, **EVERYTHING[name]).terminate() == []
+
+
+def test_the_users_prefix_is_kept_for_the_programs_that_its_filter_names():
+    own = {'launch-prefix': 'nice -n 5', 'launch-prefix-filter': 'muster_r'}
+    robot, page = processes('team', robot='g1_1', dashboard='true', **own)
+    assert (robot.prefix[3:], page.prefix[3:]) == (['nice', '-n', '5'], [])
+
+
+@pytest.mark.parametrize(
+    ('name', 'given', 'meant'),
+    [
+        *(('team', one, 'robot') for one in ('robot_name', 'robotName', 'Robot', 'robots')),
+        *(('team', one, 'robot') for one in ('robto', 'name', 'robot_id', 'robot-name')),
+        *(('team', one, 'parameters') for one in ('params_file', 'parameter', 'parameters_file')),
+        ('team', 'team_file', 'team'),
+        ('team', 'ns', 'namespace'),
+        ('team', 'use_simtime', 'use_sim_time'),
+        ('team', 'data_dir', 'data'),
+        ('team', 'use_nav2', 'nav2'),
+        ('sim', 'params_file', 'parameters'),
+        ('sim', 'sead', 'seed'),
+        ('gazebo', 'head_less', 'headless'),
+        ('open_rmf', 'fleet_name', 'fleet'),
+    ],
+)
+def test_a_misspelt_argument_is_refused(name, given, meant):
+    with pytest.raises(ConfigurationError, match=f'{given}; write {meant}:=x'):
+        processes(name, **{given: 'x'})
+
+
+def test_any_other_unknown_argument_is_named_once(capsys):
+    assert len(processes('sim', team='trio', log_level='debug', dashboard='true')) == 5
+    assert len(processes('team', robot='g1_1', robot_model='g1')) == 1
+    first, second = capsys.readouterr().err.splitlines()
+    assert 'log_level' in first
+    assert 'robot_model' in second
+
+
+@pytest.mark.parametrize(
+    'given',
+    [
+        {'member': 'g1_2'},
+        {'namespace': 'g1_2'},
+        {'robot': 'g1_2', 'namespace': '/g1_2'},
+        {'robot': 'g1_2', 'ros_namespace': '/g1_2'},
+        {'robot': 'g1_2', 'namespace': 'site_a/g1_2'},
+    ],
+)
+def test_a_robots_name_in_the_wrong_place_is_refused(given):
+    with pytest.raises(ConfigurationError, match=r'robot:=g1_2|adds /g1_2 itself'):
+        processes('team', **given)
+
+
+def test_a_member_that_runs_is_not_started_again(monkeypatch):
+    def refuse(members, environment):
+        raise ConfigurationError(f'{" ".join(members)} in {environment["MUSTER_NAMESPACE"]}')
+
+    monkeypatch.setattr(name_check, 'require_not_running', refuse)
+    with pytest.raises(ConfigurationError, match='g1_1 g1_2 g1_3 in /site_a'):
+        processes('team', team='trio', namespace='site_a')
+
+
+@pytest.mark.parametrize(('yes', 'no'), [('True', 'False'), ('TRUE', 'FALSE'), ('1', '0')])
+def test_switches_have_the_spellings_of_launch(yes, no):
+    (robot,) = processes('team', robot='g1_1', use_sim_time=yes, dashboard=no)
+    assert 'use_sim_time:=true' in robot.cmd
 
 
 def test_simulated_robots_follow_the_simulator_and_end_with_it():
@@ -298,3 +391,23 @@ def test_a_simulation_is_refused_where_its_names_are_in_use(name, monkeypatch):
     monkeypatch.setattr(name_check, 'require_unused_names', refuse)
     with pytest.raises(ConfigurationError, match='g1_1 g1_2 g1_3'):
         processes(name, team='trio')
+
+
+def test_the_service_starts_what_the_launch_file_does(team_with_ladders, tmp_path):
+    data = tmp_path / 'trio'
+    launched = processes('team', team=team_with_ladders, robot='g1_1', data=str(tmp_path))
+    served = member_specs(team_with_ladders, 'g1_1', data)
+    assert programs(launched) == ['muster_robot', 'muster_inference']
+    assert [one.cmd for one in launched] == [
+        [f'muster/{one.executable}', *one.arguments] for one in served
+    ]
+    more = ('--ros-args', '-r', '__ns:=/site_a/g1_1')
+    assert {x.arguments[-3:] for x in member_specs(team_with_ladders, 'g1_1', data, more)} == {
+        more
+    }
+
+
+def test_the_service_runs_its_robot_although_a_ladder_is_missing(team_with_ladders, capsys):
+    Path(team_with_ladders).with_name('mine.yaml').unlink()
+    assert [one.name for one in member_specs(team_with_ladders, 'g1_2', Path('data'))] == ['g1_2']
+    assert 'mine.yaml' in capsys.readouterr().err

@@ -37,6 +37,8 @@ PRESS = {
 
 
 def by_launch(team_file, monkeypatch):
+    # Only the link is started, beside the robot that runs already.
+    monkeypatch.setattr('muster.scenarios.runs.name_check.require_not_running', lambda *_: None)
     with stand_ins.installed(monkeypatch):
         _, link = stand_ins.processes('team', team=str(team_file), robot='r1')
     return [PROGRAMS / Path(link.cmd[0]).name, *link.cmd[1:]], link.environment

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from muster.ros.base.parameters import Number, Switch
+from muster.ros.base.parameters import Number, Switch, Text
 from muster.ros.coordinator import coordinator_node
 from muster.ros.skills import skills_node
 from muster.runtime.files.share import find_config
@@ -22,10 +22,11 @@ from muster.runtime.files.share import find_config
     ],
 )
 def test_the_shipped_file_holds_every_parameter_at_its_default(
-    node: str, declared: tuple[Number | Switch, ...]
+    node: str, declared: tuple[Number | Switch | Text, ...]
 ) -> None:
     shipped = yaml.safe_load(find_config('robot', 'parameters').read_text())
-    assert shipped[node]['ros__parameters'] == {one.name: one.default for one in declared}
+    defaults = {one.name: one.default for one in declared if not isinstance(one, Text)}
+    assert shipped[node]['ros__parameters'] == defaults
 
 
 def test_every_number_says_its_unit_and_lies_in_its_range() -> None:

@@ -25,12 +25,11 @@ def main(arguments: Sequence[str] | None = None) -> int:
     """Answer questions until told to stop; returns the exit status."""
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     import rclpy
-    from rclpy.signals import SignalHandlerOptions
-    from rclpy.utilities import remove_ros_args
 
     from muster.core.types import ConfigurationError
     from muster.ros.base.names import require_own_namespace
     from muster.ros.base.spinning import autostart, executor_for
+    from muster.ros.base.startup import check_settings, own_arguments, start_ros
     from muster.ros.inference.inference_node import InferenceNode
     from muster.runtime.files.share import find_config
     from muster.runtime.processes.dds_profile import (
@@ -42,8 +41,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     from muster.runtime.processes.dds_sockets import SocketRenewal
 
     command_line = list(sys.argv if arguments is None else ['muster_inference', *arguments])
-    options = _parser().parse_args(remove_ros_args(command_line)[1:])
     try:
+        options = _parser().parse_args(own_arguments(command_line))
         ladders = [find_config(name, 'ladders') for name in options.ladder]
     except ConfigurationError as error:
         print(error, file=sys.stderr)
@@ -56,14 +55,15 @@ def main(arguments: Sequence[str] | None = None) -> int:
     # Camera images are too large for UDP's default buffers.
     os.environ.update(client_environment(os.environ, shares_memory=True))
     os.environ.update(robot_environment(os.environ, shares_memory=True))
-    rclpy.init(args=command_line, signal_handler_options=SignalHandlerOptions.NO)
     terms = Terms(options.balance)
-    node = InferenceNode(options.robot, ladders, options.share_with, terms, options.data)
     try:
+        start_ros(command_line)
+        node = InferenceNode(options.robot, ladders, options.share_with, terms, options.data)
         require_own_namespace(node, options.robot)
     except ConfigurationError as error:
         print(error, file=sys.stderr)
         return os.EX_CONFIG
+    check_settings(node, options.share_with)  # The robot's own process enforces them.
     with executor_for(node, has_coroutines=True) as executor:
         renewal.start()
         autostart(node)

@@ -17,7 +17,7 @@ from pathlib import Path
 import rclpy
 from rclpy.executors import Executor
 from rclpy.logging import get_logger
-from rclpy.signals import SignalHandlerOptions
+from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.events import BodySensed
@@ -31,6 +31,7 @@ from muster.models.rollout.trainer import require_installed
 from muster.ros.base import names
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
+from muster.ros.base.startup import check_settings, start_ros
 from muster.ros.base.steady import steady_now
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
 from muster.ros.coordinator.site_publisher import SitePublisher
@@ -156,10 +157,7 @@ class Robot:
         self._address_change = ''
         self._renewal = SocketRenewal(is_local=stays_local(os.environ))
         os.environ.update(robot_environment(os.environ, team_model, robot, lists))
-        rclpy.init(
-            args=_with_shipped_parameters(command_line),
-            signal_handler_options=SignalHandlerOptions.NO,
-        )
+        start_ros(_with_shipped_parameters(command_line))
         log = get_logger(robot)
         self._fuse = Fuse(log, folder / 'crash.txt')
         warning = misspelt(
@@ -191,7 +189,8 @@ class Robot:
             vehicles=vehicles,
             addresses=self._address.addresses,
         )
-        names.require_own_namespace(self._coordinator, robot)
+        _require_findable(self._coordinator, names.COORDINATOR_NODE, robot, team_model)
+        unsafe = check_settings(self._coordinator, set(team_model.member_names) - {robot})
         sites = SitePublisher(self._coordinator, team_model, world, robot, own_site, authority)
         self._coordinator.on_sensed = sites.follow
         warn, needs = self._coordinator.event_log.warn, self._coordinator.files
@@ -232,7 +231,15 @@ class Robot:
             self._stops,
             config.people,
         )
+        _require_findable(self._skills, names.SKILLS_NODE, robot, team_model)
+        if self._skills.get_namespace() != self._coordinator.get_namespace():
+            raise ConfigurationError(
+                'the nodes coordinator and skills have different namespaces: write `-r __ns:=` '
+                "without a node's name"
+            )
         self._skills.expect_inputs(team_model, team_file, robot, self._coordinator)
+        if unsafe:
+            self._skills.keep_unfit(unsafe)
         if interfaces is not None:
             self._skills.use_nav2(interfaces)
         if mappings:  # last: they walk with the go_to that the robot has by now
@@ -261,7 +268,8 @@ class Robot:
         gc.freeze()
         # The log's thread needs the interpreter for a moment after each sync, and a commit waits.
         sys.setswitchinterval(SWITCH_S)
-        self._renewal.start()
+        if warning := self._renewal.start():
+            self._coordinator.get_logger().warning(warning)
         threads = [threading.Thread(target=run, name=name) for name, run in self._threads.items()]
         for thread in threads:
             thread.start()
@@ -327,6 +335,22 @@ class Robot:
             print(self._address_change, file=sys.stderr)
             return os.EX_TEMPFAIL
         return os.EX_SOFTWARE if self._fuse.is_blown else os.EX_OK
+
+
+def _require_findable(node: Node, name: str, robot: str, team: Team) -> None:
+    """ConfigurationError if a node is not where its team and `muster estop` look for it."""
+    names.require_own_namespace(node, robot)
+    namespace = names.team_namespace(node)
+    names.require_team_namespace(namespace, team.member_names)
+    names.require_usual_names(node, name)
+    of_shell = os.environ.get('MUSTER_NAMESPACE', '').strip('/')
+    if name == names.COORDINATOR_NODE and of_shell and of_shell != namespace.strip('/'):
+        node.get_logger().warning(
+            f'MUSTER_NAMESPACE is {of_shell}, so `muster estop` in this shell does not find '
+            f'{robot} in {node.get_namespace()}: give it -r __ns:=/{of_shell}/{robot}'
+        )
+    elif name == names.COORDINATOR_NODE and namespace:
+        node.get_logger().info(f'`muster estop` finds it with MUSTER_NAMESPACE={namespace[1:]}')
 
 
 def _reach_warning(team: Team, file: Path, member: str) -> str:

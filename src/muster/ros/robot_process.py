@@ -38,22 +38,19 @@ def main(arguments: Sequence[str] | None = None) -> int:
         return os.EX_CONFIG
     # Imports leave no garbage, and looking for it would take a seventh of their time.
     gc.disable()
-    from rclpy.utilities import remove_ros_args
-
-    from muster.ros.robot import Robot
+    from muster.ros.base.startup import own_arguments
     from muster.runtime.processes.addresses import NoAddressError
-
-    gc.freeze()
-    gc.enable()
 
     command_line = list(sys.argv if arguments is None else ['muster_robot', *arguments])
     try:
-        own = remove_ros_args(command_line)[1:]
-    except RuntimeError as error:  # all that rclpy raises here
-        print(f'--ros-args: {error}', file=sys.stderr)
-        return os.EX_CONFIG
-    options = _parser().parse_args(own)
-    try:
+        options = _parser().parse_args(own_arguments(command_line))
+        if options.supervise:
+            gc.enable()
+            return _supervise(options, command_line)
+        from muster.ros.robot import Robot
+
+        gc.freeze()
+        gc.enable()
         robot = Robot(
             options.team,
             options.robot,
@@ -64,11 +61,29 @@ def main(arguments: Sequence[str] | None = None) -> int:
             without_skills=options.without_skill,
         )
     except (ConfigurationError, StorageError) as error:
+        gc.enable()
         print(error, file=sys.stderr)
         if isinstance(error, NoAddressError):
             return os.EX_TEMPFAIL
         return os.EX_CONFIG if isinstance(error, ConfigurationError) else os.EX_IOERR
     return robot.run()
+
+
+def _supervise(options: argparse.Namespace, command_line: Sequence[str]) -> int:
+    from muster.ros.base.settings import ros_arguments
+    from muster.runtime.processes.member_service import member_specs, supervise
+
+    specs = member_specs(
+        options.team,
+        options.robot,
+        options.data,
+        ros_arguments(command_line),
+        contacts=options.join,
+        has_nav2=options.nav2,
+        without_skills=options.without_skill,
+        runs_models=not options.no_inference,
+    )
+    return supervise(specs)
 
 
 def _parser() -> argparse.ArgumentParser:
@@ -99,5 +114,13 @@ def _parser() -> argparse.ArgumentParser:
         default=[],
         metavar='KIND',
         help='leave out this skill of the team file; may be repeated',
+    )
+    parser.add_argument(
+        '--supervise',
+        action='store_true',
+        help="also run the member's inference node and equipment link, and restart each process",
+    )
+    parser.add_argument(
+        '--no-inference', action='store_true', help='with --supervise, start no inference node'
     )
     return parser

@@ -294,6 +294,10 @@ MEMBER_ALERTS = {
         'walks without it',
         'Give its mount or mend its driver, and name it in `sensors`',
     ),
+    'setting_ignored': AlertKind(
+        'No node takes a ROS parameter that resembles a safety setting, so the robot is unfit',
+        'Correct the name or key as the alert says, and restart the robot',
+    ),
     'shut_down': AlertKind(
         'In place of `no_leader` after a [shutdown](docs/operations.md#shut-down-for-the-night). '
         'Webhooks and metrics leave it out',

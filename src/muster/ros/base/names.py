@@ -10,6 +10,7 @@ with one are those of a team, and begin at the team's namespace: see `of_team`.
 from __future__ import annotations
 
 import re
+from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from muster.core.types import ConfigurationError, GroupId, RobotId
@@ -21,6 +22,7 @@ COORDINATOR_NODE = 'coordinator'
 SKILLS_NODE = 'skills'
 MODELS_NODE = 'models'
 INFERENCE_NODE = 'inference'
+BODY_NODE = 'body'
 
 ROBOT_NAME = re.compile(r'[a-z][a-z0-9_]{0,30}')
 """As in team files: whatever else a sender calls itself, there is no topic of that name."""
@@ -122,6 +124,35 @@ def require_own_namespace(node: Node, robot: RobotId) -> None:
             f'{robot} has the ROS namespace {namespace}, but it must end in its name: '
             f'-r __ns:={namespace.rstrip("/")}/{robot}'
         )
+
+
+def require_team_namespace(namespace: str, members: Collection[RobotId]) -> None:
+    """ConfigurationError if a team's namespace is named after a member. Other packages want that,
+    but here it gives each robot a team of its own."""
+    for robot in set(namespace.split('/')).intersection(members):
+        raise ConfigurationError(
+            f"{namespace} would be the whole team's namespace, where neither the other robots nor "
+            f'`muster estop` look. muster adds /{robot} itself: leave it out of `namespace`, '
+            'PushRosNamespace and `__ns`'
+        )
+
+
+def require_usual_names(node: Node, name: str) -> None:
+    """ConfigurationError if a remapping hides a robot's node from its team or from a stop."""
+    if node.get_name() != name:
+        raise ConfigurationError(
+            f'the node {name} was renamed to {node.get_name()}, but a robot has several nodes, '
+            "which are found by their names: leave out `-r __node:=` or the Node's `name`"
+        )
+    of_all = (TEAM_ESTOP, TEAM_ESTOP_RESPONSES, TEAM_STATUS, TASK_REQUESTS, TASK_RESPONSES)
+    topics = (INBOX, STATUS, *(of_team(node, one) for one in of_all))
+    resolvers = [(node.resolve_service_name, ESTOP)]
+    for resolve, one in resolvers + [(node.resolve_topic_name, topic) for topic in topics]:
+        if (usual := resolve(one, only_expand=True)) != resolve(one):
+            raise ConfigurationError(
+                f'{usual} is remapped to {resolve(one)}, where neither the team nor `muster '
+                'estop` looks: remove that remapping. To move a whole team, give it a namespace'
+            )
 
 
 def in_team(node: Node, name: str) -> str:

@@ -15,7 +15,9 @@ from collections.abc import Iterable
 from typing import Any
 
 import rclpy.node
-from rclpy.lifecycle import LifecycleNode
+from rcl_interfaces.msg import SetParametersResult
+from rclpy.lifecycle import LifecycleNode, TransitionCallbackReturn
+from rclpy.parameter import Parameter
 
 from muster.ros import uplink
 
@@ -41,9 +43,51 @@ class BaseNode(rclpy.node.Node):
             subscription.callback = uplink.incoming(self, subscription.callback)
         return subscription
 
+    def set_parameters_atomically(self, parameter_list: list[Any]) -> SetParametersResult:
+        """The parameter services call this. It takes 30 for 30.0, and refuses to change the clock,
+        which the node has chosen at its start."""
+        changes = []
+        for one in parameter_list:
+            present = self.get_parameter_or(one.name).value
+            if one.name == 'use_sim_time' and one.value is not present:
+                reason = 'use_sim_time is read at the start: restart the process with it'
+                return SetParametersResult(successful=False, reason=reason)
+            is_whole = isinstance(present, float) and one.type_ is Parameter.Type.INTEGER
+            changes.append(Parameter(one.name, value=float(one.value)) if is_whole else one)
+        return super().set_parameters_atomically(changes)
+
 
 class BaseLifecycleNode(LifecycleNode, BaseNode):
-    """The same as a lifecycle node."""
+    """The same as a lifecycle node. An invalid transition fails, where the rclpy of Humble and
+    Jazzy would raise out of the executor. rclpy has no public way to its state or services."""
+
+    def __init__(self, *args: Any, **options: Any) -> None:
+        super().__init__(*args, **options)
+        self._change_state = self._service_change_state.callback
+        self._service_change_state.callback = self._change_state_if_valid
+
+    @property
+    def state(self) -> str:
+        """Such as `inactive` or `active`."""
+        return str(self._state_machine.current_state[1])
+
+    def trigger_shutdown(self) -> TransitionCallbackReturn:
+        """A lifecycle manager may have shut the node down already."""
+        if self.state == 'finalized':
+            return TransitionCallbackReturn.SUCCESS
+        return super().trigger_shutdown()
+
+    def _change_state_if_valid(self, request: Any, response: Any) -> Any:
+        wanted = request.transition.label or request.transition.id
+        valid = [one[:2] for one in self._state_machine.available_transitions]
+        if any(wanted in one for one in valid):
+            return self._change_state(request, response)
+        labels = ', '.join(label for _, label in valid) or 'none'
+        self.get_logger().warning(
+            f'transition {wanted!r} is refused: the node is {self.state}; valid: {labels}'
+        )
+        response.success = False
+        return response
 
 
 def is_named(endpoint: Any) -> bool:

@@ -18,10 +18,9 @@ import threading
 
 import rclpy
 from rclpy.executors import SingleThreadedExecutor
-from rclpy.signals import SignalHandlerOptions
-from rclpy.utilities import remove_ros_args
 
 from muster.core.types import ConfigurationError
+from muster.ros.base.startup import check_settings, own_arguments, start_ros
 from muster.ros.bodies import link
 from muster.ros.bodies.node import BodyNode
 from muster.runtime.files.share import find_config
@@ -34,11 +33,11 @@ END_S = 3.0
 
 
 def main() -> int:
-    options = _parser().parse_args(remove_ros_args(sys.argv)[1:])
     stopping = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: stopping.set())
     try:
+        options = _parser().parse_args(own_arguments(sys.argv))
         team, _ = read_team(find_config(options.team, 'teams'))
         node = _node(team, options.robot)
     except ConfigurationError as error:
@@ -71,9 +70,12 @@ def _node(team: Team, robot: str) -> BodyNode:
             f'{robot!r} is not in team {team.team!r}, whose robots are {", ".join(known)}'
         )
     os.environ.update(robot_environment(os.environ))
-    rclpy.init(args=sys.argv, signal_handler_options=SignalHandlerOptions.NO)
+    start_ros(sys.argv)
     may_sit = team.motion_of(team.robot(robot)).sits_on_floor
-    return BodyNode(robot, team.start_pose(robot), team.coordination.command_timeout_s, may_sit)
+    node = BodyNode(robot, team.start_pose(robot), team.coordination.command_timeout_s, may_sit)
+    if unsafe := check_settings(node, set(team.member_names) - {robot}):
+        raise ConfigurationError(unsafe)
+    return node
 
 
 def _parser() -> argparse.ArgumentParser:

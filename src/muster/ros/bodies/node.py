@@ -15,7 +15,6 @@ from geometry_msgs.msg import TransformStamped, Twist
 from muster_msgs.msg import BodyLimits
 from nav_msgs.msg import Odometry
 from rclpy.callback_groups import ReentrantCallbackGroup
-from rclpy.node import Node
 from rclpy.task import Future
 from sensor_msgs.msg import BatteryState
 from std_msgs.msg import Bool
@@ -23,18 +22,20 @@ from std_srvs.srv import SetBool, Trigger
 
 from muster.core.types import Pose2D
 from muster.ros.base import names, qos
-from muster.ros.base.parameters import Number, Switch, declare, number, switch
+from muster.ros.base.nodes import BaseNode
+from muster.ros.base.parameters import declare, number, switch
+from muster.ros.base.robot_parameters import (
+    BY_NODE,
+    MAX_SPEED,
+    MAX_TURN_RATE,
+    ORIGIN_IS_START,
+    PUBLISH_TF,
+)
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.bodies.maker import GET_UP, RISE, SIT, STANDING
 from muster.runtime.processes.companion import Channel, machine_time
 
-MAX_SPEED = Number('max_speed', 0.8, 0.0, 3.0, '[m/s] faster commands are scaled down to this.')
-MAX_TURN_RATE = Number('max_turn_rate', 1.0, 0.0, 3.0, '[rad/s] likewise.')
-ORIGIN_IS_START = Switch(
-    'origin_is_start', False, "The odometry's origin is the robot's start in the team file."
-)
-PUBLISH_TF = Switch('publish_tf', True, 'Publish the transform from odom to base_link.')
-PARAMETERS = (MAX_SPEED, MAX_TURN_RATE, ORIGIN_IS_START, PUBLISH_TF)
+PARAMETERS = BY_NODE[names.BODY_NODE]
 PERIOD_S = 0.02
 STATE_S = 0.2
 """[s] between repetitions of `is_fallen` and `limits`."""
@@ -42,7 +43,7 @@ VELOCITY_WINDOW_S = 0.2
 """[s] of poses from which the velocity is computed."""
 
 
-class BodyNode(Node):
+class BodyNode(BaseNode):
     """Node `body` of one robot. Set `link` before spinning it.
 
     Parameters
@@ -55,7 +56,7 @@ class BodyNode(Node):
     link: Channel
 
     def __init__(self, robot: str, start: Pose2D, hold_s: float, may_sit: bool = False) -> None:
-        super().__init__('body', namespace=f'/{robot}')
+        super().__init__(names.BODY_NODE, namespace=f'/{robot}')
         declare(self, *PARAMETERS)
         self._origin = start if switch(self, ORIGIN_IS_START) else None
         self._hold_s = hold_s

@@ -32,8 +32,9 @@ from muster.ros.base import names
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.file_needs import FileNeeds
 from muster.ros.base.fuse import Fuse
-from muster.ros.base.parameters import AUTOSTART, Number, declare, number
+from muster.ros.base.parameters import declare, number
 from muster.ros.base.polling import PollingNode
+from muster.ros.base.robot_parameters import BY_NODE, SENSE_RATE, STATUS_RATE, TICK_RATE
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
@@ -44,10 +45,7 @@ from muster.runtime.access.signers import Verifier
 from muster.runtime.backup.generation import read_generation
 from muster.runtime.processes.addresses import LOOPBACK
 
-TICK_RATE = Number('tick_rate_hz', 50.0, 10.0, 500.0, '[Hz] how often time is let pass, at most.')
-SENSE_RATE = Number('sense_rate_hz', 10.0, 1.0, 50.0, '[Hz] how often a busy body is looked at.')
-STATUS_RATE = Number('status_rate_hz', 2.0, 0.1, 10.0, '[Hz] of the status topic.')
-PARAMETERS = (AUTOSTART, TICK_RATE, SENSE_RATE, STATUS_RATE)
+PARAMETERS = BY_NODE[names.COORDINATOR_NODE]
 RESTS_PER_ELECTION = 5.0
 """Least ticks of an idle robot in an election timeout. `KeepAlive` takes fewer for a stall."""
 IDLE_SENSE_PERIODS = 1.6

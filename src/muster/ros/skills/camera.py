@@ -21,9 +21,10 @@ from sensor_msgs.msg import CompressedImage, Image
 from muster.core.types import ConfigurationError
 from muster.ros.base import qos
 from muster.ros.base.images import decode
+from muster.ros.base.robot_parameters import CAMERA_TOPIC
 from muster.ros.base.steady import steady_now
 
-TOPIC = 'camera/image_raw'
+TOPIC = str(CAMERA_TOPIC.default)
 TYPES: dict[str, Any] = {
     'sensor_msgs/msg/CompressedImage': CompressedImage,
     'sensor_msgs/msg/Image': Image,

@@ -21,12 +21,13 @@ from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 
 from muster.core.types import Pose2D
 from muster.ros.base import names
+from muster.ros.base.robot_parameters import MAP_FRAME, TRANSFORM_TIMEOUT
 from muster.ros.skills.transform_tree import Matrix, TransformError, TransformTree, frame_name
 
-MAP = 'map'
+MAP = str(MAP_FRAME.default)
 FLOOR_FRAME = 'base_footprint'
 """On the floor beneath the robot (REP-120)."""
-TIMEOUT_S = 3.0
+TIMEOUT_S = TRANSFORM_TIMEOUT.default
 DYNAMIC = QoSProfile(depth=100, reliability=ReliabilityPolicy.BEST_EFFORT)
 """Matches every publisher; deep, because fast joint transforms share the topic."""
 STATIC = QoSProfile(depth=100, durability=DurabilityPolicy.TRANSIENT_LOCAL)

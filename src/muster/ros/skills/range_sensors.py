@@ -36,26 +36,14 @@ from muster.execution.safeguards.range_memory import (
 )
 from muster.execution.skills import Ranges
 from muster.ros.base import names
-from muster.ros.base.parameters import Number, Switch, number, switch
+from muster.ros.base.parameters import number, switch
+from muster.ros.base.robot_parameters import CLEARANCE, HIGHEST, LOAD_REACH, LOWEST, MAY_BE_EMPTY
 from muster.ros.base.stamps import Stamps
 from muster.ros.skills.body import Body
 from muster.ros.skills.range_messages import ScanReader, read_cloud
 from muster.ros.skills.transform_tree import Matrix, TransformError
 from muster.runtime.files.units import parse_angle, parse_number
 
-CLEARANCE = Number(
-    'obstacle_clearance_m', 0.15, 0.0, 2.0, '[m] between the body and an obstacle that stops it.'
-)
-LOWEST = Number(
-    'obstacle_min_height_m', 0.15, -3.0, 3.0, '[m] above the base frame; lower points are floor.'
-)
-HIGHEST = Number(
-    'obstacle_max_height_m', 1.8, -3.0, 5.0, '[m] above the base frame; the body passes below.'
-)
-LOAD_REACH = Number(
-    'load_reach_m', 0.7, 0.0, 3.0, '[m] around the base within which points can be its load.'
-)
-MAY_BE_EMPTY = Switch('points_may_be_empty', False, 'An empty cloud means free floor.')
 TOPICS = (names.SCAN, names.POINTS)
 NEWEST = QoSProfile(depth=1, reliability=ReliabilityPolicy.BEST_EFFORT)
 REACH_M = 6.0
@@ -80,7 +68,7 @@ class _Sensor:
 
 
 class RangeSensors:
-    """Subscribed on the skills node's thread, which has declared the parameters above.
+    """Subscribed on the skills node's thread, which has declared their parameters.
 
     Parameters
     ----------

@@ -14,12 +14,11 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from rcl_interfaces.msg import ParameterDescriptor
 from rclpy.action import ActionClient
-from rclpy.exceptions import ParameterException
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 from rclpy.node import Node
 
+from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PeopleConfig
@@ -27,35 +26,28 @@ from muster.core.health.fault_tree import FaultTree
 from muster.core.ledger.history import Archive
 from muster.core.loads import capacity_of
 from muster.core.site.zones import Zones
-from muster.core.types import ConfigurationError, RobotId, RobotReport
+from muster.core.types import RobotId, RobotReport
 from muster.execution.authority import Authority
 from muster.execution.execution import Limits
 from muster.execution.piloted import Piloting, piloted_skills
 from muster.execution.skills import SkillFactory
 from muster.ros.base import names
+from muster.ros.base import robot_parameters as parameters
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
-from muster.ros.base.parameters import AUTOSTART, Number, Switch, declare, number, switch
+from muster.ros.base.parameters import declare, number, switch, text, texts
 from muster.ros.base.polling import PollingNode, deliver_newest
 from muster.ros.base.publisher_check import PublisherCheck
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
 from muster.ros.skills.body import Body
-from muster.ros.skills.camera import TOPIC as CAMERA_TOPIC
 from muster.ros.skills.estop_server import EstopServer
 from muster.ros.skills.health_watch import PERIOD_S, HealthWatch
 from muster.ros.skills.input_watch import InputWatch
-from muster.ros.skills.localisation import MAP, TIMEOUT_S
 from muster.ros.skills.nav2 import Nav2, Nav2Interfaces
 from muster.ros.skills.operation_server import OperationServer
 from muster.ros.skills.range_sensors import (
-    CLEARANCE,
-    HIGHEST,
-    LOAD_REACH,
-    LOWEST,
-    MAY_BE_EMPTY,
-    TOPICS,
     RangeSensors,
 )
 from muster.ros.skills.skill_host import Policies, SkillHost
@@ -65,31 +57,7 @@ from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.runtime.stop_file import StopFile
 
-RATE = Number('rate_hz', 20.0, 5.0, 200.0, '[Hz] how often skills are stepped.')
-SENSING_TIMEOUT = Number(
-    'sensing_timeout_s', 1.0, 0.1, 10.0, '[s] age of odometry or ranges that stops all work.'
-)
-LEAST_BATTERY = Number(
-    'least_battery', 0.03, 0.0, 1.0, '[0..1] charge below which no work is taken.'
-)
-COORDINATOR_TIMEOUT = Number(
-    'coordinator_timeout_s', 1.0, 0.2, 10.0, '[s] silence of the coordinator that stops all work.'
-)
-MOTION_TIMEOUT = Number(
-    'motion_timeout_s', 5.0, 0.5, 3600.0, '[s] of ignored commands that make the robot unfit.'
-)
-TRANSFORM_TIMEOUT = Number(
-    'transform_timeout_s', TIMEOUT_S, 0.1, 3600.0, '[s] age at which a transform expires.'
-)
-BATTERY_SCALE = Number(
-    'battery_scale', 0.0, 0.0, 100.0, '[1] percentage of a full battery: 1, 100, or 0 to detect.'
-)
-NAV2_DOCKING = Switch('nav2_docking', True, "Charge by Nav2's docking server, where one runs.")
-PARAMETERS = (
-    *(AUTOSTART, RATE, SENSING_TIMEOUT, COORDINATOR_TIMEOUT, LEAST_BATTERY),
-    *(MOTION_TIMEOUT, TRANSFORM_TIMEOUT, BATTERY_SCALE, NAV2_DOCKING),
-    *(CLEARANCE, LOWEST, HIGHEST, LOAD_REACH, MAY_BE_EMPTY),
-)
+PARAMETERS = parameters.BY_NODE[names.SKILLS_NODE]
 STALL_S = 1.0
 """[s] without a step, after which the skill server counts as inactive."""
 
@@ -166,27 +134,21 @@ class SkillsNode(PollingNode):
             fuse,
             world.level_of(level),
             tuple(world.levels),
-            self._declare_text('map_frame', MAP, 'The tf frame of the world file.'),
-            lambda: number(self, TRANSFORM_TIMEOUT),
-            lambda: number(self, BATTERY_SCALE),
+            text(self, parameters.MAP_FRAME),
+            lambda: number(self, parameters.TRANSFORM_TIMEOUT),
+            lambda: number(self, parameters.BATTERY_SCALE),
             fix_file,
-            lambda: number(self, SENSING_TIMEOUT),
+            lambda: number(self, parameters.SENSING_TIMEOUT),
         )
-        required = self._declare_text('required_sensors', [''], 'Range sensors that must work.')
-        mounts = {
-            name: self._declare_text(f'{name}_mount', '', 'Its x, y, z, roll, pitch and yaw.')
-            for name in TOPICS
-        }
-        own_parts = self._declare_text('own_parts', [''], 'Boxes whose points are the body.')
         self._sensors = RangeSensors(
             self,
             self._body,
             fuse.guard,
-            set(required) - {''},
-            mounts,
-            lambda: number(self, SENSING_TIMEOUT),
+            texts(self, parameters.REQUIRED_SENSORS),
+            {name: text(self, one) for name, one in parameters.MOUNTS.items()},
+            lambda: number(self, parameters.SENSING_TIMEOUT),
             (floor or FloorConfig()).radius_m,
-            set(own_parts) - {''},
+            texts(self, parameters.OWN_PARTS),
             fix_file.parent if fix_file is not None else None,
         )
         self._inputs = InputWatch(self, self._body, self._sensors, event_log.warn)
@@ -201,14 +163,12 @@ class SkillsNode(PollingNode):
             lambda: self._host.executor if self._host is not None else None,
             verifier,
             fuse.guard,
-            self._declare_text(
-                'camera_topic', CAMERA_TOPIC, 'The picture for a person who helps.'
-            ),
+            text(self, parameters.CAMERA_TOPIC),
         )
         self._operations.on_located = self._sensors.forget
-        devices = self._declare_text('hardware_ids', [''], "This robot's devices on /diagnostics.")
+        devices = texts(self, parameters.HARDWARE_IDS)
         self._health = HealthWatch(
-            self, robot, faults, self._body, event_log, fuse, set(devices) - {''}, roster
+            self, robot, faults, self._body, event_log, fuse, devices, roster
         )
         self._piloting: Piloting | None = None
         self._policies: Policies | None = None
@@ -233,11 +193,16 @@ class SkillsNode(PollingNode):
         self._inputs.expect_ladders(team.ladders_of(robot), team_file.parent)
         self._inputs.publishers += map(PublisherCheck, nodes)
 
+    def keep_unfit(self, reason: str) -> None:
+        """Take no work until the process is restarted, and raise an alert."""
+        self._inputs.flaw = reason
+        self._event_log.warn(Warn('setting_ignored', True, reason))
+
     def use_nav2(
         self, interfaces: Nav2Interfaces, connect: Callable[..., Any] = ActionClient
     ) -> None:
         """Have every skill walk by Nav2 from the next configuration on."""
-        if not switch(self, NAV2_DOCKING):
+        if not switch(self, parameters.NAV2_DOCKING):
             interfaces = replace(interfaces, dock=None, undock=None)
         pilot = Nav2(self, self.fuse, interfaces, self._body, self._event_log, connect)
         self._piloting = Piloting(pilot, self._world)
@@ -251,16 +216,6 @@ class SkillsNode(PollingNode):
         """[s] on a clock that does not jump, and passes as fast as the site's time."""
         return self._body.time()
 
-    def _declare_text(self, name: str, default: Any, description: str) -> Any:
-        """Declare a parameter that is fixed at the start, and return its value."""
-        descriptor = ParameterDescriptor(description=description, read_only=True)
-        try:
-            return self.declare_parameter(name, default, descriptor).value
-        except ParameterException as error:
-            raise ConfigurationError(
-                f'{self.get_fully_qualified_name()}: parameter {name}: {error}'
-            ) from error
-
     def report(self) -> RobotReport:
         """What the coordinator is told of the body. Any thread."""
         if self._brake.is_pulled:
@@ -268,7 +223,9 @@ class SkillsNode(PollingNode):
         host = self._host
         if host is None or steady_now() - host.stepped_at > STALL_S:
             return self._body.report('the skill server is not active')
-        flaw = self._body.flaw(number(self, SENSING_TIMEOUT), number(self, LEAST_BATTERY))
+        flaw = self._body.flaw(
+            number(self, parameters.SENSING_TIMEOUT), number(self, parameters.LEAST_BATTERY)
+        )
         flaw = flaw or host.executor.pose_check.problem or self._sensors.problem
         return self._body.report(flaw or self._inputs.flaw or host.drive.flaw)
 
@@ -311,7 +268,9 @@ class SkillsNode(PollingNode):
     def _why_stop_is_unsure(self) -> str:
         if self._host is not None and self._host.drive.rival:
             return self._host.drive.rival
-        if self._body.is_localised and self._body.sensed_age() > number(self, SENSING_TIMEOUT):
+        if self._body.is_localised and self._body.sensed_age() > number(
+            self, parameters.SENSING_TIMEOUT
+        ):
             return 'its odometry is silent, so nothing shows that the body stands: look at it'
         return ''
 
@@ -331,11 +290,14 @@ class SkillsNode(PollingNode):
             self._world,
             self._skills,
             self._authority,
-            lambda: Limits(number(self, SENSING_TIMEOUT), number(self, COORDINATOR_TIMEOUT)),
+            lambda: Limits(
+                number(self, parameters.SENSING_TIMEOUT),
+                number(self, parameters.COORDINATOR_TIMEOUT),
+            ),
             self._event_log,
             self.fuse,
             self._zones,
-            lambda: number(self, MOTION_TIMEOUT),
+            lambda: number(self, parameters.MOTION_TIMEOUT),
             self._piloting,
             self._floor,
             self._max_speed,
@@ -354,7 +316,7 @@ class SkillsNode(PollingNode):
         step = self.fuse.guard(self._step)
         look = self.fuse.guard(self._look)
         self._clockwork = (
-            steady_timer(self, 1.0 / number(self, RATE), step),
+            steady_timer(self, 1.0 / number(self, parameters.RATE), step),
             steady_timer(self, PERIOD_S, look),
         )
         self._host.open()

@@ -36,6 +36,14 @@ PORT_BASE, DOMAIN_GAIN, UNICAST_OFFSET, PARTICIPANT_GAIN = 7400, 250, 10, 2
 """The ports for discovery (RTPS 2.5, section 9.6.2)."""
 OWN_LOCATOR = struct.pack('=HHi', 0x0032, 24, 1)
 """Precedes the sender's port in an announcement: PID_METATRAFFIC_UNICAST_LOCATOR, for UDPv4."""
+NEIGHBOURS = Path('/proc/sys/net/ipv4/neigh')
+SHORT_QUEUE_BYTES = 4096
+NOT_RENEWED = (
+    'packets for a computer that is off can fill the DDS socket and stall this robot. muster '
+    'prevents that only with Fast DDS and its own profile, not with Cyclone DDS or another '
+    f'profile: run `sudo sysctl net.ipv4.neigh.INTERFACE.unres_qlen_bytes={SHORT_QUEUE_BYTES}` '
+    "for the team's network interface, and keep that in /etc/sysctl.d"
+)
 _OPTIONS = (socket.IP_MULTICAST_IF, socket.IP_MULTICAST_TTL, socket.IP_MULTICAST_LOOP)
 
 
@@ -83,12 +91,17 @@ class SocketRenewal:
         self._stopping = threading.Event()
         self._thread: threading.Thread | None = None
 
-    def start(self) -> None:
-        if self._earlier is not None and (own := _send_sockets() - self._earlier):
-            self._thread = threading.Thread(
-                target=self._run, args=(own,), name='dds_sockets', daemon=True
-            )
-            self._thread.start()
+    def start(self) -> str:
+        """Return a warning with its remedy, if the process needs this and cannot have it."""
+        if self._earlier is None:
+            return ''
+        if not (own := _send_sockets() - self._earlier):
+            return '' if _are_queues_short() else NOT_RENEWED
+        self._thread = threading.Thread(
+            target=self._run, args=(own,), name='dds_sockets', daemon=True
+        )
+        self._thread.start()
+        return ''
 
     def stop(self) -> None:
         self._stopping.set()
@@ -101,6 +114,17 @@ class SocketRenewal:
                 with contextlib.suppress(OSError), _borrowed(descriptor) as old:
                     if _is_filling(old) and _is_send_socket(old):
                         _replace(descriptor, old)
+
+
+def _are_queues_short() -> bool:
+    """The remedy has been applied to an interface. `default` concerns only later ones."""
+    with contextlib.suppress(OSError, ValueError):
+        return any(
+            file.parent.name not in ('default', 'lo')
+            and int(file.read_text()) <= SHORT_QUEUE_BYTES
+            for file in NEIGHBOURS.glob('*/unres_qlen_bytes')
+        )
+    return False
 
 
 def _replace(descriptor: int, old: socket.socket) -> None:

@@ -45,6 +45,8 @@ STOP_SEQUENCE = ((signal.SIGINT, 4.0), (signal.SIGTERM, 2.0), (signal.SIGKILL, 2
 
 CANNOT_START = os.EX_CONFIG
 """Exit status of a process whose configuration is wrong: starting it again would not help."""
+WRONG_CONFIGURATION = (CANNOT_START, 2)
+"""With the status after a wrong argument, which `muster` also has after a wrong file."""
 
 
 @dataclass(frozen=True)
@@ -86,7 +88,7 @@ Change: TypeAlias = Started | Exited | GivenUp
 class _Child:
     spec: ProcessSpec
     command: list[str]
-    log_file: Path
+    log_file: Path | None
     process: subprocess.Popen[bytes] | ForkedProcess | None = None
     log: IO[bytes] | None = None
     starts: int = 0
@@ -100,7 +102,8 @@ class Supervisor:
     Parameters
     ----------
     specs : what to run; started in this order.
-    log_folder : gets one `<name>.log` per process, appended to; made if missing.
+    log_folder : gets one `<name>.log` per process, appended to; made if missing. None: the
+        processes write where this one does.
     clock : steady seconds.
     fork_server : starts the specs that allow it, for as long as it lives.
 
@@ -113,7 +116,7 @@ class Supervisor:
     def __init__(
         self,
         specs: Iterable[ProcessSpec],
-        log_folder: Path,
+        log_folder: Path | None,
         clock: Callable[[], float] = time.monotonic,
         fork_server: ForkServer | None = None,
     ) -> None:
@@ -123,11 +126,12 @@ class Supervisor:
             spec.name: _Child(
                 spec,
                 [*_program(spec), *spec.arguments],
-                log_folder / f'{spec.name}.log',
+                log_folder and log_folder / f'{spec.name}.log',
             )
             for spec in specs
         }
-        log_folder.mkdir(parents=True, exist_ok=True)
+        if log_folder is not None:
+            log_folder.mkdir(parents=True, exist_ok=True)
 
     def __enter__(self) -> Supervisor:
         return self
@@ -151,7 +155,7 @@ class Supervisor:
 
     def log_file(self, name: str) -> Path:
         """Where a process writes."""
-        return self._children[name].log_file
+        return self._children[name].log_file or Path('/dev/stdout')
 
     def start(self, *names: str) -> tuple[Started, ...]:
         """Start the named processes, or all, unless they run already.
@@ -205,7 +209,7 @@ class Supervisor:
     def _spawn(self, child: _Child) -> Started:
         child.restart_at = None
         child.starts += 1
-        child.log = child.log_file.open('ab')
+        child.log = child.log_file.open('ab') if child.log_file else os.fdopen(os.dup(1), 'wb')
         environment = {**os.environ, **child.spec.environment}
         if self._fork_server is not None and child.spec.may_fork:
             child.process = self._fork_server.spawn(child.command, environment, child.log.fileno())
@@ -231,13 +235,15 @@ class Supervisor:
         exited = Exited(child.spec.name, pid, status, delay)
         if not refusal:
             return (exited,)
-        return exited, GivenUp(child.spec.name, refusal, _tail(child.log_file))
+        return exited, GivenUp(
+            child.spec.name, refusal, _tail(child.log_file) if child.log_file else ''
+        )
 
     def _why_not_again(self, child: _Child, status: int, now: float) -> str:
         policy = child.spec.restart
         if policy.limit == 0:
             return 'it is not to be restarted'
-        if status == CANNOT_START:
+        if status in WRONG_CONFIGURATION:
             return 'its configuration is wrong'
         while child.ended_at and now - child.ended_at[0] > policy.window_s:
             child.ended_at.popleft()

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Refuses to start a simulation where a body or robot of the same name already runs.
+"""Refuses to start a robot or a simulation where one of the same name already runs.
 
 The check comes before any process is started: even an idle robot publishes velocities.
 """
@@ -18,6 +18,8 @@ from muster.runtime.processes.isolation import RANGE
 
 LISTEN_S = 3.5
 """[s] DDS participants announce themselves every three seconds."""
+ANSWER_S = 1.5
+"""[s] within which running participants answer a new one, unless packets are lost."""
 
 
 def require_unused_names(robots: Collection[RobotId], environment: Mapping[str, str]) -> None:
@@ -33,7 +35,7 @@ def require_unused_names(robots: Collection[RobotId], environment: Mapping[str, 
         if one of the names is in use.
     """
     domain = given_domain(environment) or 0
-    if environment[RANGE] == 'LOCALHOST' and domain not in domains_in_use(discovery_only=True):
+    if _is_empty(environment):
         return
     with RosSession('muster_name_check', {**environment, 'MUSTER_NAMESPACE': ''}) as session:
         node = session.node
@@ -53,3 +55,32 @@ def require_unused_names(robots: Collection[RobotId], environment: Mapping[str, 
                 f'{", ".join(in_use()) or "like one of this team"}, which the simulation would '
                 'command: set ROS_DOMAIN_ID to a free domain'
             )
+
+
+def require_not_running(members: Collection[RobotId], environment: Mapping[str, str]) -> None:
+    """Refuse to start real members a second time: both processes of one name would stop.
+
+    Parameters
+    ----------
+    environment : of the members' processes, with the team's MUSTER_NAMESPACE.
+    """
+    if _is_empty(environment):
+        return
+    domain = {'ROS_DOMAIN_ID': str(given_domain(environment) or 0)}
+    with RosSession('muster_name_check', {**environment, **domain}) as session:
+        topics = {one: names.of_team(session.node, f'/{one}/{names.STATUS}') for one in members}
+
+        def running() -> list[RobotId]:
+            return [one for one in members if session.node.count_publishers(topics[one])]
+
+        if session.spin_until(lambda: bool(running()), ANSWER_S):
+            raise ConfigurationError(
+                f'{", ".join(running()) or "a member"} is running already, and a second one would '
+                "take it out of the team: name this computer's robot with robot:=NAME"
+            )
+
+
+def _is_empty(environment: Mapping[str, str]) -> bool:
+    """The domain is local, and no process is in it."""
+    domain = given_domain(environment) or 0
+    return environment[RANGE] == 'LOCALHOST' and domain not in domains_in_use(discovery_only=True)

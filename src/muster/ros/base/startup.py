@@ -1,0 +1,47 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Starts ROS for one of a robot's processes, and checks what its command line has asked for."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+import rclpy
+from rclpy.node import Node
+from rclpy.signals import SignalHandlerOptions
+from rclpy.utilities import get_default_context, remove_ros_args
+
+from muster.core.types import ConfigurationError
+from muster.ros.base.parameters import SETTINGS
+from muster.ros.base.robot_parameters import BY_NODE, HARMLESS
+from muster.ros.base.settings import read_settings, review
+
+
+def own_arguments(command_line: Sequence[str]) -> list[str]:
+    """Return the arguments that are not for ROS; ConfigurationError if the others are wrong."""
+    try:
+        return list(remove_ros_args(list(command_line))[1:])
+    except RuntimeError as error:  # all that rclpy raises here
+        raise ConfigurationError(f'--ros-args: {error}') from error
+
+
+def start_ros(command_line: Sequence[str]) -> None:
+    """Initialise rclpy. `declare` then takes its values from this command line."""
+    SETTINGS[get_default_context()] = read_settings(command_line)
+    rclpy.init(args=list(command_line), signal_handler_options=SignalHandlerOptions.NO)
+
+
+def check_settings(node: Node, others: Collection[str] = ()) -> str:
+    """Log each setting that none of the robot's nodes takes. Return those that resemble a safety
+    setting, as the reason for which the robot must not work; empty if there is none.
+
+    Parameters
+    ----------
+    others : the team's other members.
+    """
+    nodes = {name: {x.name: x not in HARMLESS for x in own} for name, own in BY_NODE.items()}
+    harmless, unsafe = review(SETTINGS[node.context], node.get_namespace(), nodes, others)
+    for line in (*harmless, *unsafe):
+        node.get_logger().warning(line)
+    return f'a safety setting is not applied: {"; ".join(unsafe)}, and restart' if unsafe else ''
