@@ -125,13 +125,13 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
     options = {
         'additional_env': {**environment, 'MUSTER_NAMESPACE': ''},
         'output': 'both',
-        'prefix': ending_with_launch(context, 'gz'),
     }
     actions = [
         # The launch file of ros_gz_sim starts it through a shell, which would end without it.
         ExecuteProcess(
             cmd=['gz', 'sim', '-r', *window, *quiet, str(scene)],
             on_exit=ending_all('Gazebo'),
+            **ending_with_launch(context, 'gz', is_node=False),
             **options,
         ),
         Node(
@@ -139,6 +139,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
             executable='parameter_bridge',
             parameters=[{'config_file': str(bridge)}],
             on_exit=ending_all('the bridge'),
+            **ending_with_launch(context, 'parameter_bridge'),
             **options,
         ),
         Node(
@@ -147,6 +148,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
             arguments=['--team', str(team_file), *(['--walk'] if walking else [])],
             parameters=[{'use_sim_time': True}],
             on_exit=ending_all('gazebo_bodies'),
+            **ending_with_launch(context, 'gazebo_bodies'),
             **options,
         ),
         IncludeLaunchDescription(
@@ -164,6 +166,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
     if scenario:
         muster = ExecutableInPackage(executable='muster', package='muster')
         play = ['submit-all', scenario, '--faults', f'--wait-for-robots={READY_S}']
+        options |= ending_with_launch(context, 'muster', is_node=False)
         actions.append(
             ExecuteProcess(cmd=[muster, *play], on_exit=ending_all('the scenario'), **options)
         )

@@ -84,7 +84,7 @@ def models(context: LaunchContext) -> list[Node]:
             parameters=[{'use_sim_time': given['use_sim_time'] == 'true'}],
             additional_env=dict(spec.environment),
             output='both',
-            prefix=ending_with_launch(context, spec.executable),
+            **ending_with_launch(context, spec.executable),
             on_exit=starting_again(context, spec.name, start, spec.restart.delay_s),
         )
 

@@ -100,7 +100,7 @@ def servers(context: LaunchContext) -> list[Node]:
             parameters=[*map(str, files), clock | wiring if 'monitor' in program else clock],
             remappings=[*remappings, (names.COMMAND, velocities)],
             output='both',
-            prefix=ending_with_launch(context, program),
+            **ending_with_launch(context, program),
         )
         for package, program, velocities in chosen
     ]
@@ -112,7 +112,7 @@ def servers(context: LaunchContext) -> list[Node]:
         namespace=namespace,
         parameters=[*map(str, files), clock | {'autostart': True, 'node_names': managed}],
         output='both',
-        prefix=ending_with_launch(context, 'lifecycle_manager'),
+        **ending_with_launch(context, 'lifecycle_manager'),
     )
     return [*nodes, manager]
 

@@ -47,7 +47,7 @@ def adapter(context: LaunchContext) -> list[ExecuteProcess]:
             cmd=[program, 'open-rmf', *options],
             additional_env={'ROS_DOMAIN_ID': os.environ.get('ROS_DOMAIN_ID') or '0'},
             output='both',
-            prefix=ending_with_launch(context, 'muster'),
+            **ending_with_launch(context, 'muster', is_node=False),
         )
     ]
 

@@ -94,7 +94,7 @@ def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescrip
             parameters=[{'robots_detect': bool(given['detector'])}],
             additional_env=dict(simulator.environment),
             output='both',
-            prefix=ending_with_launch(context, simulator.executable),
+            **ending_with_launch(context, simulator.executable),
             on_exit=ending_all('the simulator'),
         ),
         # With a detector, the node that is started for it serves the team's ladders too.

@@ -186,7 +186,9 @@ def _action(context: LaunchContext, spec: ProcessSpec, above: tuple[str, str]) -
     options = {
         'additional_env': {**spec.environment, 'MUSTER_NAMESPACE': namespace_of('', *above)},
         'output': 'both',
-        'prefix': ending_with_launch(context, spec.executable),
+        **ending_with_launch(
+            context, spec.executable, is_node=spec.is_node and not spec.is_module
+        ),
         'on_exit': on_exit,
     }
     if spec.is_module:

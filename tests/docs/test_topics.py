@@ -21,7 +21,7 @@ SERVICES = {
     *(names.INFER_TENSORS, names.OPERATE_BODY, names.GET_UP, names.LOAD_MAP),
     *(names.NAVIGATE_TO_POSE, names.DOCK_ROBOT, names.UNDOCK_ROBOT, names.READ_ARCHIVE, names.SIT),
 }
-NODES = {names.COORDINATOR_NODE, names.INFERENCE_NODE, names.MODELS_NODE, names.SKILLS_NODE}
+NODES = {name for constant, name in vars(names).items() if constant.endswith('_NODE')}
 STATUSES = {names.HEALTH}
 """Names on `/diagnostics`."""
 TICK_S = 0.02

@@ -14,6 +14,7 @@ import runpy
 import shlex
 import sys
 from contextlib import contextmanager
+from pathlib import Path
 from types import ModuleType, SimpleNamespace
 
 from muster.runtime.files.share import share_folder
@@ -72,16 +73,18 @@ class IncludeLaunchDescription(Action):
 
 
 class ExecuteProcess(Action):
-    def __init__(self, *, cmd, output, additional_env, on_exit=None, prefix=''):
+    def __init__(self, *, cmd, output, additional_env, on_exit=None, prefix='', name=None):
         assert all(isinstance(word, str) for word in [*cmd, *additional_env.values()])
         self.cmd, self.environment, self.on_exit = cmd, additional_env, on_exit
         self.prefix = shlex.split(prefix)
+        self.label = name or Path([*self.prefix, *cmd][0]).name
 
 
 class Node(ExecuteProcess):
     def __init__(self, *, package, executable, arguments=(), namespace='', parameters=(), **rest):
         self.name, self.remappings = rest.pop('name', None), dict(rest.pop('remappings', ()))
         rest.setdefault('additional_env', {})
+        rest['name'] = rest.pop('exec_name', None)
         super().__init__(cmd=[executable_in_package(executable, package), *arguments], **rest)
         self.namespace = namespace
         self.parameter_files = [one for one in parameters if isinstance(one, str)]

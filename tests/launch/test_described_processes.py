@@ -169,7 +169,9 @@ def test_the_launch_ends_with_its_last_robot_and_with_0_after_ctrl_c():
 
 @pytest.mark.parametrize('name', EVERYTHING)
 def test_no_process_outlives_its_launch(name):
-    assert Launch(name, **EVERYTHING[name]).terminate() == []
+    started = Launch(name, **EVERYTHING[name])
+    assert started.terminate() == []
+    assert [one.label for one in started.running] == programs(started.running)
 
 
 def test_the_users_prefix_is_kept_for_the_programs_that_its_filter_names():

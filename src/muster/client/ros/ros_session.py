@@ -46,6 +46,7 @@ class RosSession:
         long as the session lasts, so that processes started meanwhile inherit them.
     use_sim_time : whether the node's clock follows /clock.
     is_urgent : whether discovery is tuned for speed.
+    arguments : for ROS; None: those of this process.
     """
 
     def __init__(
@@ -55,11 +56,13 @@ class RosSession:
         *,
         use_sim_time: bool = False,
         is_urgent: bool = False,
+        arguments: list[str] | None = None,
     ) -> None:
         self._name = f'{name}_{os.getpid()}'
         self._environment = environment
         self._use_sim_time = use_sim_time
         self._is_urgent = is_urgent
+        self._arguments = arguments
         self._context = Context()
 
     def __enter__(self) -> RosSession:
@@ -70,7 +73,11 @@ class RosSession:
         self._before = {name: os.environ.get(name) for name in variables}
         os.environ.update(variables)
         self._renewal = SocketRenewal(is_local=stays_local(os.environ))
-        rclpy.init(context=self._context, signal_handler_options=SignalHandlerOptions.NO)
+        rclpy.init(
+            args=self._arguments,
+            context=self._context,
+            signal_handler_options=SignalHandlerOptions.NO,
+        )
         self.node: Node = BaseNode(
             self._name,
             context=self._context,

@@ -125,9 +125,11 @@ def _is_left_out(context: LaunchContext, argument: DeclareLaunchArgument) -> boo
     return bool(context.launch_configurations.get(argument.name, default) == default)
 
 
-def ending_with_launch(context: LaunchContext, program: str) -> str:
-    """Return the `prefix` of a process, which has the kernel send it SIGTERM when the launch dies.
-    A prefix replaces the user's `--launch-prefix`, so that is added."""
+def ending_with_launch(
+    context: LaunchContext, program: str, *, is_node: bool = True
+) -> dict[str, str]:
+    """Return options for a Node or an ExecuteProcess, by which the kernel sends it SIGTERM when
+    the launch dies. Their prefix replaces the user's `--launch-prefix`, so it includes that."""
     values = context.launch_configurations
     is_chosen = re.match(values.get('launch-prefix-filter', ''), program)
     own = values.get('launch-prefix', '') if is_chosen else ''
@@ -136,8 +138,12 @@ def ending_with_launch(context: LaunchContext, program: str) -> str:
             f'[WARNING] [muster]: {program} would outlive a killed launch: install util-linux',
             file=sys.stderr,
         )
-        return own
-    return f'setpriv --pdeathsig TERM {own}'.strip()
+        return {}
+    # Without a name, the log would call the process by its prefix.
+    return {
+        'prefix': f'setpriv --pdeathsig TERM {own}',
+        'exec_name' if is_node else 'name': program,
+    }
 
 
 def starting_again(

@@ -18,7 +18,7 @@ from muster.runtime.processes.isolation import RANGE
 
 LISTEN_S = 3.5
 """[s] DDS participants announce themselves every three seconds."""
-ANSWER_S = 1.5
+ANSWER_S = 2.0
 """[s] within which running participants answer a new one, unless packets are lost."""
 
 
@@ -37,7 +37,8 @@ def require_unused_names(robots: Collection[RobotId], environment: Mapping[str, 
     domain = given_domain(environment) or 0
     if _is_empty(environment):
         return
-    with RosSession('muster_name_check', {**environment, 'MUSTER_NAMESPACE': ''}) as session:
+    variables = {**environment, 'MUSTER_NAMESPACE': ''}
+    with RosSession('muster_name_check', variables, arguments=[]) as session:
         node = session.node
 
         def in_use() -> list[RobotId]:
@@ -67,7 +68,8 @@ def require_not_running(members: Collection[RobotId], environment: Mapping[str, 
     if _is_empty(environment):
         return
     domain = {'ROS_DOMAIN_ID': str(given_domain(environment) or 0)}
-    with RosSession('muster_name_check', {**environment, **domain}) as session:
+    variables = {**environment, **domain}
+    with RosSession('muster_name_check', variables, is_urgent=True, arguments=[]) as session:
         topics = {one: names.of_team(session.node, f'/{one}/{names.STATUS}') for one in members}
 
         def running() -> list[RobotId]:
