@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ast
 import inspect
+from collections.abc import Iterable
 
 import pytest
 import yaml
@@ -24,9 +25,9 @@ Declared = dict[str, tuple[str, str]]
 """Default and range by name, as they are written in the reference."""
 
 
-def declared_by(module: object) -> Declared:
+def declared_by(values: Iterable[object]) -> Declared:
     found: Declared = {}
-    for one in vars(module).values():
+    for one in values:
         if isinstance(one, Number):
             found[one.name] = (f'{one.default:g}', f'{one.least:g} to {one.most:g}')
         elif isinstance(one, Switch):
@@ -37,7 +38,7 @@ def declared_by(module: object) -> Declared:
 def declared_by_simulator() -> Declared:
     """From the source, because its node cannot be made without a world."""
     tree = ast.parse(inspect.getsource(simulator_node))
-    found = declared_by(simulator_node)
+    found = declared_by(vars(simulator_node).values())
     for call in ast.walk(tree):
         if isinstance(call, ast.Call) and getattr(call.func, 'attr', '') == '_declare':
             name, default, least, most = (ast.unparse(one) for one in call.args[:4])
@@ -53,8 +54,8 @@ def declared_by_simulator() -> Declared:
 @pytest.mark.parametrize(
     ('heading', 'declared'),
     [
-        ('Node coordinator', declared_by(coordinator_node)),
-        ('Node skills', declared_by(skills_node)),
+        ('Node coordinator', declared_by(coordinator_node.PARAMETERS)),
+        ('Node skills', declared_by(skills_node.PARAMETERS)),
         ('Node simulator', declared_by_simulator()),
     ],
 )
@@ -72,8 +73,6 @@ def test_the_file_of_parameters_that_ships_holds_the_defaults() -> None:
     for node, module in (('coordinator', coordinator_node), ('skills', skills_node)):
         values = shipped[f'/**/{node}']['ros__parameters']
         declared = {
-            one.name: one.default
-            for one in vars(module).values()
-            if isinstance(one, Number | Switch)
+            one.name: one.default for one in module.PARAMETERS if isinstance(one, Number | Switch)
         }
         assert values == declared
