@@ -94,17 +94,25 @@ class Player:
         run = self._run
         self.begin()
         limit = run.now + self._director.scenario.time_limit_s
-        while not self._is_over():
+        while not self._stays_over(show):
             if run.now > limit:
                 return False
             self.step()
             run.work()
             show()
-        settled = time.monotonic() + SETTLE_S
-        while time.monotonic() < settled:
+        return True
+
+    def _stays_over(self, show: Callable[[], None]) -> bool:
+        """Wait for the last records. A standing order may make a task of the last request in the
+        meantime, which takes simulated time, however slowly that passes."""
+        run = self._run
+        wall_s, simulated_s = time.monotonic() + SETTLE_S, run.now + SETTLE_S
+        while self._is_over():
+            if time.monotonic() >= wall_s and run.now >= simulated_s:
+                return True
             run.work()
             show()
-        return True
+        return False
 
     def step(self) -> None:
         """Carry out what is due now."""
