@@ -126,10 +126,10 @@ class PhysicalParcels(Parcels):
         """At a pose; without one, outside the site. As in virtual time, several fit there."""
         import pybullet
 
-        from muster_sim.scene.scenery import LOOSE, STATIC
+        from muster_sim.bodies.joint_dynamics import LOOSE, STATIC
 
         hands, (left, bottom, *_) = self._physics.hands, self._world.bounds
-        body, client = hands.bodies[hands.names.index(name)], self._physics._client
+        body, client = hands.bodies[hands.names.index(name)], self._physics.engine.client
         where = (at.x, at.y, 0.1) if at else (left - 5.0, bottom - 5.0, 0.1)
         pybullet.setCollisionFilterGroupMask(body, -1, LOOSE, STATIC, physicsClientId=client)
         pybullet.resetBasePositionAndOrientation(body, where, (0, 0, 0, 1), physicsClientId=client)

@@ -1,8 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A simulated world for muster: humanoids that walk under a learned policy in PyBullet, and
-their failures.
+"""A simulated world for muster: humanoids that walk under a learned policy in PyBullet or
+Gazebo, and their failures.
 
 Physics runs in its own process, because PyBullet holds the interpreter lock while stepping. Joint
 springs are computed once per 20 ms tick, and damping in each of its three steps. With two steps,

@@ -3,7 +3,7 @@
 
 """Saving a world, and going back.
 
-Bullet keeps its part of the state. All the rest (policies, batteries, failures, hands, hoist,
+The engine keeps its part of the state. All the rest (policies, batteries, failures, hands, hoist,
 whatever is added later) is what the attributes of `World` hold, and is copied whole: nothing has
 to be written for a new part to be saved, as long as it holds no memory outside Python.
 """
@@ -11,45 +11,33 @@ to be written for a new part to be saved, as long as it holds no memory outside 
 from __future__ import annotations
 
 import copy
-import weakref
 from typing import Any
 
-import pybullet
+from muster_sim.physics.engine import Engine
 
-CONSTANT = {'_client', '_end', '_first', '_scenery', 'names', 'setup'}
+CONSTANT = {'engine', '_first', '_scenery', 'names', 'setup'}
 """Attributes of a world that do not change."""
 
 
 class Checkpoint:
     """One moment of one world; kept until nobody refers to it any more."""
 
-    def __init__(
-        self, client: int, connection: weakref.finalize[..., Any], attributes: dict[str, Any]
-    ) -> None:
-        self.bullet = int(pybullet.saveState(physicsClientId=client))
+    def __init__(self, engine: Engine, attributes: dict[str, Any]) -> None:
+        self.motion = engine.save()
         self.attributes = copy.deepcopy(attributes)
-        self._end = weakref.finalize(self, _forget, client, connection, self.bullet)
 
 
-def save(attributes: dict[str, Any], client: int) -> Checkpoint:
+def save(attributes: dict[str, Any], engine: Engine) -> Checkpoint:
     """Of a world, given as its attributes: see `World.save`."""
-    return Checkpoint(
-        client, attributes['_end'], {k: v for k, v in attributes.items() if k not in CONSTANT}
-    )
+    return Checkpoint(engine, {k: v for k, v in attributes.items() if k not in CONSTANT})
 
 
-def restore(attributes: dict[str, Any], client: int, saved: Checkpoint) -> None:
+def restore(attributes: dict[str, Any], engine: Engine, saved: Checkpoint) -> None:
     """See `World.restore`."""
     earlier = copy.deepcopy(saved.attributes)
     if earlier['hands'].bodies != attributes['hands'].bodies:
         attributes['hands'].drop_all()
         earlier['hands'].stock.replace(attributes['hands'].stock)
     earlier['_constraints'].replace(attributes['_constraints'])
-    pybullet.restoreState(saved.bullet, physicsClientId=client)
+    engine.restore(saved.motion)
     attributes.update(earlier)
-
-
-def _forget(client: int, connection: weakref.finalize[..., Any], bullet: int) -> None:
-    # Once it is closed, another world may have the number of its client.
-    if connection.alive:
-        pybullet.removeState(bullet, physicsClientId=client)

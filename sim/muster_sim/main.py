@@ -8,15 +8,17 @@ from __future__ import annotations
 import importlib.util
 import os
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import click
 
-from muster.cli.arguments.options import network_option
+from muster.cli.arguments.options import glide_option, network_option, simulator_option
 from muster.cli.arguments.quantities import Duration
 from muster.cli.terminal.output import echo
 from muster.core.types import ConfigurationError, MusterError
 from muster.runtime.processes.isolation import simulation_environment
+from muster.runtime.simulators import PYBULLET
 
 NEEDED = {
     'pybullet': 'run `make setup`, or `pip install pybullet`',
@@ -40,7 +42,7 @@ NEEDED = {
     type=click.FloatRange(min=0.0),
     help='Simulated seconds per second; 0 = as fast as possible.',
 )
-@click.option('--gui', is_flag=True, help="Show PyBullet's window.")
+@click.option('--gui', is_flag=True, help="Show the simulator's window.")
 @click.option(
     '--hoist-after',
     default=8.0,
@@ -71,6 +73,13 @@ NEEDED = {
     metavar='JSON',
     help='Gauges, tapering and dead docks, as in a scenario: {"g1_1": {"gauge_step": 0.01}}.',
 )
+@simulator_option
+@glide_option
+@click.option(
+    '--scene',
+    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    help="An SDF world for Gazebo, from which `muster import` has made the team's world file.",
+)
 @network_option
 def cli(
     team: str,
@@ -84,6 +93,9 @@ def cli(
     allow_network: bool,
     handling: str = '{}',
     bodies: str = '{}',
+    simulator: str = PYBULLET,
+    glide: bool = False,
+    scene: Path | None = None,
 ) -> None:
     """Simulate a team of humanoids: walls, shelves, parcels, batteries, sensors and failures.
 
@@ -116,7 +128,8 @@ def cli(
         handling=handling_of(handling),
         bodies=battery_traits_of(bodies),
     )
-    Simulation(setup, rate, film).run()
+    setup = replace(setup, simulator=simulator, scene=scene, allows_network=allow_network)
+    Simulation(setup.gliding() if glide else setup, rate, film).run()
 
 
 def main() -> None:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import Literal
 
 from muster.core.floor.people import PeopleConfig
@@ -17,6 +18,7 @@ from muster.runtime.files.robots.battery_traits import (
 from muster.runtime.files.robots.handling import Handling
 from muster.runtime.files.team_file import SimulatedCamera
 from muster.runtime.files.world_file import World
+from muster.runtime.simulators import PYBULLET
 from muster.simulation.vehicles.vehicle import VehicleTraits
 from muster.simulation.vehicles.wire import Identity
 from muster_sim.bodies.battery import PowerModel
@@ -113,6 +115,12 @@ class Setup:
     handling: Handling = field(default_factory=Handling)
     people: PeopleConfig | None = None
     """With it, robots are told of people on a topic of their own, and only of those in sight."""
+    simulator: str = PYBULLET
+    """The engine that does the physics. Only PyBullet's runs are reproducible."""
+    scene: Path | None = None
+    """An SDF world that takes the place of the world's floor, walls and boxes in Gazebo."""
+    allows_network: bool = False
+    """Gazebo's own topics may reach other computers."""
 
     def __post_init__(self) -> None:
         if not (self.world.levels or self.world.maps):
@@ -128,6 +136,11 @@ class Setup:
         flat = {'site': self.world, 'layout': layout, 'world': layout.flatten(self.world)}
         for name, value in {**flat, 'robots': robots, 'vehicles': vehicles}.items():
             object.__setattr__(self, name, value)
+
+    def gliding(self) -> Setup:
+        """The same with kinematic robots, except those whose own process runs their policy."""
+        robots = (x if x.policy_address else replace(x, tier='kinematic') for x in self.robots)
+        return replace(self, robots=tuple(robots))
 
     def battery_j_of(self, robot: int) -> float:
         """[J] in one robot's full battery."""

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from muster.runtime.simulators import REWINDING, why_not
 from muster_sim.checkpoint import Checkpoint
 from muster_sim.events import Event
 from muster_sim.requests import Moment, Obstruct, Request
@@ -79,6 +80,8 @@ class Timeline:
 
     def _go(self, request: Moment) -> Verdict:
         now_s, hoist_after_s = self.now_s, self._world.hoist_after_s
+        if why := why_not(self._world.setup.simulator, REWINDING):
+            return refusal(why)
         if request is Moment.SAVE:
             self._saved = now_s, self._world.save()
             return Verdict(True, True, f'kept: how everything is at {now_s:.2f} s')

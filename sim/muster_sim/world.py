@@ -16,15 +16,12 @@ process of its own (physics_process.py). Many worlds for training are in batch.p
 
 from __future__ import annotations
 
-import contextlib
 import math
-import weakref
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from random import Random
 
 import numpy as np
-import pybullet
 from numpy.typing import ArrayLike, NDArray
 
 from muster.core.types import Pose2D
@@ -34,6 +31,7 @@ from muster.runtime.faults.failures import Failure
 from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.robots.handling import Mishaps
 from muster.runtime.files.world_file import end_of
+from muster.runtime.simulators import FOOT_FORCES, PYBULLET, REWINDING, require, why_not
 from muster.simulation.bodies.lifts import Lifts, Transfer
 from muster_sim import checkpoint, rotations
 from muster_sim.bodies.battery import Batteries
@@ -47,6 +45,8 @@ from muster_sim.bodies.robot_model import FALLEN_TILT, STEPS_PER_TICK, TICK_S, m
 from muster_sim.events import Event
 from muster_sim.failures.injury import Motion
 from muster_sim.failures.registry import Failures
+from muster_sim.physics.choice import open_engine
+from muster_sim.physics.engine import GRAVITY
 from muster_sim.requests import GetUp, Grip, Obstruct, PutLoad, Request, Sit
 from muster_sim.scene.beams import Beams
 from muster_sim.scene.constraints import Constraints
@@ -58,7 +58,6 @@ from muster_sim.scene.parcels import REACH_M, Hands
 from muster_sim.scene.people import People
 from muster_sim.scene.scenery import build_scenery
 from muster_sim.scene.seats import Seats
-from muster_sim.scene.window import look_at, open_window, unseen
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Contact, Snapshot
 from muster_sim.vehicles.bodies import Vehicles
@@ -70,7 +69,6 @@ from muster_sim.walking.timing import subticks_for
 
 Array = NDArray[np.float64]
 
-GRAVITY = 9.81
 COMMAND_TIMEOUT_S = Setup.command_timeout_s
 """[s] the default."""
 UNATTENDED_S = 3.0
@@ -106,33 +104,23 @@ class World:
         self._step_times = self._step_s * np.arange(self._steps // self._subticks).reshape(
             -1, 1, 1
         )
-        client = open_window() if setup.with_window else pybullet.connect(pybullet.DIRECT)
-        self._client = client
-        self._end = weakref.finalize(self, pybullet.disconnect, physicsClientId=client)
-        pybullet.setGravity(0.0, 0.0, -GRAVITY, physicsClientId=client)
-        pybullet.setPhysicsEngineParameter(
-            fixedTimeStep=self._step_s,
-            numSolverIterations=10,
-            deterministicOverlappingPairs=1,
-            physicsClientId=client,
-        )
+        self.engine = engine = open_engine(setup, self._step_s)
+        self._is_always_stepped = setup.simulator != PYBULLET  # Others may look at its scene.
         self.setup = setup
         self.names = tuple(robot.name for robot in setup.robots)
-        with unseen(client) if setup.with_window else contextlib.nullcontext():
-            self._obstacles = Obstacles(client)
-            self._doors = Doors(client, setup.world)
+        with engine.building():
+            self._obstacles = Obstacles(engine)
+            self._doors = Doors(engine, setup.world)
             self._lifts = Lifts(setup.site or setup.world, setup.world)
-            self._people = People(client, setup.world)
-            self._scenery = build_scenery(client, setup.world)
+            self._people = People(engine, setup.world)
+            self._scenery = {} if setup.scene else build_scenery(engine, setup.world)
             self._scenery |= self._obstacles.names | self._doors.names | self._people.names
-            self.vehicles = Vehicles(client, setup.vehicles)
+            self.vehicles = Vehicles(engine, setup.vehicles)
             self._scenery |= self.vehicles.names
-            self.robots = Humanoids(
-                client, setup.robots, Ground(setup.world), with_meshes=setup.with_window
-            )
-            self._constraints = Constraints(client)
+            self.robots = Humanoids(engine, setup.robots, Ground(setup.world))
+            self._constraints = Constraints(engine)
             self.hands = Hands(
-                client,
+                engine,
                 setup.world,
                 self.robots,
                 self._constraints,
@@ -141,10 +129,8 @@ class World:
                 capacities=[robot.most_loads for robot in setup.robots],
             )
             self.beams = Beams(
-                client, setup.world, self.robots, self._constraints, self.hands.bodies
+                engine, setup.world, self.robots, self._constraints, self.hands.bodies
             )
-        if setup.with_window:
-            look_at(client, setup.world)
         count = len(setup.robots)
         charge = np.array([robot.charge for robot in setup.robots])
         capacity_j = np.array([setup.battery_j_of(robot) for robot in range(count)])
@@ -152,7 +138,7 @@ class World:
         self._docks = Docks(setup, self._batteries)
         self.computers = Computers(count, policy_links(setup.robots))
         self.failures = Failures(
-            client,
+            engine,
             self.names,
             self.robots,
             self._batteries,
@@ -163,12 +149,12 @@ class World:
         self._still = Motion.of_nobody(*self.robots.angles.shape)
         self.hoist_after_s = setup.hoist_after_s
         self.command_timeout_s = setup.command_timeout_s
-        self._guides = Guides(client, self.robots, self._constraints)
+        self._guides = Guides(engine, self.robots, self._constraints)
         self._hoist = Hoist(self.robots, self._guides)
         self._seats = Seats(setup.world, self.robots, self._guides)
         self.locomotion = Locomotion(self.robots, self.computers, self._subticks)
         self._kinematics = (
-            Kinematics(client, setup.world, self.robots, setup.robots, World)
+            Kinematics(engine, setup.world, self.robots, setup.robots, World)
             if len(self.robots.kinematic)
             else None
         )
@@ -190,8 +176,11 @@ class World:
         self._verdicts: list[tuple[int, Verdict]] = []
         self._events: list[Event] = []
         self._acceleration = np.tile((0.0, 0.0, GRAVITY), (count, 1))
-        self._first = self.save()
-        self.reset(setup.seed)
+        self._first = None if why_not(setup.simulator, REWINDING) else self.save()
+        if self._first is None:
+            self._jitter(setup.seed)
+        else:
+            self.reset(setup.seed)
 
     @property
     def time_s(self) -> float:
@@ -206,27 +195,32 @@ class World:
     def close(self) -> None:
         """Free the physics engine, as garbage collection would. The world cannot be used after
         this."""
-        self._end()
+        self.engine.close()
         for link in self.computers.policy_links.values():
             link.close()
 
     def reset(self, seed: int | None = None) -> None:
         """Begin anew, with the setup's seed unless another is given."""
-        self.restore(self._first)
-        random = np.random.default_rng(self.setup.seed if seed is None else seed)
+        self.restore(self._first or self.save())
+        self._jitter(self.setup.seed if seed is None else seed)
+
+    def _jitter(self, seed: int) -> None:
+        random = np.random.default_rng(seed)
         posture = self.robots.posture
         jitter = random.uniform(-START_JITTER_RAD, START_JITTER_RAD, posture.shape)
         for robot in self.robots.dynamic.tolist():
             self.robots.set_joints(robot, posture[robot] + jitter[robot])
 
     def save(self) -> checkpoint.Checkpoint:
-        """Everything that is the case at this moment."""
-        return checkpoint.save(vars(self), self._client)
+        """Everything that is the case at this moment. Raises ConfigurationError if the simulator
+        cannot go back."""
+        require(self.setup.simulator, REWINDING)
+        return checkpoint.save(vars(self), self.engine)
 
     def restore(self, saved: checkpoint.Checkpoint) -> None:
         """Go back to a moment of this world. What follows has the same bits as it had then, given
         the same calls."""
-        checkpoint.restore(vars(self), self._client, saved)
+        checkpoint.restore(vars(self), self.engine, saved)
         self.failures.refit()
 
     def command(self, robot: int, vx: float, vy: float, wz: float) -> None:
@@ -258,7 +252,11 @@ class World:
     def submit(self, number: int, request: Request) -> None:
         """Ask for something; exactly one verdict with this number comes from some later
         `verdicts`."""
-        if isinstance(request, Failure):
+        if isinstance(request, Failure) and (
+            why := why_not(self.setup.simulator, request.failure)
+        ):
+            verdict: Verdict | None = refusal(why)
+        elif isinstance(request, Failure):
             verdict = self.failures.begin(number, request, self.is_down)
         elif isinstance(request, Obstruct):
             verdict = self._obstruct(request)
@@ -358,15 +356,14 @@ class World:
 
     def contacts(self) -> set[Contact]:
         """Who touches what besides the floor at this moment. Kinematic robots feel nothing."""
+        require(self.setup.simulator, FOOT_FORCES)
         robots = self.robots
         others = self._scenery | {body: f'robot {at}' for at, body in enumerate(robots.bodies)}
         return {
-            Contact(index, robots.link_name(index, point[3]), others[point[2]])
+            Contact(index, robots.link_name(index, link), others[body])
             for index in robots.dynamic.tolist()
-            for point in pybullet.getContactPoints(
-                bodyA=robots.bodies[index], physicsClientId=self._client
-            )
-            if point[2] in others and point[2] != robots.bodies[index]
+            for link, body in self.engine.contacts(robots.bodies[index])
+            if body in others and body != robots.bodies[index]
         }
 
     def _tick(self) -> None:
@@ -387,9 +384,9 @@ class World:
         sensed, motion = self.failures.sense(TICK_S / self._subticks), self._still
         if len(self.robots.dynamic):
             power[self.robots.dynamic], motion = self._drive(asked, sensed)
-        elif self.hands.is_busy or self.beams.holders:
+        elif self._is_always_stepped or self.hands.is_busy or self.beams.holders:
             for _ in range(self._steps):
-                pybullet.stepSimulation(physicsClientId=self._client)
+                self.engine.step()
         self._verdicts += self.failures.tick(motion)
         for injury in self.failures.end():
             self._happen(injury.robot, 'recovers', injury.name)
@@ -401,9 +398,10 @@ class World:
         self._ticks += 1
         if self._kinematics is not None:
             asked[self._batteries.is_empty] = 0.0
-            self._kinematics.tick(
-                asked * self._shaper.tracking, self.hands.holders + self.beams.holders
-            )
+            seen = self.hands.holders + self.beams.holders
+            if self._is_always_stepped:
+                seen = self.robots.kinematic.tolist()
+            self._kinematics.tick(asked * self._shaper.tracking, seen)
             power[self.robots.kinematic] = self._kinematics.power()
         if self._doors.tick(TICK_S, self.robots.position):
             self._fence()
@@ -426,15 +424,11 @@ class World:
 
     def _transfer(self, transfer: Transfer) -> None:
         """Move the robots and parcels in a lift's cabin, with their velocities."""
-        robots, client = self.robots, self._client
+        robots = self.robots
         riders = transfer.takes(robots.position)
         parcels = [self.hands.bodies[parcel] for parcel in transfer.takes(self.hands.poses()[0])]
         for body in (*(robots.bodies[robot] for robot in riders), *parcels):
-            at, turn = pybullet.getBasePositionAndOrientation(body, physicsClientId=client)
-            velocity = pybullet.getBaseVelocity(body, physicsClientId=client)
-            there = (at[0] + transfer.shift[0], at[1] + transfer.shift[1], at[2])
-            pybullet.resetBasePositionAndOrientation(body, there, turn, physicsClientId=client)
-            pybullet.resetBaseVelocity(body, *velocity, physicsClientId=client)
+            self.engine.shift(body, transfer.shift.tolist())
         robots.position[riders, :2] += transfer.shift
         if self._kinematics is not None:
             self._kinematics.shift(riders, transfer.shift)
@@ -462,12 +456,12 @@ class World:
     def _drive_subtick(self, asked: Array, sensed: Mapping[str, Array]) -> Motion:
         """Call the policies that are due, and run the physics steps of one subtick.
 
-        The joint controllers are springs and dampers. Bullet has the dampers; the springs' torques
-        are computed here for all steps at once, of angles that go on as they do now. That is
-        unstable with stiff joints, so a robot is read before every step unless its model's own
+        The joint controllers are springs and dampers. The engine has the dampers; the springs'
+        torques are computed here for all steps at once, of angles that go on as they do now. That
+        is unstable with stiff joints, so a robot is read before every step unless its model's own
         gait and `physics_steps` apply.
         """
-        robots, client, injuries = self.robots, self._client, self.failures.injuries
+        robots, injuries = self.robots, self.failures.injuries
         answers = self.locomotion.targets(asked, sensed)
         targets = self.locomotion.arrived(injuries.late_ticks)
         stiffness = robots.stiffness
@@ -502,7 +496,7 @@ class World:
                 efforts[step, robot] = torque[step, robot] + damper
             robots.apply(efforts[step, robots.rows].tolist())
             self.failures.before_step(self._step_s)
-            pybullet.stepSimulation(physicsClientId=client)
+            self.engine.step()
         robots.read()
         robots.torque = torque[-1]
         return Motion(

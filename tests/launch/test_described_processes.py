@@ -40,6 +40,7 @@ EVERYTHING = {
 def launch(monkeypatch, tmp_path):
     monkeypatch.setattr(tempfile, 'tempdir', str(tmp_path))
     monkeypatch.setattr('shutil.which', lambda name: name)
+    monkeypatch.setenv('GAZEBO_HOME', str(tmp_path / 'gazebo'))
     for name in ('ROS_DOMAIN_ID', 'ROS_AUTOMATIC_DISCOVERY_RANGE'):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setattr(name_check, 'require_unused_names', lambda robots, environment: None)
@@ -358,6 +359,56 @@ def test_robots_in_gazebo_have_joints_that_the_bridge_connects_to_their_gaits(tm
     assert len(topics) == 9
     assert topics < {one['gz_topic_name'] for one in links}
     assert '--walk' in bodies.cmd
+
+
+@pytest.fixture
+def bindings(tmp_path):
+    (python := tmp_path / 'gazebo' / 'bin' / 'python3').parent.mkdir(parents=True)
+    python.write_text('#!/bin/sh\n')
+    python.chmod(0o755)
+
+
+@pytest.mark.parametrize(
+    ('has_bridge', 'arguments', 'first'),
+    [
+        (False, {}, 'muster_sim'),
+        (False, {'bridge': 'True'}, 'gz'),
+        (True, {}, 'gz'),
+        (True, {'scenario': 'partition'}, 'gz'),
+        (True, {'scenario': 'doors'}, 'muster_sim'),
+        (True, {'scenario': 'low_battery'}, 'muster_sim'),
+        (True, {'bridge': 'false'}, 'muster_sim'),
+    ],
+)
+def test_the_bridge_is_used_where_it_is_installed_and_suffices(
+    bindings, has_bridge, arguments, first, tmp_path, monkeypatch
+):
+    (index := tmp_path / 'share/ament_index/resource_index/packages').mkdir(parents=True)
+    (index / ('ros_gz_bridge' if has_bridge else 'other')).touch()
+    monkeypatch.setenv('AMENT_PREFIX_PATH', str(tmp_path))
+    assert programs(processes('gazebo', walk='false', **arguments))[0] == first
+
+
+def test_with_its_bindings_gazebo_is_stepped_by_the_simulator(bindings):
+    simulator, *robots, player = processes('gazebo', scenario='warehouse', walk='false')
+    assert programs([simulator, *robots]) == ['muster_sim', *['muster_robot'] * 4]
+    assert option(simulator, '--simulator') == 'gazebo'
+    assert {'--glide', '--gui', '--handling'} <= set(simulator.cmd)
+    assert not any(word.startswith('--without-skill') for word in robots[0].cmd)
+    assert_ends_all(simulator)
+    assert_ends_all(player)
+
+
+def test_each_launch_of_gazebo_has_its_own_partition(monkeypatch):
+    monkeypatch.delenv('GZ_PARTITION', raising=False)
+    runs = [processes('gazebo', team='trio', walk='false')[:3] for _ in range(2)]
+    first, second = ({one.environment['GZ_PARTITION'] for one in run} for run in runs)
+    assert len(first) == len(second) == 1 and first != second
+
+
+def test_a_failure_that_the_bridge_lacks_is_refused():
+    with pytest.raises(ConfigurationError, match='does not support the failure battery_fault'):
+        processes('gazebo', scenario='low_battery')
 
 
 def test_a_missing_gazebo_is_reported(monkeypatch):

@@ -69,7 +69,7 @@ def test_simulated_robots_can_each_have_a_detector(tmp_path: Path) -> None:
 
 def test_a_scenario_in_gazebo_brings_its_own_team(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr('shutil.which', lambda name: name)
-    *_, team, player = actions('gazebo.launch.py', scenario='partition')
+    *_, team, player = actions('gazebo.launch.py', scenario='partition', bridge='true')
     assert dict(team.launch_arguments)['team'].endswith('five.yaml')
     assert [word[0].text for word in player.cmd[1:4]] == ['submit-all', 'partition', '--faults']
 

@@ -20,6 +20,7 @@ from muster.runtime.faults.failures import FAILURES, MEND, Failure, Lasts
 from muster.runtime.files.floor import Floor
 from muster.runtime.files.world_file import Box
 from muster.runtime.files.world_file import World as SiteFile
+from muster.runtime.simulators import BRIDGED, LACKS
 from muster.sites.derivation import derive_roadmap
 from muster.skills.inspect import Inspect
 from muster_sim.failures.injuries import Injuries
@@ -120,6 +121,7 @@ def test_a_failure_may_strike_before_anything_has_moved() -> None:
 def test_every_failure_of_the_table_belongs_to_somebody() -> None:
     of_bodies = {*INJURIES, *OF_POLICY_PROCESSES}
     assert sorted(FAILURES) == sorted([*of_bodies, *OBSTACLES, *WITHOUT_PHYSICS, MEND])
+    assert FAILURES.keys() - LACKS[BRIDGED] == {*WITHOUT_PHYSICS, 'push', MEND}
 
 
 def test_who_stands_still_does_not_feel_everything() -> None:

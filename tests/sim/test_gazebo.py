@@ -13,17 +13,16 @@ from pathlib import Path
 import pytest
 import yaml
 from click.testing import CliRunner
-from ros.gazebo import HOME
 
 from muster.cli.main import cli
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.gazebo import find_python
 from muster_sim.gazebo.sdf import world_sdf
 
 from .stage import open_floor
 
 pytestmark = pytest.mark.real_time
-GZ = HOME / 'bin' / 'gz'
 
 
 @pytest.fixture
@@ -54,14 +53,15 @@ def test_what_the_bridge_carries_is_what_the_bodies_publish_and_take(folder: Pat
 
 
 @pytest.mark.soak
-@pytest.mark.skipif(not GZ.exists(), reason=f'no {GZ}: see CONTRIBUTING.md')
 @pytest.mark.parametrize('team', ['warehouse', 'platform', 'lobby'])
 def test_the_scene_is_valid_sdformat(team: str, tmp_path: Path) -> None:
+    if (python := find_python(os.environ)) is None:
+        pytest.skip('Gazebo is not installed: see docs/gazebo.md')
     result = CliRunner().invoke(cli, ['sim', 'gazebo', team, '-o', str(tmp_path)])
     assert result.exit_code == 0, result.output
     checked = subprocess.run(
-        [GZ, 'sdf', '--check', str(tmp_path / f'{team}.sdf')],
-        env={**os.environ, 'PATH': f'{GZ.parent}{os.pathsep}{os.environ["PATH"]}'},
+        [python.with_name('gz'), 'sdf', '--check', str(tmp_path / f'{team}.sdf')],
+        env={**os.environ, 'PATH': f'{python.parent}{os.pathsep}{os.environ["PATH"]}'},
         capture_output=True,
         text=True,
         check=False,

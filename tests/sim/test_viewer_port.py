@@ -33,7 +33,7 @@ def test_every_link_of_the_description_has_its_true_pose(model):
         port = ViewerPort(node, setup, world.robots.joint_names)
         by_child = {one.child_frame_id: one for one in port.transforms(0, world.snapshot())}
         true = {
-            name: pybullet.getLinkState(world.robots.bodies[0], link, 0, 1, world._client)[4]
+            name: pybullet.getLinkState(world.robots.bodies[0], link, 0, 1, world.engine.client)[4]
             for link, name in world.robots.skeleton(0).link_names.items()
             if link >= 0
         }

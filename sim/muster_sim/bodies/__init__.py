@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Robot bodies in PyBullet: joints, batteries, computers and cameras.
+"""Robot bodies: joints, batteries, computers and cameras.
 
-May import `scene` and `walking`; not the world, `process` or `ros`.
+May import `physics`, `scene` and `walking`; not the world, `process` or `ros`.
 """

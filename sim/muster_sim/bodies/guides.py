@@ -12,11 +12,12 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 import numpy as np
-import pybullet
 from numpy.typing import NDArray
 
 from muster_sim import rotations
 from muster_sim.bodies.humanoids import Humanoids
+from muster_sim.bodies.skeleton import BASE
+from muster_sim.physics.engine import MAP, ORIGIN, Engine, Hold, HoldChange
 from muster_sim.scene.constraints import Constraints
 
 Array = NDArray[np.float64]
@@ -40,8 +41,8 @@ class _Guide:
 class Guides:
     """Everybody who is led at present, for whatever reason."""
 
-    def __init__(self, client: int, robots: Humanoids, constraints: Constraints) -> None:
-        self._client = client
+    def __init__(self, engine: Engine, robots: Humanoids, constraints: Constraints) -> None:
+        self._engine = engine
         self._robots = robots
         self._constraints = constraints
         self._guides: dict[int, _Guide] = {}
@@ -59,26 +60,14 @@ class Guides:
         and (joints,) [rad]."""
         self.end(robot)
         robots = self._robots
-        position, turn = (
-            np.array(value)
-            for value in pybullet.getBasePositionAndOrientation(
-                robots.bodies[robot], physicsClientId=self._client
-            )
-        )
+        position, turn = (np.array(value) for value in self._engine.pose(robots.bodies[robot]))
         heading = float(rotations.yaw(robots.orientation[robot : robot + 1])[0])
         stands = rotations.upright(heading)[np.newaxis]
         skeleton = robots.skeleton(robot)
         constraint = self._constraints.create(
-            robots.bodies[robot],
-            -1,
-            -1,
-            -1,
-            pybullet.JOINT_FIXED,
-            (0.0, 0.0, 0.0),
-            (0.0, 0.0, 0.0),
-            position.tolist(),
-            (0.0, 0.0, 0.0, 1.0),
-            turn.tolist(),
+            Hold(
+                robots.bodies[robot], BASE, MAP, ORIGIN, position.tolist(), held_turn=turn.tolist()
+            )
         )
         self._guides[robot] = _Guide(
             constraint,
@@ -96,12 +85,7 @@ class Guides:
         guide.share = min(1.0, share)
         at = guide.start + guide.share * (guide.end - guide.start)
         turn = rotations.between(guide.start_turn, guide.end_turn, guide.share)
-        self._constraints.change(
-            guide.constraint,
-            jointChildPivot=at.tolist(),
-            jointChildFrameOrientation=turn.tolist(),
-            maxForce=FORCE_N,
-        )
+        self._constraints.change(guide.constraint, HoldChange(at.tolist(), turn.tolist(), FORCE_N))
 
     def targets(self, robot: int) -> Array:
         """(joints,) [rad] where a robot's joints should be."""

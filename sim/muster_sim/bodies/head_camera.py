@@ -24,6 +24,7 @@ from muster.runtime.files.world_file import World
 from muster.runtime.processes.child_process import run_child
 from muster.skills.pictures import EYE_M, FIELD_OF_VIEW, HEIGHT, PITCH, WIDTH, Picture
 from muster_sim import rotations
+from muster_sim.physics.bullet import Bullet
 from muster_sim.scene.props import Props
 from muster_sim.scene.scenery import build_figure, build_scenery
 from muster_sim.sight.detectors import Detectors
@@ -50,18 +51,19 @@ class HeadCamera:
         self, world: World, robots: int, seed: int = 0, eyes: Sequence[Sequence[float]] = ()
     ) -> None:
         self._eyes = np.array(eyes or [EYE_M] * robots)
-        self._client = pybullet.connect(pybullet.DIRECT)
-        self.scenery = build_scenery(self._client, world)
+        self._engine = Bullet()
+        self._client = self._engine.client
+        self.scenery = build_scenery(self._engine, world)
         """What is called how, by body."""
-        self.figures = [build_figure(self._client) for _ in range(robots)]
+        self.figures = [build_figure(self._engine) for _ in range(robots)]
         """The bodies of the robots."""
-        self.props = Props(self._client, world, shows_pictures=True)
+        self.props = Props(self._engine, world, shows_pictures=True)
         self._is_flat = np.array([bool(one.picture) for one in world.people], bool)
         self._random = np.random.default_rng(seed)
 
     def close(self) -> None:
         """Free the renderer."""
-        pybullet.disconnect(physicsClientId=self._client)
+        self._engine.close()
 
     def look(self, robot: int, state: Snapshot, size: tuple[int, int] = SIZE) -> Picture:
         """What one robot sees, in a picture of this width and height. It does not see itself."""

@@ -3,33 +3,26 @@
 
 """The bodies of all robots of a world, as arrays over the team: row i is robot i.
 
-A *dynamic* robot is a humanoid with joints in Bullet, read and driven through these arrays. A
+A *dynamic* robot is a humanoid with joints, read and driven through these arrays. A
 *kinematic* one is a capsule that is put where `kinematics.py` wants it. Everybody else (hands,
 failures, sensors, skills) finds both in the same arrays.
 
-Bullet is asked once a tick. Where it tells how a body's centre of mass moves, everyone else learns
+The engine is asked once a tick. It tells how a body's centre of mass moves; everyone else learns
 about the base link.
 """
 
 from __future__ import annotations
 
-import tempfile
-from collections.abc import Iterable, Sequence
-from dataclasses import replace
-from pathlib import Path
-from typing import Any
+from collections.abc import Sequence
 
 import numpy as np
-import pybullet
 from numpy.typing import ArrayLike, NDArray
 
-from muster.core.types import ConfigurationError
-from muster.runtime.files.limits import MAX_JOINTS
 from muster_sim import rotations
-from muster_sim.bodies.description import prepare_description
-from muster_sim.bodies.joint_dynamics import prepare_joints
-from muster_sim.bodies.robot_model import RobotModel, model_of
+from muster_sim.bodies.joint_dynamics import standing_in
+from muster_sim.bodies.robot_model import model_of
 from muster_sim.bodies.skeleton import BASE, Skeleton
+from muster_sim.physics.engine import Engine
 from muster_sim.scene.ground import Ground
 from muster_sim.scene.scenery import build_capsule
 from muster_sim.simulation_setup import RobotStart
@@ -57,19 +50,13 @@ class Humanoids:
     rows : what selects the dynamic robots from any of these arrays.
     """
 
-    def __init__(
-        self,
-        client: int,
-        robots: Sequence[RobotStart],
-        ground: Ground,
-        with_meshes: bool = False,
-    ) -> None:
-        self._client = client
+    def __init__(self, engine: Engine, robots: Sequence[RobotStart], ground: Ground) -> None:
+        self._engine = engine
         self._ground = ground
         self.gaits = [robot.gait for robot in robots]
         policies = [PolicyFile.of(model_of(robot.model), robot.gait) for robot in robots]
         self.models = [
-            _standing_in(policy, model_of(robot.model)) if robot.gait else model_of(robot.model)
+            standing_in(policy, model_of(robot.model)) if robot.gait else model_of(robot.model)
             for robot, policy in zip(robots, policies, strict=True)
         ]
         self.joint_names = [policy.joint_names for policy in policies]
@@ -82,26 +69,18 @@ class Humanoids:
         self.fallen_height: Array = np.array([model.fallen_height for model in self.models])
         self.bodies: list[int] = []
         self.skeletons: list[Skeleton | None] = []
-        kinds: dict[str, Skeleton] = {}
-        dynamic = 0
         self.ground: Array = ground.height(np.array([robot.start[:2] for robot in robots]))
         heights = self.ground + [model.start_height for model in self.models]
         for robot, model, policy, height in zip(
             robots, self.models, policies, heights.tolist(), strict=True
         ):
             if robot.tier == 'kinematic':
-                self.bodies.append(build_capsule(client, robot.start, model.start_height))
+                self.bodies.append(build_capsule(engine, robot.start, model.start_height))
                 self.skeletons.append(None)
                 continue
-            body = load_body(
-                client, model, robot.start, height, prepare_description(model, with_meshes)
-            )
-            if robot.model not in kinds:
-                kinds[robot.model] = Skeleton.of(client, body, model, policy.joint_names)
-            prepare_joints(client, body, dynamic, model, policy, kinds[robot.model])
-            dynamic += 1
+            body, skeleton = engine.add_robot(robot.name, model, policy, robot.start, height)
             self.bodies.append(body)
-            self.skeletons.append(kinds[robot.model])
+            self.skeletons.append(skeleton)
         self._prepare_arrays(robots, heights)
         for row, angles in enumerate(self.posture):
             self.set_joints(row, angles)
@@ -126,7 +105,7 @@ class Humanoids:
         return skeleton
 
     def torso(self, robot: int) -> int:
-        """Bullet's number of the link that carries parcels."""
+        """The engine's number of the link that carries parcels."""
         skeleton = self.skeletons[robot]
         return BASE if skeleton is None else skeleton.torso
 
@@ -141,31 +120,27 @@ class Humanoids:
         self.angles[robot, :count] = angles[:count]
         self.speeds[robot] = 0.0
         skeleton = self.skeletons[robot]
-        for joint, angle in zip(skeleton.joints if skeleton else (), angles, strict=False):
-            pybullet.resetJointState(
-                self.bodies[robot], joint, angle, 0.0, physicsClientId=self._client
-            )
+        if skeleton is not None:
+            self._engine.set_joints(self.bodies[robot], skeleton.joints, angles)
 
     def read(self) -> None:
         """Bring the arrays up to date for all dynamic robots."""
         if not self._sources:
             return
-        client = self._client
+        engine = self._engine
         flat: list[float] = []
         for body, joints, feet in self._sources:
-            states = pybullet.getJointStates(body, joints, physicsClientId=client)
-            angles, speeds, _, _ = zip(*states, strict=True)
-            place, turn = pybullet.getBasePositionAndOrientation(body, physicsClientId=client)
-            linear, angular = pybullet.getBaseVelocity(body, physicsClientId=client)
+            angles, speeds = engine.joints(body, joints)
+            place, orientation = engine.pose(body)
+            linear, angular = engine.velocity(body)
             # One flat list becomes an array far sooner than nested tuples do.
             lacking = (0.0,) * (self._width - len(joints))
-            flat += angles + lacking
-            flat += speeds + lacking
+            flat += (*angles, *lacking, *speeds, *lacking)
             flat += place
-            flat += turn
+            flat += orientation
             flat += linear
             flat += angular
-            flat += _borne(pybullet.getContactPoints(body, physicsClientId=client), feet)
+            flat += engine.foot_forces(body, feet)
         joints = self.angles.shape[1]
         table = np.array(flat).reshape(len(self._sources), -1)
         rows, rest = self.rows, table[:, 2 * joints :]
@@ -184,10 +159,7 @@ class Humanoids:
 
     def read_joints(self, robot: int) -> tuple[Array, Array]:
         """A dynamic robot's joint angles and speeds now, between two calls of `read`."""
-        states = pybullet.getJointStates(
-            self.bodies[robot], self.skeleton(robot).joints, physicsClientId=self._client
-        )
-        angles, speeds, _, _ = zip(*states, strict=True)
+        angles, speeds = self._engine.joints(self.bodies[robot], self.skeleton(robot).joints)
         return self.padded(angles), self.padded(speeds)
 
     def put(self, rows: NDArray[np.int64], points: Array) -> None:
@@ -200,59 +172,40 @@ class Humanoids:
     def apply(self, torque: list[list[float]]) -> None:
         """Drive the joints of the dynamic robots, (dynamic, joints) [N m], in the next physics
         step."""
-        client = self._client
         for (body, joints, _), efforts in zip(self._sources, torque, strict=True):
-            own = efforts[: len(joints)]
-            pybullet.setJointMotorControlArray(
-                body, joints, pybullet.TORQUE_CONTROL, forces=own, physicsClientId=client
-            )
+            self._engine.drive(body, joints, efforts[: len(joints)])
 
     def push(self, robot: int, force: Array, offset: Array | None = None) -> None:
         """Push a robot's torso, (3,) [N] in the map frame, in the next physics step: at its centre
         of mass, or at an offset (3,) [m] from there, in the frame of the base."""
-        body, torso, client = self.bodies[robot], self.torso(robot), self._client
-        if torso == BASE:
-            at = pybullet.getBasePositionAndOrientation(body, physicsClientId=client)[0]
-        else:
-            at = pybullet.getLinkState(body, torso, physicsClientId=client)[0]
+        body, torso, engine = self.bodies[robot], self.torso(robot), self._engine
+        at = engine.pose(body, torso)[0]
         if offset is not None:
             at = (np.array(at) + self.turn[robot] @ offset).tolist()
-        pybullet.applyExternalForce(
-            body, torso, force.tolist(), at, pybullet.WORLD_FRAME, physicsClientId=client
-        )
+        engine.push(body, torso, force.tolist(), at)
 
     def drift(self, robot: int) -> Array:
         """Velocity (3,) [m/s] of a dynamic robot's whole mass, in the map frame."""
-        body, client, masses = self.bodies[robot], self._client, self.skeleton(robot).masses
+        body, engine, masses = self.bodies[robot], self._engine, self.skeleton(robot).masses
         links = [link for link in masses if link != BASE]
-        states = pybullet.getLinkStates(body, links, computeLinkVelocity=1, physicsClientId=client)
-        base = pybullet.getBaseVelocity(body, physicsClientId=client)[0]
-        velocities = np.array([base, *(state[6] for state in states)])
+        velocities = np.array([engine.velocity(body)[0], *engine.link_velocities(body, links)])
         weights = np.array([masses[link] for link in (BASE, *links)])
         return weights @ velocities / weights.sum()
 
     def on_torso(self, robot: int, point: Array) -> tuple[Array, Array]:
         """A point (3,) [m] of the frame of a torso: where constraints want it, in the principal
         axes of that link, and where it is in the map."""
-        body, torso, client = self.bodies[robot], self.torso(robot), self._client
-        dynamics = pybullet.getDynamicsInfo(body, torso, physicsClientId=client)
-        unturn = rotations.matrices(np.array([dynamics[4]]))[0].T
-        pivot = unturn @ (point - np.array(dynamics[3]))
-        if torso == BASE:
-            center, turn = pybullet.getBasePositionAndOrientation(body, physicsClientId=client)
-        else:
-            center, turn = pybullet.getLinkState(body, torso, physicsClientId=client)[:2]
+        body, torso, engine = self.bodies[robot], self.torso(robot), self._engine
+        mass_center, axes = engine.inertial_frame(body, torso)
+        unturn = rotations.matrices(np.array([axes]))[0].T
+        pivot = unturn @ (point - np.array(mass_center))
+        center, turn = engine.pose(body, torso)
         return pivot, np.array(center) + rotations.matrices(np.array([turn]))[0] @ pivot
 
     def foot_speeds(self, robot: int) -> Array:
         """(2,) [m/s] of a dynamic robot's feet over the floor, left and right."""
-        states = pybullet.getLinkStates(
-            self.bodies[robot],
-            self.skeleton(robot).feet,
-            computeLinkVelocity=1,
-            physicsClientId=self._client,
-        )
-        return np.array([np.hypot(*state[6][:2]) for state in states])
+        velocities = self._engine.link_velocities(self.bodies[robot], self.skeleton(robot).feet)
+        return np.array([np.hypot(x, y) for x, y, _ in velocities])
 
     def _prepare_arrays(self, robots: Sequence[RobotStart], heights: Array) -> None:
         count, joints = self.posture.shape
@@ -284,63 +237,3 @@ class Humanoids:
         self._center = centers[:, :, np.newaxis]
         self._lever = rotations.cross_with(centers)
         self._unturn = rotations.times(rotations.conjugate(turns))
-
-
-def _borne(points: Iterable[tuple[Any, ...]], feet: tuple[int, int]) -> tuple[float, float]:
-    """[N] that press up against two feet, of the points at which a body touches others."""
-    force = dict.fromkeys(feet, 0.0)
-    for point in points:
-        if point[3] in force:
-            force[point[3]] += abs(point[7][2]) * point[9]
-    left, right = feet
-    return force[left], force[right]
-
-
-def _standing_in(policy: PolicyFile, model: RobotModel) -> RobotModel:
-    """The model with the start height at which its feet reach the floor in another posture."""
-    client = pybullet.connect(pybullet.DIRECT)
-    try:
-        body = load_body(client, model, (0.0, 0.0, 0.0), 0.0, prepare_description(model, False))
-        skeleton = Skeleton.of(client, body, model, policy.joint_names)
-        lowest = []
-        for posture in (PolicyFile.of(model).posture, policy.posture):
-            for joint, angle in zip(skeleton.joints, posture, strict=True):
-                pybullet.resetJointState(body, joint, angle, physicsClientId=client)
-            boxes = (pybullet.getAABB(body, f, physicsClientId=client) for f in skeleton.feet)
-            lowest.append(min(low[2] for low, _ in boxes))
-    finally:
-        pybullet.disconnect(physicsClientId=client)
-    return replace(model, start_height=model.start_height + lowest[0] - lowest[1])
-
-
-def load_body(
-    client: int,
-    model: RobotModel,
-    start: tuple[float, float, float],
-    height: float,
-    description: str,
-) -> int:
-    """Returns Bullet's number of the body. Raises ConfigurationError if Bullet refuses it."""
-    x, y, yaw = start
-    with tempfile.TemporaryDirectory(prefix='muster_sim_') as folder:
-        path = Path(folder) / 'robot.urdf'
-        path.write_text(description, encoding='utf-8')
-        try:
-            body = pybullet.loadURDF(
-                str(path),
-                (x, y, height),
-                (0.0, 0.0, np.sin(yaw / 2), np.cos(yaw / 2)),
-                flags=pybullet.URDF_USE_INERTIA_FROM_FILE,
-                physicsClientId=client,
-            )
-        except pybullet.error as error:
-            raise ConfigurationError(
-                f'PyBullet cannot load {model.description.locate()}; correct what it has printed '
-                'above, and give meshes as STL, OBJ or DAE'
-            ) from error
-    if (joints := pybullet.getNumJoints(body, physicsClientId=client)) > MAX_JOINTS:
-        raise ConfigurationError(
-            f'{model.description.locate()} has {joints} moving joints, but the limit of PyBullet '
-            f'is {MAX_JOINTS}; make some of them fixed, such as those of the fingers'
-        )
-    return int(body)

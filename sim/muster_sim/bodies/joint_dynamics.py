@@ -12,19 +12,25 @@ slow enough to be computed once a tick (world.py).
 from __future__ import annotations
 
 import math
+import tempfile
+from dataclasses import replace
+from pathlib import Path
 
 import numpy as np
 import pybullet
 
+from muster.core.types import ConfigurationError
 from muster.runtime.files.gait_file import GaitFile
+from muster.runtime.files.limits import MAX_JOINTS
 from muster_sim import rotations
+from muster_sim.bodies.description import prepare_description
 from muster_sim.bodies.robot_model import PHYSICS_STEP_S, STEPS_PER_TICK, RobotModel
 from muster_sim.bodies.skeleton import Skeleton
-from muster_sim.scene.scenery import ROBOT, STATIC
+from muster_sim.physics.engine import SOLE_FRICTION, Vector
 from muster_sim.walking.policy_file import PolicyFile
 
-SOLE_FRICTION = 0.8
-"""Rubber on a dry floor."""
+ROBOT, STATIC, LOOSE = 1, 2, 4
+"""Collision groups. Robots are in a group of their own besides."""
 OWN_GROUPS = tuple(1 << bit for bit in range(4, 31))
 """Collision groups of one robot each. Whoever is in one does not meet itself, which spares Bullet
 some hundred pairs of its links in every step."""
@@ -90,3 +96,53 @@ def _groups(number: int) -> tuple[int, int]:
         own = OWN_GROUPS[number]
         return own, sum(OWN_GROUPS) + CROWD - own
     return CROWD, sum(OWN_GROUPS) + CROWD
+
+
+def standing_in(policy: PolicyFile, model: RobotModel) -> RobotModel:
+    """The model with the start height at which its feet reach the floor in another posture."""
+    client = pybullet.connect(pybullet.DIRECT)
+    try:
+        body = load_body(client, model, (0.0, 0.0, 0.0), 0.0, prepare_description(model, False))
+        skeleton = Skeleton.of(client, body, model, policy.joint_names)
+        lowest = []
+        for posture in (PolicyFile.of(model).posture, policy.posture):
+            for joint, angle in zip(skeleton.joints, posture, strict=True):
+                pybullet.resetJointState(body, joint, angle, physicsClientId=client)
+            boxes = (pybullet.getAABB(body, f, physicsClientId=client) for f in skeleton.feet)
+            lowest.append(min(low[2] for low, _ in boxes))
+    finally:
+        pybullet.disconnect(physicsClientId=client)
+    return replace(model, start_height=model.start_height + lowest[0] - lowest[1])
+
+
+def load_body(
+    client: int,
+    model: RobotModel,
+    start: Vector,
+    height: float,
+    description: str,
+) -> int:
+    """Returns Bullet's number of the body. Raises ConfigurationError if Bullet refuses it."""
+    x, y, yaw = start
+    with tempfile.TemporaryDirectory(prefix='muster_sim_') as folder:
+        path = Path(folder) / 'robot.urdf'
+        path.write_text(description, encoding='utf-8')
+        try:
+            body = pybullet.loadURDF(
+                str(path),
+                (x, y, height),
+                (0.0, 0.0, np.sin(yaw / 2), np.cos(yaw / 2)),
+                flags=pybullet.URDF_USE_INERTIA_FROM_FILE,
+                physicsClientId=client,
+            )
+        except pybullet.error as error:
+            raise ConfigurationError(
+                f'PyBullet cannot load {model.description.locate()}; correct what it has printed '
+                'above, and give meshes as STL, OBJ or DAE'
+            ) from error
+    if (joints := pybullet.getNumJoints(body, physicsClientId=client)) > MAX_JOINTS:
+        raise ConfigurationError(
+            f'{model.description.locate()} has {joints} moving joints, but the limit of PyBullet '
+            f'is {MAX_JOINTS}; make some of them fixed, such as those of the fingers'
+        )
+    return int(body)

@@ -14,7 +14,6 @@ from collections.abc import Callable
 from typing import Any
 
 import numpy as np
-import pybullet
 from numpy.typing import NDArray
 
 from muster.runtime.files.floor import Floor
@@ -23,6 +22,7 @@ from muster.simulation.bodies.legs import ACCELERATION, ROOM_M
 from muster_sim import rotations
 from muster_sim.bodies.humanoids import Humanoids
 from muster_sim.bodies.robot_model import TICK_S
+from muster_sim.physics.engine import Engine
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.walking.gait import Gait, record_gait
 
@@ -42,13 +42,13 @@ class Kinematics:
 
     def __init__(
         self,
-        client: int,
+        engine: Engine,
         world: World,
         robots: Humanoids,
         starts: tuple[RobotStart, ...],
         simulate: Callable[[Setup], Any],
     ) -> None:
-        self._client = client
+        self._engine = engine
         self._robots = robots
         self._floor = Floor(world)
         rows = robots.kinematic
@@ -71,7 +71,7 @@ class Kinematics:
         Parameters
         ----------
         wanted : (n, 3) ground velocities of all robots, in their own frames.
-        holders : robots on whose bodies something hangs.
+        holders : robots on whose bodies something hangs, or whose bodies are looked at.
         """
         robots, rows = self._robots, self._robots.kinematic
         change = np.multiply(ACCELERATION, TICK_S)
@@ -129,16 +129,13 @@ class Kinematics:
         self._pose[:, :2] = there
 
     def _move_bodies(self, holders: list[int]) -> None:
-        """Put the capsules in Bullet where the robots are, as far as anything there can notice."""
+        """Put the engine's capsules where the robots are, as far as anything can notice."""
         robots, rows = self._robots, self._robots.kinematic
         noticed = np.isin(rows, holders)
         for robot in robots.dynamic:
             offset = self._pose[:, :2] - robots.position[robot, :2]
             noticed = noticed | (np.abs(offset).max(axis=1) < MEETING_M)
         for row in rows[noticed].tolist():
-            pybullet.resetBasePositionAndOrientation(
-                robots.bodies[row],
-                robots.position[row].tolist(),
-                robots.orientation[row].tolist(),
-                physicsClientId=self._client,
+            self._engine.place(
+                robots.bodies[row], robots.position[row].tolist(), robots.orientation[row].tolist()
             )

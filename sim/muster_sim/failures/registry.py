@@ -39,6 +39,7 @@ from muster_sim.failures.sensing import (
     SensorNan,
     SensorNoise,
 )
+from muster_sim.physics.engine import Engine
 from muster_sim.sensors.faulty import FaultySensors
 from muster_sim.verdict import NotYetError, Verdict, refusal
 
@@ -79,7 +80,7 @@ class Failures:
 
     def __init__(
         self,
-        client: int,
+        engine: Engine,
         names: tuple[str, ...],
         robots: Humanoids,
         batteries: Batteries,
@@ -90,7 +91,7 @@ class Failures:
         self._names = names
         past: deque[Motion] = deque(maxlen=round(MEMORY_S / TICK_S))
         self._bodies = Bodies(robots, batteries, computers, past, things)
-        self._bodywork = Bodywork(client, robots)
+        self._bodywork = Bodywork(engine, robots)
         self._sensors = FaultySensors(seed)
         self.injuries = Injuries(*robots.angles.shape)
         self._present: list[tuple[float, Injury]] = []
@@ -171,7 +172,7 @@ class Failures:
         return over
 
     def refit(self) -> None:
-        """Make Bullet what it should be, after a world was restored."""
+        """Make the engine what it should be, after a world was restored."""
         self._bodywork.follow(self.injuries)
 
     def _end_of(self, injury: Injury) -> float:

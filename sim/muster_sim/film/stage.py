@@ -25,6 +25,7 @@ from muster_sim.bodies.skeleton import Skeleton
 from muster_sim.film.cameras import Shot
 from muster_sim.film.meshes import is_binary_stl, simplify
 from muster_sim.film.reel import Scene
+from muster_sim.physics.bullet import Bullet
 from muster_sim.scene.props import Props
 from muster_sim.scene.scenery import build_figure, build_scenery
 from muster_sim.vehicles.bodies import build_vehicle, place_vehicle
@@ -60,25 +61,28 @@ class FilmStage:
     """
 
     def __init__(self, scene: Scene, size: tuple[int, int]) -> None:
-        self._client = client = pybullet.connect(pybullet.DIRECT)
+        self._engine = Bullet()
+        self._client = self._engine.client
         self._size = size
         self.world = World.model_validate(scene.world)
-        build_scenery(client, self.world)
-        self._props = Props(client, self.world)
+        build_scenery(self._engine, self.world)
+        self._props = Props(self._engine, self.world)
         self._actors = [self._cast(name, model, scene.joints) for name, model in scene.robots]
-        self._vehicles = {name: build_vehicle(client, radius) for name, radius in scene.vehicles}
+        self._vehicles = {
+            name: build_vehicle(self._engine, radius) for name, radius in scene.vehicles
+        }
         self._font = ImageFont.load_default(max(10, size[1] // 30))
 
     def close(self) -> None:
         """Free the renderer."""
-        pybullet.disconnect(physicsClientId=self._client)
+        self._engine.close()
 
     def draw(self, frame: np.void, shot: Shot, caption: str) -> Image.Image:
         """The picture of one frame, with the names of the robots in it."""
         for number, actor in enumerate(self._actors):
             self._place(actor, *(frame[name][number].astype(float) for name in _BODY))
         for body, pose in zip(self._vehicles.values(), frame['vehicles'].tolist(), strict=True):
-            place_vehicle(self._client, body, pose)
+            place_vehicle(self._engine, body, pose)
         parcels = frame['parcel_position'], frame['parcel_orientation']
         self._props.place(parcels, frame['people'], frame['doors'], frame['obstacles'])
         width, height = self._size
@@ -112,12 +116,12 @@ class FilmStage:
 
     def _cast(self, name: str, model_name: str, joints: int) -> _Actor:
         if not joints:
-            return _Actor(name, build_figure(self._client), None)
+            return _Actor(name, build_figure(self._engine), None)
         try:
             model = model_of(model_name)
             robot = Xml.fromstring(prepare_description(model, with_meshes=True))
         except ConfigurationError:  # The film was recorded on a computer that has its files.
-            return _Actor(name, build_figure(self._client), None)
+            return _Actor(name, build_figure(self._engine), None)
         with tempfile.TemporaryDirectory(prefix='muster_film_') as folder:
             for mesh in robot.iter('mesh'):
                 source = Path(mesh.get('filename', ''))

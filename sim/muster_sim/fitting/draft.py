@@ -24,7 +24,7 @@ from muster.runtime.files.text_file import warn
 from muster.sites.model_checks import description_problems
 from muster_sim import rotations
 from muster_sim.bodies.description import prepare_description
-from muster_sim.bodies.humanoids import load_body
+from muster_sim.bodies.joint_dynamics import load_body
 from muster_sim.bodies.robot_model import RobotModel
 from muster_sim.bodies.skeleton import BASE
 from muster_sim.walking.policy_file import PolicyFile

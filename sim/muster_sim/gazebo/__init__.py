@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The same worlds and teams for Gazebo: SDF, and what bridges its topics to ROS 2.
+"""Gazebo through `ros_gz_bridge`, for installations without Gazebo's Python bindings.
 
 A robot walks by its gait, which runs beside Gazebo, or else glides upright at the velocity that it
 is told. Everything above the body is the same: coordinators, skills, topics.

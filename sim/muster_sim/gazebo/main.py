@@ -33,12 +33,13 @@ from muster.runtime.faults.failures import MEND, Failure
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
+from muster.runtime.simulators import BRIDGED, why_not
 from muster_sim.gazebo.articulated import walking_models
 from muster_sim.gazebo.bodies import GazeboBodies
 from muster_sim.gazebo.crowd import Crowd
 from muster_sim.gazebo.pushes import push
 from muster_sim.gazebo.walker import Walker
-from muster_sim.ros.failure_port import WITHOUT_PHYSICS, FailurePort
+from muster_sim.ros.failure_port import FailurePort
 from muster_sim.ros.waiters import POLL_S, serve
 from muster_sim.verdict import Verdict, refusal
 
@@ -110,8 +111,7 @@ def _break(walkers: Mapping[RobotId, Walker], wanted: Failure) -> Verdict:
     if wanted.failure == MEND:
         return Verdict(True, False, 'nothing was wrong with its body')
     return refusal(
-        f'{wanted.failure} needs PyBullet (sim.launch.py); in Gazebo there are '
-        f'{", ".join(sorted(WITHOUT_PHYSICS))}, and a push for a robot that walks'
+        why_not(BRIDGED, wanted.failure) or f'{wanted.failure} needs a robot that walks by a gait'
     )
 
 

@@ -6,26 +6,22 @@
 from __future__ import annotations
 
 import math
-import os
 import xml.etree.ElementTree as Xml
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
 from muster.core.types import ConfigurationError, Pose2D, RobotId
-from muster.runtime.files.robots.templates import expand_xml
-from muster.runtime.files.robots.xml_file import parse_xml
 from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team
-from muster.runtime.files.text_file import read_bytes
 from muster.runtime.files.world_file import World
-from muster.sites.formats.sdf_models import near_folders
+from muster.runtime.simulators import BRIDGED, LEVELS, why_not
 from muster_sim.bodies.robot_model import RobotModel, model_of
 from muster_sim.gazebo.articulated import articulated
 from muster_sim.gazebo.crowd import Crowd
-from muster_sim.gazebo.figures import visuals_of
-from muster_sim.gazebo.markup import add_odometry, add_plugin, add_texts, numbers, paint
 from muster_sim.scene.levels import LevelLayout
+from muster_sim.sdf.figures import visuals_of
+from muster_sim.sdf.markup import add_inertia, add_odometry, add_plugin, add_texts, numbers, paint
+from muster_sim.sdf.worlds import SYSTEMS, add_systems, empty_world, read_world, set_pace
 
-SDF_VERSION = '1.9'
 GLIDING_STEP_S, STEP_S = 0.01, 0.004
 """[s] of a physics step, without and with robots that walk."""
 SPEED = 0.5
@@ -36,13 +32,6 @@ CLEARANCE_M = 0.02
 """[m] between a body and the floor: it glides."""
 UPRIGHT_KG_M2 = 1e6
 """Moment of inertia of a body against tipping: nothing would right it after it has bumped."""
-SYSTEMS = (
-    ('gz-sim-physics-system', 'gz::sim::systems::Physics'),
-    ('gz-sim-user-commands-system', 'gz::sim::systems::UserCommands'),
-    ('gz-sim-scene-broadcaster-system', 'gz::sim::systems::SceneBroadcaster'),
-)
-
-
 WRENCH_SYSTEM = ('gz-sim-apply-link-wrench-system', 'gz::sim::systems::ApplyLinkWrench')
 LACKING_SKILLS = ('carry_parcel', 'carry_together', 'pick', 'drop', 'open_door', 'sit_down')
 """The standard skills that grip or sit, which no body in Gazebo does."""
@@ -73,11 +62,10 @@ def world_sdf(
     """
     if len(world.levels) > 1:
         raise ConfigurationError(
-            f'{world.name} has {len(world.levels)} levels, and a Gazebo scene holds one: simulate '
-            'it with `muster up`'
+            f'{world.name} has {len(world.levels)} levels: {why_not(BRIDGED, LEVELS)}'
         )
     world = LevelLayout.of(world).flatten(world)
-    root = _generated(world) if own_scene is None else _read(own_scene)
+    root = _generated(world) if own_scene is None else read_world(own_scene)
     scene, crowd = root.findall('world')[0], Crowd(world)
     taken = {one.get('name') or one.findtext('name') or '' for one in scene}
     if own_scene and (twice := sorted(taken & {*crowd.names, *(one.name for one in robots)})):
@@ -86,61 +74,18 @@ def world_sdf(
         model = walking.get(one.name)
         scene.extend(articulated(one.name, Pose2D(*one.start), model) if model else [_robot(one)])
     if walking:
-        _prepare_for_gaits(scene, speed)
+        set_pace(scene, STEP_S, speed, (*SYSTEMS, WRENCH_SYSTEM))
     elif scene.find('plugin') is not None:  # Harmonic then loads no default systems.
-        _add_systems(scene, SYSTEMS)
+        add_systems(scene, SYSTEMS)
     scene.extend([_body(name, crowd.pose(name), 'person') for name in crowd.names])
     Xml.indent(root)
     return Xml.tostring(root, encoding='unicode', xml_declaration=True) + '\n'
 
 
-def resource_path(own_scene: Path, inherited: str) -> str:
-    """GZ_SIM_RESOURCE_PATH, with the folders in which `muster import` finds a world's models."""
-    folders = (str(one) for one in near_folders(own_scene.absolute().parent) if one.is_dir())
-    return os.pathsep.join(filter(None, (inherited, *folders)))
-
-
-def _prepare_for_gaits(scene: Xml.Element, speed: float) -> None:
-    """Give a world short steps, and the system that pushes."""
-    if scene.find('physics') is None:
-        Xml.SubElement(scene, 'physics', name='default', type='ignored')
-    for physics in scene.findall('physics'):
-        for one in (*physics.findall('max_step_size'), *physics.findall('real_time_factor')):
-            physics.remove(one)
-        add_texts(physics, max_step_size=STEP_S, real_time_factor=speed)
-    _add_systems(scene, (*SYSTEMS, WRENCH_SYSTEM))
-
-
-def _add_systems(scene: Xml.Element, systems: Iterable[tuple[str, str]]) -> None:
-    """Add those that the world lacks. It may have them under the names of Fortress."""
-    present = {
-        one.get('name', '').replace('ignition::gazebo', 'gz::sim')
-        for one in scene.findall('plugin')
-    }
-    for filename, name in systems:
-        if name not in present:
-            Xml.SubElement(scene, 'plugin', filename=filename, name=name)
-
-
-def _read(path: Path) -> Xml.Element:
-    try:
-        root = parse_xml(expand_xml(read_bytes(path), path))
-    except ConfigurationError as error:
-        raise ConfigurationError(f'{path}: {error}; world must name an SDF file') from error
-    if root.tag != 'sdf' or root.find('world') is None:
-        raise ConfigurationError(f'{path} holds no <world>; world must name an SDF world')
-    return root
-
-
 def _generated(world: World) -> Xml.Element:
-    root = Xml.Element('sdf', version=SDF_VERSION)
-    scene = Xml.SubElement(root, 'world', name=world.name)
-    physics = Xml.SubElement(scene, 'physics', name='default', type='ignored')
-    add_texts(physics, max_step_size=GLIDING_STEP_S, real_time_factor=1.0)
-    for filename, name in SYSTEMS:
-        Xml.SubElement(scene, 'plugin', filename=filename, name=name)
-    sun = Xml.SubElement(scene, 'light', type='directional', name='sun')
-    add_texts(sun, cast_shadows='true', pose='0 0 10 0 0 0', direction='-0.5 0.1 -0.9')
+    root = empty_world(world.name)
+    scene = root.findall('world')[0]
+    set_pace(scene, GLIDING_STEP_S, 1.0, SYSTEMS)
     scene.extend((*_still(world), *_loose(world)))
     return root
 
@@ -206,7 +151,7 @@ def _block(
     link = Xml.SubElement(model, 'link', name='link')
     if mass_kg:
         x, y, z = (side * side for side in size)
-        _inertia(link, mass_kg, tuple(mass_kg / 12 * one for one in (y + z, x + z, x + y)))
+        add_inertia(link, mass_kg, tuple(mass_kg / 12 * one for one in (y + z, x + z, x + y)))
     for tag in ('collision', 'visual')[not is_solid :]:
         shape = Xml.SubElement(link, tag, name=tag)
         box = Xml.SubElement(Xml.SubElement(shape, 'geometry'), 'box')
@@ -226,7 +171,7 @@ def _body(
     link = Xml.SubElement(model, 'link', name='base_link')
     middle = numbers(0, 0, height / 2 + CLEARANCE_M, 0, 0, 0)
     add_texts(link, gravity='false')
-    _inertia(link, 35.0, (UPRIGHT_KG_M2, UPRIGHT_KG_M2, 1.1), middle)
+    add_inertia(link, 35.0, (UPRIGHT_KG_M2, UPRIGHT_KG_M2, 1.1), middle)
     for tag in ('collision', 'visual'):
         shape = Xml.SubElement(link, tag, name=tag)
         add_texts(shape, pose=middle)
@@ -241,12 +186,3 @@ def _body(
     add_plugin(model, 'velocity-control', 'VelocityControl')
     add_odometry(model, dimensions=2)
     return model
-
-
-def _inertia(
-    link: Xml.Element, mass_kg: float, moments: tuple[float, ...], pose: str = '0 0 0 0 0 0'
-) -> None:
-    inertial = Xml.SubElement(link, 'inertial')
-    add_texts(inertial, pose=pose, mass=mass_kg)
-    ixx, iyy, izz = (f'{one:.6g}' for one in moments)
-    add_texts(Xml.SubElement(inertial, 'inertia'), ixx=ixx, iyy=iyy, izz=izz)

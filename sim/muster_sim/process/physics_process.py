@@ -16,6 +16,7 @@ from multiprocessing.connection import Connection
 
 from muster.core.types import ConfigurationError
 from muster.runtime.processes.child_process import run_child
+from muster_sim.physics.engine import EngineEndedError
 from muster_sim.process.pace import Pace
 from muster_sim.process.physics_messages import (
     Answers,
@@ -44,7 +45,7 @@ def serve(connection: Connection) -> None:
     try:
         world = World(start.setup)
         world.locomotion.await_policy_processes()
-    except ConfigurationError as error:
+    except (ConfigurationError, EngineEndedError) as error:
         connection.send(Refused(str(error)))
         return
     connection.send(Ready(tuple(world.robots.joint_names), world.hands.names))

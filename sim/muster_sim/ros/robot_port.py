@@ -19,6 +19,7 @@ from rclpy.serialization import deserialize_message
 from sensor_msgs.msg import BatteryState, Imu, JointState, Temperature
 from std_msgs.msg import Bool, String
 
+from muster.runtime.simulators import FOOT_FORCES, why_not
 from muster_sim.process.physics_messages import Command, Ready
 from muster_sim.ros import conversions
 from muster_sim.simulation_setup import Setup
@@ -130,7 +131,8 @@ class RobotPort:
                 topic,
             )
             for name, topic in TOPICS.items()
-            if name != 'objects' or body.setup.handling.recognises_loads
+            if (name != 'objects' or body.setup.handling.recognises_loads)
+            and (topic.kind is not WrenchStamped or not why_not(body.setup.simulator, FOOT_FORCES))
         ]
         node.create_subscription(
             Twist, f'/{body.name}/cmd_vel', self._on_velocity, qos_profile_sensor_data

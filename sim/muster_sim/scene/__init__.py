@@ -3,5 +3,5 @@
 
 """Everything in a world but robots: floors, doors, lifts, parcels and people.
 
-May import `bodies`; not the world, `process` or `ros`.
+May import `bodies` and `physics`; not the world, `process` or `ros`.
 """

@@ -15,12 +15,12 @@ import enum
 from dataclasses import dataclass
 
 import numpy as np
-import pybullet
 from numpy.typing import NDArray
 
 from muster.runtime.files.world_file import World, end_of
 from muster_sim import rotations
 from muster_sim.bodies.humanoids import Humanoids
+from muster_sim.physics.engine import Engine, Hold, HoldChange
 from muster_sim.scene.constraints import Constraints
 
 Array = NDArray[np.float64]
@@ -77,18 +77,18 @@ class Beams:
 
     Parameters
     ----------
-    bodies : Bullet's, of all parcels of the world.
+    bodies : the engine's, of all parcels of the world.
     """
 
     def __init__(
         self,
-        client: int,
+        engine: Engine,
         world: World,
         robots: Humanoids,
         constraints: Constraints,
         bodies: tuple[int, ...],
     ) -> None:
-        self._client = client
+        self._engine = engine
         self._robots = robots
         self._constraints = constraints
         self._bodies = {
@@ -172,7 +172,7 @@ class Beams:
             share = min(1.0, carriage.elapsed_s / MOVE_S)
             for hold in carriage.holds.values():
                 at = hold.start + share * (hold.goal - hold.start)
-                self._constraints.change(hold.constraint, jointChildPivot=at.tolist())
+                self._constraints.change(hold.constraint, HoldChange(at.tolist()))
             if share >= 1.0 and carriage.phase is _Phase.LIFTING:
                 carriage.phase = _Phase.CARRIED
             elif share >= 1.0:
@@ -192,17 +192,9 @@ class Beams:
             end = self._ends[name][index]
             pivot, shoulder = self._robots.on_torso(robot, SHOULDER)
             start = turn.T @ (shoulder - center)
-            constraint = self._constraints.create(
-                self._robots.bodies[robot],
-                self._robots.torso(robot),
-                body,
-                -1,
-                pybullet.JOINT_POINT2POINT,
-                (0.0, 0.0, 0.0),
-                pivot.tolist(),
-                start.tolist(),
-                maxForce=GRIP_N,
-            )
+            carrier = self._robots.bodies[robot], self._robots.torso(robot)
+            hold = Hold(*carrier, body, pivot.tolist(), start.tolist(), may_turn=True)
+            constraint = self._constraints.create(hold, GRIP_N)
             holds[robot] = _Hold(end, constraint, start, end)
             del self._offers[robot]
         self._carriages[name] = _Carriage(holds)
@@ -221,5 +213,5 @@ class Beams:
 
     def _pose(self, body: int) -> tuple[Array, Array]:
         """Its middle (3,) [m], and its axes (3, 3), in the map."""
-        center, turn = pybullet.getBasePositionAndOrientation(body, physicsClientId=self._client)
+        center, turn = self._engine.pose(body)
         return np.array(center), rotations.matrices(np.array([turn]))[0]

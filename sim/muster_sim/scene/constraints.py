@@ -1,59 +1,55 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Bullet's constraints under numbers of our own, so that a saved world gets back the ones it had:
-Bullet's own saved states know nothing of them."""
+"""The engine's holds under numbers of our own, so that a saved world gets back the ones it had: an
+engine's saved state knows nothing of them."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
-from typing import Any
+from dataclasses import dataclass, field, replace
 
-import pybullet
+from muster_sim.physics.engine import Engine, Hold, HoldChange
 
 
 @dataclass
 class _Constraint:
-    bullet: int
-    attached: tuple[Any, ...]
-    changed: dict[str, Any] = field(default_factory=dict)
+    in_engine: int
+    hold: Hold
+    changed: HoldChange = field(default_factory=HoldChange)
 
 
 class Constraints:
     """All that hold bodies together, or in the air."""
 
-    def __init__(self, client: int) -> None:
-        self._client = client
+    def __init__(self, engine: Engine) -> None:
+        self._engine = engine
         self._held: dict[int, _Constraint] = {}
         self._next = 0
 
-    def create(self, *attached: Any, **changes: Any) -> int:
-        """As `pybullet.createConstraint`, then `change`; returns a number for the other
-        methods."""
+    def create(self, hold: Hold, most_force_n: float | None = None) -> int:
+        """Returns a number for the other methods."""
         self._next += 1
-        bullet = pybullet.createConstraint(*attached, physicsClientId=self._client)
-        self._held[self._next] = _Constraint(bullet, attached)
-        self.change(self._next, **changes)
+        self._held[self._next] = _Constraint(self._engine.hold(hold), hold)
+        if most_force_n is not None:
+            self.change(self._next, HoldChange(most_force_n=most_force_n))
         return self._next
 
-    def change(self, number: int, **changes: Any) -> None:
-        """As `pybullet.changeConstraint`."""
+    def change(self, number: int, change: HoldChange) -> None:
+        """As `Engine.change_hold`."""
         held = self._held[number]
-        held.changed.update(changes)
-        if changes:
-            pybullet.changeConstraint(held.bullet, physicsClientId=self._client, **changes)
+        given = {name: value for name, value in vars(change).items() if value is not None}
+        held.changed = replace(held.changed, **given)
+        self._engine.change_hold(held.in_engine, change)
 
     def remove(self, number: int) -> None:
         """Let go."""
-        pybullet.removeConstraint(self._held.pop(number).bullet, physicsClientId=self._client)
+        self._engine.release(self._held.pop(number).in_engine)
 
     def replace(self, present: Constraints) -> None:
-        """Make Bullet hold what these constraints say, where it holds the `present` ones."""
+        """Make the engine hold what these constraints say, where it holds the `present` ones."""
         for held in present._held.values():
-            pybullet.removeConstraint(held.bullet, physicsClientId=self._client)
+            self._engine.release(held.in_engine)
         for held in self._held.values():
-            held.bullet = pybullet.createConstraint(*held.attached, physicsClientId=self._client)
-            if held.changed:
-                pybullet.changeConstraint(
-                    held.bullet, physicsClientId=self._client, **held.changed
-                )
+            held.in_engine = self._engine.hold(held.hold)
+            if held.changed != HoldChange():
+                self._engine.change_hold(held.in_engine, held.changed)

@@ -16,7 +16,6 @@ import math
 from collections.abc import Iterable
 
 import numpy as np
-import pybullet
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
@@ -24,6 +23,7 @@ from muster.runtime.files.world_file import Box, World
 from muster.simulation.bodies.building import HANDLE_M, HELD_S, SLIDE_S
 from muster_sim import rotations
 from muster_sim.colors import DOOR_COLOR
+from muster_sim.physics.engine import Engine
 from muster_sim.scene.scenery import build_obstacle
 
 Array = NDArray[np.float64]
@@ -44,8 +44,8 @@ class Doors:
     opened : (k,) how far each is open: 0 shut, 1 open.
     """
 
-    def __init__(self, client: int, world: World) -> None:
-        self._client = client
+    def __init__(self, engine: Engine, world: World) -> None:
+        self._engine = engine
         self._leaves = tuple(world.leaf(door) for door in world.doors)
         self.opened: Array = np.array([float(door.is_open) for door in world.doors])
         self._wanted = self.opened.copy()
@@ -57,13 +57,13 @@ class Doors:
         self._jammed: dict[int, float] = {}
         """Doors that are stuck, and how far open they had been."""
         self._bodies = [
-            build_obstacle(client, leaf.size, (0.0, 0.0, 0.0), DOOR_COLOR) for leaf in self._leaves
+            build_obstacle(engine, leaf.size, (0.0, 0.0, 0.0), DOOR_COLOR) for leaf in self._leaves
         ]
         self._move()
 
     @property
     def names(self) -> dict[int, str]:
-        """What each of Bullet's bodies is called."""
+        """What each of the engine's bodies is called."""
         return {body: leaf.name for body, leaf in zip(self._bodies, self._leaves, strict=True)}
 
     def boxes(self) -> tuple[Box, ...]:
@@ -124,7 +124,7 @@ class Doors:
             self._bodies, self._leaves, self.opened, self._automatic, strict=True
         ):
             at, turn = leaf_pose(leaf, opened, rises)
-            pybullet.resetBasePositionAndOrientation(body, at, turn, physicsClientId=self._client)
+            self._engine.place(body, at, turn)
 
 
 def shut(leaves: Iterable[Box], opened: Array) -> tuple[Box, ...]:

@@ -14,11 +14,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 import numpy as np
-import pybullet
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
 from muster.runtime.files.world_file import Box
+from muster_sim.physics.engine import Engine
 from muster_sim.scene.scenery import build_obstacle
 
 Array = NDArray[np.float64]
@@ -48,17 +48,17 @@ OBSTACLES: Mapping[str, Obstacle] = {
 class Obstacles:
     """All of a world, one for each failure."""
 
-    def __init__(self, client: int) -> None:
-        self._client = client
+    def __init__(self, engine: Engine) -> None:
+        self._engine = engine
         self._bodies = {
-            name: build_obstacle(client, one.size, (0.0, 0.0, -BELOW_M))
+            name: build_obstacle(engine, one.size, (0.0, 0.0, -BELOW_M))
             for name, one in OBSTACLES.items()
         }
         self._placed: dict[str, Pose2D] = {}
 
     @property
     def names(self) -> dict[int, str]:
-        """What each of Bullet's bodies is called."""
+        """What each of the engine's bodies is called."""
         return {body: OBSTACLES[name].what for name, body in self._bodies.items()}
 
     def put(self, name: str, at: Pose2D | None) -> None:
@@ -68,11 +68,8 @@ class Obstacles:
             self._placed[name] = at
         x, y, yaw = (at.x, at.y, at.yaw) if at is not None else (0.0, 0.0, 0.0)
         z = OBSTACLES[name].size[2] / 2 if at is not None else -BELOW_M
-        pybullet.resetBasePositionAndOrientation(
-            self._bodies[name],
-            (x, y, z),
-            (0.0, 0.0, math.sin(yaw / 2), math.cos(yaw / 2)),
-            physicsClientId=self._client,
+        self._engine.place(
+            self._bodies[name], (x, y, z), (0.0, 0.0, math.sin(yaw / 2), math.cos(yaw / 2))
         )
 
     def boxes(self) -> tuple[Box, ...]:

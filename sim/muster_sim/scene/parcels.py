@@ -17,7 +17,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 import numpy as np
-import pybullet
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D, separation
@@ -25,7 +24,7 @@ from muster.runtime.files.robots.handling import Handling, Mishaps
 from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.bodies.humanoids import Humanoids
-from muster_sim.bodies.skeleton import BASE
+from muster_sim.physics.engine import Engine, Hold, HoldChange
 from muster_sim.scene.constraints import Constraints
 from muster_sim.scene.stock import Stock
 from muster_sim.vehicles.bodies import Vehicles
@@ -70,7 +69,7 @@ class Hands:
 
     def __init__(
         self,
-        client: int,
+        engine: Engine,
         world: World,
         robots: Humanoids,
         constraints: Constraints,
@@ -80,12 +79,12 @@ class Hands:
     ) -> None:
         self.mishaps = mishaps or Mishaps(Handling(), random.Random(0))
         self._capacities = capacities or [1] * len(robots)
-        self._vehicles = vehicles or Vehicles(client, ())
-        self._client = client
+        self._vehicles = vehicles or Vehicles(engine, ())
+        self._engine = engine
         self._constraints = constraints
         self._robots = robots
         self.names: tuple[str, ...] = tuple(parcel.name for parcel in world.parcels)
-        self.stock = Stock(client, world)
+        self.stock = Stock(engine, world)
         self._single = [at for at, parcel in enumerate(world.parcels) if parcel.carriers == 1]
         self._grips: dict[int, _Grip] = {}
         """By parcel."""
@@ -94,7 +93,7 @@ class Hands:
 
     @property
     def bodies(self) -> tuple[int, ...]:
-        """Bullet's, of all parcels, also of those that take two robots (beams.py)."""
+        """The engine's, of all parcels, also of those that take two robots (beams.py)."""
         return tuple(self.stock.bodies)
 
     @property
@@ -231,11 +230,8 @@ class Hands:
             share = min(1.0, grip.elapsed_s / max(MOVE_S, slow_s))
             grip.offset = grip.start + share * (grip.end - grip.start)
             grip.turn = rotations.between(grip.start_turn, rotations.upright(0.0), share)
-            self._constraints.change(
-                grip.constraint,
-                jointChildPivot=grip.offset.tolist(),
-                jointChildFrameOrientation=grip.turn.tolist(),
-            )
+            change = HoldChange(grip.offset.tolist(), grip.turn.tolist())
+            self._constraints.change(grip.constraint, change)
             if share >= 1.0 and grip.phase is _Phase.LIFTING:
                 grip.phase = _Phase.HOLDING
             elif share >= 1.0:
@@ -256,35 +252,22 @@ class Hands:
 
     def _attach(self, robot: int, parcel: int) -> _Grip:
         """A constraint that holds the parcel just where it is, as seen from the torso."""
-        body, torso, client = self._robots.bodies[robot], self._robots.torso(robot), self._client
+        body, torso, engine = self._robots.bodies[robot], self._robots.torso(robot), self._engine
         # Constraints are given in the principal axes of the torso, not in the frame of its link.
-        dynamics = pybullet.getDynamicsInfo(body, torso, physicsClientId=client)
-        frame_turn = rotations.conjugate(np.array([dynamics[4]]))
-        hold = np.array([self._robots.models[robot].file.hands.at]) - np.array([dynamics[3]])
+        mass_center, axes = engine.inertial_frame(body, torso)
+        frame_turn = rotations.conjugate(np.array([axes]))
+        hold = np.array([self._robots.models[robot].file.hands.at]) - np.array([mass_center])
         frame = rotations.rotate(frame_turn, hold)
-        if torso == BASE:
-            link = pybullet.getBasePositionAndOrientation(body, physicsClientId=client)
-        else:
-            link = pybullet.getLinkState(body, torso, physicsClientId=client)
-        center, turn = (np.array([value]) for value in link[:2])
+        center, turn = (np.array([value]) for value in engine.pose(body, torso))
         hands = center + rotations.rotate(turn, frame)
         hands_turn = rotations.multiply(turn, frame_turn)
         position, orientation = (np.array([value]) for value in self._pose(parcel))
         offset = rotations.rotate_back(orientation, hands - position)[0]
         offset_turn = rotations.multiply(rotations.conjugate(orientation), hands_turn)[0]
-        constraint = self._constraints.create(
-            body,
-            torso,
-            self.stock.bodies[parcel],
-            -1,
-            pybullet.JOINT_FIXED,
-            (0.0, 0.0, 0.0),
-            frame[0].tolist(),
-            offset.tolist(),
-            frame_turn[0].tolist(),
-            offset_turn.tolist(),
-            maxForce=GRIP_N,
-        )
+        pivots = frame[0].tolist(), offset.tolist()
+        turns = frame_turn[0].tolist(), offset_turn.tolist()
+        grip = Hold(body, torso, self.stock.bodies[parcel], *pivots, *turns)
+        constraint = self._constraints.create(grip, GRIP_N)
         return _Grip(robot, constraint, offset, offset_turn, offset, offset_turn, np.zeros(3))
 
     def _stance(self, robot: int) -> Pose2D:
@@ -293,7 +276,5 @@ class Hands:
         return Pose2D(x, y, float(yaw))
 
     def _pose(self, parcel: int) -> Sequence[Array]:
-        pose = pybullet.getBasePositionAndOrientation(
-            self.stock.bodies[parcel], physicsClientId=self._client
-        )
+        pose = self._engine.pose(self.stock.bodies[parcel])
         return np.array(pose[0]), np.array(pose[1])

@@ -1,17 +1,16 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The bodies of people in PyBullet. Like walls they move robots, and not the other way round."""
+"""The bodies of people. Like walls they move robots, and not the other way round."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-import pybullet
-
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.pedestrians import Array, Pedestrians
 from muster_sim import rotations
+from muster_sim.physics.engine import Engine
 from muster_sim.scene.ground import Ground
 from muster_sim.scene.scenery import build_capsule
 
@@ -22,15 +21,15 @@ MIDDLE_M = 0.85
 class People(Pedestrians):
     """All of a world, with a capsule each."""
 
-    def __init__(self, client: int, world: World) -> None:
+    def __init__(self, engine: Engine, world: World) -> None:
         super().__init__(world)
-        self._client = client
+        self._engine = engine
         self._ground = Ground(world)
-        self._bodies = [build_capsule(client, tuple(pose), MIDDLE_M) for pose in self.poses]
+        self._bodies = [build_capsule(engine, tuple(pose), MIDDLE_M) for pose in self.poses]
 
     @property
     def names(self) -> dict[int, str]:
-        """What each of Bullet's bodies is called."""
+        """What each of the engine's bodies is called."""
         return {body: f'person {number}' for number, body in enumerate(self._bodies)}
 
     def tick(self, now_s: float, robots: Array, levels: Sequence[str] = ()) -> None:
@@ -38,9 +37,4 @@ class People(Pedestrians):
         for number, body in enumerate(self._bodies):
             x, y, yaw = self.poses[number].tolist()
             ground = float(self._ground.height(self.poses[number : number + 1, :2])[0])
-            pybullet.resetBasePositionAndOrientation(
-                body,
-                (x, y, ground + MIDDLE_M),
-                rotations.upright(yaw).tolist(),
-                physicsClientId=self._client,
-            )
+            self._engine.place(body, (x, y, ground + MIDDLE_M), rotations.upright(yaw).tolist())

@@ -9,12 +9,13 @@ from __future__ import annotations
 from pathlib import Path
 
 import numpy as np
-import pybullet
 from numpy.typing import NDArray
 
 from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.colors import DOOR_COLOR, PERSON_COLOR
+from muster_sim.physics.bullet import Bullet
+from muster_sim.physics.engine import Vector
 from muster_sim.scene.cutouts import build_cutout
 from muster_sim.scene.doors import leaf_pose
 from muster_sim.scene.obstacles import BELOW_M, SPACING_M
@@ -41,24 +42,24 @@ class Props:
     parcels, people, doors : their bodies, in the order of the world file.
     """
 
-    def __init__(self, client: int, world: World, shows_pictures: bool = False) -> None:
-        self._client = client
+    def __init__(self, engine: Bullet, world: World, shows_pictures: bool = False) -> None:
+        self._engine = engine
         self.parcels = [
-            build_parcel(client, parcel, world.places[parcel.place]) for parcel in world.parcels
+            build_parcel(engine, parcel, world.places[parcel.place]) for parcel in world.parcels
         ]
         self.people = [
-            build_cutout(client, Path(person.picture))
+            build_cutout(engine.client, Path(person.picture))
             if shows_pictures and person.picture
-            else build_figure(client, PERSON_COLOR)
+            else build_figure(engine, PERSON_COLOR)
             for person in world.people
         ]
         self._leaves = [world.leaf(door) for door in world.doors]
         self._automatic = [door.automatic for door in world.doors]
         self.doors = [
-            build_obstacle(client, leaf.size, (0.0, 0.0, 0.0), DOOR_COLOR) for leaf in self._leaves
+            build_obstacle(engine, leaf.size, (0.0, 0.0, 0.0), DOOR_COLOR) for leaf in self._leaves
         ]
         self._crates = [
-            build_obstacle(client, CRATE_M, (0.0, 0.0, -BELOW_M)) for _ in range(OBSTACLE_POINTS)
+            build_obstacle(engine, CRATE_M, (0.0, 0.0, -BELOW_M)) for _ in range(OBSTACLE_POINTS)
         ]
 
     def place(
@@ -85,5 +86,5 @@ class Props:
         for body in self._crates[len(points) :]:
             self._put(body, (0.0, 0.0, -BELOW_M), UPRIGHT)
 
-    def _put(self, body: int, at: object, turn: object) -> None:
-        pybullet.resetBasePositionAndOrientation(body, at, turn, physicsClientId=self._client)
+    def _put(self, body: int, at: Vector, turn: Vector) -> None:
+        self._engine.place(body, at, turn)

@@ -7,11 +7,10 @@ from __future__ import annotations
 
 import math
 
-import pybullet
-
 from muster.core.types import Pose2D
 from muster.runtime.files.world_file import Parcel, Place, World
 from muster_sim import rotations
+from muster_sim.physics.engine import Engine
 from muster_sim.scene.scenery import build_parcel
 
 AWAY_M = 30.0
@@ -21,10 +20,10 @@ AWAY_M = 30.0
 class Stock:
     """Owns the parcels' bodies. A parcel keeps its number, and its body while it is absent."""
 
-    def __init__(self, client: int, world: World) -> None:
-        self._client, self._corner = client, world.bounds[:2]
+    def __init__(self, engine: Engine, world: World) -> None:
+        self._engine, self._corner = engine, world.bounds[:2]
         self.parcels = list(world.parcels)
-        self.bodies = [build_parcel(client, one, world.places[one.place]) for one in self.parcels]
+        self.bodies = [build_parcel(engine, one, world.places[one.place]) for one in self.parcels]
         self.absent: set[int] = set()
         self.inside: dict[int, int] = {}
         """The container of each parcel that is in one."""
@@ -41,7 +40,7 @@ class Stock:
             self.parcels[number] = parcel
             return number
         self.parcels.append(parcel)
-        self.bodies.append(build_parcel(self._client, parcel, Place(x=0.0, y=0.0)))
+        self.bodies.append(build_parcel(self._engine, parcel, Place(x=0.0, y=0.0)))
         return len(self.parcels) - 1
 
     def put(self, number: int, at: Pose2D | None, ground_m: float = 0.0) -> None:
@@ -51,43 +50,32 @@ class Stock:
             self.put(part, None)
         (self.absent.add if at is None else self.absent.discard)(number)
         at = at or Pose2D(self._corner[0] + number, self._corner[1] - AWAY_M)
-        body, client = self.bodies[number], self._client
+        body, engine = self.bodies[number], self._engine
         self.let_overlap(number)
         position = at.x, at.y, ground_m + self.parcels[number].size[2] / 2
         turn = rotations.upright(at.yaw).tolist()
-        pybullet.resetBasePositionAndOrientation(body, position, turn, physicsClientId=client)
-        pybullet.resetBaseVelocity(body, (0, 0, 0), (0, 0, 0), physicsClientId=client)
+        engine.place(body, position, turn)
 
     def move_contents(self) -> None:
         """Keep parcels in their containers, to whose weight they add nothing."""
-        client = self._client
         for part, box in self.inside.items():
-            at = pybullet.getBasePositionAndOrientation(self.bodies[box], physicsClientId=client)
-            pybullet.resetBasePositionAndOrientation(
-                self.bodies[part], *at, physicsClientId=client
-            )
+            self._engine.place(self.bodies[part], *self._engine.pose(self.bodies[box]))
 
     def let_overlap(self, number: int) -> None:
         """Let a parcel pass through others, so that several fit on one spot or in one grip."""
         body = self.bodies[number]
-        for other in self.bodies:
-            if other != body:
-                pybullet.setCollisionFilterPair(
-                    body, other, -1, -1, 0, physicsClientId=self._client
-                )
+        self._engine.let_overlap(body, (other for other in self.bodies if other != body))
 
     def pose(self, number: int) -> Pose2D:
         """Return where a parcel is, seen from above."""
-        at, (x, y, z, w) = pybullet.getBasePositionAndOrientation(
-            self.bodies[number], physicsClientId=self._client
-        )
+        at, (x, y, z, w) = self._engine.pose(self.bodies[number])
         return Pose2D(at[0], at[1], math.atan2(2 * (w * z + x * y), 1 - 2 * (y * y + z * z)))
 
     def replace(self, present: Stock) -> None:
-        """Give Bullet the bodies of this saved stock; it restores only a world with the same."""
+        """Give the engine the bodies of this saved stock; it restores only the same."""
         for body in reversed(present.bodies[len(self.bodies) :]):
-            pybullet.removeBody(body, physicsClientId=self._client)
+            self._engine.remove(body)
         for number in range(len(present.bodies), len(self.bodies)):
-            self.bodies[number] = build_parcel(self._client, self.parcels[number], Place(x=0, y=0))
+            self.bodies[number] = build_parcel(self._engine, self.parcels[number], Place(x=0, y=0))
         for number in range(len(present.bodies), len(self.bodies)):
             self.let_overlap(number)

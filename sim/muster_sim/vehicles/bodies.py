@@ -14,7 +14,6 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 import numpy as np
-import pybullet
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
@@ -22,7 +21,7 @@ from muster.simulation.bodies.parcels import is_reached_over
 from muster.simulation.vehicles.wire import HEIGHT_M
 from muster_sim import rotations
 from muster_sim.colors import VEHICLE_COLOR
-from muster_sim.scene.scenery import ROBOT, STATIC
+from muster_sim.physics.engine import ORIGIN, Engine, Part, Role, Solid
 from muster_sim.simulation_setup import VehicleStart
 
 Array = NDArray[np.float64]
@@ -45,48 +44,37 @@ class _Ride:
     elapsed_s: float = 0.0
 
 
-def build_vehicle(client: int, radius_m: float) -> int:
+def build_vehicle(engine: Engine, radius_m: float) -> int:
     """A vehicle's body, which only robots touch. It looks like a cart within its circle."""
-    kind = pybullet.GEOM_CYLINDER
-    shape = pybullet.createCollisionShape(kind, radius_m, height=DECK_M, physicsClientId=client)
     along, across, wheel = 0.8 * radius_m, 0.6 * radius_m, 0.2 * DECK_M
     wheels = [(0.6 * along * x, across * y, wheel - DECK_M / 2) for x in (-1, 1) for y in (-1, 1)]
-    look = pybullet.createVisualShapeArray(
-        shapeTypes=[pybullet.GEOM_BOX] + [pybullet.GEOM_SPHERE] * 4,
-        halfExtents=[(along, across, (DECK_M - wheel) / 2)] * 5,
-        radii=[wheel] * 5,
-        visualFramePositions=[(0.0, 0.0, wheel / 2), *wheels],
-        rgbaColors=[VEHICLE_COLOR] * 5,
-        physicsClientId=client,
-    )
-    body = pybullet.createMultiBody(0.0, shape, look, physicsClientId=client)
-    pybullet.setCollisionFilterGroupMask(body, -1, STATIC, ROBOT, physicsClientId=client)
-    return int(body)
+    cart = Part(False, (along, across, (DECK_M - wheel) / 2), (0.0, 0.0, wheel / 2))
+    parts = (cart, *(Part(True, (wheel,) * 3, at) for at in wheels))
+    size = radius_m, DECK_M
+    return engine.add(Solid(Role.MOVED, size, ORIGIN, 0.0, VEHICLE_COLOR, 'cylinder', parts=parts))
 
 
-def place_vehicle(client: int, body: int, pose: Sequence[float]) -> None:
+def place_vehicle(engine: Engine, body: int, pose: Sequence[float]) -> None:
     """Put a vehicle's body at x, y [m] and yaw [rad]."""
     x, y, yaw = pose
     turn = rotations.upright(yaw).tolist()
-    pybullet.resetBasePositionAndOrientation(
-        body, (x, y, DECK_M / 2), turn, physicsClientId=client
-    )
+    engine.place(body, (x, y, DECK_M / 2), turn)
 
 
 class Vehicles:
-    """All of a world, by their numbers in the setup. Parcels and robots are Bullet's bodies."""
+    """All of a world, by their numbers in the setup. Parcels and robots are engine bodies."""
 
-    def __init__(self, client: int, starts: Sequence[VehicleStart]) -> None:
-        self._client = client
+    def __init__(self, engine: Engine, starts: Sequence[VehicleStart]) -> None:
+        self._engine = engine
         self._radii = [one.traits.radius_m for one in starts]
-        self._bodies = [build_vehicle(client, radius_m) for radius_m in self._radii]
+        self._bodies = [build_vehicle(engine, radius_m) for radius_m in self._radii]
         self.names = {body: one.name for body, one in zip(self._bodies, starts, strict=True)}
         self.poses = np.array([one.start for one in starts], float).reshape(-1, 3)
         self.has_touched = np.zeros(len(starts), bool)
         self._goals: dict[int, tuple[float, float, float]] = {}
         self._rides: dict[int, _Ride] = {}
         for body, pose in zip(self._bodies, self.poses.tolist(), strict=True):
-            place_vehicle(client, body, pose)
+            place_vehicle(engine, body, pose)
 
     def drive(self, vehicle: int, x: float, y: float, speed: float) -> None:
         """Have a vehicle drive straight to a point, and stop there."""
@@ -96,9 +84,7 @@ class Vehicles:
         """Put a parcel on the vehicle that a robot reaches over; False if there is none."""
         for vehicle, (x, y, _) in enumerate(self.poses.tolist()):
             if is_reached_over(robot, Pose2D(x, y)):
-                at, _ = pybullet.getBasePositionAndOrientation(
-                    parcel, physicsClientId=self._client
-                )
+                at, _ = self._engine.pose(parcel)
                 self._rides[parcel] = _Ride(vehicle, np.array(at), DECK_M + half_height_m)
                 return True
         return False
@@ -124,10 +110,10 @@ class Vehicles:
             if speed and metres > 1e-6 and not self.has_touched[vehicle]:
                 pose[2] = math.atan2(y - pose[1], x - pose[0])
                 pose[:2] += min(1.0, speed * period_s / metres) * ((x, y) - pose[:2])
-                place_vehicle(self._client, body, pose.tolist())
+                place_vehicle(self._engine, body, pose.tolist())
             is_near = np.hypot(*(positions[:, :2] - pose[:2]).T) < self._radii[vehicle] + NEAR_M
             self.has_touched[vehicle] |= any(
-                pybullet.getClosestPoints(body, robots[near], 0.0, physicsClientId=self._client)
+                self._engine.touches(body, robots[near])
                 for near in np.flatnonzero(is_near).tolist()
             )
         for parcel, ride in self._rides.items():
@@ -135,6 +121,4 @@ class Vehicles:
             x, y, yaw = self.poses[ride.vehicle].tolist()
             share = min(1.0, ride.elapsed_s / LOAD_S)
             at = ride.start + share * ((x, y, ride.height_m) - ride.start)
-            pybullet.resetBasePositionAndOrientation(
-                parcel, at.tolist(), rotations.upright(yaw).tolist(), physicsClientId=self._client
-            )
+            self._engine.place(parcel, at.tolist(), rotations.upright(yaw).tolist())

@@ -15,6 +15,7 @@ import click
 from muster.cli.arguments.quantities import Duration
 from muster.client.identity import account as account
 from muster.client.identity import new_request_id as new_request_id
+from muster.runtime import simulators
 
 ANSWER_S = 15.0
 """[s] in which a team that lost its leader has a new one and answers."""
@@ -59,7 +60,21 @@ dashboard_option = click.option(
     '--dashboard', is_flag=True, help='Also serve the dashboard, and print its address.'
 )
 
-gui_option = click.option('--gui', is_flag=True, help='Show the PyBullet window; needs a display.')
+gui_option = click.option(
+    '--gui', is_flag=True, help="Show the simulator's window; needs a display."
+)
+
+simulator_option = click.option(
+    '--simulator',
+    type=click.Choice(simulators.CHOICES),
+    default=simulators.PYBULLET,
+    show_default=True,
+    help='The physics engine. `make gazebo` installs Gazebo.',
+)
+
+glide_option = click.option(
+    '--glide', is_flag=True, help='Move robots without their gaits: cheaper, but none can fall.'
+)
 
 network_option = click.option(
     '--allow-network',

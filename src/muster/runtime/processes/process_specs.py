@@ -15,15 +15,21 @@ what a team file holds.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from muster.core.types import WITNESS, ConfigurationError
 from muster.runtime.data_folder import resolve_data
 from muster.runtime.equipment_file import equipment_path, read_equipment
+from muster.runtime.files.robots.battery_traits import BY_ROBOT
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team
 from muster.runtime.processes.isolation import RANGE, TEAM_VARIABLE, simulation_environment
+from muster.runtime.simulators import PYBULLET
+
+if TYPE_CHECKING:
+    from muster.runtime.files.scenario_file import Scenario
 
 SIMULATOR = 'simulator'
 """Name of the simulator's process; robots' processes have the names of the robots."""
@@ -80,7 +86,7 @@ class SimulatorOptions:
 
     seed: int = 0
     has_window: bool = False
-    """Show the PyBullet window; needs a display."""
+    """Show the simulator's window; needs a display."""
     rate: float = 1.0
     """Simulated seconds per second."""
     hoist_needs_company: bool = False
@@ -91,6 +97,20 @@ class SimulatorOptions:
     """The limits of sight and grasps, as JSON."""
     bodies: str = '{}'
     """The traits of each robot's battery, as JSON."""
+    simulator: str = PYBULLET
+    glides: bool = False
+    """Robots are moved without their gaits."""
+    scene: Path | None = None
+    """An SDF world for Gazebo, in place of the walls of the world file."""
+
+    def playing(self, scenario: Scenario) -> SimulatorOptions:
+        """The same, with what a scenario says of the hoist, batteries and grasps."""
+        return replace(
+            self,
+            hoist_needs_company=scenario.hoist_needs_company,
+            bodies=BY_ROBOT.dump_json(dict(scenario.bodies)).decode(),
+            handling=scenario.handling.model_dump_json(exclude_defaults=True),
+        )
 
 
 def process_specs(
@@ -373,11 +393,16 @@ def _simulator_spec(
     film = ('--film', str(options.film)) if options.film is not None else ()
     world = ('--seed', str(options.seed), '--rate', str(options.rate), *window, *company, *film)
     network = ('--allow-network',) if allows_network else ()
+    engine = (
+        *(('--simulator', options.simulator) if options.simulator != PYBULLET else ()),
+        *(('--glide',) if options.glides else ()),
+        *(('--scene', str(options.scene)) if options.scene is not None else ()),
+    )
     return ProcessSpec(
         name=SIMULATOR,
         package='muster_sim',
         executable='muster_sim',
-        arguments=('--team', str(team_file), *world, *handling, *bodies, *network),
+        arguments=('--team', str(team_file), *world, *handling, *bodies, *engine, *network),
         environment=environment,
         restart=RestartPolicy(limit=0),
         may_fork=not options.has_window,

@@ -46,6 +46,15 @@ def paint(visual: Xml.Element, look: str) -> None:
     add_texts(Xml.SubElement(visual, 'material'), ambient=COLORS[look], diffuse=COLORS[look])
 
 
+def add_inertia(
+    link: Xml.Element, mass_kg: float, moments: tuple[float, ...], pose: str = '0 0 0 0 0 0'
+) -> None:
+    inertial = Xml.SubElement(link, 'inertial')
+    add_texts(inertial, pose=pose, mass=mass_kg)
+    ixx, iyy, izz = (f'{one:.6g}' for one in moments)
+    add_texts(Xml.SubElement(inertial, 'inertia'), ixx=ixx, iyy=iyy, izz=izz)
+
+
 def add_texts(parent: Xml.Element, /, **values: object) -> None:
     for name, value in values.items():
         Xml.SubElement(parent, name).text = str(value)
