@@ -12,7 +12,7 @@ BIN := .venv/bin
 SOLVERS := build/bench/solvers
 OPERATORS := build/mutants/operators
 FLEET := build/bench/fleet
-GAZEBO := gz-sim9 gz-transport14-python gz-msgs11-python python=3.11
+GAZEBO := gz-sim8 gz-sim8-python gz-math7-python python=3.11
 BENCHMARKS := api campaign consensus allocation awards recovery inference learning simulation operators rollout trust talk scale sites startup traffic planner hand_over vda5050 shift radio jobs interruptions dispatch month people
 
 # A Python that somebody asked for is used as it is; else a better one may be picked (tools/bootstrap).
@@ -23,7 +23,7 @@ unexport AMENT_PREFIX_PATH CMAKE_PREFIX_PATH COLCON_PREFIX_PATH LD_LIBRARY_PATH
 unexport PYTHONHOME PYTHONPATH RMW_IMPLEMENTATION _ROS_WHEELS_BOOTSTRAP_COMPLETE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup ready demo sim test test-slow soak release-check scenarios coverage mutants mutants-drawn fuzz lint fmt type bench docs lock clean distclean
+.PHONY: help setup ready demo sim gazebo harmonic test test-slow soak release-check scenarios coverage mutants mutants-drawn fuzz lint fmt type bench docs lock clean distclean
 
 help: ## List what can be made
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
@@ -45,6 +45,17 @@ demo: ready ## Four simulated humanoids share out work and survive losing one (D
 sim: ready ## A simulated team that waits for work, until Ctrl-C (SIM_ARGS)
 	@$(BIN)/muster up $(SIM_ARGS)
 
+gazebo: ready harmonic ## Install Gazebo Harmonic from conda-forge, and run the demo in it (DEMO_ARGS)
+	@$(BIN)/muster demo --simulator gazebo $(DEMO_ARGS)
+
+harmonic: ## Only install Gazebo Harmonic, in build/gazebo or GAZEBO_HOME
+	@home="$${GAZEBO_HOME:-$$PWD/build/gazebo}"; \
+	"$$home/bin/python3" -I -c 'import gz.math7, gz.sim8' 2>/dev/null && exit; \
+	command -v micromamba >/dev/null || { echo 'micromamba is not on the PATH: see docs/gazebo.md' >&2; exit 1; }; \
+	echo "Installing Gazebo Harmonic in $$home: 900 MB to download, 3 GB on disk."; \
+	if test -d "$$home/conda-meta"; then how=install; else how=create; fi; \
+	micromamba $$how -y -q -p "$$home" --override-channels -c conda-forge $(GAZEBO)
+
 test: ready ## The quick tests: logic, coverage of the safety code, one real team (TEST_ARGS)
 	@tools/run_tests quick $(TEST_ARGS)
 
@@ -52,8 +63,7 @@ test-slow: ready ## The slow tests: simulations, physics, ROS, the browser, whol
 	@tools/run_tests slow $(TEST_ARGS)
 
 soak: ready ## What CI has no time for: all seeds, benchmarks, Jazzy, Gazebo, all scenarios, mutants (TEST_ARGS)
-	@test -x "$${GAZEBO_HOME:-build/gazebo}/bin/gz" || \
-		micromamba create -y -q -p "$${GAZEBO_HOME:-$$PWD/build/gazebo}" -c conda-forge $(GAZEBO) || \
+	@$(MAKE) --no-print-directory harmonic || \
 		echo 'The tests in Gazebo will be skipped: micromamba could not install it.' >&2
 	@failed=; tools/run_tests soak $(TEST_ARGS) || failed=' tests'; \
 	for target in $(if $(TEST_ARGS),,scenarios mutants); do \

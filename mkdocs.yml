@@ -135,6 +135,7 @@ nav:
           - Nav2 and Open-RMF: integrations.md
       - Simulation:
           - Simulators and scenarios: simulation.md
+          - Gazebo: gazebo.md
           - Shipped skills, failures and scenarios: reference/simulation.md
           - Campaigns: campaigns.md
           - Makers' gaits: reference/gaits.md

@@ -19,6 +19,8 @@ from tests import forking
 from tests.forking import MUSTER
 from tests.waiting import wait_until
 
+from muster.runtime.processes.gazebo import ADVICE, find_python
+
 pytestmark = [
     pytest.mark.ros,
     pytest.mark.team,
@@ -27,6 +29,10 @@ pytestmark = [
     pytest.mark.timeout(400),
 ]
 
+GLIDING_IN_GAZEBO = (
+    *('blackout', 'crossing', 'detour', 'doors', 'low_battery', 'search', 'wifi'),
+    'shop/scenario.yaml',
+)
 SHORT = """
 title: two looks and the death of the leader
 team: warehouse
@@ -355,3 +361,51 @@ def test_a_team_made_for_a_site_rides_its_lift_and_takes_over_a_task(muster, tmp
         if one['kind'] == 'robot_pose':
             levels.setdefault(one['subject'], set()).add(one['data'].get('level'))
     assert any({'ground', 'top'} <= seen for seen in levels.values())
+
+
+@pytest.fixture
+def gazebo():
+    if find_python(os.environ) is None:
+        pytest.skip(f'Gazebo is not installed; {ADVICE}')
+    return '--simulator', 'gazebo'
+
+
+@pytest.mark.soak
+@pytest.mark.timeout(1000)
+@pytest.mark.parametrize(
+    'arguments',
+    [
+        *('carry_together', 'crowd', 'fallen'),
+        *(f'{name} --glide' for name in GLIDING_IN_GAZEBO),
+    ],
+)
+def test_a_scenario_passes_in_gazebo(muster, gazebo, arguments, tmp_path):
+    assert muster('init', 'shop', '--job', 'totes').returncode == 0
+    result = muster('demo', *arguments.split(), *gazebo, '--json', timeout=900)
+    assert result.returncode == 0, result.stdout + result.stderr
+    summary = json.loads(result.stdout)
+    assert summary['faults'] and all(fault['has_bitten'] for fault in summary['faults'])
+    assert 'GZ_PARTITION=' in (tmp_path / summary['folder'] / 'logs/simulator.log').read_text()
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize('simulator', ['pybullet', 'gazebo'])
+def test_up_plays_the_requests_of_a_scenario_and_keeps_running(
+    muster, simulator, request, tmp_path
+):
+    options = request.getfixturevalue('gazebo') if simulator == 'gazebo' else ()
+    assert muster('init', 'shop', '--job', 'totes').returncode == 0
+    command = [*MUSTER, 'up', 'shop/scenario.yaml', '--glide', '--quiet', *options]
+    process = forking.Popen(command, env=muster.environment, cwd=tmp_path)
+
+    def has_delivered():
+        assert process.poll() is None
+        return any('"task_done"' in one.read_text() for one in tmp_path.glob('runs/*/*.jsonl'))
+
+    try:
+        wait_until(has_delivered, 'the first tote in the rack', 300)
+        assert json.loads(muster('tasks', '--json').stdout)[0]['state'] == 'DONE'
+    finally:
+        process.send_signal(signal.SIGINT)
+        process.wait(90)
+    assert process.returncode == 0

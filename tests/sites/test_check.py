@@ -176,7 +176,8 @@ def test_the_shipped_files_have_no_findings() -> None:
 
 
 @pytest.mark.parametrize(
-    ('command', 'file'), [('rehearse', 'scenario'), ('demo', 'scenario'), ('up', 'team')]
+    ('command', 'file'),
+    [('rehearse', 'scenario'), ('demo', 'scenario'), ('up', 'team'), ('up', 'scenario')],
 )
 def test_a_run_is_refused_but_a_real_robot_still_reads_its_files(
     command: str, file: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

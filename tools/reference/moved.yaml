@@ -49,3 +49,4 @@ security.md#rotate-keys: guides/network.md#rotate-keys
 security.md#revoke-a-robot: guides/network.md#revoke-a-robot
 backup.md#restore-a-team: maintenance.md#restore-a-team
 backup.md#make-a-backup: backup.md#what-a-backup-holds
+simulation.md#gazebo: gazebo.md

@@ -21,6 +21,7 @@ from reference.python_api import describe_client, describe_skill_interface, desc
 from reference.recovery import describe_recovery
 from reference.routes import describe_routes
 from reference.scenarios import describe_scenarios
+from reference.simulators import describe_simulators
 from reference.skills import describe_skills, describe_troubles
 from reference.task_life import describe_task_life
 
@@ -45,6 +46,7 @@ PARTS: dict[str, Callable[[], str]] = {
     'activities': describe_activities,
     'recovery': describe_recovery,
     'scenarios': describe_scenarios,
+    'simulators': describe_simulators,
     'skills': describe_skills,
     'troubles': describe_troubles,
 }

@@ -9,10 +9,18 @@ from pathlib import Path
 
 import click
 
-from muster.cli.arguments.options import dashboard_option, gui_option, network_option, rate_option
+from muster.cli.arguments.options import (
+    dashboard_option,
+    glide_option,
+    gui_option,
+    network_option,
+    rate_option,
+    simulator_option,
+)
 from muster.cli.arguments.site_options import site_options
 from muster.cli.terminal.output import json_option
 from muster.client.exits import ExitCode
+from muster.runtime.simulators import PYBULLET
 
 
 @click.command()
@@ -39,6 +47,8 @@ from muster.client.exits import ExitCode
     help='Random seed of the world and the faults.',
 )
 @rate_option
+@simulator_option
+@glide_option
 @gui_option
 @dashboard_option
 @network_option
@@ -64,6 +74,8 @@ def demo(
     no_view: bool,
     runs: Path,
     as_json: bool,
+    simulator: str = PYBULLET,
+    glide: bool = False,
 ) -> None:
     """Run a scenario on a simulated team, and check the result.
 
@@ -78,6 +90,7 @@ def demo(
     \b
     Examples:
       muster demo
+      muster demo doors --simulator gazebo
       muster demo --site office.building.yaml --robots 4 --tasks 8
       muster demo --faults random-kill --repeat 20 --no-view
     """
@@ -89,6 +102,8 @@ def demo(
         seed=seed,
         rate=rate,
         has_window=gui,
+        simulator=simulator,
+        glides=glide,
         has_dashboard=dashboard,
         allows_network=allow_network,
         runs=runs,

@@ -9,9 +9,17 @@ from pathlib import Path
 
 import click
 
-from muster.cli.arguments.options import dashboard_option, gui_option, network_option, rate_option
+from muster.cli.arguments.options import (
+    dashboard_option,
+    glide_option,
+    gui_option,
+    network_option,
+    rate_option,
+    simulator_option,
+)
 from muster.cli.arguments.site_options import site_options
 from muster.cli.terminal.output import json_option
+from muster.runtime.simulators import PYBULLET
 
 
 @click.command()
@@ -20,6 +28,8 @@ from muster.cli.terminal.output import json_option
     '--seed', type=int, default=0, show_default=True, help='Random seed of the simulated world.'
 )
 @rate_option
+@simulator_option
+@glide_option
 @gui_option
 @dashboard_option
 @network_option
@@ -44,11 +54,16 @@ def up(
     runs: Path,
     as_json: bool,
     work: Path | None = None,
+    simulator: str = PYBULLET,
+    glide: bool = False,
 ) -> None:
     """Run a simulated team until Ctrl-C.
 
     TEAM is a file, or the name of one in config/teams. Give it work from another terminal with
     `muster submit`, which finds the team automatically. A robot whose process dies is restarted.
+
+    TEAM may also be a scenario. Its team then gets the scenario's tasks, requests and loads, but
+    not its faults, and keeps running afterwards.
 
     With --site, muster generates a team for that map and submits --tasks tasks to it.
 
@@ -65,6 +80,8 @@ def up(
             seed=seed,
             rate=rate,
             has_window=gui,
+            simulator=simulator,
+            glides=glide,
             has_dashboard=dashboard,
             allows_network=allow_network,
             is_quiet=quiet or as_json,

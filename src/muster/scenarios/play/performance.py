@@ -23,7 +23,6 @@ from muster.dashboard.server.port import free_port
 from muster.dashboard.views import Board, View, view_of
 from muster.invariants.record import RUN_ENDED, RUN_READY, RUN_STARTED
 from muster.runtime.files.robots.battery_traits import (
-    BY_ROBOT,
     TRAITS,
 )
 from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
@@ -31,6 +30,7 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions
 from muster.runtime.processes.stop_signals import StopSignals
+from muster.runtime.simulators import PYBULLET
 from muster.scenarios.play.cameras import CameraRecorder
 from muster.scenarios.play.director import Director, random_kill
 from muster.scenarios.play.ground_truth import (
@@ -43,7 +43,7 @@ from muster.scenarios.play.judgement import judge_folder, plain
 from muster.scenarios.play.player import Player
 from muster.scenarios.play.report import report, titled_table
 from muster.scenarios.play.summary import RunFacts, RunSummary, progress_bounds
-from muster.scenarios.runs.preflight import check_stage
+from muster.scenarios.runs.preflight import check_simulator, check_stage
 from muster.scenarios.runs.team_run import NEVER_RESTARTED, RunPlan, TeamRun, new_folder
 
 
@@ -61,12 +61,17 @@ class Performance:
     has_view: bool
     as_json: bool
     allows_network: bool = False
+    simulator: str = PYBULLET
+    glides: bool = False
 
 
 def play_all(performance: Performance, repeat: int) -> bool:
     """Play `repeat` times with seeds that follow each other; whether all passed."""
     stage = read_scenario(find_config(performance.scenario, 'scenarios'))
     check_stage(stage)
+    check_simulator(
+        performance.simulator, () if performance.is_random_kill else stage.scenario.faults
+    )
     given = {name for x in stage.for_processes().bodies.values() for name in x.model_fields_set}
     if unused := ', '.join(sorted(given - TRAITS)):
         warning = f'`bodies` has no effect with physics on {unused}; use muster rehearse'
@@ -104,11 +109,10 @@ def _play_once(performance: Performance, stage: Stage) -> tuple[Path, RunSummary
                 performance.seed,
                 performance.has_window,
                 performance.rate,
-                hoist_needs_company=scenario.hoist_needs_company,
                 film=folder / 'film.bin',
-                bodies=BY_ROBOT.dump_json(dict(scenario.bodies)).decode(),
-                handling=scenario.handling.model_dump_json(exclude_defaults=True),
-            ),
+                simulator=performance.simulator,
+                glides=performance.glides,
+            ).playing(scenario),
             NEVER_RESTARTED,
             free_port() if performance.has_dashboard else None,
             performance.allows_network,

@@ -5,12 +5,16 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from muster.dashboard.output import echo
+from muster.runtime.processes.gazebo import require_python
+from muster.runtime.simulators import GAZEBO, require
 
 if TYPE_CHECKING:
-    from muster.runtime.files.scenario_file import Stage
+    from muster.runtime.files.scenario_file import Fault, Stage
     from muster.runtime.files.team_file import Team
     from muster.runtime.files.world_file import World
 
@@ -31,3 +35,10 @@ def check_before_run(team: Team, world: World) -> None:
 
     for line in require_runnable(world, team.world):
         echo(f'muster: warning: {line}', err=True)
+
+
+def check_simulator(simulator: str, faults: Iterable[Fault] = ()) -> None:
+    """Refuse a simulator that lacks one of these failures, or is not installed."""
+    require(simulator, *(fault.failure for fault in faults))
+    if simulator == GAZEBO:
+        require_python(os.environ)

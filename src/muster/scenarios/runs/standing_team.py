@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 from muster.client.exits import FailedError
+from muster.core.types import ConfigurationError
 from muster.dashboard.output import echo, print_json
 from muster.dashboard.server.address import plain_address, shown_address
 from muster.dashboard.server.port import free_port
@@ -20,10 +21,12 @@ from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.fork_server import ForkServer
 from muster.runtime.processes.process_specs import RestartPolicy, SimulatorOptions
 from muster.runtime.processes.stop_signals import StopSignals
+from muster.runtime.simulators import PYBULLET
 from muster.scenarios.play.director import Director
 from muster.scenarios.play.player import Player
-from muster.scenarios.runs.preflight import check_before_run
+from muster.scenarios.runs.preflight import check_before_run, check_simulator, check_stage
 from muster.scenarios.runs.team_run import RunPlan, TeamRun, new_folder
+from muster.sites.checking import kind_of
 
 ROTATE_BYTES = 50_000_000
 """Size of one file of the event log."""
@@ -42,34 +45,45 @@ def run_until_stopped(
     work: Path | None = None,
     allows_network: bool = False,
     fork_server: ForkServer | None = None,
+    simulator: str = PYBULLET,
+    glides: bool = False,
 ) -> None:
     """Start a team and keep it running until a signal comes. It is asked for the tasks of the
-    scenario `work`, without its faults.
+    scenario `work`, without its faults. `team_name` may name that scenario, which names its team.
 
     Raises
     ------
     FailedError
         if the team does not get ready, or the simulator ends.
     """
-    team_file = find_config(team_name, 'teams')
-    team, world = read_team(team_file)
-    check_before_run(team, world)
+    team_file = _find_team_or_scenario(team_name)
+    options = SimulatorOptions(seed, has_window, rate, simulator=simulator, glides=glides)
+    scenario = None
+    if kind_of(team_file) == 'scenario':
+        work = team_file
+    if work is None:
+        team, world = read_team(team_file)
+        check_before_run(team, world)
+    else:
+        stage = read_scenario(work)
+        check_stage(stage)
+        team, team_file = stage.team, stage.team_file
+        scenario = stage.for_processes().model_copy(update={'faults': ()})
+        options = options.playing(scenario)
+    check_simulator(simulator)
     folder = new_folder(runs)
     plan = RunPlan(
         team,
         team_file,
         folder,
-        SimulatorOptions(seed, has_window, rate, handling=_handling(work)),
+        options,
         RestartPolicy(),
         free_port() if has_dashboard else None,
         allows_network,
         ROTATE_BYTES,
         fork_server,
     )
-    director = None
-    if work is not None:
-        scenario = read_scenario(work).for_processes().model_copy(update={'faults': ()})
-        director = Director(scenario, folder.name, random.Random(seed))
+    director = Director(scenario, folder.name, random.Random(seed)) if scenario else None
     with StopSignals() as stop:
         try:
             _run(plan, stop, is_quiet, as_json, director)
@@ -124,7 +138,12 @@ def _run(
         raise FailedError('every robot was given up:\n' + '\n'.join(run.dead.values()))
 
 
-def _handling(work: Path | None) -> str:
-    if work is None:
-        return SimulatorOptions.handling
-    return read_scenario(work).scenario.handling.model_dump_json(exclude_defaults=True)
+def _find_team_or_scenario(name: str) -> Path:
+    """The file that a name stands for. A shipped team wins over the scenario of the same name."""
+    try:
+        return find_config(name, 'teams')
+    except ConfigurationError as no_team:
+        try:
+            return find_config(name, 'scenarios')
+        except ConfigurationError as no_scenario:
+            raise ConfigurationError(f'{no_team}\n{no_scenario}') from None
