@@ -153,7 +153,7 @@ class ReleaseCheck:
             result = 'FAILED' if failures else 'not finished'
             if self.logs(stage, 'passed'):
                 result = 'passed, but FAILED at first' if failures else 'passed'
-            print(f'  {stage:24} {result}', *(log.relative_to(self.root) for log in failures))
+            print(f'  {stage:28} {result}', *(log.relative_to(self.root) for log in failures))
         return all(self.logs(stage, 'passed') for stage in stages)
 
     def _run_open(self, stages: Mapping[str, str], background: ThreadPoolExecutor) -> None:
