@@ -67,7 +67,7 @@ def stages_of(root: Path, commit: str) -> dict[str, str]:
     """Shell scripts by name. The commit chooses the shifts, so a resumed check plays the same."""
     first = FIRST_FRESH_SEED + int(commit, 16) % 100_000 * SHIFTS
     scenarios = sorted(file.stem for file in root.glob('config/scenarios/*.yaml'))
-    muster = '.venv/bin/muster'
+    muster, soak = '.venv/bin/muster', '.venv/bin/python -m pytest --soak'
     workers = f'-n {min(len(os.sched_getaffinity(0)), 8)} --dist worksteal'
     folders = {name: f'tests/{name}' for name in OWN_STAGE}
     folders['others'] = ' '.join(f'--ignore {one}' for one in folders.values())
@@ -78,6 +78,7 @@ def stages_of(root: Path, commit: str) -> dict[str, str]:
             f'shifts-{n}': f'{muster} simulate --group shifts --seeds {n}:{n + SHIFTS_PER_STAGE}'
             for n in range(first, first + SHIFTS, SHIFTS_PER_STAGE)
         },
+        'stored-seeds': f'{soak} -m soak tests/simulation/test_shifts.py',
         'mutants': 'cd tools; ../.venv/bin/python -m mutants',
         'interruptions': '.venv/bin/python bench/interruptions.py',
         **{
@@ -91,7 +92,7 @@ def stages_of(root: Path, commit: str) -> dict[str, str]:
             for name in scenarios
         },
         'install-pip': PIP_INSTALLATION,
-        'install-colcon': '.venv/bin/python -m pytest --soak tests/installation/test_colcon.py',
+        'install-colcon': f'{soak} tests/installation/test_colcon.py',
     }
 
 

@@ -27,10 +27,11 @@ from muster.scenarios.shifts.shift_file import read_shift, shift_text
 from muster.simulation.referees.exemptions import Exemption
 
 STORED = Path(__file__).with_name('shifts')
+"""Those in its folder `long` take turns; the others run on every commit."""
 
 
 def stored(file):
-    """A whole seed, which was never shrunk, takes up to a minute."""
+    """A whole seed, which was never shrunk, takes a minute or more."""
     return pytest.param(file, marks=[pytest.mark.soak] * file.stem.startswith('seed_'))
 
 
@@ -47,9 +48,11 @@ def test_a_slice_of_the_seeds_keeps_every_invariant(breadth):
 
 
 @pytest.mark.parametrize(
-    'file', [stored(one) for one in sorted(STORED.glob('*.json'))], ids=lambda file: file.stem
+    'file',
+    [stored(one) for one in sorted(STORED.rglob('*.json'))],
+    ids=lambda file: file.relative_to(STORED).with_suffix('').as_posix(),
 )
-def test_a_shift_that_once_failed_reaches_its_situations_and_passes(file):
+def test_a_shift_that_once_failed_now_passes(file):
     shift = read_shift(file)
     assert shift.situations
     result = run_shift(shift)
