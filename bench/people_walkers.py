@@ -90,6 +90,8 @@ class Pedestrian:
         self._mark = (math.inf, 0.0)
         """The metres left and the time of the walk, at the last progress."""
         self._squeezes_until_m = math.inf
+        self._onward_m = math.inf
+        """From the place that the person heads for, to the goal."""
 
     def step(self, people: Sequence[Mover], robots: Sequence[Mover]) -> None:
         here = self.state.at
@@ -105,6 +107,7 @@ class Pedestrian:
             self.trips_s.append(self.walked_s)
             self._works_s, self.walked_s, self._spot = WORKS_S, 0.0, here
             self._mark, self._squeezes_until_m = (math.inf, 0.0), math.inf
+            self._onward_m = math.inf
             self._move(0j, people, ())
             return
         if left_m < self._mark[0] - PROGRESS_M:
@@ -126,12 +129,15 @@ class Pedestrian:
         direct, onward = np.abs(points - here), self._ways.metres[goal]
         # Of places in a line, the farthest is taken.
         order = np.argsort(0.99 * direct + onward).tolist()
-        for room_m in (0.8 * RADIUS_M, 0.0):
-            for index in order:
+        # A person who grazes a corner does not turn back to an earlier place.
+        ahead = [index for index in order if onward[index] <= self._onward_m]
+        for room_m, places in ((0.8 * RADIUS_M, ahead), (0.0, ahead), (0.0, order)):
+            for index in places:
                 is_passed = direct[index] < AT_M and index != goal
                 if not is_passed and self._orca.query_visibility(
                     _pair(here), _pair(points[index]), room_m
                 ):
+                    self._onward_m = onward[index]
                     return complex(points[index]), float(direct[index] + onward[index])
         return complex(points[direct.argmin()]), math.inf
 
