@@ -58,12 +58,12 @@ class GiveUp(Charge):
         return SkillStep(outcome=outcome, trouble=Trouble.WAY_BLOCKED, obstacle=at)
 
 
-def team_in(folder, people, starts=((0, 0, 0),), more=None, **world):
+def team_in(folder, people, starts=((0, 0, 0),), more=None, seed=0, **world):
     team = {
         'team': 'among',
         'world': 'world.yaml',
         'robots': [{'name': f'r{n}', 'start': at} for n, at in enumerate(starts, 1)],
-        'skills': {'go_to': {}, 'charge_on': {}, 'give_up': {}},
+        'skills': {'go_to': {}, 'inspect': {}, 'pick': {}, 'charge_on': {}, 'give_up': {}},
         'people': people,
     }
     (folder / 'world.yaml').write_text(json.dumps(HALL | world))
@@ -71,6 +71,7 @@ def team_in(folder, people, starts=((0, 0, 0),), more=None, **world):
     return VirtualTeam(
         folder / 'team.yaml',
         skills={'charge_on': Charge, 'give_up': GiveUp},
+        seed=seed,
         start=1.8e9,
         strict=True,
     )
@@ -224,7 +225,9 @@ def test_a_robot_leaves_a_narrow_place_to_somebody_who_comes_the_other_way(
 
 
 def test_a_robot_that_the_separation_has_stopped_creeps_out_of_an_aisle(tmp_path):
-    with team_in(tmp_path, {'separation_m': 1.0}, ((3.5, 0, 0),), walls=AISLE) as team:
+    places = HALL['places'] | {'start': {'x': 3.5, 'y': 0, 'kind': 'parking'}}
+    starts = ((3.5, 0, 0),)
+    with team_in(tmp_path, {'separation_m': 1.0}, starts, walls=AISLE, places=places) as team:
         team.place_person('ann', 'b')
         team.client.submit('go_to', ['c'])
         gaps, speeds = follow(team, 18, lambda _: 5 + 0j)

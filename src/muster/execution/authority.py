@@ -16,6 +16,8 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 
+from msgspec import structs
+
 from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute, SwitchSite
 from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
@@ -86,7 +88,7 @@ class Authority:
         word = self._cleared
         if now < self._word.exclusive_until:
             return word
-        return ClearZone('', word.order, None, word.may_retreat, word.must_return)
+        return structs.replace(word, zone='', standstill=None)
 
     def deadline(self, is_exclusive: bool, patience_s: float) -> float:
         """[s] steady time at which work must stop without a renewal; see `why_not`."""

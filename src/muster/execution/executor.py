@@ -85,6 +85,7 @@ from muster.execution.values import Hindered, replace
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import Routes, adopt, roadmap_of, routes_of
+from muster.runtime.separation import people_on
 
 IDLE = SkillStep()
 FRESH_S = 0.4
@@ -199,9 +200,8 @@ class SkillExecutor:
         self._limited_roadmap = roadmap_of(world) if world.speed_limits else None
 
     def _people_keeper(self, world: World) -> PeopleKeeper | None:
-        if self._people_config is None and not any(x.people for x in world.areas.values()):
-            return None
-        return PeopleKeeper(self._people_config or PeopleConfig(), self._body, self._rules)
+        config = people_on(world, self._people_config)
+        return config and PeopleKeeper(config, self._body, self._rules)
 
     def _follow_site(self) -> None:
         """Take the coordinator's version of the site. Zones, doors and lifts wait for the end of
@@ -420,13 +420,13 @@ class SkillExecutor:
             self._access.check_radio(permit.offline if permit is not None else None, here, now)
         self._rules.heed(self._authority.conditions, here, site_now)
         if (people := self._people) is not None:
-            people.see(view, site_now)
+            people.see(view, site_now, cleared.people_go_first)
         guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
         if guard is not None:
             view = replace(view, pose=here) if level else view
             guard.begin_step(permit, view, work_now)
             if people is not None:
-                guard.heed_people(people.standing, people.stood_s)
+                guard.heed_people(people, view, self._gate.spots)
             self._update_retreat(guard, view, cleared, now)
         is_retreating = self.guard is not None and self.guard.retreat.is_on
         if execution is not None:
@@ -475,7 +475,8 @@ class SkillExecutor:
             step = self._return.step(step, view, now, self.pose_check.problem)
         step = self._rules.judge(self._access.lead_out(step, view), execution, here)
         if people is not None:
-            step = people.plan(step, view, None if self._gate.wait_at else self._gate.spots)
+            spots = None if self._gate.wait_at else self._gate.spots
+            step = people.plan(step, view, spots, execution.spec.duration_s)
         if standstill is not None and (step.path or step.command != STANDING):
             step = replace(step, command=STANDING, path=(), stops=()).waiting(standstill)
         if standstill is not None and step.load is not None:

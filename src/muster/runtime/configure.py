@@ -37,6 +37,7 @@ from muster.runtime.files.team_file import (
     Team,
 )
 from muster.runtime.files.world_file import DOCK, EVACUATION, PARKING, SEAT, WAYPOINT, World
+from muster.runtime.separation import people_on
 from muster.runtime.site_traffic import floor_graph_of, spots_of, walking_only_of
 
 
@@ -129,10 +130,8 @@ def coordinator_config(
 
 
 def _people(team: Team, world: World) -> PeopleConfig | None:
-    """An area with people asks for them as an empty section of the team file does."""
-    if team.people is not None:
-        return PeopleConfig(**team.people.model_dump())
-    return PeopleConfig() if any(one.people for one in world.areas.values()) else None
+    stated = team.people and PeopleConfig(**team.people.model_dump())
+    return people_on(world, stated)
 
 
 def upper_groups(team: Team, newcomer: RobotId = '') -> tuple[UpperGroup, ...]:

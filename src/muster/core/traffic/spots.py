@@ -6,9 +6,11 @@ zones. They lie on one grid for the whole site, so all robots mean the same ones
 
 from __future__ import annotations
 
+import heapq
+import itertools
 import math
 from collections.abc import Callable, Collection, Iterable, Sequence
-from functools import lru_cache
+from functools import cached_property, lru_cache
 
 import numpy as np
 
@@ -34,6 +36,10 @@ PROBE_M, ACROSS_M = 0.3, 0.025
 """[m] radius of the disc with which the width of a lane is measured, and its step."""
 STAY_M, REFUGE_M = 0.8, 2.5
 """[m] around a place for long stays, and around a zone's refuge, that are meant for waiting."""
+FRAME_M, DOORWAY_M = 0.75, 1.75
+"""[m] before a doorway within which a body blocks it, and the greatest depth of a doorway."""
+STEP_M = 0.25
+"""[m] between two looks at the width of a lane."""
 
 
 class Spots:
@@ -64,6 +70,8 @@ class Spots:
         """Whether a body at a pose would leave nobody room to pass on its lane."""
         self.is_tight = lru_cache(4096)(self._is_tight)
         """The same, also in a zone and near a place for long stays."""
+        self.is_in_doorway = lru_cache(4096)(self._is_in_doorway)
+        """Whether a body at a point of `on_grid` stands in a doorway, or right before one."""
         self.near = lru_cache(1024)(self._find)
         """Spots with a straight walk to a pose, the best first, a body's room apart."""
 
@@ -104,6 +112,75 @@ class Spots:
         arcs = (arc for lane, _ in near for arc in (lane, lane[::-1]) if arc in one_way)
         return any((walk * (b - a).conjugate()).real < 0 for a, b in map(self._ends, arcs))
 
+    def is_for_stays(self, at: Pose2D) -> bool:
+        """Whether a pose is at a dock, a seat or a parking place."""
+        return _is_near(at, self._stays, STAY_M)
+
+    def blocks_passage(self, at: Pose2D) -> bool:
+        """Whether a body at a pose would keep a person from an aisle or a doorway."""
+        return self.is_tight(on_grid(at)) or self.is_in_doorway(on_grid(at))
+
+    def way_out(self, here: Pose2D, avoid: Sequence[complex] = ()) -> list[Pose2D]:
+        """Return the corners of the shortest walk along lanes to where a body blocks no passage.
+
+        The walk passes none of the points in `avoid`, and enters no one-way lane from its end.
+        It is empty if there is no such walk.
+        """
+        here, near = self._roadmap.on_level(here), self._roadmap.lanes_near(here, REACH_M)
+        if not near:
+            return []
+        start, (first, _) = complex(here.x, here.y), near[0]
+        on_lane = foot(start, *self._ends(first))
+        queue = [(0.0, (first[::side],), on_lane.real, on_lane.imag) for side in (1, -1)]
+        reached, best, best_m = set[Lane](), list[Pose2D](), math.inf
+        while queue and queue[0][0] < best_m:
+            metres, arcs, x, y = heapq.heappop(queue)
+            arc, a = arcs[-1], complex(x, y)
+            if arc in reached or arc[::-1] in self._roadmap.rules.one_way:
+                continue
+            reached.add(arc)
+            b = self._ends(arc)[1]
+            for at in np.linspace(a, b, math.ceil(abs(b - a) / STEP_M) + 1).tolist():
+                if any(abs(at - one) < min(ON_LANE_M, abs(start - one) - STEP_M) for one in avoid):
+                    break
+                if not self.blocks_passage(pose := Pose2D(at.real, at.imag, 0.0, here.level)):
+                    if metres + abs(at - a) < best_m:
+                        corners = (self._roadmap.places[name] for _, name in arcs[:-1])
+                        best, best_m = [*corners, pose], metres + abs(at - a)
+                    break
+            else:
+                for name in self._next_places[arc[1]]:
+                    onward = (*arcs, (arc[1], name))
+                    heapq.heappush(queue, (metres + abs(b - a), onward, b.real, b.imag))
+        return best
+
+    @cached_property
+    def _next_places(self) -> dict[str, list[str]]:
+        """For each place, those that one lane on its level leads to."""
+        places = self._roadmap.places
+        found: dict[str, list[str]] = {name: [] for name in places}
+        for a, b in sorted(self._roadmap.lanes):
+            if places[a].level == places[b].level:
+                found[a].append(b)
+                found[b].append(a)
+        return found
+
+    def _is_in_doorway(self, at: Pose2D) -> bool:
+        """A doorway is a short narrow stretch of a lane, with room on both sides of it."""
+        reach = math.ceil((FRAME_M + DOORWAY_M) / STEP_M) + 1
+        for lane, _ in self._roadmap.lanes_near(at, ON_LANE_M)[:2]:
+            a, b = self._ends(lane)
+            step = STEP_M * (b - a) / (abs(b - a) or 1.0)
+            line = (complex(at.x, at.y) + number * step for number in range(-reach, reach + 1))
+            probes = (on_grid(Pose2D(one.real, one.imag, 0.0, at.level)) for one in line)
+            marks = [(index - reach, self.is_tight(one)) for index, one in enumerate(probes)]
+            for is_tight, group in itertools.groupby(marks, lambda mark: mark[1]):
+                run = [number * STEP_M for number, _ in group]
+                is_near = run[0] <= FRAME_M and run[-1] >= -FRAME_M
+                if is_tight and is_near and run[-1] - run[0] <= DOORWAY_M:
+                    return True
+        return False
+
     def _is_tight(self, at: Pose2D) -> bool:
         if not (self._passing_m or self._marked):
             return False
@@ -113,7 +190,7 @@ class Spots:
     def _is_in_aisle(self, at: Pose2D) -> bool:
         if not self.is_tight(at) or self._zones.at(at):
             return False
-        return not (_is_near(at, self._stays, STAY_M) or _is_near(at, self._refuges, REFUGE_M))
+        return not (self.is_for_stays(at) or _is_near(at, self._refuges, REFUGE_M))
 
     def _ends(self, lane: Lane) -> list[complex]:
         return [complex(at.x, at.y) for at in map(self._roadmap.places.__getitem__, lane)]
@@ -172,6 +249,11 @@ class ZoneSpot:
         if spot is None or is_taken(spot, here, others) or not can_reach(spot):
             self._spot = spot = spots.choose(refuge, here, others, can_reach) or here
         return spot
+
+
+def on_grid(at: Pose2D) -> Pose2D:
+    """Return the nearest point of a coarse grid, so that what is worked out for it is cached."""
+    return Pose2D(round(at.x / STEP_M) * STEP_M, round(at.y / STEP_M) * STEP_M, 0.0, at.level)
 
 
 def _is_near(at: Pose2D, others: Sequence[Pose2D], metres: float) -> bool:

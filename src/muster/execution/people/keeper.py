@@ -18,7 +18,8 @@ from muster.core.traffic.spots import Spots
 from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution.people.corners import blind_corners
-from muster.execution.people.giving_way import IN_WAY_M, GivingWay
+from muster.execution.people.giving_way import GivingWay
+from muster.execution.people.precedence import IN_WAY_M, Situation
 from muster.execution.people.speed import (
     Walk,
     contact_speed,
@@ -43,7 +44,7 @@ YIELDS_S = 1.5
 
 
 class PeopleKeeper:
-    """Of one body. Call `see`, `plan` and `limit` in each step, in that order."""
+    """Serves one body. Call `see`, `plan` and `limit` in each step, in that order."""
 
     def __init__(self, config: PeopleConfig, body: FloorConfig, rules: RuleKeeper) -> None:
         self.wait_at: Pose2D | None = None
@@ -58,7 +59,7 @@ class PeopleKeeper:
         self._giving_way = GivingWay(self._people, body, rules, config)
         self._stopped: tuple[Walk, float] | None = None
         """The walk that a person has stopped, and since when."""
-        self._now = 0.0
+        self._now, self._people_go_first = 0.0, False
 
     @property
     def standing(self) -> list[complex]:
@@ -70,10 +71,10 @@ class PeopleKeeper:
         """The skill is not to expect that its commands are obeyed."""
         return self.is_slowed and bool(self._config.separation_m)
 
-    def see(self, view: BodyView, now: float) -> None:
+    def see(self, view: BodyView, now: float, people_go_first: bool) -> None:
         """Take the newest detections, and the separation that applies where the body is."""
         self._people.update(view.people, now)
-        self._now, team = now, self._team
+        self._now, self._people_go_first, team = now, people_go_first, self._team
         reach_m = self._body.stopping_m(view.top_speed)
         metres = max(team.separation_m, self._rules.separation_m(view.pose, reach_m))
         if metres != self._config.separation_m:
@@ -87,9 +88,11 @@ class PeopleKeeper:
         metres = min((separation(view.pose, at) for at in people), default=math.inf)
         return metres < NEAR_M and all(separation(view.pose, x) >= metres for x in view.neighbours)
 
-    def plan(self, step: SkillStep, view: BodyView, spots: Spots | None) -> SkillStep:
+    def plan(
+        self, step: SkillStep, view: BodyView, spots: Spots | None, stay_s: float = 0.0
+    ) -> SkillStep:
         """Change a skill's step so that a person closes no lane, uses no retry, and keeps no floor
-        from the team."""
+        from the team. `stay_s` is for how long the skill works at its stop."""
         if step.obstacle is not None and self._is_by_person(step.obstacle):
             step = replace(step, obstacle=None)
         if (
@@ -99,8 +102,10 @@ class PeopleKeeper:
         ):
             detail = f'a person is in the way: {step.detail}'
             return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
-        metres = self._config.separation_m
-        spot = self._giving_way.spot(step, view, spots, metres, self._now) if spots else None
+        spot = None
+        if spots is not None:
+            situation = Situation(spots, self._config.separation_m, stay_s, self._people_go_first)
+            spot = self._giving_way.spot(step, view, situation, self._now)
         if spot != self.wait_at:  # The body now heads elsewhere, which may be allowed.
             self.wait_at, self._stopped = spot, None
         if self.wait_at is not None:

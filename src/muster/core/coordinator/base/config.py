@@ -52,7 +52,7 @@ ROOM_M = 1.0
 """[m] that whoever waits leaves around a dock."""
 SITE_FIELDS = (
     *('roadmap', 'docks', 'zones', 'home', 'obstacle_at', 'seats', 'parking', 'work_places'),
-    *('spots', 'floor', 'evacuation_places', 'walking_only', 'bends'),
+    *('spots', 'floor', 'evacuation_places', 'walking_only', 'bends', 'people'),
 )
 """The fields of a configuration that follow from the world file."""
 DRIVE = 'muster.drive'

@@ -85,6 +85,8 @@ class ClearZone(msgspec.Struct, frozen=True):
     """No activity that outranks a retreat has the body."""
     must_return: bool = False
     """A mission waits between two steps, and the body is to walk back to its place for that."""
+    people_go_first: bool = False
+    """The site is being evacuated, so the body leaves its path to anybody who walks there."""
 
 
 class OfflinePermit(msgspec.Struct, frozen=True):

@@ -174,8 +174,8 @@ ACTIVITIES = (
     ),
     Row(
         Errand.IDLE,
-        Errands.is_idle,
-        lambda x: x.idling.set_out(x.state.report.pose),
+        lambda x: x.is_idle() or x.may_step_aside(),
+        Errands.idle,
         reason_to_end=Errands.reason_to_end_idling,
     ),
 )

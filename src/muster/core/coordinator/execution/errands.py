@@ -85,7 +85,7 @@ class Errands:
     def ended(self, running: Running, outcome: Outcome, detail: str, now: float) -> None:
         """Take the end of any task or errand, at a work time."""
         self.waiting.ended(running, outcome, detail)
-        self.idling.ended(running, outcome)
+        self.idling.ended(running, outcome, now)
         match running.errand:
             case Errand.LET_GO if outcome is Outcome.ROBOT_FAILED and self._is_braked():
                 self.unloading.refused = running
@@ -295,8 +295,26 @@ class Errands:
             return False
         return self.may_walk() and not state.reason_to_retire()
 
+    def may_step_aside(self) -> bool:
+        """Return whether the robot may leave a place that people need: nothing can begin now."""
+        if self._config.people is None or self.prospect.has_work or self.prospect.is_promised:
+            return False
+        return self.may_walk() and not self.state.reason_to_retire()
+
+    def idle(self) -> Running | None:
+        here = self.state.report.pose
+        walk = self.idling.set_out(here) if self.is_idle() else None
+        if (
+            walk is None
+            and self.may_step_aside()
+            and not self._way_ahead.leads_to(self.state.schedule)
+        ):
+            return self.idling.step_aside(here, self.now.work)
+        return walk
+
     def reason_to_end_idling(self, running: Running) -> str:
-        if not self.is_idle():
+        is_aside = self.idling.is_stepping_aside(running)
+        if not (self.may_step_aside() if is_aside else self.is_idle()):
             return 'it is needed'
         return self.idling.reason_to_stop(running, self.waiting.is_stalled(self.now.work))
 

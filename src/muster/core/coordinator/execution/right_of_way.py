@@ -59,7 +59,7 @@ class RightOfWay:
         self.standstill: Wait | None = None
         self._must_tell = bool(ledger.duty.number)
         """The body may have been told otherwise in another squad."""
-        self.permits = self._told_permits = True, False
+        self.permits = self._told_permits = True, False, False
         """`may_retreat` and `must_return` of `ClearZone`. The next `tick` tells the body."""
         self._asked_for = ''
         self._passed: tuple[TaskId, int] | None = None

@@ -15,8 +15,12 @@ from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.ledger import Ledger
 from muster.core.loads import CARRY, LIES_AT_M, PICK, TRANSFERS, named_load
 from muster.core.stations import steps_of
-from muster.core.types import TaskHold, separation
+from muster.core.traffic.spots import on_grid
+from muster.core.types import Pose2D, TaskHold, separation
 from muster.core.waits import Wait
+
+STOPS_SHORT_M = 1.5
+"""[m] before a station that is not ready, from which a robot stands even in a doorway."""
 
 
 class StationWaits:
@@ -45,6 +49,16 @@ class StationWaits:
         must_finish = is_loading or (current.once and current.is_skill and current.status)
         may_leave = (hold.frees_robot or not body.is_holding) and not must_finish
         self.reason_to_stop = f'it waits for {hold.wait.words}' * (self.is_overdue and may_leave)
+
+    def standstill(self, here: Pose2D) -> Wait | None:
+        """Return why the body must stand. Among people it first walks out of a doorway, unless
+        that is at the station."""
+        config, wait = self._config, self.wait
+        if wait is None or config.people is None or config.spots is None:
+            return wait
+        here, station = config.roadmap.on_level(here), config.roadmap.places.get(wait.blocked_by)
+        is_far = station is not None and separation(station, here) > STOPS_SHORT_M
+        return None if is_far and config.spots.is_in_doorway(on_grid(here)) else wait
 
     def _is_own_load(self, hold: TaskHold, body: BodySensed) -> bool:
         """Whether a station is full of this robot's load. A sensor may see it in the hands."""

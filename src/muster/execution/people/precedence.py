@@ -1,0 +1,137 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Decides whom a robot lets go first, and which doorways it stays out of."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+
+from muster.core.floor import geometry
+from muster.core.floor.walker import LONG_STAY_S
+from muster.core.traffic.spots import STEP_M, Spots, on_grid
+from muster.core.types import Pose2D
+from muster.execution.people.speed import WALKING_SPEED
+from muster.execution.people.tracks import PeopleTracks, Track
+
+IN_WAY_M = 0.75
+"""[m] from a stop or a path within which a person is in a robot's way."""
+ASIDE_M, LOOKS_M = 2.6, 4.5
+"""[m] before an occupied stop, and before a person on its path, at which a robot steps aside. The
+separation is added to both."""
+CLEARS_M = 1.0
+"""[m] of a narrow place that a robot would rather finish than back out of."""
+COURSE_S = 4.0
+"""[s] for which a person is expected to walk straight on."""
+
+
+@dataclass(frozen=True)
+class Situation:
+    """What applies to a robot in one step."""
+
+    spots: Spots
+    separation_m: float
+    stay_s: float
+    """For which it will work at its stop."""
+    people_go_first: bool
+    """Anybody who walks towards its path has precedence, as in an evacuation."""
+
+
+@dataclass(frozen=True)
+class Approach:
+    """A robot's walk towards its next stop."""
+
+    stop: Pose2D
+    path: list[complex]
+    """The first metres, from where the robot is, or from where it began to wait."""
+    left_m: float
+    """From the robot to the stop, in a straight line."""
+    is_waiting: bool
+
+
+def first_person(people: PeopleTracks, walk: Approach, situation: Situation) -> complex | None:
+    """Return where somebody is whom the robot lets go first."""
+    if walk.left_m < IN_WAY_M / 2:
+        return None
+    standing = people.standing
+    for one in people.tracks:
+        stays = walk.is_waiting or one.spot in standing
+        if (
+            (stays and _has_stop(one, walk, situation))
+            or _needs_passage(one, stays, walk, situation.spots)
+            or (stays and _would_be_trapped(one, walk, situation))
+            or (situation.people_go_first and _heads_for_path(one, walk))
+        ):
+            return one.at
+    return None
+
+
+def course(person: Track) -> tuple[complex, complex]:
+    """Return where a person is, and where they will soon be."""
+    walks = abs(person.velocity) > WALKING_SPEED
+    return person.at, person.at + person.velocity * COURSE_S * walks
+
+
+def before_doorway(line: Sequence[complex], level: str, spots: Spots) -> list[complex]:
+    """Return the part of a line before the doorway in which it ends.
+
+    The result is empty if the line ends in none, or begins too near to stop outside. It has one
+    point if the body has come as near as it may.
+    """
+    metres = geometry.length(line)
+    for ahead_m in np.arange(metres, 0.0, -STEP_M).tolist():
+        part = geometry.prefix(line, ahead_m)
+        if not spots.is_in_doorway(_pose(part[-1], level)):
+            return [] if ahead_m == metres else part if ahead_m > STEP_M else part[:1]
+    return [] if spots.is_tight(_pose(line[0], level)) else [line[0]]
+
+
+def _has_stop(person: Track, walk: Approach, situation: Situation) -> bool:
+    is_near = walk.is_waiting or walk.left_m <= ASIDE_M + situation.separation_m
+    return is_near and abs(person.at - complex(walk.stop.x, walk.stop.y)) < IN_WAY_M
+
+
+def _needs_passage(person: Track, stays: bool, walk: Approach, spots: Spots) -> bool:
+    """Whether a person is in a narrow place on the robot's path, or comes towards one."""
+    index, foot = geometry.nearest(person.at, walk.path)
+    before, level = [*walk.path[: index + 1], foot], walk.stop.level
+    metres = geometry.length(before)
+    if abs(foot - person.at) > IN_WAY_M or metres < STEP_M:
+        return False
+    if _speed_along(person, before) > -WALKING_SPEED:
+        return stays and spots.is_tight(_pose(foot, level))
+    probes = np.arange(metres, min(CLEARS_M, metres - STEP_M), -STEP_M).tolist()
+    return any(spots.is_tight(_pose(geometry.prefix(before, x)[-1], level)) for x in probes)
+
+
+def _would_be_trapped(person: Track, walk: Approach, situation: Situation) -> bool:
+    """Whether the robot would work for long on a person's only way out."""
+    spots, stop, at = situation.spots, walk.stop, _pose(person.at, walk.stop.level)
+    if situation.stay_s <= LONG_STAY_S or not spots.is_tight(at):
+        return False
+    return not spots.way_out(at, [complex(stop.x, stop.y)]) and bool(spots.way_out(at))
+
+
+def _heads_for_path(person: Track, walk: Approach) -> bool:
+    """Whether a person walks towards the robot's path, and is not ahead on it already."""
+    start, end = course(person)
+    index, foot = geometry.nearest(start, walk.path)
+    before = [*walk.path[: index + 1], foot]
+    is_ahead = abs(foot - start) < IN_WAY_M and geometry.length(before) > CLEARS_M
+    if start == end or (is_ahead and _speed_along(person, before) > WALKING_SPEED):
+        return False
+    points = np.linspace(start, end, 16).tolist()[1:]
+    return any(geometry.to_line(at, walk.path) < IN_WAY_M for at in points)
+
+
+def _speed_along(person: Track, line: Sequence[complex]) -> float:
+    """Return a person's speed [m/s] in the direction in which a line ends."""
+    onward = (line[-1] - line[-2]) or line[-1] - line[0]
+    return (person.velocity * onward.conjugate()).real / abs(onward)
+
+
+def _pose(at: complex, level: str) -> Pose2D:
+    return on_grid(Pose2D(at.real, at.imag, 0.0, level))

@@ -1,0 +1,182 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Robots give way to people, judged by where both truly are and by how long the people take."""
+
+import pytest
+
+from muster.core.floor import geometry
+from muster.core.types import TaskState
+
+from .test_people import AISLE, DOORWAY, HALL, STEP_S, team_in, where
+
+SPEED = 1.2
+DEAD_END = {
+    'bounds': [-4, -3.5, 12, 3.5],
+    'walls': [{'start': [2, y], 'end': [12, y]} for y in (-0.7, 0.7)],
+    'places': HALL['places'] | {'west': {'x': -3, 'y': 0}},
+    'lanes': [*HALL['lanes'], ['west', 'a']],
+}
+BENT = {
+    'bounds': [-4, -3.5, 8, 9],
+    'walls': [
+        {'start': start, 'end': end}
+        for start, end in (
+            ([2, -0.7], [5.7, -0.7]),
+            ([5.7, -0.7], [5.7, 9]),
+            ([2, 0.7], [4.3, 0.7]),
+            ([4.3, 0.7], [4.3, 9]),
+        )
+    ],
+    'places': DEAD_END['places'] | {'c': {'x': 5, 'y': 8}},
+    'lanes': DEAD_END['lanes'],
+}
+DOOR = {
+    'walls': DOORWAY,
+    'places': HALL['places'] | {'b': {'x': 4, 'y': 0}},
+}
+
+
+def walk(team, points, robots=('r1',), most_s=60):
+    """Walk a person along a line. She stands while a robot is in her way, and never squeezes past.
+
+    Returns the seconds that she has lost.
+    """
+    metres = lost_s = 0.0
+    while metres < geometry.length(points):
+        assert lost_s < most_s, 'a robot traps her'
+        at, ahead = (geometry.prefix(points, metres + more)[-1] for more in (0.0, 0.3))
+        team.place_person('ann', (at.real, at.imag))
+        team.run(STEP_S)
+        if any(abs(where(team, x) - ahead) < min(0.65, abs(where(team, x) - at)) for x in robots):
+            lost_s += STEP_S
+        else:
+            metres += SPEED * STEP_S
+    team.remove_person('ann')
+    return lost_s
+
+
+def finish(team, task, timeout=90):
+    done = team.client.wait(task.id, timeout=timeout)
+    assert (done.state, done.attempt) == (TaskState.DONE, 1)
+
+
+@pytest.mark.parametrize('people', [None, {}])
+@pytest.mark.parametrize(
+    ('world', 'stop', 'narrow'), [(DOOR, 'b', (3, 5)), (DEAD_END, 'c', (1.5, 12))]
+)
+def test_an_idle_robot_leaves_a_doorway_or_an_aisle_if_the_team_has_people(
+    tmp_path, people, world, stop, narrow
+):
+    start = world['places'][stop]['x'] - 1.5
+    with team_in(tmp_path, people, ((start, 0, 0),), **world) as team:
+        finish(team, team.client.submit('go_to', [stop]))
+        team.run(30 if world is DEAD_END else 12)
+        rests_at = where(team)
+        is_in_way = narrow[0] < rests_at.real < narrow[1] and abs(rests_at.imag) < 0.7
+        assert is_in_way == (people is None)
+        team.run(6)
+        assert abs(where(team) - rests_at) < 0.05 and not team.client.alerts()
+
+
+@pytest.mark.parametrize('state', ['faulty', 'empty'])
+def test_an_idle_robot_leaves_a_station_that_needs_a_person(tmp_path, state):
+    more = {'stations': {'b': {'capacity': 4, 'count': 2}}}
+    with team_in(tmp_path, {}, ((4, 0, 0),), more) as team:
+        finish(team, team.client.submit('go_to', ['b']))
+        team.run(8)
+        assert abs(where(team) - 5) < 0.3
+        team.client.report_station('b', state)
+        team.run(12)
+        assert abs(where(team) - 5) > 1.0
+        assert walk(team, [0j, 5 + 0j]) == 0
+
+
+@pytest.mark.parametrize('seed', [1, 2])
+@pytest.mark.parametrize(
+    ('world', 'way'),
+    [(DEAD_END, [11 + 0j, -3 + 0j]), (BENT, [5 + 8j, 5 + 0j, -3 + 0j])],
+    ids=['straight', 'bent'],
+)
+def test_a_robot_backs_out_of_a_dead_end_for_somebody_who_leaves_it(tmp_path, world, way, seed):
+    with team_in(tmp_path, {}, seed=seed, **world) as team:
+        task = team.client.submit('go_to', ['c'])
+        team.run_until(
+            lambda: where(team).real > 4.9 + (world is DEAD_END) + where(team).imag * -4
+        )
+        assert walk(team, way) < 12
+        finish(team, task)
+
+
+def test_a_robot_begins_no_long_work_on_the_only_way_out_of_somebody(tmp_path):
+    with team_in(tmp_path, {}, **DEAD_END) as team:
+        team.place_person('ann', (7.5, 0))
+        task = team.client.submit('inspect', ['b'], duration_s=20)
+        for _ in range(25):
+            team.run(1)
+            assert where(team).real < 4.5
+        assert walk(team, [7.5 + 0j, -3 + 0j]) < 5
+        finish(team, task)
+
+
+@pytest.mark.parametrize('is_evacuating', [False, True])
+@pytest.mark.parametrize('walls', [DOORWAY, AISLE], ids=['doorway', 'aisle'])
+def test_in_an_evacuation_somebody_who_comes_from_behind_goes_first(
+    tmp_path, walls, is_evacuating
+):
+    places = HALL['places'] | {'a': {'x': -6, 'y': 0}}
+    places['c'] = places['c'] | {'kind': 'evacuation'}
+    world = {'walls': walls, 'places': places, 'bounds': [-7, -3.5, 12, 3.5]}
+    with team_in(tmp_path, {}, ((-3, 0, 0),), **world) as team:
+        team.client.evacuate() if is_evacuating else team.client.submit('go_to', ['c'])
+        team.run_until(lambda: where(team).real > -1.5)
+        lost_s = walk(team, [-5.5 + 0j, 9 + 0j, 9 + 3j])
+        assert lost_s < 1 if is_evacuating else lost_s > 3
+        team.run_until(lambda: abs(where(team) - 10) < 0.5, 40)
+        assert not [one for one in team.client.alerts() if one.code == 'robot_stuck']
+
+
+@pytest.mark.parametrize('at_m', [3.0, 3.6])
+def test_a_robot_whose_station_breaks_down_does_not_wait_in_a_doorway(tmp_path, at_m):
+    world = DOOR | {'parcels': [{'name': 'box', 'place': 'c'}]}
+    more = {'stations': {'c': {'capacity': 4, 'count': 1}}}
+    with team_in(tmp_path, {}, more=more, **world) as team:
+        team.client.submit('pick', ['c'])
+        team.run_until(lambda: where(team).real > at_m)
+        team.client.report_station('c', 'faulty')
+        team.run(12)
+        assert 0.7 < abs(where(team).real - 4) < 2.5
+
+
+def test_a_robot_waits_for_a_teammate_outside_a_doorway(tmp_path):
+    places = DOOR['places'] | {'d': {'x': 5.1, 'y': 0}}
+    lanes = [['a', 'b'], ['b', 'd'], ['d', 'c']]
+    starts = ((0, 0, 0), (6, 0, 0))
+    with team_in(tmp_path, {}, starts, walls=DOORWAY, places=places, lanes=lanes) as team:
+        team.client.submit('inspect', ['d'], robot='r2', duration_s=4.5)
+        task = team.client.submit('go_to', ['c'], robot='r1')
+        stood_s = 0.0
+        while where(team).real < 5:
+            before = where(team)
+            team.run(STEP_S)
+            stood_s += STEP_S * (abs(where(team) - before) < 0.005 and abs(before - 4) < 0.7)
+        assert stood_s < 0.5
+        finish(team, task)
+
+
+def test_somebody_comes_to_a_standing_robot_for_a_hand_over(tmp_path):
+    with team_in(tmp_path, {'separation_m': 1.0}, ((4, 0, 0),)) as team:
+        steps = [
+            {'kind': 'go_to', 'stops': ['b']},
+            {'kind': 'confirm'},
+            {'kind': 'go_to', 'stops': ['a']},
+        ]
+        task = team.client.submit_mission(steps)
+        team.run(8)
+        stands_at = where(team)
+        assert walk(team, [10 + 0j, 5.95 + 0j]) == 0
+        team.place_person('ann', (5.7, 0))
+        team.run(5)
+        assert abs(where(team) - stands_at) < 0.02 and abs(stands_at - 5) < 0.2
+        team.client.confirm(task.id)
+        finish(team, task)  # It creeps away, although she stays.
