@@ -19,9 +19,12 @@ from collections import Counter, deque
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
+import numpy as np
+
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M, PeopleConfig
 from muster.core.types import Pose2D, RobotId, separation
+from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.people_sensor import PERIOD_S, Seen
 from muster.simulation.referees.checker import Checker, Report, Run
@@ -46,6 +49,8 @@ HOLDS_UP_M = 2.5
 """[m] beyond the separation, within which a person may stop a robot."""
 ON_ROUTE_M = 1.0
 """[m] beyond the separation, within which a person may keep a robot from a route or a stop."""
+AISLE_M = 1.6
+"""[m] of width below which a robot that works may shut a person in."""
 
 
 class Motion(NamedTuple):
@@ -183,11 +188,22 @@ class PeopleChecker(Checker):
 
     def holds_up(self, route: Sequence[Pose2D], people: Iterable[Pose2D]) -> bool:
         """Whether one of some people may keep a robot from a route, which starts at the robot."""
-        return self.config is not None and any(
-            separation(at, route[0]) < self._widest_m + HOLDS_UP_M
+        if self.config is None:
+            return False
+        near_m, sight_m = self._widest_m + HOLDS_UP_M, self.config.sight_m
+        near_m = max(near_m, sight_m * self._run.ledger.duty.is_evacuating)
+        return any(
+            separation(at, route[0]) < near_m
             or to_path(at, route) < self._widest_m + ON_ROUTE_M
+            or (separation(at, route[-1]) < sight_m and self._share_aisle(at, route[-1]))
             for at in people
         )
+
+    def _share_aisle(self, a: Pose2D, b: Pose2D) -> bool:
+        """Whether the straight line between two poses is open, and narrow all along."""
+        line = np.linspace((a.x, a.y), (b.x, b.y))
+        room = floor_of(self._run.terrain.world, a.level).clearance(line)
+        return bool(room.min() > 0.0 and room.max() < AISLE_M / 2)
 
     def _look(self) -> None:
         run, sensor = self._run, self._run.terrain.people_sensor
