@@ -226,8 +226,12 @@ def test_a_robot_leaves_a_narrow_place_to_somebody_who_comes_the_other_way(
 
 def test_a_robot_that_the_separation_has_stopped_creeps_out_of_an_aisle(tmp_path):
     places = HALL['places'] | {'start': {'x': 3.5, 'y': 0, 'kind': 'parking'}}
-    starts = ((3.5, 0, 0),)
-    with team_in(tmp_path, {'separation_m': 1.0}, starts, walls=AISLE, places=places) as team:
+    world = {
+        'walls': AISLE,
+        'places': places,
+        'lanes': [['a', 'start'], ['start', 'b'], ['b', 'c']],
+    }
+    with team_in(tmp_path, {'separation_m': 1.0}, ((3.5, 0, 0),), **world) as team:
         team.place_person('ann', 'b')
         team.client.submit('go_to', ['c'])
         gaps, speeds = follow(team, 18, lambda _: 5 + 0j)
