@@ -4,6 +4,7 @@
 """Robots give way to people, judged by where both truly are and by how long the people take."""
 
 import pytest
+from tests.traffic.test_piloted_team import pilots  # noqa: F401 (a fixture)
 
 from muster.core.floor import geometry
 from muster.core.types import TaskState
@@ -180,3 +181,64 @@ def test_somebody_comes_to_a_standing_robot_for_a_hand_over(tmp_path):
         assert abs(where(team) - stands_at) < 0.02 and abs(stands_at - 5) < 0.2
         team.client.confirm(task.id)
         finish(team, task)  # It creeps away, although she stays.
+
+
+def stop_and_release(team):
+    team.client.estop()
+    team.run(3)
+    team.client.release_estop()
+
+
+def restart(team):
+    team.cut_power('r1')
+    team.run(2)
+    team.switch_on('r1')
+
+
+INTERRUPTIONS = {
+    'radio_gap': lambda team: team.inject('partition', 'r1', duration_s=8),
+    'stop': stop_and_release,
+    'restart': restart,
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ('interruption', 'squads'), [*((name, 'aaa') for name in INTERRUPTIONS), ('radio_gap', 'baa')]
+)
+def test_an_interrupted_wait_for_a_person_goes_on_beside_the_lane(tmp_path, interruption, squads):
+    starts = ((0, 0, 0), (-1, 2.5, 0), (-1, -2.5, 0))
+    robots = [{'name': f'r{n + 1}', 'start': starts[n], 'squad': squads[n]} for n in range(3)]
+    with team_in(tmp_path, {}, more={'robots': robots}) as team:
+        team.place_person('ann', 'b')
+        task = team.client.submit('go_to', ['b'], robot='r1')
+        team.run_until(lambda: abs(where(team).imag) > 1.0)
+        INTERRUPTIONS[interruption](team)
+        for _ in range(25):
+            team.run(1)
+            assert abs(where(team) - 5) > 1.0
+        assert abs(where(team).imag) > 1.0
+        assert walk(team, [5 + 0j, 0j]) == 0
+        done = team.client.wait(task.id, timeout=60)
+        assert done.state is TaskState.DONE and abs(where(team) - 5) < 0.3
+
+
+@pytest.mark.usefixtures('pilots')
+def test_a_robot_that_walks_by_a_pilot_waits_beside_the_lane_too(tmp_path):
+    with team_in(tmp_path, {}) as team:
+        team.place_person('ann', 'b')
+        task = team.client.submit('go_to', ['b'])
+        team.run(18)
+        assert abs(where(team).imag) > 1.0
+        assert walk(team, [5 + 0j, 0j]) == 0
+        finish(team, task)
+
+
+def test_a_robot_whose_task_is_cancelled_while_it_backs_out_still_leaves_the_aisle(tmp_path):
+    with team_in(tmp_path, {}, **DEAD_END) as team:
+        task = team.client.submit('go_to', ['c'])
+        team.run_until(lambda: where(team).real > 5.5)
+        team.place_person('ann', (9, 0))
+        team.run_until(lambda: where(team).real < 5)
+        team.client.cancel(task.id)
+        assert walk(team, [9 + 0j, -3 + 0j]) < 15
