@@ -149,13 +149,16 @@ def test_a_robot_whose_station_breaks_down_does_not_wait_in_a_doorway(tmp_path, 
         assert 0.7 < abs(where(team).real - 4) < 2.5
 
 
-def test_a_robot_waits_for_a_teammate_outside_a_doorway(tmp_path):
+@pytest.mark.parametrize('is_followed', [False, True])
+def test_a_robot_waits_for_a_teammate_outside_a_doorway(tmp_path, is_followed):
     places = DOOR['places'] | {'d': {'x': 5.1, 'y': 0}}
     lanes = [['a', 'b'], ['b', 'd'], ['d', 'c']]
-    starts = ((0, 0, 0), (6, 0, 0))
+    starts = ((1, 0, 0), (6, 0, 0), (-0.2, 0, 0))[: 2 + is_followed]
     with team_in(tmp_path, {}, starts, walls=DOORWAY, places=places, lanes=lanes) as team:
         team.client.submit('inspect', ['d'], robot='r2', duration_s=4.5)
         task = team.client.submit('go_to', ['c'], robot='r1')
+        if is_followed:
+            team.client.submit('go_to', ['d'], robot='r3')
         stood_s = 0.0
         while where(team).real < 5:
             before = where(team)

@@ -23,13 +23,10 @@ from muster.core.floor.messages import FloorRequest, Strip
 from muster.core.progress.obstructions import wait_for
 from muster.core.site.sizes import whole_cm
 from muster.core.site.zones import Zones
-from muster.core.traffic.spots import Spots
 from muster.core.types import Pose2D, TaskSpec
 from muster.core.waits import Wait, WaitKind
 from muster.execution.held_floor import HeldFloor
 from muster.execution.itinerary import Itinerary, ItineraryReader
-from muster.execution.people.keeper import PeopleKeeper
-from muster.execution.people.precedence import before_doorway
 from muster.execution.pilot import STANDING
 from muster.execution.route_follower import steer
 from muster.execution.route_obstacles import PASSED_M, RouteObstacles, things_ahead
@@ -97,9 +94,6 @@ class FloorGuard:
         """When it was last commanded a speed from which it cannot stop within a track's room."""
         self._refused_since = math.inf
         self._obstacles = RouteObstacles()
-        self._doorways: Spots | None = None
-        """Set among people, for whom the body keeps doorways free."""
-        self._waits_outside = False
         self._ahead: tuple[object, ...] = ()
         self._reported_at = 0j
         """The route ahead of the body, and its position, when the strips were last made."""
@@ -153,15 +147,15 @@ class FloorGuard:
         if now > self._held_until:
             self._held_until = -math.inf
 
-    def heed_people(self, people: PeopleKeeper, view: BodyView, spots: Spots | None) -> None:
+    def heed_people(self, standing: list[complex], stood_s: float, top_speed: float) -> None:
         """Take where people stand, and for how long one has stopped the body. It gives back floor
         that leads into somebody, so that the controller can plan a way round."""
-        obstacles, held, self._doorways = self._obstacles, self.held, spots
-        obstacles.people, obstacles.stood_s = people.standing, people.stood_s
+        obstacles, held = self._obstacles, self.held
+        obstacles.people, obstacles.stood_s = standing, stood_s
         if held is None or not self.is_led or held.is_wide or self.load.is_stated:
             return
         if obstacles.is_person_on(held.line):
-            held.shorten(self._config.stopping_m(view.top_speed))
+            held.shorten(self._config.stopping_m(top_speed))
 
     def steer(
         self, step: SkillStep, view: BodyView, zone: tuple[str, str], now: float
@@ -180,7 +174,6 @@ class FloorGuard:
         may_lead = self._is_enforced and has_way and not self._obstacles.skill_steers
         view = load.without_mate(view)
         self.is_led = may_lead and grant is not None and grant.is_led
-        self._waits_outside = False
         self.cause = PARTNER if load.is_towed or load.speed < LEAST_SPEED else None
         if load.is_turning:
             return self._stop(step, PARTNER)
@@ -208,10 +201,7 @@ class FloorGuard:
             after = onward if len(goals) > 1 else 0j
             after = line[index + 1] - goals[0] if index + 1 < len(line) else after
             line, onward = line[: index + 1], after / abs(after) if after else 0j
-        if outside := self._short_of_doorway(line):
-            line, onward, self._waits_outside = outside, 0j, len(outside) == 1
-        speed = 0.0 if self._waits_outside else min(view.top_speed, load.speed)
-        command = steer(here, line, speed, onward)
+        command = steer(here, line, min(view.top_speed, load.speed), onward)
         is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1
         obstacle = self._obstacles.while_led(view, line, is_pressing, now)
         gives_way = self._obstacles.stood_s > STOPS_S and self._obstacles.is_person_on(line)
@@ -222,18 +212,6 @@ class FloorGuard:
         if obstacle is not None or self._obstacles.is_blocked:
             command, self.cause = STANDING, OBSTACLE
         return replace(step, command=command, obstacle=obstacle)
-
-    def _short_of_doorway(self, line: list[complex]) -> list[complex]:
-        """Return the part of a line before a doorway in which the body would wait for floor.
-
-        A body that another one waits for walks on, since the plans rest on that.
-        """
-        grant, spots, held = self._grant, self._doorways, self.held
-        if not (spots and held and grant and grant.waits_for) or grant.is_followed:
-            return []
-        if self.load.is_stated or line[-1] in self._itinerary.goals:
-            return []
-        return before_doorway(line, held.level, spots)
 
     def _stop(self, step: SkillStep, cause: Wait) -> SkillStep:
         self.cause = cause
@@ -441,5 +419,4 @@ class FloorGuard:
         if now - self._refused_since > HELD_S[0] and not self.is_led:
             self._held_until = now + HELD_S[1]
         is_held = self._held_until > now or (self.load.is_waiting and self.holds_skill)
-        is_at_end = self.is_led and (len(held.line) == 1 or self._waits_outside)
-        self.is_waiting = is_refused or is_held or is_at_end
+        self.is_waiting = is_refused or is_held or (self.is_led and len(held.line) == 1)

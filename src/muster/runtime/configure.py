@@ -116,7 +116,7 @@ def coordinator_config(
         learning=team.learning,
         trains=team.trains,
         robot_kind=Path(entry.model).stem if entry else '',
-        floor=floor_graph_of(world, team.body_of()),
+        floor=floor_graph_of(world, team.body_of(), _people(team, world) is not None),
         own_body=team.body_of(entry),
         max_speed=entry.max_speed if entry else None,
         spots=spots_of(world),

@@ -19,6 +19,7 @@ from muster.core.floor.admission import Admission
 from muster.core.floor.carrying import pairing
 from muster.core.floor.config import REFILL_M, SILENT_S, TRACK_M, WIDE_M
 from muster.core.floor.coverage import Coverage
+from muster.core.floor.doorways import end_outside_doorways
 from muster.core.floor.evacuation import Refuges
 from muster.core.floor.geometry import Shape, is_within
 from muster.core.floor.graph import FloorGraph
@@ -448,11 +449,13 @@ class TrafficController:
         asks = walker.request.needs_floor or abs(plan[-1].b - walker.line[-1]) < NEAR_M
         if not ((walker.goals or (walker.makes_room and asks)) and walker.can_be_led):
             return
+        graph, level = self._graph, walker.request.held.level
         last = self.dispatcher.last_step(walker)
         most_m = needed_m if self._is_followed(walker) else max(needed_m, AHEAD_M)
         for before, step in itertools.pairwise(itertools.islice(plan, held - 1, None)):
-            must_go_on = self.coverage.area_at(walker.request.held.level, step.a) is not None
-            if (metres > most_m and not must_go_on) or before is last:
+            must_go_on = self.coverage.area_at(level, step.a) is not None
+            is_enough = metres > most_m and not (must_go_on or graph.hindrance(level, step.a))
+            if is_enough or before is last:
                 break
             if self._now + metres / walker.request.speed < step.not_before and not must_go_on:
                 ahead = self._table.ahead_of(plan[held], or_later=True)
@@ -469,6 +472,8 @@ class TrafficController:
                 walker.refused_for = () if claim.free else self._state_of_wait(walker)
                 break
             metres += abs(step.b - step.a)
+        if graph.has_people and walker.waits_for and walker.pair is None:
+            end_outside_doorways(walker, claim, graph, self.walkers, self._is_followed(walker))
 
     def _end_circular_wait(self, walker: Walker) -> None:
         """A crossing is granted whole, so its first step also waits for those who precede its

@@ -14,6 +14,7 @@ from functools import cached_property, lru_cache
 
 import numpy as np
 
+from muster.core.floor.people import Hindrance
 from muster.core.segments import feet, foot
 from muster.core.site.graph import Floats
 from muster.core.site.roadmap import Roadmap
@@ -119,6 +120,13 @@ class Spots:
     def blocks_passage(self, at: Pose2D) -> bool:
         """Whether a body at a pose would keep a person from an aisle or a doorway."""
         return self.is_tight(on_grid(at)) or self.is_in_doorway(on_grid(at))
+
+    def hindrance(self, at: Pose2D) -> Hindrance:
+        """Return how much a body at a pose is in the way of people in a doorway."""
+        at = on_grid(self._roadmap.on_level(at))
+        if not self.is_in_doorway(at):
+            return Hindrance.NONE
+        return Hindrance.IN_DOORWAY if self.is_tight(at) else Hindrance.BEFORE_DOORWAY
 
     def way_out(self, here: Pose2D, avoid: Sequence[complex] = ()) -> list[Pose2D]:
         """Return the corners of the shortest walk along lanes to where a body blocks no passage.

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Decides whom a robot lets go first, and which doorways it stays out of."""
+"""Decides whom a robot lets go first."""
 
 from __future__ import annotations
 
@@ -73,20 +73,6 @@ def course(person: Track) -> tuple[complex, complex]:
     """Return where a person is, and where they will soon be."""
     walks = abs(person.velocity) > WALKING_SPEED
     return person.at, person.at + person.velocity * COURSE_S * walks
-
-
-def before_doorway(line: Sequence[complex], level: str, spots: Spots) -> list[complex]:
-    """Return the part of a line before the doorway in which it ends.
-
-    The result is empty if the line ends in none, or begins too near to stop outside. It has one
-    point if the body has come as near as it may.
-    """
-    metres = geometry.length(line)
-    for ahead_m in np.arange(metres, 0.0, -STEP_M).tolist():
-        part = geometry.prefix(line, ahead_m)
-        if not spots.is_in_doorway(_pose(part[-1], level)):
-            return [] if ahead_m == metres else part if ahead_m > STEP_M else part[:1]
-    return [] if spots.is_tight(_pose(line[0], level)) else [line[0]]
 
 
 def _has_stop(person: Track, walk: Approach, situation: Situation) -> bool:
