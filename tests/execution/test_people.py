@@ -286,3 +286,11 @@ def test_people_in_an_area_that_robots_keep_out_of_are_a_mistake(tmp_path):
     area = {'kind': 'keep_out', 'polygon': [[0, 2], [1, 2], [1, 3]], 'people': {'separation_m': 1}}
     with pytest.raises(ConfigurationError, match='slow'):
         team_in(tmp_path, {}, areas={'cell': area})
+
+
+@pytest.mark.parametrize('side', [-1, 1])
+def test_a_body_leaves_room_for_somebody_who_may_swerve_into_its_path(side):
+    walk, at = Walk(0j, 0.0, 1 + 0j, 0.6), 1.8 + 0.75j * side
+    oncoming, standing = Track(at, -1 + 0j, at, 0.0), Track(at - 1.3, 0j, at, 0.0)
+    assert contact_speed(walk, [oncoming], 0.2, FloorConfig()) < 0.3
+    assert contact_speed(walk, [standing], 0.2, FloorConfig()) == 0.6

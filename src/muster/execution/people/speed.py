@@ -20,6 +20,8 @@ SHARES = (1.0, 0.8, 0.6, 0.45, 0.3, 0.15)
 """Of a command's speed, tried in turn."""
 WALKING_SPEED = 0.2
 """[m/s] from which a person walks."""
+SWERVE = 0.2
+"""[m/s] at which a walking person may leave their straight course, as real people often do."""
 MOMENTS = 8
 """At which a stop is compared with a person's way."""
 
@@ -59,12 +61,13 @@ def _meets(at: complex, velocity: complex, speed: float, near_m: float, body: Fl
     """Whether a body that walks along the real axis and then brakes comes near to a person who is
     ahead of it, or who walks and so may get there."""
     stop_s = body.reaction_s + speed / body.deceleration
-    if abs(at) > near_m + (speed + abs(velocity)) * stop_s:
+    swerve = SWERVE if abs(velocity) > WALKING_SPEED else 0.0
+    if abs(at) > near_m + (speed + abs(velocity) + swerve) * stop_s:
         return False
     for seconds in (stop_s * number / MOMENTS for number in range(MOMENTS + 1)):
         braked_m = body.deceleration * max(0.0, seconds - body.reaction_s) ** 2 / 2
         offset = at + velocity * seconds - (speed * seconds - braked_m)
-        if abs(offset) < near_m and (offset.real > 0.0 or abs(velocity) > WALKING_SPEED):
+        if abs(offset) < near_m + swerve * seconds and (offset.real > 0.0 or swerve):
             return True
     return False
 
