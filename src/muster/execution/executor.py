@@ -201,7 +201,7 @@ class SkillExecutor:
 
     def _people_keeper(self, world: World) -> PeopleKeeper | None:
         config = people_on(world, self._people_config)
-        return config and PeopleKeeper(config, self._body, self._rules)
+        return PeopleKeeper(config, self._body, self._rules) if config else None
 
     def _follow_site(self) -> None:
         """Take the coordinator's version of the site. Zones, doors and lifts wait for the end of

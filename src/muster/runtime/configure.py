@@ -130,7 +130,7 @@ def coordinator_config(
 
 
 def _people(team: Team, world: World) -> PeopleConfig | None:
-    stated = team.people and PeopleConfig(**team.people.model_dump())
+    stated = PeopleConfig(**team.people.model_dump()) if team.people else None
     return people_on(world, stated)
 
 

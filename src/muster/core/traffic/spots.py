@@ -139,7 +139,9 @@ class Spots:
             return []
         start, (first, _) = complex(here.x, here.y), near[0]
         on_lane = foot(start, *self._ends(first))
-        queue = [(0.0, (first[::side],), on_lane.real, on_lane.imag) for side in (1, -1)]
+        queue: list[tuple[float, tuple[Lane, ...], float, float]] = [
+            (0.0, (arc,), on_lane.real, on_lane.imag) for arc in (first, (first[1], first[0]))
+        ]
         reached, best, best_m = set[Lane](), list[Pose2D](), math.inf
         while queue and queue[0][0] < best_m:
             metres, arcs, x, y = heapq.heappop(queue)
