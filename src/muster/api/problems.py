@@ -14,8 +14,9 @@ from aiohttp import web
 
 from muster.client import errors, wire
 from muster.client.models import flaws_of
+from muster.core import refusals
 from muster.core.text import printable
-from muster.core.types import MusterError
+from muster.core.types import MusterError, Response
 
 MEDIA_TYPE = 'application/problem+json'
 PROBLEMS = {
@@ -47,6 +48,11 @@ _NAMES: dict[type[MusterError], str] = {
     errors.NoTeamError: 'no-team',
     errors.OutcomeUnknownError: 'outcome-unknown',
 }
+_OF_REFUSALS = {
+    refusals.NOT_FOUND: 'not-found',
+    refusals.REVISION_CHANGED: 'precondition-failed',
+    refusals.ID_REUSED: 'idempotency-key-reused',
+}
 MOST_FLAWS = 20
 
 
@@ -75,7 +81,14 @@ class ProblemError(Exception):
 def problem_of(error: MusterError) -> ProblemError:
     """The problem that stands for an error of the client."""
     name = next((_NAMES[kind] for kind in type(error).__mro__ if kind in _NAMES), 'internal-error')
-    return ProblemError(name, str(error), cursor=getattr(error, 'cursor', ''))
+    members = {one: getattr(error, one, '') for one in ('cursor', 'code')}
+    return ProblemError(name, str(error), None, **members)
+
+
+def refused(response: Response) -> ProblemError:
+    """The problem that stands for the team's refusal."""
+    code = refusals.code_of(response)
+    return ProblemError(_OF_REFUSALS.get(code, 'refused'), response.reason, code=code)
 
 
 def invalid(error: pydantic.ValidationError) -> ProblemError:

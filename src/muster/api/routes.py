@@ -15,7 +15,7 @@ from typing import Any
 import msgspec
 
 from muster.api import inputs
-from muster.api.problems import ProblemError
+from muster.api.problems import ProblemError, refused
 from muster.client import models, wire
 from muster.client.patching import send_all
 from muster.client.remedies import apply_remedy
@@ -33,10 +33,9 @@ from muster.client.transport import (
 )
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
-from muster.core.ledger.receipts import REUSED, task_number
+from muster.core.ledger.receipts import task_number
 from muster.core.operations.row import Http, Operation
 from muster.core.operations.table import OPERATIONS
-from muster.core.patches import STALE
 from muster.core.remedies import Remedy
 from muster.core.rollout.status import Models
 from muster.core.types import Request, Response
@@ -48,13 +47,6 @@ KEY_HEADER = 'Idempotency-Key'
 MATCH_HEADER = 'If-Match'
 KEY_PATTERN = r'^[!#-~][ !#-~]{0,63}$|^"[ !#-~]{1,64}"$'
 """Printable ASCII, bare or in the quotes of a structured field."""
-_NOT_FOUND = (
-    'there is no task',
-    'there is no schedule',
-    'there is no saved job',
-    'there is no roll-out',
-    'there is no request for help',
-)
 
 
 @dataclass(frozen=True)
@@ -153,12 +145,7 @@ async def _send(call: Call, request: Request) -> Response:
         raise ProblemError('outcome-unknown', detail, idempotency_key=key)
     if response.accepted:
         return response
-    if response.reason.startswith(REUSED):
-        raise ProblemError('idempotency-key-reused', response.reason)
-    if response.reason.startswith(STALE):
-        raise ProblemError('precondition-failed', response.reason)
-    is_missing = response.reason.startswith(_NOT_FOUND)
-    raise ProblemError('not-found' if is_missing else 'refused', response.reason)
+    raise refused(response)
 
 
 async def _ask(call: Call, requests: Sequence[Request]) -> list[Response | None]:

@@ -217,7 +217,7 @@ class AsyncClient:
                 request.request_id,
             )
         if not response.accepted:
-            raise RefusedError(f'refused: {response.reason}')
+            raise RefusedError.of(response)
         return response
 
     async def _lack_of_leader(self) -> str:

@@ -18,11 +18,22 @@ MusterError
 
 from __future__ import annotations
 
-from muster.core.types import MusterError, RequestId
+from muster.core.refusals import code_of
+from muster.core.types import MusterError, RequestId, Response
 
 
 class RefusedError(MusterError):
     """The team, or the simulator, said no. Nothing was changed."""
+
+    code = ''
+    """One of `muster.core.refusals`, if the team's leader has refused a request."""
+
+    @classmethod
+    def of(cls, response: Response) -> RefusedError:
+        """The error for a refused request."""
+        error = cls(f'refused: {response.reason}')
+        error.code = code_of(response)
+        return error
 
 
 class InvalidRequestError(RefusedError, ValueError):

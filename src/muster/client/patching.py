@@ -13,6 +13,7 @@ from collections.abc import Sequence
 
 from muster.client.errors import InvalidRequestError, NotFoundError
 from muster.client.transport import OnAnswer, Transport
+from muster.core import refusals
 from muster.core.patches import patched
 from muster.core.types import Amend, Patch, Request, Response
 
@@ -38,7 +39,14 @@ async def send_all(
     except InvalidRequestError as error:
         if len(requests) > 1 or _UNKNOWN_TO_SERVER not in str(error):
             raise
-        answers = [Response(requests[0].request_id, False, reason=_UNKNOWN_TO_LEADER)]
+        answers = [
+            Response(
+                requests[0].request_id,
+                False,
+                reason=_UNKNOWN_TO_LEADER,
+                code=refusals.NEEDS_UPGRADE,
+            )
+        ]
     for index, (request, answer) in enumerate(zip(requests, answers, strict=True)):
         if isinstance(request, Patch) and answer and answer.reason.startswith(_UNKNOWN_TO_LEADER):
             answers[index] = answer = await _replace(team, request, timeout)
@@ -49,11 +57,11 @@ async def send_all(
 
 async def _replace(team: Transport, patch: Patch, timeout: float) -> Response | None:
     if patch.if_match:
-        return Response(patch.request_id, False, reason=NO_CONDITIONS)
+        return Response(patch.request_id, False, reason=NO_CONDITIONS, code=refusals.NEEDS_UPGRADE)
     try:
         task = await team.task(patch.task_id, 0.0)
     except NotFoundError as error:
-        return Response(patch.request_id, False, reason=str(error))
+        return Response(patch.request_id, False, reason=str(error), code=refusals.NOT_FOUND)
     spec = patched(task.amended or task.spec, patch.spec, patch.fields, patch.keeps_labels)
     amend = Amend(patch.request_id, task.id, spec)
     (answer,) = await team.request_all([amend], lambda response: None, timeout)

@@ -79,6 +79,8 @@ class Problem(msgspec.Struct, frozen=True, omit_defaults=True):
     """Of a request whose outcome is unknown: repeat it with this key."""
     cursor: str = ''
     """Where events go on after some were lost."""
+    code: str = ''
+    """Of a request that the team has refused: the cause, such as `not_found`."""
 
 
 class TaskRecord(msgspec.Struct, frozen=True, kw_only=True):

@@ -877,6 +877,8 @@ class Response(msgspec.Struct, frozen=True):
     accepted: bool
     task_id: TaskId = ''
     reason: str = ''
+    code: str = ''
+    """The cause of a refusal, for programs: one of `muster.core.refusals`."""
 
 
 class TaskState(enum.IntEnum):

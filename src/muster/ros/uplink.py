@@ -22,7 +22,7 @@ from rclpy.qos import ReliabilityPolicy
 
 Handler = Callable[[Any], None]
 
-_OF_CLIENTS = re.compile(r'.*/team/\w+|.*/squads/.+/(status|task\w+)|.*/diagnostics|status')
+_OF_CLIENTS = re.compile(r'.*/team/\w+|.*/squads/.+/(status|task\w+)|.*/diagnostics|status|wait')
 _lock = threading.Lock()
 _unsent: dict[str, dict[Handler, deque[Any]]] = {}
 """Has the namespace of each robot of this process that has no radio."""

@@ -15,7 +15,7 @@ from muster.client import Client
 from muster.client.errors import InvalidRequestError
 from muster.client.identity import new_request_id
 from muster.client.orders.reading import Order
-from muster.core.ledger.receipts import REUSED
+from muster.core import refusals
 from muster.core.types import Check, Request, Response, Submit, TaskId, TaskSpec
 
 PATIENCE_S = 60.0
@@ -104,7 +104,7 @@ class Sender:
         if answer is None:
             self.outcome.unanswered.add(key)
         elif not answer.accepted:
-            is_reused = answer.reason.startswith(REUSED) and 'already used' in answer.reason
+            is_reused = refusals.code_of(answer) == refusals.ID_REUSED
             self.outcome.refused[key] = _REUSED if is_reused else answer.reason
         elif answer.task_id:
             self.outcome.tasks[key] = answer.task_id

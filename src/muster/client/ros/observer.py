@@ -44,6 +44,7 @@ from muster.core.types import UNREADABLE, GroupId, Response, RobotId, SavedJob, 
 from muster.invariants.record import Record
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import response_from_msg, time_to_msg, warning_to_msg
+from muster.ros.base.operator_messages import refusal_from_msg
 from muster.ros.base.remedy_lists import RemedyList
 from muster.ros.base.steady_timer import steady_timer
 
@@ -132,6 +133,7 @@ class TeamObserver:
             (ros.Alert, names.TEAM_ALERTS, self._hear_alert, qos.EVENTS),
             (String, names.TEAM_REMEDIES, self._hear_remedies, qos.EVENTS),
             (ros.TaskResponse, names.TASK_RESPONSES, self._hear_response, qos.REQUESTS),
+            (ros.RequestRefusal, names.TEAM_REFUSALS, self._hear_refusal, qos.REQUESTS),
         )
         for kind, topic, callback, quality in topics:
             node.create_subscription(kind, names.of_team(node, topic), callback, quality)
@@ -373,6 +375,16 @@ class TeamObserver:
             listener(record)
 
     def _hear_response(self, message: ros.TaskResponse) -> None:
-        response = response_from_msg(message)
+        if message.accepted or not self._sends_codes(message.answered_by):
+            for listener in self._on_response:
+                listener(response_from_msg(message), message.answered_by)
+
+    def _hear_refusal(self, message: ros.RequestRefusal) -> None:
         for listener in self._on_response:
-            listener(response, message.answered_by)
+            listener(refusal_from_msg(message), message.answered_by)
+
+    def _sends_codes(self, robot: RobotId) -> bool:
+        """Its refusals come on their own topic too. If one is lost, the request is repeated."""
+        topic = names.of_team(self._node, names.TEAM_REFUSALS)
+        publishers = self._node.get_publishers_info_by_topic(topic)
+        return any(one.node_namespace.endswith(f'/{robot}') for one in publishers)

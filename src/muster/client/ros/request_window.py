@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 
 from muster.client.jobs.runner import WINDOW, typed_request
 from muster.client.ros.team_link import TeamLink
+from muster.core import refusals
 from muster.core.types import Request, RequestId, Response
 
 
@@ -107,7 +108,8 @@ class RequestWindow:
                 passed += 1
             elif isinstance(checked := typed_request(request), str):
                 batch.unsent.popleft()
-                batch.deliver(index, Response(request.request_id, False, reason=checked))
+                refusal = Response(request.request_id, False, '', checked, refusals.INVALID)
+                batch.deliver(index, refusal)
             else:
                 passed = 0
                 batch.unsent.popleft()

@@ -19,6 +19,7 @@ from muster.client.ros.injector import Bite as Bite  # programs import these two
 from muster.client.ros.injector import Injector as Injector
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.request_desk import RequestDesk
+from muster.core import refusals
 from muster.core.operations.table import operation_of
 from muster.core.types import ConfigurationError, Request, RequestId, Response
 from muster.ros.base import qos
@@ -88,7 +89,9 @@ class Requester:
                 try:
                     request = self._publish_signed(request, observer)
                 except ConfigurationError as error:
-                    self.on_refusal(Response(request.request_id, False, reason=str(error)))
+                    self.on_refusal(
+                        Response(request.request_id, False, '', str(error), refusals.FORBIDDEN)
+                    )
                     continue
             self._on_sent(request, sending.is_repeat)
 

@@ -421,7 +421,7 @@ class TeamLink(Link):
             raise LeftAloneError(f'interrupted: {unknown}') from None
         response = self.desk.answers[request.request_id]
         if not response.accepted:
-            raise RefusedError(f'refused: {response.reason}')
+            raise RefusedError.of(response)
         return response
 
     def _take(self, response: Response) -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from muster.core import refusals
 from muster.core.ledger.commands import AcknowledgeAlert, NoteDelivery, SetAlerts
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.section import KEPT, LOST, Correction, Field, Scope, Section, fields
@@ -48,7 +49,8 @@ def note_delivery(state: LedgerState, command: NoteDelivery) -> Applied:
     if new != old:
         if new.number != (old.number + 1 if old else 1):
             reason = 'another server has changed the record of this webhook; read it again'
-            return Applied(response=Response(command.request_id, False, reason=reason))
+            refusal = Response(command.request_id, False, reason=reason, code=refusals.CONFLICT)
+            return Applied(response=refusal)
         others = [one for one in state.deliveries if one is not old]
         state.deliveries = (*others, new)[-MOST_DELIVERIES:]
     return Applied(response=Response(command.request_id, True))

@@ -271,6 +271,7 @@ class RefuseRequest(msgspec.Struct, frozen=True, tag='refuse'):
     at: float
     work: int = 0
     """Digest of what was asked for (`receipts.work_digest`); 0 if it is not known."""
+    code: str = ''
 
 
 # Orders of the group above

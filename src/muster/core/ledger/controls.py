@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from muster.core import refusals
 from muster.core.ledger import orders, requests
 from muster.core.ledger.commands import (
     FollowDuty,
@@ -50,7 +51,7 @@ def pause_robot(state: LedgerState, command: PauseRobot) -> Applied:
     robot, paused = command.robot, {*state.duty.paused}
     if command.is_paused:
         if not (state.is_of_units or robot in state.members or state.commands_vehicle(robot)):
-            return reject(state, command.request_id, no_such_robot(robot))
+            return reject(state, command.request_id, no_such_robot(robot), code=refusals.INVALID)
         paused.add(robot)
     elif robot not in paused and robot in state.vehicles and state.vehicles[robot].load:
         record = state.vehicles[robot]  # An operator has unloaded it by hand.

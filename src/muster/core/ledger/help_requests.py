@@ -9,6 +9,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from muster.core import refusals
 from muster.core.ledger.commands import AnswerHelp, NoteHelp
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.section import LOST, Correction, Scope, Section, fields
@@ -72,7 +73,7 @@ def answer_help(state: LedgerState, command: AnswerHelp) -> Applied:
     request, action = state.duty.help_for(command.robot), command.action
     if request is None or request.answer or not is_waited_on(state, request):
         reason = no_request_for_help(command.robot)
-        return reject(state, command.request_id, reason)
+        return reject(state, command.request_id, reason, code=refusals.NOT_FOUND)
     person, task_id = person_of(command.request_id), request.task_id
     if reason := _reason_not_to_answer(request, command, person):
         return reject(state, command.request_id, reason, task_id)

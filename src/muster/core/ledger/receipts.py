@@ -17,6 +17,7 @@ from itertools import chain, islice, takewhile
 
 import msgspec
 
+from muster.core import refusals
 from muster.core.ledger.commands import (
     AmendTask,
     Command,
@@ -84,7 +85,7 @@ def refusal_of_reuse(first: Response) -> Response:
     elif first.task_id:
         use += f', of {first.task_id}'
     reason = f'{REUSED}{first.request_id!r} was already used for {use}; give this one a new id'
-    return Response(first.request_id, False, reason=reason)
+    return Response(first.request_id, False, reason=reason, code=refusals.ID_REUSED)
 
 
 def task_name(number: int) -> TaskId:
@@ -131,7 +132,7 @@ class Receipts:
             return None
         work, number, _ = _FIELDS.unpack_from(receipt, _KEY_BYTES)
         if number < 0:
-            return Response(request_id, False, reason=REFUSED_BEFORE), work
+            return Response(request_id, False, reason=REFUSED_BEFORE, code=refusals.REFUSED), work
         return Response(request_id, True, task_name(number) if number else ''), work
 
     def add(self, answer: Response, work: int, at: float) -> None:

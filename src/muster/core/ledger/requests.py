@@ -11,6 +11,7 @@ from typing import Protocol
 
 import msgspec
 
+from muster.core import refusals
 from muster.core.ledger.commands import (
     AmendTask,
     CancelTask,
@@ -114,7 +115,9 @@ def amend(state: LedgerState, command: AmendTask) -> Applied:
     spec, old = command.spec, task.amended or task.spec
     if command.fields:
         spec = patched(old, spec, command.fields, command.keeps_labels)
-    if reason := reason_if_stale(task.id, old, command.if_match) or _forgotten(state, spec):
+    if reason := reason_if_stale(task.id, old, command.if_match):
+        return reject(state, command.request_id, reason, task.id, refusals.REVISION_CHANGED)
+    if reason := _forgotten(state, spec):
         return reject(state, command.request_id, reason, task.id)
     if any(step.transfer for step in old.steps) or task.progress is None:
         spec = state.with_defaults(spec)
@@ -292,7 +295,7 @@ def dismiss(state: LedgerState, command: DismissRobot) -> Applied:
         return accept(state, command.request_id, '', Change('robot_leaving', robot=robot))
     others = state.members.keys() - state.leaving - {robot}
     if robot not in state.members:
-        return reject(state, command.request_id, no_such_robot(robot))
+        return reject(state, command.request_id, no_such_robot(robot), code=refusals.INVALID)
     if not others:
         reason = f'{robot} is the last robot of the team: stop it instead'
         return reject(state, command.request_id, reason)
@@ -336,7 +339,7 @@ def set_home(state: LedgerState, command: SetHome) -> Applied:
     robot, at_home = command.robot, {*state.duty.at_home}
     if command.is_home:
         if not state.is_of_units and robot not in state.members:
-            return reject(state, command.request_id, no_such_robot(robot))
+            return reject(state, command.request_id, no_such_robot(robot), code=refusals.INVALID)
         at_home.add(robot)
     elif robot not in at_home:
         return reject(state, command.request_id, f'{robot} was not sent home')
@@ -349,7 +352,7 @@ def set_home(state: LedgerState, command: SetHome) -> Applied:
 
 def refuse(state: LedgerState, command: RefuseRequest) -> Applied:
     """Remember that a request was refused."""
-    response = Response(command.request_id, False, reason=command.reason)
+    response = Response(command.request_id, False, reason=command.reason, code=command.code)
     state.requests[command.request_id] = response
     data = {'request_id': command.request_id}
     change = Change('request_refused', detail=command.reason, data=data)
@@ -377,7 +380,7 @@ def _refusal(state: LedgerState, command: _AboutTask) -> Applied | None:
     task = state.tasks.get(command.task_id)
     if task is None:
         reason = f'there is no task {command.task_id!r}; `muster tasks` lists them'
-        return reject(state, command.request_id, reason)
+        return reject(state, command.request_id, reason, code=refusals.NOT_FOUND)
     if task.state.is_final:
         reason = f'{task.id} is {task.state.name} already'
         return reject(state, command.request_id, reason, task.id)
@@ -385,10 +388,14 @@ def _refusal(state: LedgerState, command: _AboutTask) -> Applied | None:
 
 
 def reject(
-    state: LedgerState, request_id: RequestId, reason: str, task_id: TaskId = ''
+    state: LedgerState,
+    request_id: RequestId,
+    reason: str,
+    task_id: TaskId = '',
+    code: str = refusals.CONFLICT,
 ) -> Applied:
     """Record the refusal of a request that does not fit the ledger."""
-    response = Response(request_id, False, task_id, reason)
+    response = Response(request_id, False, task_id, reason, code)
     state.requests[request_id] = response
     return Applied(response=response)
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import msgspec
 from msgspec.structs import replace
 
+from muster.core import refusals
 from muster.core.ledger.commands import AdvanceRollout, FollowRollouts, StartRollout, SteerRollout
 from muster.core.ledger.features import Feature
 from muster.core.ledger.requests import accept, reject
@@ -54,7 +55,7 @@ def steer(state: LedgerState, command: SteerRollout) -> Applied:
     rollout, action = state.rollouts.by_ladder.get(command.ladder), command.action
     if rollout is None:
         reason = f'there is no roll-out of {command.ladder[:64]!r}; see `muster model status`'
-        return reject(state, command.request_id, reason)
+        return reject(state, command.request_id, reason, code=refusals.NOT_FOUND)
     if rollout.stage is Stage.ROLLED_BACK and action == 'rollback' and rollout.can_go_further:
         assert rollout.previous is not None
         plan = msgspec.structs.replace(rollout.plan, version=rollout.previous)

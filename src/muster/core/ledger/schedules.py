@@ -12,6 +12,7 @@ from __future__ import annotations
 import msgspec
 from msgspec.structs import replace
 
+from muster.core import refusals
 from muster.core.ledger.commands import FireSchedule, RemoveSchedule, SetSchedule
 from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import make_tasks
@@ -60,7 +61,7 @@ def remove_schedule(state: LedgerState, command: RemoveSchedule) -> Applied:
     """Make no more tasks for a schedule."""
     if state.schedules.pop(command.name, None) is None:
         reason = f'there is no schedule {command.name!r}; `muster schedule list` lists them'
-        return reject(state, command.request_id, reason)
+        return reject(state, command.request_id, reason, code=refusals.NOT_FOUND)
     change = Change('schedule_removed', detail=command.name, data={SCHEDULE: command.name})
     return accept(state, command.request_id, '', change)
 
@@ -129,7 +130,8 @@ def remove_job(request: RemoveJob, state: LedgerState, at: float) -> Applied:
     """Forget a saved job."""
     others = tuple(one for one in state.jobs if one.name != request.name)
     if len(others) == len(state.jobs):
-        return reject(state, request.request_id, f'there is no saved job {request.name[:64]!r}')
+        reason = f'there is no saved job {request.name[:64]!r}'
+        return reject(state, request.request_id, reason, code=refusals.NOT_FOUND)
     state.jobs = others
     return accept(state, request.request_id, '', Change('job_removed', detail=request.name))
 

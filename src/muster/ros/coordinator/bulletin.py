@@ -48,6 +48,7 @@ from muster.ros.base.diagnostics import (
 from muster.ros.coordinator.mail import Mail
 from muster.ros.coordinator.task_list import TaskBytes, can_join, joined
 from muster.ros.coordinator.task_news import SHORT, TaskNews
+from muster.ros.coordinator.typed_topics import TypedTopics
 
 TEAM_PERIOD_S = 1.0
 DIAGNOSTICS_PERIOD_S = 1.0
@@ -104,6 +105,9 @@ class Bulletin:
         self._outlook = node.create_publisher(
             String, names.of_team(node, names.TEAM_OUTLOOK), qos.SQUAD
         )
+        self._typed = TypedTopics(node)
+        self._is_leading = False
+        """Any group, when the boards were last shown."""
         self._waits: defaultdict[GroupId, TaskWaits] = defaultdict(TaskWaits)
         self._outlook_due = -math.inf
         self._level = ''
@@ -118,6 +122,7 @@ class Bulletin:
         self._shown_revision = -1
 
     def destroy(self) -> None:
+        self._typed.destroy()
         publishers: list[Publisher[Any]] = [self._status, self._diagnostics, self._outlook]
         for publisher in (*publishers, *self._boards.values()):
             self._node.destroy_publisher(publisher)
@@ -164,6 +169,7 @@ class Bulletin:
         message.process_id = os.getpid()
         message.host = socket.gethostname()
         qos.try_publish(self._status, message)
+        self._typed.show_own_wait(view, message.stamp)
 
     def _publish_diagnostics(self, machine: Host, mail: Mail, now: Instant) -> None:
         me = machine.config.me
@@ -197,18 +203,26 @@ class Bulletin:
             self._tell(names.TEAM_MOTION_BOUNDS, String(data=told.decode()))
 
     def _publish_outlook(self, machine: Host, now: Instant) -> None:
-        if not self._outlook.get_subscription_count():
+        is_watched = self._outlook.get_subscription_count()
+        if not (is_watched or (self._is_leading and self._typed.are_waits_wanted())):
             self._waits.clear()
             return
         for board in machine.boards(now):
             waits = self._waits[board.group].refresh(board.tasks, machine.explain)
+            self._typed.show_waits(board, waits, time_to_msg(machine.time.of(now).node))
+            if not is_watched:
+                continue
             floor = None if board.group else machine.floor_use()
             text = msgspec.json.encode(Outlook(board.group, board.view.term, waits, floor))
             qos.try_publish(self._outlook, String(data=text.decode()))
 
     def _publish_team(self, machine: Host, now: Instant) -> None:
         self._team_due = now.steady + TEAM_PERIOD_S * machine.slowdown
-        for board in machine.boards(now):
+        boards = list(machine.boards(now))
+        self._is_leading = bool(boards)
+        if all(board.group for board in boards):
+            self._typed.resign()
+        for board in boards:
             self._show(board, machine.time.of(now))
 
     def _show(self, board: Board, now: Instant) -> None:
@@ -219,6 +233,7 @@ class Bulletin:
             self._tell_json(names.TEAM_CONTROLS, board, controls=board.controls)
         if not board.group:
             self._show_loads(board)
+            self._typed.show_team(board, stamp)
         self._tell(status, team_view_to_msg(board.view, stamp))
         if not board.group and (board.view.term, board.schedules, board.jobs) != self._schedules:
             self._schedules = board.view.term, board.schedules, board.jobs

@@ -15,16 +15,18 @@ from collections import deque
 from collections.abc import Callable
 from functools import partial
 
-from muster_msgs.msg import SignedRequest, TaskRequest, TaskResponse
+from muster_msgs.msg import RequestRefusal, SignedRequest, TaskRequest, TaskResponse
 from rclpy.lifecycle import LifecycleNode
 from rclpy.serialization import deserialize_message
 
+from muster.core import refusals
 from muster.core.coordinator.base.effects import Reply, Warn
 from muster.core.operations.table import operation_of
 from muster.core.types import Request, Response, RobotId
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import request_from_msg, response_to_msg
 from muster.ros.base.fuse import Fuse
+from muster.ros.base.operator_messages import refusal_to_msg
 from muster.ros.base.steady import steady_now
 from muster.runtime.access.signers import UNSIGNED, Verifier
 
@@ -82,6 +84,9 @@ class RequestDesk:
         self._pile: deque[tuple[bytes, bool]] = deque(maxlen=qos.REQUESTS.depth)
         """Requests as they came, and whether signed; of too many, the oldest are lost."""
         self._take_up = fuse.guard(self._take_up_some)
+        self._refusals = node.create_publisher(
+            RequestRefusal, names.of_team(node, names.TEAM_REFUSALS), qos.REQUESTS
+        )
         self._responses = node.create_publisher(
             TaskResponse, names.of_team(node, names.TASK_RESPONSES), qos.REQUESTS
         )
@@ -102,9 +107,12 @@ class RequestDesk:
         for subscription in self._subscriptions:
             self._node.destroy_subscription(subscription)
         self._node.destroy_publisher(self._responses)
+        self._node.destroy_publisher(self._refusals)
 
     def reply(self, effect: Reply) -> None:
         """Publish an answer; an operator that misses it asks again."""
+        if not effect.response.accepted:
+            qos.try_publish(self._refusals, refusal_to_msg(effect.response, self._robot))
         qos.try_publish(self._responses, response_to_msg(effect.response, self._robot))
 
     def _receive(self, serialized: bytes, *, is_signed: bool) -> None:
@@ -143,12 +151,13 @@ class RequestDesk:
         except (RuntimeError, UnicodeDecodeError):  # these bytes are no request
             return
         request = request_from_msg(message)
+        code = refusals.INVALID
         if not isinstance(request, str):
-            request = self._refusal(request, signed) or request
+            request, code = self._refusal(request, signed) or request, refusals.FORBIDDEN
         if not isinstance(request, str):
             self._on_request(request)
         elif self._is_leader():
-            self.reply(Reply(Response(message.request_id, False, reason=request)))
+            self.reply(Reply(Response(message.request_id, False, reason=request, code=code)))
 
     def _refusal(self, request: Request, signed: SignedRequest | None) -> str:
         operation = operation_of(request)

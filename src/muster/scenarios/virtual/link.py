@@ -18,7 +18,7 @@ from muster.client.jobs.link import FIND_S, Job, Link, Result
 from muster.client.jobs.runner import TURN_S, WINDOW, step_job, typed_request
 from muster.client.ros.request_desk import RESEND_S
 from muster.client.transport import OnAnswer, whom_to_switch_on
-from muster.core import kernel
+from muster.core import kernel, refusals
 from muster.core.coordinator.base.effects import Effect
 from muster.core.coordinator.base.views import TeamView
 from muster.core.coordinator.status.expected_ends import ExpectedEnds
@@ -134,7 +134,7 @@ class VirtualLink(Link):
             typed_request(request),
         )
         if isinstance(typed, str):
-            return Response(key, False, reason=typed)
+            return Response(key, False, reason=typed, code=refusals.INVALID)
         # Answers carry only the id, so a second use of one waits for the first's answer.
         if not (yield from self.until(lambda: key not in self._answers, timeout)):
             return None

@@ -46,7 +46,7 @@ def patch_flaws(patch: Patch, ledger: Ledger) -> Iterator[str]:
     task = ledger.tasks.get(patch.task_id)
     if task is None or task.state.is_final:
         return
-    if stale := reason_if_stale(task.id, task.amended or task.spec, patch.if_match):
+    if stale := stale_reason(patch, ledger):
         yield stale
     spec = as_amendment(patch, ledger).spec
     if 'stops' in patch.fields and spec.steps:
@@ -113,3 +113,9 @@ def _reason_of_company(
         f'robots_needed: with {", ".join(others)}, which sets out with it, it would take {taken} '
         f'robots at one moment, {missing} more than there are that can do it; ask for less'
     )
+
+
+def stale_reason(patch: Patch, ledger: Ledger) -> str:
+    """Why the task is not the one that a patch expects; empty if it is, or does not exist."""
+    task = ledger.tasks.get(patch.task_id)
+    return reason_if_stale(task.id, task.amended or task.spec, patch.if_match) if task else ''

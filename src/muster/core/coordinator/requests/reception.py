@@ -12,12 +12,17 @@ from itertools import islice
 
 from msgspec.structs import asdict, replace
 
-from muster.core import types
+from muster.core import refusals, types
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.sites import SiteLibrary, is_behind
-from muster.core.coordinator.requests.amendment import as_amendment, needs_review, patch_flaws
+from muster.core.coordinator.requests.amendment import (
+    as_amendment,
+    needs_review,
+    patch_flaws,
+    stale_reason,
+)
 from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.coordinator.requests.job_checks import NOT_UPGRADED
 from muster.core.coordinator.requests.site_change import NAMING_PLACES, review, with_present_names
@@ -137,7 +142,7 @@ class Reception:
         """Answer a request, now or when the ledger is known to hold all that was agreed on."""
         flaw = flaw_in_form(request)
         if flaw:
-            self._refuse_unrecorded(request.request_id, flaw)
+            self._refuse_unrecorded(request.request_id, flaw, refusals.INVALID)
         elif self._backlog or not (knows_time and self._replica.is_settled):
             self._backlog.setdefault(request.request_id, request)
         else:
@@ -175,7 +180,8 @@ class Reception:
         elif (known := self._recall(request.request_id)) is not None:
             answer, work = known
             if not any(self._is_repeat(one, work, now) for one in (request, as_asked)):
-                self._refuse_unrecorded(request.request_id, refusal_of_reuse(answer).reason)
+                reuse = refusal_of_reuse(answer)
+                self._refuse_unrecorded(request.request_id, reuse.reason, reuse.code)
             else:
                 self._outbox.reply(replace(answer, request_id=request.request_id))
         elif _ties_tasks(request) and self._replica.is_under_way(self._joining):
@@ -230,10 +236,12 @@ class Reception:
         command: Command | str = review(request, site, config, self._replica.ledger, now.node)
         if request.is_check:
             reason = command if isinstance(command, str) else ''
-            self._outbox.reply(Response(request_id, not reason, reason=reason or site.warnings))
+            code = refusals.CONFLICT if reason else ''
+            self._outbox.reply(Response(request_id, not reason, '', reason or site.warnings, code))
             return
         if isinstance(command, str):
-            command = RefuseRequest(request_id, command, now.node, _work_of(request, now))
+            work = _work_of(request, now)
+            command = RefuseRequest(request_id, command, now.node, work, refusals.CONFLICT)
         self._site_key = REQUEST_KEY + request_id
         self._replica.propose(self._site_key, command)
 
@@ -241,10 +249,11 @@ class Reception:
         key = REQUEST_KEY + request.request_id
         if self._replica.is_under_way(key):
             return
-        reason = self._reason(request, now)
+        reason, code = self._refusal(request, now)
         command: Command
         if reason:
-            command = RefuseRequest(request.request_id, reason, now.node, _work_of(request, now))
+            work = _work_of(request, now)
+            command = RefuseRequest(request.request_id, reason, now.node, work, code)
         elif not self._replica.ledger.all_have(Feature.PATCHES):
             command = _command_for(self._without_patches(request), now)
             if isinstance(request, Patch) and isinstance(command, AmendTask):
@@ -295,22 +304,29 @@ class Reception:
         known = next(filter(None, map(self._recall, ids)), None)
         if known is None:
             submit = Submit(check.submit_id or check.request_id, check.spec)
-            reason = flaw_in_form(submit) or self._reason(submit, now)
-            return Response(check.request_id, not reason, reason=reason)
+            flaw = flaw_in_form(submit)
+            reason, code = (flaw, refusals.INVALID) if flaw else self._refusal(submit, now)
+            return Response(check.request_id, not reason, reason=reason, code=code)
         answer, work = known
         if not self._is_repeat(Submit(answer.request_id, check.spec, check.times), work, now):
             answer = refusal_of_reuse(answer)
-        return Response(check.request_id, answer.accepted, answer.task_id, answer.reason)
+        return replace(answer, request_id=check.request_id)
 
-    def _reason(self, request: Request, now: Instant) -> str:
+    def _refusal(self, request: Request, now: Instant) -> tuple[str, str]:
+        """Return the reason to refuse a request, and its code; both are empty if it is fine."""
         if missing := self._lacks_feature(request):
-            return missing
+            return missing, refusals.NEEDS_UPGRADE
         if isinstance(request, Patch):
             ledger = self._replica.ledger
             whole = as_amendment(request, ledger)
-            flaw = next(patch_flaws(request, ledger), '') or flaw_in_form(whole)
-            return flaw or (self._reason(whole, now) if needs_review(request, ledger) else '')
-        return self._lacks_room(request) or self._reason_to_refuse(request, now)
+            if flaw := next(patch_flaws(request, ledger), '') or flaw_in_form(whole):
+                is_stale = flaw == stale_reason(request, ledger)
+                return flaw, refusals.REVISION_CHANGED if is_stale else refusals.INVALID
+            return self._refusal(whole, now) if needs_review(request, ledger) else ('', '')
+        if full := self._lacks_room(request):
+            return full, refusals.LIMIT_REACHED
+        reason = self._reason_to_refuse(request, now)
+        return reason, refusals.INVALID if reason else ''
 
     def _lacks_room(self, request: Request) -> str:
         """Say why the team takes no further task; empty if it does."""
@@ -339,7 +355,7 @@ class Reception:
             return ''
         return _LACKING.get(feature) or NOT_ALL_UPGRADED.format(names(feature))
 
-    def _refuse_unrecorded(self, request_id: RequestId, reason: str) -> None:
+    def _refuse_unrecorded(self, request_id: RequestId, reason: str, code: str) -> None:
         """Any leader would refuse this for its form or its id, so the ledger need not know."""
         self._outbox.report(
             'request_refused',
@@ -347,7 +363,7 @@ class Reception:
             detail=reason,
             data={'request_id': request_id[:64]},
         )
-        self._outbox.reply(Response(request_id, False, reason=reason))
+        self._outbox.reply(Response(request_id, False, reason=reason, code=code))
 
 
 def _ties_tasks(request: Request) -> bool:

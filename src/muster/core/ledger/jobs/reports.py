@@ -10,6 +10,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from muster.core import refusals
 from muster.core.conditions import find_step
 from muster.core.ledger import requests
 from muster.core.ledger.cargo import is_handed_over
@@ -56,7 +57,12 @@ def no_such_station(name: str, stations: Mapping[str, object]) -> str:
 def report_station(request: ReportStation, state: LedgerState, at: float) -> Applied:
     """Replace what the ledger knows of a station."""
     if (old := state.stations.get(request.name)) is None:
-        return reject(state, request.request_id, no_such_station(request.name, state.stations))
+        return reject(
+            state,
+            request.request_id,
+            no_such_station(request.name, state.stations),
+            code=refusals.INVALID,
+        )
     available, room = _reported_stock(old, request)
     names = old.loads if available >= len(old.loads) else ()
     new = replace(
@@ -127,7 +133,9 @@ def report_command(request: ReportCommand, state: LedgerState, at: float) -> App
     """Record that a command is about to be sent, which only one caller may do, or its outcome."""
     name, outcome = request.name, request.outcome
     if (station := state.stations.get(name)) is None:
-        return reject(state, request.request_id, no_such_station(name, state.stations))
+        return reject(
+            state, request.request_id, no_such_station(name, state.stations), code=refusals.INVALID
+        )
     command, reason = station.command, ''
     if command is None or command.number != request.number:
         reason = f'{name} has no command {request.number}; `muster station list` shows its newest'
