@@ -33,5 +33,5 @@ def test_the_service_leads_its_team_on_the_prepared_kernels(robots, wire, team_f
         finally:
             robot.kill()
     assert 'data loaded' in log.read_text()
-    assert not list(tmp_path.rglob('*.nbc'))
+    assert 'data saved' not in log.read_text()
     assert not list(Path(variables['ROS_HOME']).rglob('*.log'))

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from muster.core.operations.row import Operation
 from muster.core.operations.table import OPERATIONS
+from muster.core.refusals import MEANINGS
 
 WRITTEN_ROUTES = {
     'submit': 'POST /tasks',
@@ -34,3 +35,9 @@ def _line(row: Operation) -> str:
         f'`{row.ros.constant if row.ros else "TAGGED"}`',
     )
     return f'| {" | ".join(cells)} |'
+
+
+def describe_refusals() -> str:
+    """Each code of a refusal, with its meaning."""
+    rows = (f'| `{code}` | {meaning} |' for code, meaning in MEANINGS.items())
+    return '\n'.join(['| code | meaning |', '|---|---|', *rows])

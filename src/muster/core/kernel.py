@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import zlib
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import cached_property
 from types import CodeType, FunctionType
@@ -105,31 +105,7 @@ class Kernel(Generic[P, T]):
             made: Callable[P, T] = numba.njit(cache=not is_inner, **options)(twin)
         except RuntimeError:  # No directory for the cache can be written: compile each time.
             made = numba.njit(**options)(twin)
-        if not is_inner:
-            with suppress(AttributeError, RuntimeError):  # numba's internals may have changed.
-                _also_load_prepared(made, twin)
         return made
-
-
-def _also_load_prepared(dispatcher: Any, function: FunctionType) -> None:
-    """Let numba read the kernels that were prepared beside their source. By itself, it ignores
-    them if NUMBA_CACHE_DIR is set or it cannot write there, and both are true of a service."""
-    from numba.core import caching
-
-    names = vars(caching)
-    in_tree = names.get('InTreeCacheLocator') or names.get('_InTreeCacheLocator', object)
-    locator = type('ReadOnly', (in_tree,), {'ensure_cache_path': lambda _: None})
-    files = type('Files', (caching.CompileResultCacheImpl,), {'_locator_classes': [locator]})
-    prepared = type('Prepared', (caching.FunctionCache,), {'_impl_class': files})(function)
-    load_own = dispatcher._cache.load_overload
-
-    def load(*key: Any) -> Any:
-        found = load_own(*key)
-        with suppress(OSError):
-            found = found or prepared.load_overload(*key)
-        return found
-
-    dispatcher._cache.load_overload = load
 
 
 def kernel(function: Callable[P, T]) -> Kernel[P, T]:

@@ -30,6 +30,10 @@ LIFETIME_S = 2
 """[s] Longer than two arrays are apart."""
 GREY, DARK, RED, AMBER = '#b8bec8', '#666666', '#cc3311', '#cc8800'
 BLUE, PALE = '#3377bb', '#99bbdd'
+WHITE, ALARM, NOTE = '#ffffff', '#ff9988', '#ffcc66'
+"""Of labels. They are light: RViz's background is dark, and Foxglove puts them on black."""
+NAME_M, LABEL_M = 0.5, 0.36
+"""[m] Height of a robot's name, and of other labels. The shipped layouts show about 20 m."""
 HEIGHT_M = 1.3
 """[m] Of a robot's marker."""
 ARROW_M = 0.25
@@ -94,7 +98,7 @@ def _floor(document: Document) -> Iterator[Marker]:
         yield marker
     named = [name for name, place in floor['places'].items() if place['kind'] != 'waypoint']
     for number, name in enumerate(named):
-        yield _text('places', number, name, _above(places[name], 0.1), DARK, 0.2)
+        yield _text('places', number, name, _beside(places[name], -LABEL_M, 0.1), GREY, LABEL_M)
     yield from _building(floor, places)
 
 
@@ -125,7 +129,7 @@ def _building(floor: Document, places: dict[str, Spot]) -> Iterator[Marker]:
             yield _lines(name, 0, points, colour, width)
     for number, (start, end, speed) in enumerate(floor.get('limits', ())):
         at = _above(_middle(places[start], places[end]), 0.2)
-        yield _text('limits', number, f'{speed:g} m/s', at, AMBER, 0.2)
+        yield _text('limits', number, f'{speed:g} m/s', at, NOTE, LABEL_M)
     for number, grid in enumerate(floor.get('maps', ())):
         yield _map(number, OccupancyMap(**grid), _spot(floor, 0.0, 0.0, grid.get('level', ''))[2])
 
@@ -161,8 +165,10 @@ def _robots(document: Document) -> Iterator[Marker]:
         )
         facing.scale = Vector3(x=0.6, y=0.1, z=0.1)
         says = name if robot['mode'] == 'well' else f'{name}: {robot["reason"]}'
-        above = _above(at, HEIGHT_M + 0.25)
-        label = _text('names', number, says, above, DARK if robot['mode'] == 'well' else RED, 0.25)
+        above = _beside(at, NAME_M, HEIGHT_M + 0.25)
+        label = _text(
+            'names', number, says, above, WHITE if robot['mode'] == 'well' else ALARM, NAME_M
+        )
         way = _marker('ways', number, Marker.LINE_STRIP, colour, _pose(0.0, 0.0))
         way.scale.x = 0.06
         ahead = robot.get('route', robot.get('way', ()))
@@ -179,7 +185,8 @@ def _areas(document: Document) -> Iterator[Marker]:
         corners = [_spot(floor, x, y, area.get('level', '')) for x, y in area['polygon']]
         edges = itertools.pairwise([*corners, corners[0]])
         yield _lines('areas', number, itertools.chain(*edges), colour, 0.08)
-        yield _text('area_names', number, area['name'], _above(corners[0], 0.3), colour, 0.25)
+        ink = {RED: ALARM, AMBER: NOTE}.get(colour, colour)
+        yield _text('area_names', number, area['name'], _above(corners[0], 0.3), ink, LABEL_M)
 
 
 def _vehicles(document: Document) -> Iterator[Marker]:
@@ -190,8 +197,9 @@ def _vehicles(document: Document) -> Iterator[Marker]:
         pose, width = _pose(*_above(at, VEHICLE_HEIGHT_M / 2)), 2.0 * vehicle['radius']
         body = _marker('vehicles', number, Marker.CYLINDER, AMBER if is_well else GREY, pose)
         body.scale = Vector3(x=width, y=width, z=VEHICLE_HEIGHT_M)
-        says, above = name if is_well else f'{name}: {vehicle["reason"]}', _above(at, 0.7)
-        label = _text('vehicle_names', number, says, above, DARK if is_well else RED, 0.25)
+        says = name if is_well else f'{name}: {vehicle["reason"]}'
+        above = _beside(at, vehicle['radius'] + NAME_M / 2, 0.7)
+        label = _text('vehicle_names', number, says, above, WHITE if is_well else ALARM, NAME_M)
         ahead = vehicle.get('route') or (*vehicle['base'], *vehicle['horizon'])
         route = itertools.pairwise([at, *(_spot(document['floor'], *one) for one in ahead)])
         lines = _lines('vehicle_routes', number, itertools.chain(*route), AMBER, 0.06)
@@ -241,7 +249,9 @@ def _waiting(document: Document) -> Iterator[Marker]:
     )
     found = ((at, count) for at, count in counts.items() if at is not None)
     for number, (at, count) in enumerate(found):
-        marker = _text('waiting', number, f'{count} waiting', _above(at, 0.6), AMBER, 0.25)
+        marker = _text(
+            'waiting', number, f'{count} waiting', _beside(at, -2 * LABEL_M, 0.6), NOTE, LABEL_M
+        )
         marker.lifetime = Duration(sec=LIFETIME_S)
         yield marker
 
@@ -267,6 +277,11 @@ def _spot_of(robot: Document, document: Document) -> Spot:
 
 def _above(at: Spot, height: float) -> Spot:
     return at[0], at[1], at[2] + height
+
+
+def _beside(at: Spot, north: float, height: float) -> Spot:
+    """For a label, which would otherwise hide its subject in a view from above."""
+    return at[0], at[1] + north, at[2] + height
 
 
 def _middle(a: Spot, b: Spot, share: float = 0.5) -> Spot:

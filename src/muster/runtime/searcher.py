@@ -102,6 +102,7 @@ def _warm_up() -> None:
     it comes and ever after, would stall heartbeats."""
     gc.disable()
     try:
+        copy_prepared_kernels()
         warm()
         gc.freeze()
     finally:

@@ -12,6 +12,7 @@ from collections.abc import Callable
 import msgspec
 
 from muster.core import kernel
+from muster.runtime.kernel_cache import copy_prepared_kernels
 
 
 class Span(msgspec.Struct, frozen=True):
@@ -44,6 +45,7 @@ class Agenda:
     def run(self, until: float) -> None:
         """Perform everything up to a time, with compiled kernels."""
         entries = self._entries
+        copy_prepared_kernels()
         with kernel.quickened():
             while entries and entries[0][0] <= until:
                 self.now, _, action = heapq.heappop(entries)

@@ -76,7 +76,7 @@ def record(
     Examples:
       muster record
       muster record /var/lib/muster --keep 100
-      muster record --also '/.*/odom' --also /team/markers
+      muster record --also '/.*/odom'
     """
     from muster.cli.runs.recorder import Order, mend_files, record_team
     from muster.client.exits import FailedError

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import re
+from collections import deque
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -15,10 +16,13 @@ from muster.client.exits import FailedError
 from muster.client.ros.live_runs import LiveRuns, given_domain, run_folder, team_environment
 from muster.client.ros.ros_session import RosSession
 from muster.core.types import ConfigurationError
+from muster.dashboard.recording.drawing import MARKERS, drawing
 from muster.dashboard.recording.floor_plan import keep_plan
 from muster.dashboard.recording.folder import Limits, Recording, files_in
 from muster.dashboard.recording.listener import TOLD, Listener
+from muster.dashboard.web.floor import Floor
 from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.stop_signals import StopSignals
 from muster.scenarios.runs.team_run import new_folder
 
@@ -65,11 +69,12 @@ def record_team(order: Order, *, as_json: bool) -> bool:
             _tell_mended(recording.mended)
             if plan is not None:
                 keep_plan(plan, folder)
-            with RosSession('muster_record', environment) as session:
+            floor = Floor(*read_team(plan)) if plan is not None else None
+            with RosSession('muster_record', environment) as session, drawing(floor) as drawn:
                 listener = Listener(session.node, (*TOLD, *order.also), recording.add)
                 domain = os.environ.get('ROS_DOMAIN_ID', '0')
                 echo(f'Recording ROS domain {domain} in {folder}   Ctrl-C ends it', err=True)
-                _listen(session, listener, recording, stop)
+                _listen(session, listener, recording, stop, drawn)
     except OSError as error:
         raise FailedError(f'{folder}: cannot be written ({error.strerror})') from error
     result = {
@@ -86,12 +91,21 @@ def record_team(order: Order, *, as_json: bool) -> bool:
 
 
 def _listen(
-    session: RosSession, listener: Listener, recording: Recording, stop: StopSignals
+    session: RosSession,
+    listener: Listener,
+    recording: Recording,
+    stop: StopSignals,
+    drawn: deque[bytes],
 ) -> None:
+    def is_over() -> bool:
+        while drawn:
+            recording.add(MARKERS, drawn.popleft())
+        return stop.is_set
+
     told: set[str] = set()
     while not stop.is_set:
         listener.look()
-        session.spin_until(lambda: stop.is_set, LOOK_S)
+        session.spin_until(is_over, LOOK_S)
         recording.flush()
         for topic in listener.troubles.keys() - told:
             told.add(topic)

@@ -10,22 +10,26 @@ of leader and its own restarts. What has not been heard lately is left out, not 
 from __future__ import annotations
 
 import math
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from typing import get_args
 
 from prometheus_client import CollectorRegistry, generate_latest
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
 
 from muster.client.transport import Alert
-from muster.core.coordinator.base.views import RobotView, Role, TeamView
+from muster.core.coordinator.base.views import Controls, RobotView, Role, TeamView
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
-from muster.core.types import RobotId, TaskState
+from muster.core.types import STOPPED, RobotId, StationState, TaskState
 from muster.dashboard.metrics.models import Model, Models
 from muster.dashboard.metrics.tasks import TaskHistograms, ready_at
 from muster.dashboard.web.document import Heard
 from muster.dashboard.web.rows import UNHEARD_S
 
+LOCATIONS = ('place', 'station', 'robot', 'vehicle', 'load', 'handed_over', 'gone', 'unknown')
 Samples = Iterable[tuple[tuple[str, ...], float]]
 
 
@@ -48,6 +52,8 @@ class TeamMetrics:
     def __init__(self) -> None:
         self._registry = CollectorRegistry()
         self._histograms = TaskHistograms(self._registry)
+        self._is_shut_down = False
+        """It outlasts the connection, which ends when the robots are switched off."""
         self.begin()
         self._registry.register(self)
 
@@ -55,6 +61,9 @@ class TeamMetrics:
         """With a new connection: its team may be another."""
         self.models = Models()
         self.alerts: tuple[Alert, ...] = ()
+        self.controls = Controls()
+        self.loads: tuple[LoadRecord, ...] | None = None
+        """None until the leader's list has been heard."""
         self._histograms.begin()
         self._snapshot: _Snapshot | None = None
         self._ended = dict.fromkeys(('done', 'failed', 'cancelled'), 0)
@@ -78,6 +87,7 @@ class TeamMetrics:
         team = heard.team
         if team is None:
             return
+        self._is_shut_down = self.controls.is_shut_down
         members = {one.robot for one in team.robots}
         robots = {
             name: view
@@ -118,6 +128,8 @@ class TeamMetrics:
         seen = self._snapshot
         is_led = seen is not None and seen.is_led
         yield _gauge('team_up', 'Whether a leader is heard.', '', [((), is_led)])
+        is_down = [((), self._is_shut_down)]
+        yield _gauge('team_shut_down', 'Whether an operator has shut the team down.', '', is_down)
         raised = {(one.robot, one.code): 1 for one in self.alerts}
         yield _gauge('alert', 'An active alert.', 'robot code', [*raised.items()])
         starts = [((one.subject or one.robot, one.code), one.since) for one in self.alerts]
@@ -136,6 +148,8 @@ class TeamMetrics:
         )
         if is_led:
             yield from _tasks(seen)
+            yield from _controls(self.controls)
+            yield from _loads(self.loads)
         yield from _consensus(seen)
         yield from _robots(seen)
         yield from _models(seen)
@@ -165,6 +179,36 @@ def _tasks(seen: _Snapshot) -> Iterator[Metric]:
     yield _gauge(
         'missions_unconfirmed', 'Missions that wait for a confirmation.', '', [((), unconfirmed)]
     )
+
+
+def _controls(controls: Controls) -> Iterator[Metric]:
+    for name, text, value in (
+        ('team_evacuating', 'Whether the site is being evacuated.', controls.is_evacuating),
+        ('help_requests', 'Robots that wait for a person.', len(controls.help)),
+    ):
+        yield _gauge(name, text, '', [((), value)])
+    is_stopped = {one.name: one.is_stopped for one in controls.vehicles}
+    yield _gauge(
+        'vehicle_stopped', 'Whether an emergency stop holds it.', 'vehicle', _by(is_stopped)
+    )
+    stations = controls.stations
+    states = [
+        ((x.name, state), x.state == state) for x in stations for state in get_args(StationState)
+    ]
+    yield _gauge('station_state', 'Whether a station is in this state.', 'station state', states)
+    for name, text, field in (
+        ('station_loads', 'Loads in a station.', 'count'),
+        ('station_capacity', 'Loads for which a station has room.', 'capacity'),
+        ('station_waiting_tasks', 'Tasks that wait for a station or its group.', 'waiting'),
+    ):
+        known = {x.name: value for x in stations if (value := getattr(x, field)) is not None}
+        yield _gauge(name, text, 'station', _by(known))
+
+
+def _loads(loads: Iterable[LoadRecord] | None) -> Iterator[Metric]:
+    if loads is not None:
+        counts = dict.fromkeys(LOCATIONS, 0) | Counter(x.location for x in loads if x.location)
+        yield _gauge('loads', "Loads in the leader's list.", 'location', _by(counts))
 
 
 def _consensus(seen: _Snapshot) -> Iterator[Metric]:
@@ -200,6 +244,8 @@ def _robots(seen: _Snapshot) -> Iterator[Metric]:
     robots = {name: view for name, view in robots.items() if not view.is_witness}
     is_fit = {name: view.is_fit for name, view in robots.items()}
     yield _gauge('robot_fit', 'Whether a robot can work.', 'robot', _by(is_fit))
+    is_stopped = {name: view.unfit_reason == STOPPED for name, view in robots.items()}
+    yield _gauge('robot_stopped', 'Whether an emergency stop holds it.', 'robot', _by(is_stopped))
     charge = {name: view.battery for name, view in robots.items()}
     yield _gauge('robot_battery_ratio', 'State of charge.', 'robot', _by(charge))
 

@@ -25,12 +25,13 @@ from muster.ros.base.names import TEAM_EVENTS, in_team, of_team
 
 TOLD = (
     r'/team/(status|tasks|task_changes|events|alerts|task_requests|task_responses)',
-    r'/team/(signed_requests|remedies)',
+    r'/team/(signed_requests|remedies|refusals|loads|controls|schedules|markers|waits)',
+    r'/team/(load_states|station_states|control_state|schedule_states)',
     r'/squads/[^/]+/(status|tasks|task_changes)',
-    r'/[^/]+/(status|current_level)',
-    r'/diagnostics',
+    r'/[^/]+/(status|current_level|wait|robot_description)',
+    r'/(diagnostics|tf|tf_static)',
 )
-"""What a team tells of itself: patterns for whole names of topics."""
+"""Patterns for whole names of topics: what a team tells, and what the shipped layouts draw."""
 
 
 class Listener:

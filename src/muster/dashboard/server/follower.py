@@ -58,9 +58,16 @@ class Follower:
     Parameters
     ----------
     floor_of : the floor of a team, by the team's name; None when it is not known.
+    on_markers : takes the markers instead of their topic, while nobody else publishes there.
     """
 
-    def __init__(self, audience: Audience, floor_of: Callable[[str], Floor | None]) -> None:
+    def __init__(
+        self,
+        audience: Audience,
+        floor_of: Callable[[str], Floor | None],
+        on_markers: Callable[[MarkerArray], None] | None = None,
+    ) -> None:
+        self._on_markers = on_markers
         self._audience = audience
         self._floor_of = floor_of
         self.transport = RosTransport({}, self)
@@ -111,7 +118,9 @@ class Follower:
         self._site_watch = SiteWatch(node)
         self._recall = recall_events(link, self._document.recall_events)
         self._parcels = ParcelObserver(node, self._document.hear_objects)
-        self._markers = node.create_publisher(MarkerArray, of_team(node, TEAM_MARKERS), qos.STATE)
+        if self._on_markers is None:
+            topic = of_team(node, TEAM_MARKERS)
+            self._markers = node.create_publisher(MarkerArray, topic, qos.STATE)
 
     def turn(self, link: TeamLink) -> None:
         next(self._recall, None)
@@ -169,25 +178,38 @@ class Follower:
                 document.hear_world(heard.team.team, world)
         document.hear_models(heard.models.models())
         shown = document.write(heard, link.now, steady, survey.queues)
-        self._site_watch.listen(
-            bool(self._audience.size or self._markers.get_subscription_count())
-        )
+        is_drawn = self._is_drawn(link)
+        self._site_watch.listen(bool(self._audience.size) or is_drawn)
         shown = self._site_watch.add_to(shown, survey.resources)
         # A former leader's latched status would set the counters back.
         self._was_led |= heard.is_current
         self._metrics.alerts = tuple(one for one in alerts if one.code != SHUT_DOWN)
+        self._metrics.controls = heard.controls
+        if steady - self._scraped_at < SCRAPED_S and heard.loads.newest.term >= 0:
+            self._metrics.loads = heard.loads.newest.loads
+        else:
+            self._metrics.loads = None
         if self._was_led:
             self._metrics.update(heard, link.now, steady, document.waited_s, document.capacities)
         self._parcels.listen_to(document.parcel_watchers() if self._audience.size else [])
-        self._draw(shown)
+        if is_drawn:
+            self._draw(shown)
         return {**shown, 'failures': FAILURES if self._injector.is_ready else {}}
 
+    def _is_drawn(self, link: TeamLink) -> bool:
+        """Whether anybody wants markers from here."""
+        if self._on_markers is None:
+            return bool(self._markers.get_subscription_count())
+        node = link.session.node
+        is_heard = bool(link.observer.heard)
+        return is_heard and not node.count_publishers(of_team(node, TEAM_MARKERS))
+
     def _draw(self, shown: Document) -> None:
-        """For RViz and Foxglove, where somebody listens."""
+        """For RViz and Foxglove."""
         now = time.monotonic()
-        if now - self._drawn_at >= DRAWN_S and self._markers.get_subscription_count():
+        if now - self._drawn_at >= DRAWN_S:
             self._drawn_at = now
-            self._markers.publish(self._marker_stream.next(shown))
+            (self._on_markers or self._markers.publish)(self._marker_stream.next(shown))
 
     def _inject(self, failure: Failure) -> Job[str]:
         if not self._injector.is_ready:

@@ -65,8 +65,13 @@ class HealthWatch:
                 node, fuse, event_log, robot, self._health.facts, self._note, hardware_ids, roster
             )
 
-    def look(self) -> None:
-        """Judge the robot anew. To be called every `PERIOD_S`."""
+    def look(self, unfit_reason: Callable[[], str] = str) -> None:
+        """Judge the robot anew. To be called every `PERIOD_S`.
+
+        Parameters
+        ----------
+        unfit_reason : tells why the robot cannot work, such as an emergency stop.
+        """
         now = self._body.time()
         for fact, value in {**dict(computer.computer_facts()), **dict(self._body_facts())}.items():
             self._health.note(fact, value, now)
@@ -74,7 +79,7 @@ class HealthWatch:
         self._body.note(names.HEALTH, condition.handicap)
         if condition.mode is not self._mode:
             self._tell_change(condition)
-        self._publish(condition)
+        self._publish(condition, unfit_reason())
 
     def _body_facts(self) -> Iterator[tuple[str, float]]:
         """What the body tells of its computer counts more than what this process can measure."""
@@ -99,15 +104,17 @@ class HealthWatch:
         )
         self._event_log.tell(report)
 
-    def _publish(self, condition: Condition) -> None:
+    def _publish(self, condition: Condition, unfit_reason: str) -> None:
         message = DiagnosticArray()
         message.header.stamp = self._node.get_clock().now().to_msg()
-        message.status.append(health_status(self._robot, self._tree, condition))
+        message.status.append(health_status(self._robot, self._tree, condition, unfit_reason))
         qos.try_publish(self._publisher, message)
 
 
-def health_status(robot: RobotId, tree: FaultTree, condition: Condition) -> DiagnosticStatus:
-    """A robot's condition for /diagnostics.
+def health_status(
+    robot: RobotId, tree: FaultTree, condition: Condition, unfit_reason: str = ''
+) -> DiagnosticStatus:
+    """A robot's condition for /diagnostics. A robot that is stopped or unfit is never OK.
 
     The keys of its values are ways through the fault tree, from a mode down to what was measured:
     `limp/about_to_fail/computer_heating_up`.
@@ -121,10 +128,14 @@ def health_status(robot: RobotId, tree: FaultTree, condition: Condition) -> Diag
             yield from branch(part, path)
 
     mode = condition.mode.name
+    level = LEVELS.get(condition.mode, Level.WARN)
+    message = f'{mode}: {condition.handicap.reason}' if condition.mode else mode
+    if unfit_reason and unfit_reason not in message:
+        level, message = max(level, Level.WARN), f'{message}; unfit: {unfit_reason}'
     return DiagnosticStatus(
-        level=bytes([LEVELS.get(condition.mode, Level.WARN)]),
+        level=bytes([level]),
         name=f'{robot}: {names.HEALTH}',
-        message=f'{mode}: {condition.handicap.reason}' if condition.mode else mode,
+        message=message,
         hardware_id=robot,
         values=[
             value

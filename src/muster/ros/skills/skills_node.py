@@ -262,7 +262,7 @@ class SkillsNode(PollingNode):
         self.set_polled(self._body.odometry, is_idle)
 
     def _look(self) -> None:
-        self._health.look()
+        self._health.look(lambda: self.report().unfit_reason)
         self._inputs.look(self._host is not None and self._host.executor.waits_unseeing)
 
     def _why_stop_is_unsure(self) -> str:

@@ -92,6 +92,7 @@ def serve(connection: Connection) -> None:
     try:
         allocator = find_allocator(name).load()()
         if is_compiled:
+            copy_prepared_kernels()
             warm()
         os.nice(NICENESS)
         connection.send(('', None))

@@ -26,6 +26,7 @@ from muster.core.ledger.history import Archive
 from muster.core.model_versions import ModelFile
 from muster.core.types import Request, RequestId, Response, RobotId
 from muster.runtime.files.scenario_file import Stage
+from muster.runtime.kernel_cache import copy_prepared_kernels
 from muster.runtime.site_listing import SiteListing
 from muster.runtime.storage.archive import IN_MEMORY, NO_ARCHIVE, ArchiveFile, Found, Query
 from muster.scenarios.virtual.files import CLIENT, VirtualFiles
@@ -78,6 +79,7 @@ class VirtualLink(Link):
 
     def advance(self, seconds: float) -> None:
         """Let time pass. Once the simulation has failed, every call raises that error."""
+        copy_prepared_kernels()
         with self.lock, kernel.quickened():
             if self.failure is not None:
                 raise self.failure

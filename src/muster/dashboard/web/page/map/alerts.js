@@ -1,8 +1,9 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
-/** Rings the subject of each open alert. The ring is dashed once somebody has seen the alert. */
+/** Rings the subject of each open alert, around any names. The ring is dashed once somebody has seen the alert. */
 
+import { spareNames } from './names.js';
 import { drawMark, robotRadius } from './robots.js';
 import { pointOf } from './waiting.js';
 
@@ -41,6 +42,7 @@ export function drawAlerts({ ink, view, colours, levels }, now, bodies) {
       if (!point || !levels.has(point[2])) continue;
       ink.save();
       ink.translate(...view.toScreen(point[0], point[1]));
+      spareNames(ink, radius + 12);
       ink.strokeStyle = ink.fillStyle = alert.severity === 'ERROR' ? colours.bad : colours.warn;
       ink.lineWidth = 3;
       ink.setLineDash(alert.seen_by ? [4, 4] : []);

@@ -4,6 +4,7 @@
 /** Draws what does not move: walls, shelves, stairs, lanes, places and their names. */
 
 import { drawBuilding, drawMaps } from './building.js';
+import { writeName } from './names.js';
 import { drawAreas, drawRestrictions } from './rules.js';
 
 /** @typedef {import('../types.js').Floor} Floor */
@@ -85,7 +86,7 @@ function drawPlaceNames(ink, view, places, colours) {
     );
     if (!side) continue;
     taken.push([...side, width, LINE_PX]);
-    ink.fillText(name, side[0], side[1]);
+    writeName(ink, name, side[0], side[1]);
   }
 }
 
@@ -115,7 +116,7 @@ function drawBox(ink, view, { at: [x, y, yaw], size: [length, depth], name }, co
     ink.fillStyle = colours['floor-name'];
     ink.textAlign = 'center';
     ink.textBaseline = 'middle';
-    ink.fillText(name, 0, 0);
+    writeName(ink, name, 0, 0);
   }
   ink.restore();
 }
@@ -169,7 +170,7 @@ function drawZone(ink, view, { name, lanes, width }, { places = {} }, colours) {
   ink.fillStyle = colours['floor-name'];
   ink.textAlign = 'center';
   ink.textBaseline = 'bottom';
-  ink.fillText(name, left, top - 4);
+  writeName(ink, name, left, top - 4);
 }
 
 /**

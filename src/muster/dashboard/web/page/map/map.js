@@ -18,6 +18,7 @@ import { hit } from './hits.js';
 import { Levels } from './levels.js';
 import { Motion } from './motion.js';
 import { drawCourse, drawHeldFloor, drawWaits } from './movement.js';
+import { forgetNames } from './names.js';
 import { drawParcels } from './parcels.js';
 import { drawStations } from './stations.js';
 import { past } from './past.js';
@@ -264,6 +265,7 @@ export class TeamMap {
     const density = devicePixelRatio || 1;
     ink.setTransform(density, 0, 0, density, 0, 0);
     ink.clearRect(0, 0, canvas.width, canvas.height);
+    forgetNames(ink);
     return ink;
   }
 
@@ -348,8 +350,8 @@ export class TeamMap {
     const waiting = this.#waiting.filter((one) => levels.has(one.at[2]));
     if (!this.#past) drawWaiting(ink, view, waiting, colours);
     drawWaits(canvas, [...robots, ...vehicles]);
-    if (!this.#past) drawAlerts(canvas, now, [...robots, ...vehicles]);
     drawNames(ink, view, [...robots, ...vehicles], colours);
+    if (!this.#past) drawAlerts(canvas, now, [...robots, ...vehicles]);
     this.#drawMarks(ink);
     if (!this.#past && this.#motion.isUnderWay(time)) this.#soon();
   }

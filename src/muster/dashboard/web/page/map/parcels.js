@@ -3,6 +3,8 @@
 
 /** Draws parcels: filled where a robot has seen them, hollow where the world file puts them. */
 
+import { writeName } from './names.js';
+
 /** Scale, in pixels a metre, from which parcels are named. */
 const NAMED_FROM = 40;
 /** Metres within which a name would cover a robot. */
@@ -33,6 +35,6 @@ export function drawParcels(ink, view, parcels, robots, colours) {
     ink.stroke();
     ink.fillStyle = colours.parcel;
     const isFree = robots.every(({ x, y }) => Math.hypot(x - at[0], y - at[1]) > NEAR_M);
-    if (view.scale >= NAMED_FROM && isFree) ink.fillText(name, left, top - half - 2);
+    if (view.scale >= NAMED_FROM && isFree) writeName(ink, name, left, top - half - 2);
   }
 }

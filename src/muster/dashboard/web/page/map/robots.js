@@ -9,6 +9,7 @@
  */
 
 import { colourOf } from '../parts/squads.js';
+import { writeName } from './names.js';
 
 /** @typedef {import('../types.js').Robot} Robot */
 /** @typedef {import('../types.js').Point} Point */
@@ -152,13 +153,13 @@ export function drawNames(ink, view, robots, colours) {
   for (const { name, pose } of [...robots].sort((a, b) => Number(b.isChosen) - Number(a.isChosen))) {
     const [left, top] = view.toScreen(pose.x, pose.y);
     const half = name.length * 3.3;
-    const line = top - radius - 5;
+    const line = top - radius - 8; // above an alert's ring
     if (taken.some(([x, y, other]) => Math.abs(x - left) < half + other && Math.abs(y - line) < 13)) {
       continue;
     }
     taken.push([left, line, half]);
     ink.strokeText(name, left, line);
-    ink.fillText(name, left, line);
+    writeName(ink, name, left, line);
   }
 }
 

@@ -3,6 +3,8 @@
 
 /** Draws keep-out and slow areas, and marks the lanes, lifts and stairs that have an access rule. */
 
+import { writeName } from './names.js';
+
 /** @typedef {import('../types.js').Floor} Floor */
 /** @typedef {import('./viewport.js').Viewport} Viewport */
 /** @typedef {import('./colours.js').Colours} Colours */
@@ -34,7 +36,7 @@ export function drawAreas(ink, view, { areas = [] }, colours) {
     ink.textAlign = 'center';
     ink.textBaseline = 'bottom';
     const label = [name, kind === 'no_radio' && 'no radio', speed && `${speed} m/s`].filter(Boolean).join(', ');
-    ink.fillText(label, (Math.min(...highest) + Math.max(...highest)) / 2, top - 2);
+    writeName(ink, label, (Math.min(...highest) + Math.max(...highest)) / 2, top - 2);
     if (!is_dormant) {
       ink.globalAlpha = 0.13;
       ink.fill(outline);
