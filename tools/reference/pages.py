@@ -16,8 +16,8 @@ from reference.commands import PAGES, describe_commands, describe_common_options
 from reference.failures import describe_failures
 from reference.fields import MODELS, anchor, describe_fields
 from reference.interfaces import describe_actions, describe_messages, describe_services
-from reference.python_api import describe_client, describe_skill_interface, describe_virtual_team
 from reference.operations import describe_operations, describe_refusals
+from reference.python_api import describe_client, describe_skill_interface, describe_virtual_team
 from reference.recovery import describe_recovery
 from reference.routes import describe_routes
 from reference.scenarios import describe_scenarios

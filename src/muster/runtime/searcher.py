@@ -22,6 +22,7 @@ from muster.core.allocation.search import improve
 from muster.core.coordinator.base.effects import Allocate, Search
 from muster.core.coordinator.base.events import KernelsLoading, SearchEnded
 from muster.core.warm_up import warm
+from muster.runtime.kernel_cache import copy_prepared_kernels
 from muster.runtime.processes.allocator_process import AllocatorProcess
 
 

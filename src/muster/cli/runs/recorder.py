@@ -11,12 +11,12 @@ from collections import deque
 from dataclasses import dataclass
 from pathlib import Path
 
+from muster.cli.runs.map_drawing import MARKERS, drawing
 from muster.cli.terminal.output import echo, print_json
 from muster.client.exits import FailedError
 from muster.client.ros.live_runs import LiveRuns, given_domain, run_folder, team_environment
 from muster.client.ros.ros_session import RosSession
 from muster.core.types import ConfigurationError
-from muster.dashboard.recording.drawing import MARKERS, drawing
 from muster.dashboard.recording.floor_plan import keep_plan
 from muster.dashboard.recording.folder import Limits, Recording, files_in
 from muster.dashboard.recording.listener import TOLD, Listener

@@ -24,6 +24,7 @@ from muster.core.coordinator.base.events import SearchEnded
 from muster.core.own_line import own_line
 from muster.core.types import ConfigurationError, MusterError
 from muster.runtime.allocators import METHODS, find_allocator
+from muster.runtime.kernel_cache import copy_prepared_kernels
 from muster.runtime.processes.child_process import ChildProcess, run_child
 
 START_S = 60.0
