@@ -28,6 +28,7 @@ def test_a_killed_recording_is_mended_and_played(start, elsewhere, tmp_path):
     folder = tmp_path / 'recording'
     with muster.begin('record', str(folder)) as recorder:
         wait_until(lambda: has_heard(folder, '/team/status') and has_heard(folder, '/g1_2/status'))
+        wait_until(lambda: has_heard(folder, '/team/markers'), 'a map without a dashboard')
         muster('submit', 'inspect', 'shelf_a_north')
         wait_until(lambda: has_heard(folder, '/team/events'))
         recorder.kill()

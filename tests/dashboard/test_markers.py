@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 import yaml
@@ -15,9 +16,10 @@ from visualization_msgs.msg import Marker
 
 from muster.core.types import TaskState
 from muster.dashboard.markers import MarkerStream, markers_of
+from muster.dashboard.recording.listener import TOLD
 from muster.ros.base import qos
 from muster.ros.base.names import TEAM_MARKERS
-from muster.runtime.files.share import find_config
+from muster.runtime.files.share import find_config, share_folder
 
 from .test_team_document import Story
 
@@ -129,3 +131,18 @@ def test_held_floor_areas_and_vehicles_are_drawn_and_deleted_with_their_objects(
     assert (discs.scale.x, sorted(x.x for x in discs.points)) == (1.0, [n / 4 for n in range(9)])
     stream.next(before)  # The viewer misses this one.
     assert show(before) == at_first
+
+
+def test_a_default_recording_holds_every_topic_that_the_layouts_name():
+    layouts = ''.join(one.read_text() for one in (share_folder() / 'config/views').iterdir())
+    topics = set(re.findall(r'[" ](/[\w/]+)', layouts))
+    assert {'/team/markers', '/diagnostics', '/g1_1/robot_description'} <= topics
+    assert [one for one in (*topics, '/tf') if not re.fullmatch('|'.join(TOLD), one)] == []
+
+
+def test_labels_are_large_and_stand_out_from_the_dark_background(story):
+    labels = [x for own in markers(story).values() for x in own if x.text]
+    assert labels
+    for one in labels:
+        assert one.scale.z >= 20.0 / 60  # 12 pixels, where 20 m fill a height of 720
+        assert 0.2126 * one.color.r + 0.7152 * one.color.g + 0.0722 * one.color.b > 0.6

@@ -17,8 +17,12 @@ from msgspec.structs import replace
 from prometheus_client.parser import text_string_to_metric_families
 
 from muster.client.transport import Alert
+from muster.core.coordinator.base.views import Controls
+from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.task import Task
-from muster.core.types import TaskSpec, TaskState
+from muster.core.stations import StationStatus
+from muster.core.types import STOPPED, TaskSpec, TaskState
+from muster.core.vehicles.messages import VehicleView
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.metrics.tasks import MOST_KINDS
 from muster.invariants import Record
@@ -40,6 +44,14 @@ class Watched:
     def __init__(self) -> None:
         self.team = InventedTeam(WORLD, open_tasks=0)
         self.metrics = TeamMetrics()
+        self.metrics.controls = Controls(
+            stations=(
+                StationStatus(name='press', state='full', count=1),
+                StationStatus(name='rack'),
+            ),
+            vehicles=(VehicleView(name='v1', is_commanded=True, is_stopped=True),),
+        )
+        self.metrics.loads = (LoadRecord('tote', (), location='robot'),)
         self.update()
 
     def update(self, seconds: float = 0.0) -> None:
@@ -194,3 +206,20 @@ def test_metrics_are_served_to_whoever_may_see_the_page() -> None:
         assert foreign.status == 403
 
     served(visit)
+
+
+def test_stops_stations_and_loads_are_shown_while_a_leader_is_heard() -> None:
+    watched = Watched()
+    robots = watched.team.robots
+    robots['g1_2'] = replace(robots['g1_2'], is_fit=False, unfit_reason=STOPPED)
+    watched.update()
+    assert watched.values('robot_stopped')[:3] == [0, 1, 0]
+    assert watched.values('vehicle_stopped', vehicle='v1') == [1]
+    assert watched.values('station_state', state='full') == [1, 0]
+    assert watched.values('station_loads') == [1]
+    assert watched.values('loads', location='robot') == [sum(watched.values('loads'))] == [1]
+
+    watched.metrics.controls = Controls(is_shut_down=True)
+    watched.update()
+    watched.metrics.begin()
+    assert (watched.values('team_shut_down'), watched.values('loads')) == ([1], [])

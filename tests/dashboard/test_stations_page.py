@@ -3,7 +3,7 @@
 
 """Stations, and steps of unknown outcome, on the page."""
 
-# ruff: noqa: F811
+# ruff: noqa: E501, F811
 
 import pytest
 from tests.equipment.cell import write_team
@@ -65,3 +65,21 @@ def test_an_operator_decides_a_step_of_unknown_outcome(page, stage, tmp_path):
         expect(page.locator('.message')).to_have_count(1)
         client.request(*stage.contact.asked)
         assert task.wait(30).state is TaskState.DONE
+
+
+def test_an_alerts_ring_leaves_the_names_around_it_as_they_are(page):
+    changed = page.evaluate("""async () => {
+      const module = (name) => import(new URL(`map/${name}.js`, document.querySelector('script[src$="main.js"]').src));
+      const [{ drawAlerts }, { forgetNames, writeName }] = await Promise.all(['alerts', 'names'].map(module));
+      const ink = new OffscreenCanvas(100, 100).getContext('2d');
+      forgetNames(ink);
+      ink.textAlign = 'center';
+      writeName(ink, 'station_1', 50, 72);
+      const pixels = () => [[35, 66], [35, 26]].map(([x, y]) => String(ink.getImageData(x, y, 30, 6).data));
+      const before = pixels();
+      const view = { scale: 100, toScreen: () => [50, 50] };
+      const alerts = { a: { subject_kind: 'station', where: [0, 0], severity: 'ERROR' } };
+      drawAlerts({ ink, view, colours: { bad: 'red' }, levels: { has: () => true } }, { alerts }, []);
+      return pixels().map((one, index) => one !== before[index]);
+    }""")
+    assert changed == [False, True]

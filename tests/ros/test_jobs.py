@@ -12,8 +12,13 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from muster_msgs.msg import Task
+from muster_msgs.msg import Task, WaitArray
 from tests import forking
+
+from muster import Client
+from muster.client import RefusedError
+from muster.ros.base import names, qos
+from muster.ros.coordinator.typed_topics import TOPICS
 
 pytestmark = [pytest.mark.ros, pytest.mark.slow]
 MISSION = """
@@ -49,9 +54,15 @@ def test_jobs_from_the_command_line(muster, wire, tmp_path):
     def told(kind):
         return [event.task_id for event in wire.events if event.kind == kind]
 
+    typed, waits = {}, []
+    for topic, (kind, *_) in TOPICS.items():
+        wire.node.create_subscription(kind, topic, partial(typed.__setitem__, topic), qos.STATE)
+    for topic, quality in (('/r1/wait', qos.STATE), (names.TEAM_WAITS, qos.DIAGNOSTICS)):
+        wire.node.create_subscription(WaitArray, topic, waits.append, quality)
     (tmp_path / 'mission.yaml').write_text(MISSION)
     muster('mission', 'mission.yaml', '--robot', 'r1')
     wire.until(lambda: told('confirmation_needed'), 'the wait for a confirmation')
+    wire.until(lambda: any(x.task_id == 'task_0001' for y in waits for x in y.waits), 'its wait')
     muster('confirm', 'task_0001')
     wire.until(
         lambda: wire.tasks and wire.tasks.tasks[0].state == Task.DONE, 'the end of the mission'
@@ -76,3 +87,11 @@ def test_jobs_from_the_command_line(muster, wire, tmp_path):
     rows = list(csv.DictReader(io.StringIO(muster('tasks', '--csv'))))
     assert (rows[0]['label.order'], rows[1]['label.note']) == ('007', "'=1+1")
     assert rows[3]['label.schedule'] == 'often'
+    wire.until(lambda: typed.keys() == TOPICS.keys(), 'the typed topics')
+    wire.until(lambda: typed[names.TEAM_SCHEDULE_STATES].schedules, 'the typed schedule')
+    (often,) = typed[names.TEAM_SCHEDULE_STATES].schedules
+    assert (often.name, often.every_s, often.spec.stops[0].place) == ('often', 1.0, 'west')
+    assert {one.leader for one in typed.values()} == {'r1'}
+    with Client() as client, pytest.raises(RefusedError) as refused:
+        client.cancel('task_0001')
+    assert refused.value.code == 'conflict'

@@ -328,7 +328,15 @@ def test_an_operator_stops_the_body_until_he_lets_it_go_on(stage: Stage) -> None
         stage.until(answer.done)
         assert answer.result().success, answer.result().message
 
+    levels = {}
+    stage.skills.create_subscription(
+        DiagnosticArray,
+        names.DIAGNOSTICS,
+        lambda told: levels.update({one.name: one.level for one in told.status}),
+        qos.DIAGNOSTICS,
+    )
     pull(True)
+    stage.until(lambda: levels.get('r1: health') == DiagnosticStatus.WARN)
     stage.until(lambda: stage.ends)
     assert stage.ends == [SkillEnded('t', 1, Outcome.STOPPED, STOPPED)]
     stage.until(lambda: stage.commands[-1] == Twist())
@@ -341,6 +349,7 @@ def test_an_operator_stops_the_body_until_he_lets_it_go_on(stage: Stage) -> None
     assert stage.skills.report().unfit_reason == STOPPED
     pull(False)
     stage.until(lambda: stage.skills.report().is_fit)
+    stage.until(lambda: levels['r1: health'] == DiagnosticStatus.OK)
     stage.start(attempt=3)
     stage.until(lambda: stage.commands[-1].linear.x == 0.5)
 
