@@ -10,7 +10,7 @@ import sys
 import pytest
 
 pytest.importorskip('numba')
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.background]
 SOURCE = """
 from muster.core.kernel import kernel
 

@@ -870,13 +870,14 @@ def request_id_of(operator: str, key: str) -> RequestId:
     return f'{operator}//{key}' if '/' in key else f'{operator}/{key}'
 
 
-class Response(msgspec.Struct, frozen=True):
+class Response(msgspec.Struct, frozen=True, omit_defaults=True):
     """The answer to a request. Refusals are definite: nothing was changed."""
 
     request_id: RequestId
     accepted: bool
-    task_id: TaskId = ''
-    reason: str = ''
+    # With factories these two are always encoded, as in the releases. Only `code` is left out.
+    task_id: TaskId = msgspec.field(default_factory=str)
+    reason: str = msgspec.field(default_factory=str)
     code: str = ''
     """The cause of a refusal, for programs: one of `muster.core.refusals`."""
 
