@@ -46,7 +46,7 @@ def _cache_of(sources: Path) -> Path:
         folder = tempfile.mkdtemp(prefix='muster_kernels_')
         atexit.register(shutil.rmtree, folder, ignore_errors=True)
         os.environ['NUMBA_CACHE_DIR'] = folder
-        numba.core.config.reload_config()  # type: ignore[no-untyped-call]
+        numba.core.config.reload_config()
         return Path(numba.njit(cache=True)(probe).stats.cache_path)
 
 
