@@ -39,6 +39,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         stays_local,
     )
     from muster.runtime.processes.dds_sockets import SocketRenewal
+    from muster.runtime.processes.stop_signals import set_on_stop_signals
 
     command_line = list(sys.argv if arguments is None else ['muster_inference', *arguments])
     try:
@@ -48,8 +49,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         print(error, file=sys.stderr)
         return os.EX_CONFIG
     stopping = threading.Event()
-    for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, lambda *_: stopping.set())
+    set_on_stop_signals(stopping)
     address, change = address_watch(os.environ), ''
     renewal = SocketRenewal(is_local=stays_local(os.environ))
     # Camera images are too large for UDP's default buffers.

@@ -8,7 +8,6 @@ from __future__ import annotations
 import dataclasses
 import gc
 import os
-import signal
 import sys
 import threading
 from collections.abc import Callable, Iterable, Sequence
@@ -63,6 +62,7 @@ from muster.runtime.processes.dds_profile import (
 )
 from muster.runtime.processes.dds_reach import hiding_profile
 from muster.runtime.processes.dds_sockets import SocketRenewal
+from muster.runtime.processes.stop_signals import set_on_stop_signals
 from muster.runtime.squad_checks import squad_weaknesses
 from muster.runtime.stop_file import StopFile
 
@@ -261,8 +261,7 @@ class Robot:
 
     def run(self) -> int:
         """Spin until a signal or a fault; returns the exit status."""
-        for number in (signal.SIGINT, signal.SIGTERM):
-            signal.signal(number, lambda *_: self._stopping.set())
+        set_on_stop_signals(self._stopping)
         # What is there now stays; looking through it for garbage would stall heartbeats.
         gc.collect()
         gc.freeze()

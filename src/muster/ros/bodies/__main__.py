@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import argparse
 import os
-import signal
 import sys
 import threading
 
@@ -27,6 +26,7 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.processes.companion import Companion
 from muster.runtime.processes.dds_profile import robot_environment
+from muster.runtime.processes.stop_signals import set_on_stop_signals
 
 END_S = 3.0
 """[s] that the link has to stop the robot and end."""
@@ -34,8 +34,7 @@ END_S = 3.0
 
 def main() -> int:
     stopping = threading.Event()
-    for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, lambda *_: stopping.set())
+    set_on_stop_signals(stopping)
     try:
         options = _parser().parse_args(own_arguments(sys.argv))
         team, _ = read_team(find_config(options.team, 'teams'))

@@ -6,6 +6,7 @@ interrupted that would make another error of it."""
 
 from __future__ import annotations
 
+import _thread
 import signal
 import threading
 from collections.abc import Iterator, Sequence
@@ -48,6 +49,21 @@ class StopSignals:
 
     def _note(self, number: int, frame: FrameType | None) -> None:
         self.is_set = True
+
+
+def set_on_stop_signals(event: threading.Event) -> None:
+    """From now on, SIGINT and SIGTERM set the event.
+
+    Another thread sets it, because the handler may have interrupted the holder of the event's
+    lock. That is likely when a launch dies: the kernel sends SIGTERM for each of its threads.
+    """
+
+    def handle(number: int, frame: FrameType | None) -> None:
+        if not event.is_set():
+            _thread.start_new_thread(event.set, ())  # `Thread.start` would take locks itself.
+
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, handle)
 
 
 @contextmanager
