@@ -153,7 +153,7 @@ def _row(field: griffe.Attribute, has_default: bool) -> str:
     default = str(field.value) if has_default and field.value is not None else ''
     default = re.sub(r'^(?:\w+\.)?field\(default=(.*)\)$', r'\1', default)
     default = re.sub(r'^(?:\w+\.)?field\(default_factory=(.*)\)$', r'\1()', default)
-    default = default.replace('_NO_YAW', '0.0')
+    default = default.replace('_NO_YAW', '0.0').replace('str()', "''")
     cells = (_code(field.name), _code(kind), _code(default), _meaning(field))
     return f'| {" | ".join(cells)} |'
 
