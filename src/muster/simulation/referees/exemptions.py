@@ -49,6 +49,7 @@ class Exemption(enum.Enum):
     BEHIND_ALERT = 'I16: a task waited for something that a true alert named (task s)'
     TEAM_SILENT = 'I16: no robot ran, so only an API server could raise an alert (s)'
     UNSEEN_REPAIR = 'I16: a fault was named after a repair that no robot could see (statements)'
+    DISPENSED_LOAD = 'I16: a stray load came from a machine, whose loads have no body (alerts)'
     GIVEN_UP = 'I16: an operator cancelled a task or gave it up (tasks)'
     NO_ROUTE_FOR_LOAD = 'I16: a load for two failed, and had no wide, straight route (tasks)'
 
