@@ -72,7 +72,7 @@ class Parcels:
         self._held: dict[RobotId, list[str]] = {}
         self._aims: dict[RobotId, str] = {}
         self._put_down: dict[RobotId, list[str]] = {}
-        self._served: dict[tuple[TaskId, int], str] = {}
+        self._served: dict[tuple[TaskId, int, Pose2D], str] = {}
         self._delivering: set[RobotId] = set()
         self._meant: dict[RobotId, str] = {}
         self._offers: dict[tuple[str, int], tuple[RobotId, float]] = {}
@@ -147,12 +147,12 @@ class Parcels:
         return {one: self._ends[one][1] for one in self.holders_of(name) if name in self._ends_m}
 
     def supply(self, robot: RobotId, start: StartTask) -> TaskSpec:
-        """Put a spare parcel where a task is to fetch one, once for each task or step.
+        """Put a spare parcel where a task is to fetch one, once for each task or step and source.
 
         Returns the task with that parcel's name. The robot's hands then prefer it, since several
         may lie on one spot.
         """
-        spec, work = start.spec, (start.task_id, start.spec.first_step)
+        spec = start.spec
         self._meant.pop(robot, None)
         self._put_down.pop(robot, None)  # what an earlier attempt dropped was not delivered
         delivers = spec.kind in DELIVERING and not start.task_id.startswith(LET_GO)
@@ -160,14 +160,15 @@ class Parcels:
         if not (self._supplied and spec.kind in FETCHING and spec.stops):
             return spec
         given = json.loads(spec.parameters or '{}')
+        stop = spec.stops[0]
+        at = Pose2D(stop.pose.x, stop.pose.y, 0.0, self._world.level_of(stop.pose.level))
+        work = start.task_id, spec.first_step, (source := self.places.get(stop.place, at))
         is_served = self.is_scripted or work in self._served or given.get('parcel')
         if self._spare and not is_served:
-            stop, world = spec.stops[0], self._world
-            at = Pose2D(stop.pose.x, stop.pose.y, 0.0, world.level_of(stop.pose.level))
             spare = self._spare.pop()
             self._served = {x: one for x, one in self._served.items() if one != spare}
             self._served[work] = spare
-            self.poses[spare] = self.places[stop.place] if stop.place else at
+            self.poses[spare] = source
         name = str(given.get('parcel') or self._served.get(work, ''))
         if name not in self._supplied or name not in self.poses:
             return spec
