@@ -245,3 +245,13 @@ def test_a_robot_whose_task_is_cancelled_while_it_backs_out_still_leaves_the_ais
         team.run_until(lambda: where(team).real < 5)
         team.client.cancel(task.id)
         assert walk(team, [9 + 0j, -3 + 0j]) < 15
+
+
+@pytest.mark.parametrize('view_deg', [200, 360])
+def test_a_robot_that_somebody_has_stopped_leaves_its_spot_to_them(tmp_path, view_deg):
+    with team_in(tmp_path, {'separation_m': 0.8, 'view_deg': view_deg}) as team:
+        team.place_person('ann', (0.8, 0.6))
+        task = team.client.submit('go_to', ['b'])
+        team.run_until(lambda: abs(where(team)) > 0.8, 25)
+        assert walk(team, [0.8 + 0.6j, 0j]) == 0
+        finish(team, task)

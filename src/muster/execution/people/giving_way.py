@@ -24,6 +24,7 @@ from muster.core.types import Pose2D, separation
 from muster.execution.people.precedence import (
     IN_WAY_M,
     LOOKS_M,
+    ROOM_M,
     Approach,
     Situation,
     course,
@@ -34,8 +35,6 @@ from muster.execution.route_follower import TURN_LIMIT
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import BodyView, SkillStep
 
-ROOM_M = 1.15
-"""[m] that a waiting robot leaves to people, beyond the separation."""
 MOVING = 0.1
 """[m/s and rad/s] from which a body walks or turns."""
 HIDDEN_S = 8.0
@@ -74,7 +73,8 @@ class GivingWay:
             self._path = _path_to(stop, step, here, LOOKS_M + situation.separation_m)
             self._left = []
         end = Pose2D(stop.x, stop.y, 0.0, here.level)
-        walk = Approach(end, self._path, separation(here, stop), self._spot is not None)
+        is_waiting = self._spot is not None
+        walk = Approach(_point(here), end, self._path, separation(here, stop), is_waiting)
         if not self._must_wait(walk, view, situation, now):
             self._spot = None
         elif not self._may_stay(ROOM_M + situation.separation_m):

@@ -104,7 +104,8 @@ class PeopleKeeper:
             return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
         spot = None
         if spots is not None:
-            situation = Situation(spots, self._config.separation_m, stay_s, self._people_go_first)
+            metres, is_stopped = self._config.separation_m, self._yields(view)
+            situation = Situation(spots, metres, stay_s, self._people_go_first, is_stopped)
             spot = self._giving_way.spot(step, view, situation, self._now)
         if spot != self.wait_at:  # The body now heads elsewhere, which may be allowed.
             self.wait_at, self._stopped = spot, None

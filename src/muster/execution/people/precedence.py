@@ -24,6 +24,8 @@ ASIDE_M, LOOKS_M = 2.6, 4.5
 separation is added to both."""
 CLEARS_M = 1.0
 """[m] of a narrow place that a robot would rather finish than back out of."""
+ROOM_M = 1.15
+"""[m] that a waiting robot leaves to people, beyond the separation."""
 COURSE_S = 4.0
 """[s] for which a person is expected to walk straight on."""
 
@@ -38,12 +40,15 @@ class Situation:
     """For which it will work at its stop."""
     people_go_first: bool
     """Anybody who walks towards its path has precedence, as in an evacuation."""
+    is_stopped: bool
+    """The separation has kept it from walking for a while."""
 
 
 @dataclass(frozen=True)
 class Approach:
     """A robot's walk towards its next stop."""
 
+    here: complex
     stop: Pose2D
     path: list[complex]
     """The first metres, from where the robot is, or from where it began to wait."""
@@ -62,6 +67,7 @@ def first_person(people: PeopleTracks, walk: Approach, situation: Situation) -> 
         if (
             (stays and _has_stop(one, walk, situation))
             or _needs_passage(one, stays, walk, situation.spots)
+            or (stays and _is_too_near(one, walk, situation))
             or (stays and _would_be_trapped(one, walk, situation))
             or (situation.people_go_first and _heads_for_path(one, walk))
         ):
@@ -78,6 +84,17 @@ def course(person: Track) -> tuple[complex, complex]:
 def _has_stop(person: Track, walk: Approach, situation: Situation) -> bool:
     is_near = walk.is_waiting or walk.left_m <= ASIDE_M + situation.separation_m
     return is_near and abs(person.at - complex(walk.stop.x, walk.stop.y)) < IN_WAY_M
+
+
+def _is_too_near(person: Track, walk: Approach, situation: Situation) -> bool:
+    """Whether somebody has come up to a robot and stopped it, and so may be waiting for its spot.
+
+    The robot steps back a little further than this, so that it does not begin again at once.
+    """
+    if not (situation.separation_m and (situation.is_stopped or walk.is_waiting)):
+        return False
+    room_m = situation.separation_m + ROOM_M - STEP_M * (not walk.is_waiting)
+    return abs(person.at - walk.here) < room_m
 
 
 def _needs_passage(person: Track, stays: bool, walk: Approach, spots: Spots) -> bool:
