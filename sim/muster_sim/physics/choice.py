@@ -8,7 +8,6 @@ from __future__ import annotations
 from muster.runtime.simulators import GAZEBO, OWN_SCENE, require
 from muster_sim.physics.bullet import Bullet
 from muster_sim.physics.engine import Engine
-from muster_sim.physics.gazebo.engine import Gazebo
 from muster_sim.simulation_setup import Setup
 
 
@@ -18,5 +17,7 @@ def open_engine(setup: Setup, step_s: float) -> Engine:
     if setup.scene is not None:
         require(setup.simulator, OWN_SCENE)
     if setup.simulator == GAZEBO:
+        from muster_sim.physics.gazebo.engine import Gazebo  # It would delay PyBullet's start.
+
         return Gazebo(step_s, setup.with_window, setup.scene, setup.allows_network)
     return Bullet(step_s, setup.world if setup.with_window else None)
