@@ -98,7 +98,9 @@ class Reach:
             if covering := self.covering(goal):
                 return covering
             (metres, labels), spot = self._parts(rules), graph.spot_at.get(goal)
-            starts = graph.links(start, level)
+            starts = self._first_spots(start, level)
+            if not starts and (around := self.covering(start)) and around.dead_spot:
+                return around
             ends = graph.links(goal, level) if spot is None else (spot,)
             key = rules, frozenset(map(labels.item, ends))
             if not key[1].isdisjoint(map(labels.item, starts)):
@@ -110,6 +112,16 @@ class Reach:
             if (arc := graph.first_barred(metres, self._to_parts[key], starts)) is not None:
                 return self._obstructions[int(self._barred_by[arc])]
         return None
+
+    def _first_spots(self, start: complex, level: str) -> Sequence[int]:
+        """Return the spots that a walk may begin with. A body in a dead spot may only leave it."""
+        graph = self._graph
+        circles = [(x.line[0], x.room_m) for one in self._obstructions if (x := one.dead_spot)]
+        return [
+            spot
+            for spot in graph.links(start, level)
+            if not any(graph.enters_dead_spot((start, graph.spots[spot]), x) for x in circles)
+        ]
 
     def blocker_between(self, roadmap: Roadmap, a: Pose2D, b: Pose2D) -> Obstruction | None:
         """The same for a journey that may take the lifts which the roadmap prefers."""
