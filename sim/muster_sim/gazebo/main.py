@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import argparse
 import os
-import signal
 import sys
 import threading
 from collections.abc import Mapping
@@ -33,6 +32,7 @@ from muster.runtime.faults.failures import MEND, Failure
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
+from muster.runtime.processes.stop_signals import set_on_stop_signals
 from muster.runtime.simulators import BRIDGED, why_not
 from muster_sim.gazebo.articulated import walking_models
 from muster_sim.gazebo.bodies import GazeboBodies
@@ -77,8 +77,7 @@ def _run(
     gliding: Mapping[RobotId, str],
 ) -> None:
     stop = threading.Event()
-    for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, lambda *_: stop.set())
+    set_on_stop_signals(stop)
     # The bodies tell it the time: /clock would wake its threads at each step of Gazebo.
     no_clock = [Parameter('use_sim_time', value=False)]
     services = rclpy.create_node('services', namespace='sim', parameter_overrides=no_clock)

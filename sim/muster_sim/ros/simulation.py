@@ -11,7 +11,6 @@ show, have threads of theirs. Pictures are drawn when somebody wants them (camer
 from __future__ import annotations
 
 import contextlib
-import signal
 import sys
 import threading
 from pathlib import Path
@@ -21,6 +20,7 @@ from rclpy.signals import SignalHandlerOptions
 
 from muster.ros.base.executors import new_executor
 from muster.runtime.processes.mosquitto import simulated_port
+from muster.runtime.processes.stop_signals import set_on_stop_signals
 from muster_sim.film.reel import EVERY_TICKS, ReelWriter
 from muster_sim.process.physics_link import PhysicsEndedError, PhysicsLink
 from muster_sim.process.physics_messages import Frame
@@ -40,8 +40,7 @@ class Simulation:
 
     def __init__(self, setup: Setup, rate: float, film: Path | None = None) -> None:
         self._stop = threading.Event()
-        for number in (signal.SIGINT, signal.SIGTERM):
-            signal.signal(number, lambda *_: self._stop.set())
+        set_on_stop_signals(self._stop)
         self._loss: PhysicsEndedError | None = None
         self._link = PhysicsLink(setup, rate, may_fork=not setup.with_window)
         joints = max(map(len, self._link.ready.joint_names)) if len(setup.robots) <= FLEET else 0

@@ -167,6 +167,7 @@ class Timetable:
         late_s = self.store.arrays.plans['late_s']
         late_s[:] = 0.0
         late_s[numbers] = list(late.values())
+        now = float(now)  # For an integer, the kernel would be compiled again.
         self.store.run(order.retime, now, np.empty(len(late_s)), np.empty(len(late_s), np.int32))
 
     # Questions
