@@ -30,7 +30,7 @@ pytestmark = [
 ]
 
 GLIDING_IN_GAZEBO = (
-    *('blackout', 'crossing', 'detour', 'doors', 'low_battery', 'search', 'wifi'),
+    *('blackout', 'crossing', 'detour', 'doors', 'low_battery', 'search', 'steps', 'wifi'),
     'shop/scenario.yaml',
 )
 SHORT = """
