@@ -174,7 +174,7 @@ ACTIVITIES = (
     ),
     Row(
         Errand.IDLE,
-        lambda x: x.is_idle() or x.may_step_aside(),
+        Errands.may_idle,
         Errands.idle,
         reason_to_end=Errands.reason_to_end_idling,
     ),

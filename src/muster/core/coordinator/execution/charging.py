@@ -277,8 +277,9 @@ class Charging:
     @property
     def wanted_docks(self) -> list[Pose2D]:
         """The docks of which the robot needs one now; empty if it need not charge."""
-        docks = self._team.docks if self._is_hungry and self.docks.can_charge else ()
-        return [self._team.roadmap.places[dock] for dock in docks]
+        if not (self._is_hungry and self.docks.can_charge):
+            return []
+        return [self._team.roadmap.places[dock] for dock in self._team.docks]
 
     def reason_to_wait(self, task: Task) -> str:
         """Why the body must not begin a task of the schedule yet; empty when it may."""

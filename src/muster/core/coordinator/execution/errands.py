@@ -301,7 +301,14 @@ class Errands:
             return False
         return self.may_walk() and not self.state.reason_to_retire()
 
+    def may_idle(self) -> bool:
+        """Return whether the robot may walk anywhere while it has no work."""
+        if self._config.idle == 'stay' and self._config.people is None:
+            return False
+        return self.is_idle() or self.may_step_aside()
+
     def idle(self) -> Running | None:
+        """Return the walk to its waiting place, or else out of the way of people."""
         here = self.state.report.pose
         walk = self.idling.set_out(here) if self.is_idle() else None
         if (

@@ -308,7 +308,7 @@ class Performer:
         may_retreat = not self._config.radio.retreat_m or activities.may_retreat(self._errands)
         people_go_first = self._config.people is not None and self._errands.is_alarmed()
         self._way.permits = may_retreat, must_return, people_go_first
-        hold = self._stations.standstill(self.state.report.pose)
+        hold = self._stations.wait and self._stations.standstill(self.state.report.pose)
         self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease, hold)
         at_gate = self._gate.wait if self.state.running is not None else None
         self.waiting.tick(self._way.standstill or at_gate, now)
