@@ -100,7 +100,8 @@ def declare(node: Node, *parameters: Number | Switch | Text) -> None:
             node.declare_parameter(one.name, one.read(given), descriptor, ignore_override=True)
         except (ParameterException, TypeError, ValueError) as error:
             raise ConfigurationError(
-                f'{node.get_fully_qualified_name()}: parameter {one.name} is {given!r}: {error}'
+                f'{node.get_fully_qualified_name()}: parameter {one.name}: '
+                f'it cannot be {given!r}; {error}'
             ) from error
     numbers = {one.name: one for one in parameters if isinstance(one, Number)}
 
