@@ -134,7 +134,7 @@ def test_a_value_is_read_as_its_parameters_type(started):
 @pytest.mark.ros
 @pytest.mark.parametrize('given', ['rate_hz:=1', 'rate_hz:=.nan', 'rate_hz:=true', 'autostart:=2'])
 def test_a_wrong_value_is_a_configuration_error(started, given):
-    with pytest.raises(ConfigurationError, match=f'{given.partition(":")[0]} is .*: give'):
+    with pytest.raises(ConfigurationError, match=f'{given.partition(":")[0]}: .*; give'):
         started('-p', given)
 
 
