@@ -34,5 +34,5 @@ def test_the_referee_notices_a_reused_id_that_is_accepted(monkeypatch: pytest.Mo
     assert result.violation.startswith('I3 broken')
 
 
-def _accept(self: reception.Reception, request_id: str, reason: str) -> None:
+def _accept(self: reception.Reception, request_id: str, reason: str, code: str) -> None:
     self._outbox.reply(self._replica.ledger.answer_to(request_id))

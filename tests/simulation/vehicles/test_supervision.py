@@ -179,7 +179,7 @@ def test_a_pause_that_does_not_end_raises_an_alert():
 @pytest.mark.parametrize('why', ['paused', 'unconfirmed', 'waits for floor'])
 def test_a_long_wait_adds_few_action_states(why):
     team = Team(period_s=30.0)
-    team.yard.traffic.crowd.strives = lambda *_: None  # Its wait is not to end.
+    team.yard.traffic.crowd.strives = lambda *_, **__: None  # Its wait is not to end.
     team.yard.referee.bound_s = float('inf')
     if why == 'waits for floor':
         team.send('robot_1', 'n')
