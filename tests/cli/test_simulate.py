@@ -71,9 +71,7 @@ def test_seeds_that_are_none_are_refused(seeds):
 
 def test_a_failure_is_shrunk_and_can_be_repeated(monkeypatch):
     monkeypatch.setattr(Leader, 'has_lease', lambda self, now: True)
-    result = run(
-        '--group', 'consensus', '--seeds', '0', '--robots', '5', '--seconds', '10', '--forever'
-    )
+    result = run('--group', 'consensus', '--seeds', '0', '--robots', '5', '--forever')
     assert result.exit_code == ExitCode.FAILED
     assert 'an invariant was BROKEN' in result.stdout
     assert 'lease broken at' in result.stderr or 'fresh reads broken at' in result.stderr

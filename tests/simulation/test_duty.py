@@ -58,7 +58,7 @@ def check_pause(seed: int, squads: int, is_hold: bool) -> None:
 
 
 def test_a_robot_at_home_is_given_nothing(breadth) -> None:
-    for seed in range(breadth(2, soak=24)):
+    for seed in range(breadth(6, soak=24)):
         run = TeamRun(seed, 3, SECONDS, (HomeStay(8.0, 15.0, 'robot_1'),))
         ask_for_walks(run, 'robot_1', 1.0, 12.0, 28.0)
         result = run.run()
