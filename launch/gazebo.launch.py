@@ -80,8 +80,8 @@ ARGUMENTS = (
     DeclareLaunchArgument(
         'speed',
         default_value=str(SPEED),
-        description='The real-time factor while robots walk. With the bridge, lower it if they '
-        'fall by themselves.',
+        description='The real-time factor while robots walk, by default 0.5. With the bridge, '
+        'lower it if they fall by themselves.',
     ),
     DeclareLaunchArgument(
         'bridge',

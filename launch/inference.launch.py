@@ -19,7 +19,7 @@ ARGUMENTS = (
     DeclareLaunchArgument(
         'team', default_value='warehouse', description='Team file, or name of one in config/teams.'
     ),
-    DeclareLaunchArgument('robot', description='Whose models they are.'),
+    DeclareLaunchArgument('robot', description="The robot's name."),
     DeclareLaunchArgument(
         'ladder',
         default_value='',
@@ -43,7 +43,7 @@ ARGUMENTS = (
     DeclareLaunchArgument(
         'shares',
         default_value='false',
-        description='Robots of the squad answer questions for each other.',
+        description='Share inference within the squad.',
         choices=BOOLEAN,
     ),
     DeclareLaunchArgument(

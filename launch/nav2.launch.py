@@ -43,11 +43,13 @@ ARGUMENTS = (
     DeclareLaunchArgument(
         'release',
         default_value='humble' if os.environ.get('ROS_DISTRO') == 'humble' else 'jazzy',
-        description='The ROS release whose Nav2 is installed.',
+        description='Nav2 release: humble if ROS_DISTRO says so, and otherwise jazzy.',
         choices=RELEASES,
     ),
     DeclareLaunchArgument(
-        'nav2_parameters', default_value='', description="Parameters that win over the example's."
+        'nav2_parameters',
+        default_value='',
+        description='Parameter file that overrides config/nav2.',
     ),
     DeclareLaunchArgument(
         'map_topic', default_value='map', description='The map; /map for one that robots share.'

@@ -33,18 +33,17 @@ ARGUMENTS = (
     DeclareLaunchArgument(
         'data',
         default_value='',
-        description="Folder for the robots' logs of consensus; empty means a new one: simulated "
-        'time begins anew, and so should the ledger.',
+        description='Data folder; empty means a new one, because simulated time begins anew.',
     ),
-    DeclareLaunchArgument('seed', default_value='0', description='Of the world.'),
+    DeclareLaunchArgument('seed', default_value='0', description='Random seed of the world.'),
     DeclareLaunchArgument(
         'rate', default_value='1.0', description='Simulated seconds per second.'
     ),
     DeclareLaunchArgument(
         'detector',
         default_value='',
-        description='Ladder file by which each robot looks at its pictures, shared over its '
-        'squad; empty means that the simulator looks for all.',
+        description='Ladder that each robot runs on its images and shares with its squad; '
+        'empty means one detector in the simulator.',
     ),
     DeclareLaunchArgument(
         'gui',

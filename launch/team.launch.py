@@ -43,12 +43,12 @@ ARGUMENTS = (
     DeclareLaunchArgument(
         'join',
         default_value='',
-        description='Members, with spaces between, through which the robot joins a team at work.',
+        description='Space-separated members through which the robot joins a running team.',
     ),
     DeclareLaunchArgument(
         'data',
         default_value=str(Path(os.environ.get('ROS_HOME', '~/.ros')).expanduser() / 'muster'),
-        description="Folder for the robots' logs of consensus. It must outlive a reboot.",
+        description='Data folder, by default ~/.ros/muster. It must survive reboots.',
     ),
     DeclareLaunchArgument(
         'use_sim_time',
@@ -57,7 +57,7 @@ ARGUMENTS = (
         choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
-        'parameters', default_value='', description="ROS parameters that win over muster's own."
+        'parameters', default_value='', description='File of ROS parameters for the nodes.'
     ),
     DeclareLaunchArgument(
         'namespace',
@@ -67,7 +67,7 @@ ARGUMENTS = (
     DeclareLaunchArgument(
         'nav2',
         default_value='false',
-        description='Nav2 brings the robots to places.',
+        description='Every skill walks by Nav2.',
         choices=BOOLEAN,
     ),
     DeclareLaunchArgument(
@@ -78,7 +78,7 @@ ARGUMENTS = (
     DeclareLaunchArgument(
         'body',
         default_value='none',
-        description='Also start the body node for this make of robot.',
+        description='Also start the body node for unitree_g1 or booster_t1.',
         choices=['none', *BODIES],
     ),
     DeclareLaunchArgument(
@@ -95,7 +95,7 @@ ARGUMENTS = (
     DeclareLaunchArgument(
         'dashboard',
         default_value='false',
-        description="Serve the operators' web page and the HTTP API on this computer too.",
+        description='Also serve the dashboard and the HTTP API, on port 6878.',
         choices=BOOLEAN,
     ),
     DeclareLaunchArgument(

@@ -12,7 +12,7 @@ from collections.abc import Iterable
 import pytest
 import yaml
 
-from muster.ros.base.parameters import Number, Switch
+from muster.ros.base.parameters import Number, Switch, Text
 from muster.ros.coordinator import coordinator_node
 from muster.ros.skills import skills_node
 from muster_sim import simulation_setup
@@ -32,6 +32,8 @@ def declared_by(values: Iterable[object]) -> Declared:
             found[one.name] = (f'{one.default:g}', f'{one.least:g} to {one.most:g}')
         elif isinstance(one, Switch):
             found[one.name] = (str(one.default).lower(), '')
+        elif isinstance(one, Text):
+            found[one.name] = (f'`{one.default}`' if one.default else '', '')
     return found
 
 

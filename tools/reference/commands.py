@@ -41,6 +41,11 @@ def describe_common_options() -> str:
     return _table(list(_common()))
 
 
+def describe_options(context: click.Context) -> str:
+    """All options of one command."""
+    return _table(_options(context))
+
+
 @functools.cache
 def _commands() -> list[list[click.Context]]:
     """Every command under all its names, with the main name first."""

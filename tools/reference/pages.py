@@ -16,7 +16,15 @@ from reference.commands import PAGES, describe_commands, describe_common_options
 from reference.failures import describe_failures
 from reference.fields import MODELS, anchor, describe_fields
 from reference.interfaces import describe_actions, describe_messages, describe_services
+from reference.metrics import describe_metrics
 from reference.operations import describe_operations, describe_refusals
+from reference.processes import (
+    LAUNCH_FILES,
+    describe_launch_arguments,
+    describe_parameters,
+    describe_robot_options,
+    describe_simulator_options,
+)
 from reference.python_api import describe_client, describe_skill_interface, describe_virtual_team
 from reference.recovery import describe_recovery
 from reference.routes import describe_routes
@@ -36,6 +44,17 @@ PARTS: dict[str, Callable[[], str]] = {
     'actions': describe_actions,
     **{f'commands-{page}': partial(describe_commands, page) for page in PAGES},
     'common-options': describe_common_options,
+    **{
+        f'launch-{file.name.partition(".")[0]}': partial(describe_launch_arguments, file)
+        for file in LAUNCH_FILES
+    },
+    'robot-options': describe_robot_options,
+    'simulator-options': describe_simulator_options,
+    **{
+        f'parameters-{node}': partial(describe_parameters, node)
+        for node in ('coordinator', 'skills', 'body')
+    },
+    'metrics': describe_metrics,
     'operations': describe_operations,
     'refusals': describe_refusals,
     'routes': describe_routes,
