@@ -26,7 +26,7 @@ lab.md#test-that-each-body-stops: lab.md#3-test-that-each-body-stops
 lab.md#start-and-locate: lab.md#4-start-and-locate
 lab.md#first-walk: lab.md#5-first-walk
 lab.md#mixed-ros-distributions: deploying.md#mixed-ros-distributions
-traffic.md#generated-sites: traffic.md#in-virtual-time
+traffic.md#generated-sites: contributing/index.md#how-the-guarantees-are-tested
 consensus.md#verification: contributing/index.md#how-consensus-is-tested
 sites.md#docks: guides/batteries.md#1-mark-the-docks
 tutorial.md#install: tutorial.md#1-install
@@ -50,3 +50,10 @@ security.md#revoke-a-robot: guides/network.md#revoke-a-robot
 backup.md#restore-a-team: maintenance.md#restore-a-team
 backup.md#make-a-backup: backup.md#what-a-backup-holds
 simulation.md#gazebo: gazebo.md
+membership.md#orders: membership.md#tasks-across-squads
+membership.md#auctions-between-squads: membership.md#tasks-across-squads
+membership.md#leaving: maintenance.md#remove-or-replace-a-robot
+allocation.md#queues-at-a-place: allocation.md#costs
+allocation.md#long-backlogs: reference/limits.md#long-backlogs
+allocation.md#robots-that-are-held-up: allocation.md#replanning
+traffic.md#in-virtual-time: contributing/index.md#how-the-guarantees-are-tested

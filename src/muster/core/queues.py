@@ -19,6 +19,12 @@ change of leader, the count of overtakes begins again at stations and dead ends.
 A robot that holds a zone, but has stood before it for 20 s because a teammate is in the way, goes
 to the back of the queue. That teammate may need the zone in order to leave. A robot that waits for
 the cabin or a door keeps its turn.
+
+A robot has the priority and the deadline of its task. On its way to a dock, home or an evacuation
+place, it has the highest priority.
+
+Among equals, the robot that arrived first is served. At the entrance of a deep dead end, the age
+of the task counts instead.
 """
 
 from __future__ import annotations

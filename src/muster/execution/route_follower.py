@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Steers a body along the line that it holds."""
+"""Steers a body along the line that it holds.
+
+While the executor steers, it stops for anything that `neighbours` shows on the route. After 2 s
+the skill steers for a while, to get round that thing. Waiting for a teammate uses no retry and
+fails no task.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""`muster estop`: stop robots where they are, and let them go on."""
+"""`muster estop`: stop robots where they are, and let them go on.
+
+A witness has no body. `muster estop --all` does not wait for one that is switched off.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,27 @@
 The arithmetic is `muster.core.allocation.timing`; here are the problem's own terms in and named
 results out. The leader's search, the robots' bids, the consensus without a leader and the
 explanations all stand on these functions, so that no two of them ever disagree on a price.
+
+A schedule must meet these constraints:
+
+- Capabilities, quantities: The robot must meet those of the skill, task and role in its current
+  health mode.
+- Route: One must exist over open lanes.
+- Time window: Every hard deadline in the schedule holds, with durations at their
+  `duration_quantile`.
+- Precedence: A robot sets out after all predecessors have finished.
+- Common start: Coalition members and `starts_with` tasks start together on distinct robots; all
+  are planned or none.
+- Energy: A dock must stay reachable with `battery_reserve` left; charging stops are inserted as
+  needed.
+- Docks: One robot at a time. A bid includes the wait for a dock as a cost, and the robot does
+  shorter tasks meanwhile. The leader's plan also counts the stops that other robots have planned.
+  Under a plug-in, a robot refuses a task if it could not wait for the charge that the task needs.
+- Capacity: At most `schedule_capacity` tasks besides the current one.
+
+A task with an earliest start is offered a minute before that time, so a robot with a longer walk
+arrives late. An idle robot walks there ahead of time. It does not if the task is at a dock, in a
+zone or tied to other tasks, or if the team is paused or has no leader.
 """
 
 from __future__ import annotations

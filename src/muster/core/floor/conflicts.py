@@ -1,7 +1,16 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The test behind every grant: whether some floor keeps its distance from that of other robots."""
+"""The test behind every grant: whether some floor keeps its distance from that of other robots.
+
+Three rules take a silent robot to stand. They wait until its bound on time has passed, which a new
+leader counts afresh for a retreat.
+
+- `floor clear`: The record is only marked, and the floor stays held.
+- The exceptions for `neighbours`: Nobody enters its floor. Where retreats or crossings are on,
+  nobody walks without a leader.
+- A lost robot's zone goes to the next: That robot gets no floor into the zone.
+"""
 
 from __future__ import annotations
 

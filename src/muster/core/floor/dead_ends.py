@@ -4,6 +4,11 @@
 """Finds the places that lie deep in a dead end with one lane.
 
 Nobody can pass a robot there, so each visitor must walk in and out again before the next enters.
+
+Deep in a dead end, each visitor must walk out before the next enters, so a queue takes minutes. A
+task there stays `AWARDED` until shortly before its turn, and its robot does other work meanwhile.
+Missions, urgent tasks and tasks with partners, tools or a deadline begin at once, and queue on the
+floor.
 """
 
 from __future__ import annotations

@@ -5,6 +5,11 @@
 
 Corridors, halls, doors, stations and docks are all spots and moves. Two of them conflict if bodies
 on both could touch. Levels lie side by side in one plane, and no move joins two of them.
+
+muster lays *spots* along the lanes and in up to two rows beside them, and joins them by short
+*moves*. Moves obey the directions, speed limits and closures of the lanes beside them. They cut
+corners, but do not join parts of the site that the lanes leave apart. Each robot reports the areas
+and restrictions that apply to it, and its plans obey exactly those.
 """
 
 from __future__ import annotations

@@ -1,7 +1,18 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The floor of one robot. Only `reservations` writes these fields."""
+"""The floor of one robot. Only `reservations` writes these fields.
+
+A strip says where the centre of a body may be. Each robot also reports how far its body reaches
+beyond that, and the ledger records both.
+
+- An upright robot: Its strip, widened by its own radius.
+- A fallen robot: A circle with the radius `height_m`, because nobody knows which way it lies.
+  Floor that others were granted there is recalled. A robot that stands within the circle may walk
+  out of it.
+- Two robots with one load: Both strips, the track between them, and every position that the load
+  can take.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,12 @@
 To add a command or change a rule of the ledger, append a member to `Feature` and ask
 `LedgerState.all_have` before proposing the command or applying the rule. The answer changes at one
 entry of the log, on every replica alike, and never back. docs/membership.md has the reasoning.
+
+Each robot's heartbeats list the ledger features that its release supports, and the roster records
+them. A squad reports the features that all its robots support. When every robot supports a
+feature, the team's leader enables it with one ledger entry, and the squads copy that entry. No
+robot uses the feature before then. The ledger's rules depend only on that entry and not on the
+roster, because a leader of an older release would drop the roster's record from its snapshots.
 """
 
 from __future__ import annotations

@@ -5,6 +5,14 @@
 
 A ledger that forgets nothing grows with every task that was ever done, and with it snapshots,
 lists of tasks, and the time that a new leader takes to tell them.
+
+The leader removes tasks that ended more than ten minutes ago, except the newest 500 and those that
+open tasks depend on. The archives keep them, and `--after` may still name them, because the ledger
+remembers the newest 20,000 that failed or were cancelled. Removal is a log entry, so replicas with
+different settings cannot diverge.
+
+A request id is recognised for `request_days`, for at most 250,000 requests about tasks and 20,000
+others. A report that only renews a station's state is neither counted nor archived.
 """
 
 from __future__ import annotations

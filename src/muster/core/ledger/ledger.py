@@ -8,6 +8,10 @@ same state.
 applies it. A command that no longer fits (an attempt that is over, a robot that is gone) changes
 nothing, so commands may be repeated freely. That, with `attempt` growing at every award, is what
 makes retries safe.
+
+A new leader starts from the ledger alone. Robots and clients repeat whatever its predecessor had
+not committed. The entries that record a task's start are batched, so `EXECUTING` can appear up to
+0.7 s late.
 """
 
 from __future__ import annotations

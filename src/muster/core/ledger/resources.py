@@ -12,6 +12,13 @@ whatever its robot had.
 
 Where several groups share resources, one ledger has the queues: that at the top. The ledgers
 beneath hold what their robots have asked for, and follow its word (docs/resources.md).
+
+A robot that waits for tools may do a task that needs neither tools nor partners, and keeps its
+place. If its turn comes meanwhile, the tools wait for that one task, which is progress too. Tasks
+with tools are exclusive, so a tool passes on only when its last user has certainly stopped.
+
+As a backstop, the ledger checks the wait-for graph on each change. If it finds a cycle, it cancels
+the newest wait and reports `circle_broken`.
 """
 
 from __future__ import annotations

@@ -5,6 +5,17 @@
 
 A lease runs from *before* the heartbeat that the leader acknowledges was sent, on the robot's own
 steady clock, so it is never longer than the robot thinks, however slow the network is.
+
+The proof in docs/leases.md needs each vote to report when its voter last followed a leader. These
+special cases preserve that:
+
+- The old leader votes: It counts as its own follower until it stepped down.
+- A voter restarted: It reports having followed a leader until its start.
+- Pre-votes: They bind nobody and are ignored.
+- A vote has no duration: Zero is assumed, which is always safe.
+- Membership changed: Under joint consensus, configurations one step apart share a voter. If they
+  are further apart, an intermediate step was committed after *q*, and one of the new leader's
+  voters took part and reports that.
 """
 
 from __future__ import annotations

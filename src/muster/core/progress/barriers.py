@@ -8,6 +8,15 @@ then tries again. The barrier is forgotten when a robot has passed it, or none h
 
 If a robot has already turned away from one late door or lift, the times of `building_fault` apply
 at the next. A robot that works with a partner returns its task at least 4 s before `alert_s`.
+
+A robot keeps its task if the team file has it ask for help when it is `stuck` or `out_of_retries`.
+If there is no leader, or if the obstacle lies neither on a lane nor on the goal, the attempt goes
+on until `fail_s`.
+
+An obstacle that keeps an idle robot in somebody's way becomes a barrier too.
+
+The alert stays until a robot has passed the barrier, or until none has met it for long. After a
+change of leader or site, the team must find its barriers again.
 """
 
 from __future__ import annotations

@@ -5,6 +5,10 @@
 
 A body that wants to walk makes progress by reaching floor that it has not paced yet. A body that
 works on the spot makes progress when its skill reports more than ever before.
+
+A robot that walks makes progress when it reaches new floor, so pacing up and down does not count.
+A robot that works on the spot makes progress when its skill reports more `progress` than before. A
+skill may stand to work anywhere on its path.
 """
 
 from __future__ import annotations

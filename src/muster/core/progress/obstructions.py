@@ -1,7 +1,21 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What one robot knows of what blocks the floor, for its bids and its own work."""
+"""What one robot knows of what blocks the floor, for its bids and its own work.
+
+A robot is an *obstruction* when it will not move by itself. A robot that cannot move at all counts
+as one after `teammate.reroute_s`. A robot that waits for something else counts as one from the
+moment that its alert is raised.
+
+1. The monitor finds the robots to which obstructions leave no route. A robot that senses its
+   neighbours first tries for 10 s to get past a silent one. Such a robot leaves its queued tasks
+   to others.
+2. At `give_back_s`, the robot gives back its running task and sets down its load. On its way to a
+   dock, it tries another.
+3. All robots learn of that obstruction. None bids for a task that it has no route for, and the
+   task's wait names the blocker.
+4. The tasks are awarded again as soon as the obstruction moves, or its floor is cleared.
+"""
 
 from __future__ import annotations
 

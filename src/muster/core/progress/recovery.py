@@ -1,7 +1,18 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The recovery table: what the team does about each root cause of a standstill, and when."""
+"""The recovery table: what the team does about each root cause of a standstill, and when.
+
+The times are seconds by which a wait is overdue. A working lift is expected to take its longest
+journey, from `wait_s` and `travel_s` in the world file, both to come and for the ride. Work is
+expected to take twice its estimate, with an overrun of 20 to 120 s. Other waits count from their
+start.
+
+The file is refused unless each time is at least 10 s, and the steps keep their order. `reroute_s`
+must be at least 4 s shorter than `give_back_s`. Both `give_back_s` and `alert_s` must be at least
+4 s shorter than `fail_s`. Each robot reroutes and fails by its own table, also without a leader.
+The other steps follow the leader's.
+"""
 
 from __future__ import annotations
 

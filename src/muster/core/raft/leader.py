@@ -5,6 +5,10 @@
 hand over.
 
 An object of this class lives from an election to its end, and ends by `RaftNode` dropping it.
+
+A leader whose write has waited 1 s hands over to a voter with a much faster disk. Election
+timeouts grow with the time that a vote takes to write, so elections end even if all disks are
+slow.
 """
 
 from __future__ import annotations

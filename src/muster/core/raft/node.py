@@ -8,6 +8,16 @@ Durability is asynchronous: `term`, `voted_for` and the log are ahead of the dis
 and `persisted`. Whatever promises something about them (votes, requests for votes,
 acknowledgements of entries) waits in `Durability` until the disk has caught up; a leader's entries
 go out at once, because a leader counts itself only when it is durable (section 10.2.1).
+
+Beyond basic Raft, with the sections of Ongaro's thesis:
+
+- Elections: Pre-vote, so a returning robot disturbs nobody. Followers with a live leader refuse to
+  vote. A leader steps down when answers from a majority stop arriving. 4.2.3, 6.2, 9.6.
+- Leadership transfer: A leader that is unfit, low on battery or has a stalled disk hands over to
+  an up-to-date follower. 3.10.
+- Replication: Pipelined with flow control. The commit index travels with the next append, or after
+  5 ms. 3.5, 10.2.
+- Snapshots: Sent in checksummed, resumable pieces. 5.
 """
 
 from __future__ import annotations

@@ -8,6 +8,9 @@ squads can do. So robots that stand near each other belong together, but a squad
 is a poor one if the next has three.
 
 Pure functions of their arguments, the same on every robot.
+
+With several squads, a witness that names none joins the smallest squad with an even number of
+members.
 """
 
 from __future__ import annotations

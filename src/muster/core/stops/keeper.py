@@ -9,6 +9,21 @@ each step of the `Host`, a driver must
 1. hold the body while `is_stopped`, before the body uses any new lease or floor;
 2. store `known` if it is another object than before, and start the next process with it;
 3. record what `take_notes` returns.
+
+Where the order of a stop and a release is in doubt, the stop wins, and you release once more:
+
+- A release ends no stop that none of its hearers knew, such as one from the other side of a
+  partition.
+- A released robot stops again if it hears the operator's own stop again. End a waiting `muster
+  estop` before you release.
+- A member remembers 2,048 ended stops and releases. A robot that was switched off while stopped,
+  and has missed more than that, brings its stop back.
+- When very many stops are open, they are folded into one new stop of the same robots.
+- A robot whose `stops.json` is damaged starts stopped.
+
+In a team with `operators`, a robot enters a release when it has verified the signature. It
+releases itself, or everybody if the signed request was for all. Teammates believe it because of
+the team key, which such a team must have.
 """
 
 from __future__ import annotations

@@ -1,7 +1,29 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What clients say in an `EstopRequest` beyond its fields. Robots up to release 0.5 ignore it."""
+"""What clients say in an `EstopRequest` beyond its fields. Robots up to release 0.5 ignore it.
+
+A release from an operator ends only the stops that a member knew before the release was ordered,
+and before the member first heard of it. The member can tell that time within two bounds. Each copy
+of the request states its age, which gives the latest possible time. The client also sends back a
+reading of the member's clock, which gives the earliest. If a stop lies between the two, the member
+asks again.
+
+No rule compares the clocks of two computers. After a restart, stored stops count as learned when
+`stops.json` was last written.
+
+A release that says nothing of its age counts as ordered when a member first hears of it. That
+applies to the `estop` service, and to clients up to 0.5.
+
+A publisher on `/team/estop` has these options:
+
+- Mean all robots, although a copy names only some: End the `request_id` with `.all-robots`.
+- State the age of an unsigned release: Set `challenge` to `age_ms=250`.
+- Allow for delays in the network: Use `ReleaseAge` of `muster.core.stops.requests` for
+  `challenge`, and give it the answers whose `request_id` ends in `#clock`.
+- Ask whether a stop is committed: Repeat it with `?` before each name, or with the one name `?`
+  for all. If it is, members answer with `#committed` after the `request_id`, and no `robot`.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,10 @@
 A skill that was on its way somewhere finds its route from wherever the retreat ends. Any other
 stays suspended until the body is back, and so does a later step that names no place of its own.
 The walk is the robot's own `go_to`, under the attempt's lease and all rules of the site.
+
+A person who drives the body chooses its new place. If a site change has moved the place that a
+step inherits, the attempt ends before that step. A site change is refused while it would move a
+stop of a robot that is crossing.
 """
 
 from __future__ import annotations

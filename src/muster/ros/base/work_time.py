@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A node's reading of work time (`muster.core.work_clock`)."""
+"""A node's reading of work time (`muster.core.work_clock`).
+
+Whatever waits for a body uses *work time*, which is the same clock except that it keeps pace with
+a slow simulator.
+"""
 
 from __future__ import annotations
 

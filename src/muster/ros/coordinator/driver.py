@@ -6,6 +6,11 @@
 A driver lives from the configuration of the node to its cleanup. It converts what arrives into
 events, steps the machine, and performs the effects in the order given. The log is synced on a
 thread of its own, whose outcome comes back through the executor.
+
+Events are received messages, completed writes, operator requests and reports from the body. A
+*driver* performs the resulting effects in order: writes, body commands, events for operators, and
+last the messages to peers. No peer can thus act on a committed entry before its event is
+published.
 """
 
 from __future__ import annotations

@@ -5,6 +5,9 @@
 
 A fault of the archive raises an alert and stops nothing else. Records wait in a bounded queue
 until the file can be used again.
+
+Each write of the archive rewrites several pages of the disk. Events therefore wait for up to 30 s
+to be written together, and after a crash the log gives them again.
 """
 
 from __future__ import annotations

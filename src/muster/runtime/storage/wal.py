@@ -16,6 +16,12 @@ A log is a folder of segments (`00000001.wal`, ...; see wal_format.py) with thes
   pages that it could not write, so a later sync that succeeds would prove nothing. For the same
   reason opening a log writes again what nothing vouches for: it may have been read from memory
   only.
+
+A checkpoint compacts the log. It is a single frame at the start of a new segment, holding the
+incarnation, snapshot, term, vote and all later entries. Older segments are deleted only when it is
+durable. There is no separate snapshot file that could disagree with the log: recovery starts at
+the newest complete checkpoint. A large ledger is encoded over many steps, so that heartbeats go on
+meanwhile.
 """
 
 from __future__ import annotations

@@ -10,6 +10,12 @@ Earlier rows outrank later ones. Three rules read the table:
 3. A body begins no retreat while a row above `RETREAT` is wanted.
 
 Suspended work keeps its row, and resumes through `gate`.
+
+A robot whose battery is nearly empty first goes on with a running `once` step, for as long as one
+more percentage point of charge lasts.
+
+A robot begins no retreat while a row above `RETREAT` applies. The walk out of a marked area goes
+on during a hold, because the robot could otherwise never hear that the hold has ended.
 """
 
 from __future__ import annotations

@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""An idle robot walks out of a teammate's way when the traffic controller asks it to."""
+"""An idle robot walks out of a teammate's way when the traffic controller asks it to.
+
+An idle robot stays where it is until another robot's route needs its spot. It then walks to a
+place of `kind: parking` if one is near, and otherwise to the nearest spot where it blocks no lane.
+The walk is shown as the task `make_way@ROBOT`. The team needs the `go_to` skill for this.
+"""
 
 from __future__ import annotations
 

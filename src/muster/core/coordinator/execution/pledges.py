@@ -8,6 +8,16 @@ trade is being agreed, two bodies could be at it (invariant I1). So whoever says
 leaves its tasks alone until it knows that the trade is over: the ledger shows it, or the leader
 says that it is settled, or an entry of a later term has been applied. After such an entry no entry
 of the earlier term can come any more.
+
+The steps of a trade:
+
+1. The leader asks every affected robot.
+2. A robot refuses if it has started a task it would lose, is unfit, or finds that a new task costs
+   over `stability_s` more than the leader assumed. Otherwise it promises not to start the tasks it
+   would lose.
+3. If all agree, one entry moves all tasks, provided that each is unstarted and still has the
+   agreed attempt, and each receiver is present. Otherwise the entry changes nothing.
+4. A refusal or `bid_timeout_s` of silence aborts the trade.
 """
 
 from __future__ import annotations

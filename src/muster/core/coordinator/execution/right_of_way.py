@@ -15,6 +15,12 @@ back when its body has said that it is outside, and knows that it may not enter 
 
 A robot may find itself in a zone that is not its own: it was started there, or was lost and comes
 back. It stands still, and is the next to have it, before all that wait outside.
+
+A robot returns a zone when its body has reported both that it is outside and that it has seen the
+withdrawal of permission. The first report alone could be older than the permission.
+
+A robot that finds itself in a zone it does not hold, for example after a restart, stands still and
+moves to the front of the zone's queue. A holder that has not yet entered yields to it.
 """
 
 from __future__ import annotations

@@ -10,6 +10,18 @@ that the others take: then all of them are planned again, in one auction.
 Robots may also be full of tasks that wait for one that nobody has, because it failed and they have
 no room for it: then they make some. Likewise, urgent tasks displace others from full
 schedules.
+
+A change of circumstances reassigns these tasks:
+
+- A robot is lost, restarts or becomes unfit: All of its tasks.
+- A robot loses capabilities or charge, or a lane closes: Those it can no longer do.
+- A robot falls behind: Those that would miss a hard deadline by more than 3 s.
+- A robot is held up: Its queued tasks.
+- Full schedules all wait for an unassigned predecessor: The last queued tasks, to make room.
+- A `--critical` task loses a robot: That task, to the auction's runner-up without a new auction.
+
+A robot that keeps failing attempts, or returning the same task, backs off for 1 to 30 s. Otherwise
+it would look idle and win the task forever.
 """
 
 from __future__ import annotations

@@ -14,6 +14,9 @@ anybody lives who knows of it. Exclusive tasks need an authority that no robot h
 An attempt made here has the number that the ledger would give to the next one. So a leader that
 awards just that to the robot finds it at work already, and no skill server takes an older attempt
 for it.
+
+A robot starts a task once all reachable robots have agreed for a second. Separate partitions may
+do the same task. A robot that has been silent for 3 s loses the tasks that it won.
 """
 
 from __future__ import annotations

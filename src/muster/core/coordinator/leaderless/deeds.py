@@ -6,6 +6,10 @@
 Work that is not exclusive may be done twice by robots that cannot hear each other. When they can
 again, the ledger says whose result counts, and stops whoever is still at it. This is the account
 that the robot gives of it, once, when everything it did is settled.
+
+Results stay in the robot's log until a leader records them. The first recorded result counts, and
+any robot still working on that task stops. A result for a task that was amended or cancelled
+meanwhile is discarded. Each robot reports the outcome in a `reconciled` event.
 """
 
 from __future__ import annotations

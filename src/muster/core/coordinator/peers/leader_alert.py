@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Tells operators who leads a squad, and raises an alert while nobody does."""
+"""Tells operators who leads a squad, and raises an alert while nobody does.
+
+The alert `no_leader` names the robots to switch on. A robot knows only the voters of the time when
+it last ran, so that list may change as more robots start.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,19 @@ and who is lost, sees robots off, and has the right ones vote.
 
 What is noted is in the ledger (`members`, `roster`) and in the log's membership; this object
 remembers nothing that a next leader would need.
+
+The first leader writes the team file's robots into the ledger. From then on, the ledger defines
+membership. Each robot reports changes to its own capabilities.
+
+- Voters. Three to seven robots vote, an odd number where possible; in a smaller team all do. The
+  rest are learners. A voter silent for `seat_patience_s` is replaced by an up-to-date learner, or
+  the group shrinks by two voters, but only if that improves fault tolerance. The leader makes one
+  change at a time, by joint consensus.
+- Joining. The leader checks the newcomer's name and safety parameters, admits it and tells it the
+  current log position. The newcomer neither votes nor stands for election until it reaches that
+  position, because an earlier robot of its name may have made promises.
+- Leaving. Only an operator removes a robot, since a silent one may return. A successor under the
+  same name starts at a much higher incarnation, so old messages are never attributed to it.
 """
 
 from __future__ import annotations

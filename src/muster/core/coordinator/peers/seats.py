@@ -11,6 +11,9 @@ the log, and a change of voters is work.
 
 Pure planning. That a change is safe whenever it comes, and that there is one at a time, is seen to
 by `muster.core.raft` (joint consensus).
+
+A witness is a member without a body. In messages it has `is_fit` false and the `unfit_reason` `is
+a witness, and has no body`.
 """
 
 from __future__ import annotations

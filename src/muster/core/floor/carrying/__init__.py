@@ -20,5 +20,8 @@ Routes use the same spots as those of single robots, so a load may be refused wh
 carriers could pass. While a skill steers round an obstacle, the load keeps clear of other robots
 but is not checked against walls.
 
+Two robots lift a load only when they hold the floor between them. The controller plans one route
+for both, on which the follower walks in the leader's track. A pair walks forwards only.
+
 Imports only `core.floor`, and what that may import.
 """

@@ -5,6 +5,19 @@
 
 That ledger holds what should be. What is, the squads report; so whoever leads above tells each of
 them the difference, and has nothing to remember.
+
+Only robots move; ledgers are never merged. The parent's ledger records where each robot should be,
+and its leader sends each squad the difference from what the squads report. No leader has to
+remember a move in progress.
+
+- Told: Old squad's ledger. Takes no work, returns unstarted tasks, loses its vote.
+- Freed: Old squad's ledger. Holds no task, vote or resource; applies to the new squad.
+- Moved: Its own log, in one write. Belongs to the new squad only.
+- Forgotten: Old squad's ledger. Confirmed by the new squad.
+
+No task runs twice: the robot holds nothing when freed, its body is idle when it moves, and it
+needs a new lease afterwards. It loses its vote before it is freed, so no majority depends on a
+departing robot. The last robot is freed when no task remains, and the empty squad is dissolved.
 """
 
 from __future__ import annotations

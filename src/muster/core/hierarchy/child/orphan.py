@@ -8,6 +8,18 @@ that its squad has let go, where it is to belong. Once it is told which squad ta
 applies there like any robot that joins a team at work (`Applicant`), or begins that squad if it is
 to be its first. Until then it stays what it is, a robot with nothing to do in its present squad;
 so it can lose its way, or its life, at any step, and begin again.
+
+The steps:
+
+1. A robot without authority asks the parent whether its squad still exists.
+2. Once the squad is recorded as lost and its robots have asked for `dissolve_after_s`, the parent
+   commits its dissolution. Silence alone never dissolves a squad, and another squad must be
+   working.
+3. The parent names the smallest squad, which the robot joins like any newcomer. After any failure
+   on the way, it asks again.
+4. With its body idle, the robot replaces its log by one checkpoint that names the new squad. It is
+   silent until that write is durable, so after a crash it belongs to exactly one of the two
+   squads.
 """
 
 from __future__ import annotations

@@ -12,6 +12,8 @@ full squad takes an urgent task, and returns what that displaces.
 
 The parent asks for prices for at most 48 tasks, highest priorities first. A squad returns a task
 that it cannot place within 3 s.
+
+Predecessors, deadlines and closed lanes work across squads.
 """
 
 from __future__ import annotations

@@ -13,6 +13,9 @@ The ledger keeps the name until a robot joins under it, so a robot that was swit
 learns that it has left. A squad whose last robot has left is dissolved, and another squad of the
 same parent admits robots that name it. If that parent has no robots either, a newcomer's team file
 must name another squad.
+
+A dismissed robot hands over its votes in every group. The ledger keeps its name, so a robot that
+was switched off learns that it has left.
 """
 
 from __future__ import annotations

@@ -6,6 +6,19 @@
 The ledger has the queues; this brings into it what the units' robots ask for, and tells each unit
 how its robots stand whenever that has changed. If there is a group above, the queues are further
 up, and this ledger is one on the way.
+
+With several squads, the queues are in the top ledger, which outlives any squad. A robot proceeds
+only when its own squad has committed that ledger's decision. The top ledger passes a resource on
+in only two cases:
+
+- The squad reports that the reservation has ended. Reservation numbers are never reused and an
+  ended reservation never returns, so the report stays true even if it is late or comes from a
+  deposed leader. A leader whose ledger does not yet know the number reports nothing.
+- The squad is lost, so all its leases have expired. It gets no new lease until its ledger has
+  dropped the reservation.
+
+Decisions from the parent carry their term and log index, and squads ignore older ones. A deposed
+leader cannot undo its successor's decision.
 """
 
 from __future__ import annotations

@@ -6,6 +6,11 @@
 Team time is divided into periods. Among tasks of one priority, those that have waited for more
 whole periods go first. Tasks of one period age together, so a planner may still order them freely.
 The rank follows from the ledger alone, and is the same for a robot and for any leader.
+
+A robot still does other tasks while the old one waits for a tool, a station, a turn, a charge or
+another robot.
+
+A task with a deadline ranks with the oldest tasks, until its deadline is one period past.
 """
 
 from __future__ import annotations

@@ -5,6 +5,11 @@
 
 A short backlog is taken whole. Of a long one, a step takes the oldest, the most urgent and the
 newest tasks. A window passes over the rest, so that tasks which nobody can do hide no others.
+
+With more than 512 waiting tasks, an auction considers the 128 oldest, the 128 most urgent and the
+128 newest, and searches 1,024 more for some that can begin. A task in the middle is therefore
+found late if all those before it cannot be done. The limits say what still takes longer with a
+backlog.
 """
 
 from __future__ import annotations

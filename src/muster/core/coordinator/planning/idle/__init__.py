@@ -25,5 +25,19 @@ takes 90 % of the time that charging leaves. The emptiest robot then charges ear
 others will not queue, to 80 % at most. Only urgent tasks, deadlines and work with partners go
 before that.
 
+Idle robots wait at the parking places, or spots beside the lanes, with the shortest expected walk
+to the next orders. Those that are not needed keep off the lanes, and sit down if they can. They
+still bid.
+
+In a lull, idle robots charge early. In a busy team, the emptiest robot charges early enough that
+the others will not queue.
+
+The leader only advises. Each robot still guards its own battery, and asks for docks and floor as
+usual.
+
+An idle robot may walk to a waiting place. Such a walk has the lowest priority on the floor, and
+any task ends it. A robot that is then asked to make room, or that cannot reach its place, stays
+where it is. Nobody walks during a pause or without a leader.
+
 May import `planning`, `base` and `core.demand`.
 """
