@@ -101,7 +101,6 @@ nav:
           - Loads: loads.md
           - Stations: stations.md
           - Machines and other equipment: equipment.md
-          - Rounds and other jobs: jobs.md
       - Robots:
           - Drivers, computers and DDS: deploying.md
           - Real bodies: bodies.md
@@ -162,6 +161,5 @@ nav:
       - Progress: progress.md
   - Contribute:
       - contributing/index.md
-      - The protocol between robots: contributing/protocol.md
       - Simulated shifts: shifts.md
       - Mutants: reference/mutants.md

@@ -12,6 +12,9 @@ A step is one tick of 20 ms, at any rate of the policies. Nothing here knows ROS
 the wall clock: the same setup and the same calls give the same bits, in any process.
 `stepSimulation` holds Python's interpreter lock, so whoever has other things to do runs this in a
 process of its own (physics_process.py). Many worlds for training are in batch.py.
+
+A saved state is valid only in its own process, and restoring replaces the world's parts, so always
+reach them through the world.
 """
 
 from __future__ import annotations

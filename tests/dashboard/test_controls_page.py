@@ -138,7 +138,7 @@ def test_the_page_works_behind_nginx_as_the_manual_configures_it(browser, tmp_pa
         probe.bind(('127.0.0.1', 0))
         port = probe.getsockname()[1]
     url = f'http://127.0.0.1:{port}/robots/'
-    manual = (Path(__file__).parents[2] / 'docs/security.md').read_text()
+    manual = (Path(__file__).parents[2] / 'docs/guides/network.md').read_text()
     with PageStage(public_url=url) as stage, contextlib.ExitStack() as stack:
         location = 'location /robots/' + manual.split('location /robots/')[1].partition('```')[0]
         kinds = ('client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi')

@@ -34,7 +34,7 @@ SAMPLES = {
     'docs/guides/robot.md': 1,  # test_own_robot.py
     'docs/guides/models.md': 3,  # test_guides.py, like the next two
     'docs/guides/skill.md': 2,
-    'docs/guides/software.md': 1,
+    'docs/guides/software.md': 2,
     'docs/allocators.md': 1,  # dispatch/test_allocators.py
     'docs/extending.md': 6,  # the last two: test_own_cost.py
     'docs/cameras.md': 1,

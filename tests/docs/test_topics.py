@@ -5,15 +5,16 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 
-from muster.core.coordinator.base.wire import KINDS
+from muster.core.coordinator.base import wire
 from muster.ros.base import names, qos
 from muster_sim.ros.robot_port import TOPICS
 
-from .pages import DOCS, REFERENCE, table, unquoted
+from .pages import REFERENCE, table, unquoted
 
 PAGE = REFERENCE / 'topics.md'
 SERVICES = {
@@ -83,9 +84,7 @@ def test_qualities_of_service_are_those_described() -> None:
 
 
 def test_every_kind_of_envelope_is_described_and_no_other() -> None:
-    rows = table(DOCS / 'contributing/protocol.md', 'Kinds of envelopes')
-    described = {unquoted(row['kind']): unquoted(row['message']) for row in rows}
-    assert described == {kind: message.__name__ for kind, message in KINDS.items()}
+    assert set(re.findall(r'^- `([\w.]+)`: ', wire.__doc__ or '', re.M)) == set(wire.KINDS)
 
 
 def test_every_service_is_described() -> None:

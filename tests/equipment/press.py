@@ -25,7 +25,7 @@ class Press:
         with socket.create_server(('127.0.0.1', 0)) as free:
             self.port = free.getsockname()[1]
         (folder / 'password').write_text(f'{PASSWORD}\n')
-        manual = (Path(__file__).parents[2] / 'docs/equipment.md').read_text()
+        manual = (Path(__file__).parents[2] / 'docs/guides/machine.md').read_text()
         command = manual[manual.index('openssl req') :].partition('```')[0]
         subprocess.run(['sh', '-c', command], cwd=folder, check=True, capture_output=True)
 

@@ -1,7 +1,14 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The query parameters of the API, and the bodies that `muster.client.models` does not have."""
+"""The query parameters of the API, and the bodies that `muster.client.models` does not have.
+
+A stop is written as for the client. Unknown fields are errors, also in a batch.
+
+A request with another deadline or earliest start is a different request. If both times have
+fractional seconds, however, they are not compared. A program can therefore compute `time.time() +
+600` again when it retries.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Every operation of the API: its path, types and role, and the client call that it makes."""
+"""Every operation of the API: its path, types and role, and the client call that it makes.
+
+An `Idempotency-Key` is valid on every robot's server, and different operators' keys do not
+collide: the request id is `NAME/KEY`, or `NAME//KEY` if the key has a slash.
+"""
 
 from __future__ import annotations
 

@@ -4,6 +4,8 @@
 """An alert is about one subject, and is identified by its code and that subject.
 
 A robot publishes one message for each code (`Warn`). Its causes become one alert each.
+
+Beyond 32 subjects of one code, one alert stands for the rest.
 """
 
 from __future__ import annotations

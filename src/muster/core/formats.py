@@ -5,6 +5,18 @@
 
 Data without a version was written by release 0.1.0 and has version 1. To change a format, raise
 its version here, migrate older data in its reader, and add a sample to `tests/formats/samples`.
+
+The formats and their migrations:
+
+- Log and checkpoints, version 3. A log in format 2 continues in a new segment when the robot first
+  starts; a kill at any point loses nothing.
+- Ledger snapshot, version 2. Fields that version 1 lacks are empty.
+- Operators file, version 2. It is rewritten atomically at the next change.
+- Archive, version 2. Tables for labels and events are added when the robot starts.
+- Site and result stores, version 1. A folder without `format.json` gets one when the robot starts.
+- All others have version 1: key files, the signer list, the webhooks file, recordings, event logs,
+  the model store, YAML files, `located.json`, `stops.json`, learning records, campaign results,
+  backups and `generation.json`.
 """
 
 from __future__ import annotations

@@ -1,7 +1,15 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Rules about a mission's steps that the ledger, the planner and the robots share."""
+"""Rules about a mission's steps that the ledger, the planner and the robots share.
+
+Steps of missions have these further rules.
+
+- Pauses and gaps in the radio do not count towards a skill's `timeout_s`. A `confirm` step that
+  times out is not retried.
+- Vehicles take only steps with `stops`, `parameters`, `duration_s` and `restart_from`, and a
+  timeout on `confirm`.
+"""
 
 from __future__ import annotations
 

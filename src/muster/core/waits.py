@@ -5,6 +5,10 @@
 
 The code that decides on a wait makes a `Wait`. Every text about it is derived from that value, and
 nothing reads those texts again.
+
+A robot's `since` is when that kind and blocker began. A task's is when it was last submitted,
+awarded or started, or when help was requested. A skill states a wait of its own with
+`SkillStep().waiting(Wait(WaitKind.INPUT, 'the scale'))`.
 """
 
 from __future__ import annotations

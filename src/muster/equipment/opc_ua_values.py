@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Converts between plain values and those of OPC UA."""
+"""Converts between plain values and those of OPC UA.
+
+`$number` starts again at the beginning when it outgrows its node's type. It skips 0, and any value
+that its nodes still hold.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,25 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Runs the links of one member, or tries their equipment once."""
+"""Runs the links of one member, or tries their equipment once.
+
+One link serves each station, and is named in its value `_link`. It reads up to four times a
+second. Its report replaces a state that an operator has set, and counts for the equipment file's
+`valid_s`, which is 15 s by default.
+
+- The link's robot dies or loses its radio: Another link takes over after half to three quarters of
+  `valid_s`, and reads how an open command has ended.
+- No link is left: The station becomes `unknown` after `valid_s`.
+- The server restarts, or refuses the login: The station is `unknown`, with the reason, and all
+  links keep trying.
+- The controller goes to STOP, and keeps its values: With `life`, the station is `unknown`. Without
+  it, a dropped load stays counted until `count` changes or a person reports the station.
+- A value has bad or uncertain quality: The state is `unknown`, an entry of `values` is `null`, and
+  no command starts or ends on it.
+- The server refuses a write, or a parameter does not fit: The step fails.
+- A write gets no answer, or the link dies just before it: It is not repeated. After `timeout_s` an
+  alert asks a person to decide, unless the equipment shows the end first.
+"""
 
 from __future__ import annotations
 

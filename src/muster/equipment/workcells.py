@@ -6,6 +6,9 @@
 RMF repeats a request until it has a result, and relies on the workcell to remember its id. A
 workcell that restarts would then work twice, so here a request is repeated only if the file allows
 it. Every member listens for results, and therefore has them when it takes over.
+
+An idle workcell is `ready`, and an offline one is `faulty`. One that works for somebody else, or
+is silent for 6 s, is `unknown`.
 """
 
 from __future__ import annotations

@@ -5,6 +5,8 @@
 
 Open-RMF's supervisors never end a session by themselves. Ending one lets a door close or a lift
 leave, so the team does it only where the traffic controller knows that no body can be.
+
+Sessions also stay while the team has no leader, or a member that does not reserve floor.
 """
 
 from __future__ import annotations

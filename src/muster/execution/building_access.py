@@ -7,6 +7,13 @@ The skill shows its path. Doors that the path crosses are asked to open, and the
 before them until they have. Two poses of the path on different levels are a lift ride: once the
 team has leased the lift to this robot, the cabin is called, entered, sent and left. A body
 does not stay in a lift that is out of service, nor in the door of one that is not open for it.
+
+If a lift is overdue, the team takes another for two minutes, or the work goes back and waits.
+
+A ride always ends at the level that it was going to, even if its task is changed or cancelled. The
+robot then walks out, and sets its load down outside the cabin. If the robot's pose jumps to over
+2.5 m outside the shaft, it gives its task back. It then stands until you run `muster locate`,
+unless the pose returns during the ride.
 """
 
 from __future__ import annotations

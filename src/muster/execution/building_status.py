@@ -15,6 +15,18 @@ A state is unknown for these causes.
   of its stops, or its motion is unknown.
 - Contradictory: Within 1.2 s it is reported open, shut and open again, or open on two levels. It
   counts again when its states have agreed for 2 s.
+
+A lift that Open-RMF reports in fire, emergency or offline mode is out of service. Its robot ends
+the session, calls no more, and reports the lift as an obstacle, so that the team takes another.
+Only a report of the human or the AGV mode ends that.
+
+A robot in the cabin walks out as soon as the doors open on any level. One that waits outside gives
+its task back after 30 s.
+
+The robot leaves only on floor that it holds, so it stays where it is without a leader or under an
+emergency stop. `/building/state` has no modes: with such a controller, a robot backs out of the
+door of a lift that is no longer open for it, but goes on calling. A lift's mode starts no
+evacuation.
 """
 
 from __future__ import annotations

@@ -9,6 +9,10 @@ gets time to find another way.
 
 A robot that is unfit for this reason tries again after 30 s. That wait doubles with each failure,
 up to 10 minutes.
+
+A fault of `cmd_vel`, motion or frames raises the alert `driver_fault`. A robot that became unfit
+because it did not move takes work again when it moves, when its driver restarts, or when its
+emergency stop is released. It also tries again by itself, at growing intervals.
 """
 
 from __future__ import annotations

@@ -1,7 +1,16 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What a skill has found out, and how that gets from the body to the coordinator."""
+"""What a skill has found out, and how that gets from the body to the coordinator.
+
+- One step may give 2 KiB of values, and 8 files of 16 MB in all. More fails the attempt, as does a
+  disk that refuses them.
+- A task has the result of its last attempt, also if that failed. A mission has those of all its
+  steps, as in `step_2.view.jpg`.
+- Three robots keep each file for `archive_days`, which must be above 0. If its maker is lost
+  before the first copy, only the values remain.
+- Work that was done without a leader has no result.
+"""
 
 from __future__ import annotations
 

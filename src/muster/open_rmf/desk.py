@@ -8,6 +8,9 @@ for what `hear` and `answered` return, and sends what it finds in `outbox`.
 
 RMF's tools leave old requests latched. During its first 10 s, the adapter therefore refuses
 requests older than 60 s, and ignores those older than 10 minutes.
+
+With `--beside-dispatcher`, task ids begin with the fleet's name, as in `humanoids.task_0001`, and
+a bare id gets no answer.
 """
 
 from __future__ import annotations

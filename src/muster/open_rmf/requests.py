@@ -1,7 +1,28 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""From a request of RMF's task API to one that a team understands."""
+"""From a request of RMF's task API to one that a team understands.
+
+RMF's requests become the following.
+
+- `patrol`, `go_to_place`: `go_to`. It becomes a mission if it has more than 8 places, or more than
+  the team allows for `go_to`.
+- `orientation`: A `go_to` step with the parameter `yaw`.
+- `delivery`; `pickup` and `dropoff`: `carry_parcel`, one trip for each item. With other activities
+  between them, `pick` and `drop`.
+- `perform_action`, `clean`: The skill of that name at the preceding place, with the description as
+  parameters. The action `confirm` waits for a confirmation.
+- `compose`: A mission, unless it is one skill. Its `on_cancel` must be the same in all phases.
+- `robot_task_request`: A task for that robot, whose name is matched in lower case.
+- `cancel_task_request`, `kill_task_request`: Cancellation.
+- `interrupt_task_request`, `resume_task_request`: Interruption; a task has at most one, with the
+  token `interruption`.
+
+A `sku` is the name of a load. If a request has no `sku`, or asks for several items with the same
+one, the robot takes whatever lies at the pickup place. An action's duration estimate becomes its
+`duration_s`, except for the 60 s that RMF's scripts always send. Earliest start, labels and
+requester carry over; priorities 0 and 1 become 100 and 200.
+"""
 
 from __future__ import annotations
 

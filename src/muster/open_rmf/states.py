@@ -5,6 +5,11 @@
 
 RMF counts milliseconds since 1970. Times are those of the team's node clock, as RMF does it too: a
 simulated team has its tasks shown as of that year.
+
+All the team's tasks and robots are reported on `task_state_update`, `task_log_update` and
+`fleet_state_update`, with a phase for each step and the states `queued`, `standby` (interrupted),
+`underway`, `completed`, `failed` and `canceled`. With `rmf_fleet_msgs` installed, robots are also
+on `/fleet_states`.
 """
 
 from __future__ import annotations

@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Takes robots off the network in virtual time, by where their bodies truly are."""
+"""Takes robots off the network in virtual time, by where their bodies truly are.
+
+A robot without radio hears no teammate, request or stop, but still reaches doors and lifts. With
+physics, its ROS services and its link to an MQTT broker also keep working. A run fails if its body
+exceeds the bounds of docs/radio.md.
+"""
 
 from __future__ import annotations
 

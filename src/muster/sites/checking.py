@@ -4,6 +4,51 @@
 """Checks a scenario, team, world, ladder or importable file, with the files that it names.
 
 Nothing is started. Checking goes on after an error wherever the rest can still be read.
+
+The findings, by their `rule` and severity:
+
+- `invalid`, `bad_number`: error. The file cannot be read, or has an unusable value.
+- `lane_blocked`, `place_blocked`: error. In a wall, a box or an obstacle of the map.
+- `narrow_opening`: error. A lane passes a gap of less than 0.8 m.
+- `stacked_places`: error. Places share a position and a level; a warning if a lane joins them.
+- `unreachable`, `no_way_out`: error. Lanes, directions and lifts give no route there, or back.
+- `dock_in_zone`: error. A charging robot would block a zone.
+- `cannot_charge`, `cannot_sit`, `too_few_docks`: warning. The settings for batteries are only half
+  made, or the docks cannot supply the team.
+- `vehicle_stranded`: warning. A commanded vehicle cannot drive from its home to its charger and
+  back, or has no lane at one of them.
+- `broker_access`: warning. This computer lacks paho-mqtt or a file for the broker, or a password
+  would travel without TLS.
+- `start_blocked`, `start_off_roadmap`, `starts_overlap`: error. A robot cannot start there.
+- `task_impossible`: error. No robot has the capabilities, or a route that the lasting rules allow.
+- `cut_off`: warning. An area or a restriction, or all of them together, leave no way to and from
+  the places named.
+- `rule_over`: warning. An area will never be in force again.
+- `restriction_short`: warning. A restricted lane is too short to have floor of its own, so only
+  routes avoid it.
+- `no_radio`: warning. A start, home or dock lies in an area without radio, or a squad is too small
+  to keep its leader during a crossing.
+- `nobody_admitted`, `start_forbidden`: warning. A restriction admits no robot of the team; a rule
+  forbids a robot's start or home.
+- `lane_cramped`, `place_cramped`: warning. Within 0.4 m of something solid.
+- `starts_close`: warning. Two robots start nearer than planned routes keep apart, 1 m with the
+  default `body`.
+- `tight_opening`: warning. A robot only just fits an opening. The message gives its width and the
+  pose accuracy that it needs.
+- `body_too_wide`: warning. A robot is too large for every way from its start to the places named.
+- `few_waiting_spots`: warning. A part of the site has too little room for the team.
+- `no_evacuation_place`: warning. From some places, no evacuation place or parking place can be
+  reached without a lift. It is checked once the world has no errors.
+- `robot_model`: error. A robot model does not fit its description, gait or policies.
+- `unguarded_command`: warning. A machine's command cannot be withdrawn, or has no `done`.
+- `no_walking_policy`: warning. A `dynamic` robot's model has no policy.
+- `team_too_large`: warning. The team has more robots than one leader serves.
+- `skill_unusable`: warning. No robot has what a skill requires.
+- `left_out`: warning. An import omits this.
+
+A mission's check gives the line of a wrong place, station, skill or condition, and of a command,
+parameter or value that the equipment file lacks. In a scenario's `requests` these are warnings,
+because it may be meant to show a refusal.
 """
 
 from __future__ import annotations

@@ -1,7 +1,21 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Checks a ladder file. Rungs that have a sample or take pictures are tried, on the CPU."""
+"""Checks a ladder file. Rungs that have a sample or take pictures are tried, on the CPU.
+
+The findings:
+
+- Error: A rung cannot take the preprocessed picture or the sample, or the decoder cannot read its
+  outputs.
+- Error: `neighbours` names no label, or a topic's name is invalid or is that of another kind of
+  topic.
+- Warning: The camera needs positions and has no `mount`, so it depends on tf.
+- Warning: A rung is slower than its deadline, or its results grow too old for `max_age_s`.
+- Warning: Several robots read one absolute topic.
+
+In a team file, mistakes in a ladder that takes no pictures are warnings. A valid topic on which
+nobody publishes shows only on the robot, as an alert.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A simulated team that a test drives, and breaks on purpose."""
+"""A simulated team that a test drives, and breaks on purpose.
+
+A wait without a timeout, such as an event stream, runs the clock as fast as the computer can.
+`transport(rate=10)` limits that to ten simulated seconds in a real one.
+"""
 
 from __future__ import annotations
 

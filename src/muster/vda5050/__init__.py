@@ -30,5 +30,13 @@ Of a watched vehicle, muster also reads `visualization`, and the orders of the o
 therefore knows a release before the vehicle reports it, even if the vehicle's state has no node
 positions.
 
+The versions differ as follows.
+
+- `2.0`: A parameter that is an object is sent as JSON text.
+- `2.1`: The vehicle of `vda5050-sdk` 0.2.0 fails on a second action in a row at the node where it
+  stands.
+- `3.0`: Zones and requests are not used. An action in the state `RETRIABLE` counts as failed.
+  `clearInstantActions` is sent when ten have gathered.
+
 May import `runtime` and `core`.
 """

@@ -5,6 +5,14 @@
 
 They are those of the world's `layout`. Without one, a node is named like its place, an edge like
 its two nodes, and a map like its level.
+
+With a layout, orders keep its ids after a place is renamed in the editor. Vehicles drive only on
+its edges; lanes that you add are for humanoids. A curved edge is sent as one edge without its
+trajectory, which the vehicle knows from the layout.
+
+A map has the name of its level, unless the vehicle's `maps` gives another. On a site with one
+level, it is the map that the vehicle reports. An order that begins between two places has a first
+node of its own, `ORDER-start`.
 """
 
 from __future__ import annotations

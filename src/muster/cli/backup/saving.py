@@ -4,6 +4,13 @@
 """Reads a running team into a backup. It only reads, so it needs neither keys nor a signature.
 
 The ledger comes first and fixes the moment. Later records of the archives are left out.
+
+A result file or an archive that no robot in reach can give causes a warning, and `--json` lists it
+under `missing`. If the ledger, all archives or the present site cannot be read, the command fails.
+
+A backup only reads, so it needs no key or signature. The file is a ZIP archive, which only its
+owner may read and which is not encrypted. Its `manifest.json` has the format's version and the
+SHA-256 of every other member.
 """
 
 from __future__ import annotations

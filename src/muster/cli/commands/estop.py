@@ -3,7 +3,7 @@
 
 """`muster estop`: stop robots where they are, and let them go on.
 
-A witness has no body. `muster estop --all` does not wait for one that is switched off.
+`muster estop --all` does not wait for a witness that is switched off.
 """
 
 from __future__ import annotations

@@ -1,7 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Writes tasks as CSV, in which no text is taken for a formula."""
+"""Writes tasks as CSV, in which no text is taken for a formula.
+
+Text that a spreadsheet would run as a formula gets a leading apostrophe.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,16 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Reads an order list, and gives each order a request id that is the same on every run."""
+"""Reads an order list, and gives each order a request id that is the same on every run.
+
+Any other column becomes a label. A heading that looks like a misspelling of a known one is an
+error, and `--ignore-column` skips a column. Numbers may have a decimal comma. Ambiguous values
+such as `1,500` and `01/02/2027` are read in the format that the file's other cells use, and are
+refused if no other cell settles it.
+
+An `.xlsx` workbook needs exactly one visible sheet with a `kind` column. Formulas count by their
+saved results, and hidden rows are read too.
+"""
 
 from __future__ import annotations
 

@@ -3,8 +3,8 @@
 
 """The test behind every grant: whether some floor keeps its distance from that of other robots.
 
-Three rules take a silent robot to stand. They wait until its bound on time has passed, which a new
-leader counts afresh for a retreat.
+Three rules assume that a silent robot stands. They apply only once its time for a retreat or a
+crossing has passed, which a new leader counts afresh for a retreat. Until then:
 
 - `floor clear`: The record is only marked, and the floor stays held.
 - The exceptions for `neighbours`: Nobody enters its floor. Where retreats or crossings are on,

@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What the traffic controller knows of radio coverage: marked areas, and dead spots."""
+"""What the traffic controller knows of radio coverage: marked areas, and dead spots.
+
+If a robot falls silent while it walks, teammates keep `dead_spot_m` from the place. This ends when
+the robot is heard, or its floor is cleared and it cannot be moving any more. The radius ends at
+racks and walls.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,10 @@
 A fault that is foreseen (`Limit.within_s`) counts like one that is there, so work and leadership
 can be handed over before anything has failed. What nobody tells of is no fault, unless the tree
 says so: a robot without a thermometer is not hot.
+
+A leader hands over its role if it enters `LIMP` or `SAFE_HOLD`, or loses all its capabilities. A
+prediction follows the last minute's trend. On `/diagnostics`, `<robot>: health` is at least a
+warning while the robot is stopped, or unfit for any other reason.
 """
 
 from __future__ import annotations

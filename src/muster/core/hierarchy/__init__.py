@@ -6,8 +6,7 @@
 The parent's ledger says which tasks each squad holds. The parent's leader repeats each change to
 that list until the squad has committed it, and the squad repeats the results of tasks until the
 parent has them. A new leader on either side starts from the two ledgers, so a lost message or
-leader loses no task. Attempt numbers keep growing when a task changes squads, so fencing works
-across squads. They fit three levels, which is about 2,000 robots.
+leader loses no task.
 
 May import the rest of the core. Inside: host > parent | child > base.
 """

@@ -5,6 +5,12 @@
 
 The team went on after the backup. So what was asked for and what had ended is kept, and nothing is
 kept about who was where, held what or did what at that moment.
+
+A mission resumes from the step that the backup recorded. Its remaining `once` steps and commands
+may have run since, so each raises `outcome_unknown` first: answer `done`, or `repeat` if it has
+not run. Tasks that set out together, and the parts of a hand-over, resume together. A cancellation
+has its usual effects: a begun mission runs its `on_cancel` steps, and successors fail unless you
+amend them.
 """
 
 from __future__ import annotations

@@ -12,6 +12,9 @@ part counts, so a short cut does not pass for speed. Energy counts only if the b
 changed four times during the task. The records stay in `DATA/ROBOT/learning/records.json` through
 restarts. A new robot starts from the team's model. If the file is damaged, the robot logs the
 cause, keeps the file as `records.damaged-N.json` and also starts from the team's model.
+
+A robot learns from its recent tasks, except missions, coalitions, and tasks that failed or were
+disturbed. Its records survive a restart, and a new robot starts from the team's model.
 """
 
 from __future__ import annotations

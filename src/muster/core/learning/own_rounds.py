@@ -8,6 +8,9 @@ which fetches the files and computes outside the coordinator.
 
 Robots without data, or whose last step failed, do not count towards a quorum. The first version
 also waits up to ten minutes for robots that have not yet said how many examples they have.
+
+An average and a vote each wait for more than half of the robots, with at least half of the known
+examples.
 """
 
 from __future__ import annotations

@@ -6,6 +6,16 @@
 A pause is a ledger value that each robot checks before starting anything. The leader keeps
 awarding tasks meanwhile, so the plan is ready on resume. The value is numbered, so a late message
 cannot end a newer pause.
+
+After a shutdown:
+
+- Work resumes by itself when most of the robots that are on have restarted. Witnesses are not
+  counted. A restart after a crash does not count either. A pause that an operator has ordered
+  stays in force.
+- Robots that are still off 15 minutes after work has resumed raise their alerts, and may lose
+  their votes. A robot that has found no leader 15 minutes after its start raises `no_leader`.
+- A robot that was already off does not know of the shutdown. Switch it on last, or it raises
+  `no_leader`.
 """
 
 from __future__ import annotations

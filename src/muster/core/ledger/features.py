@@ -12,6 +12,21 @@ them. A squad reports the features that all its robots support. When every robot
 feature, the team's leader enables it with one ledger entry, and the squads copy that entry. No
 robot uses the feature before then. The ledger's rules depend only on that entry and not on the
 roster, because a leader of an older release would drop the roster's record from its snapshots.
+
+While a robot of release 0.1 is a member, a team differs as follows.
+
+- Missions, schedules, labels, named robots: A 0.2 leader refuses these requests. A 0.1 leader
+  mistakes their fields (`_muster`) for a parameter of the skill, so finish the upgrade before you
+  send any. The Open-RMF adapter resubmits a refused mission in a form that the team accepts.
+- Aisles: Robots do not reserve them.
+- Learning: It has not started.
+- Request ids: Only the newest 5,000 are remembered.
+- Urgent tasks: A 0.1 robot does not bid when its schedule is full, and does not interrupt a task.
+- Trades between squads: A squad with a 0.1 leader does not take part.
+- Shared inference: A 0.1 robot gets only requests that came through `infer`, not through
+  `infer_tensors`.
+- Envelopes: They carry protocol version 1, which 0.1 requires, and version 2 afterwards. Release
+  0.2 accepts both.
 """
 
 from __future__ import annotations

@@ -17,8 +17,7 @@ A robot that waits for tools may do a task that needs neither tools nor partners
 place. If its turn comes meanwhile, the tools wait for that one task, which is progress too. Tasks
 with tools are exclusive, so a tool passes on only when its last user has certainly stopped.
 
-As a backstop, the ledger checks the wait-for graph on each change. If it finds a cycle, it cancels
-the newest wait and reports `circle_broken`.
+A broken circle is reported as `circle_broken`.
 """
 
 from __future__ import annotations

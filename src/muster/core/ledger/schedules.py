@@ -5,6 +5,20 @@
 
 The leader works out when a schedule is due. The ledger takes an occurrence only if it follows the
 last one that it has, so each makes one task, whichever leaders propose it.
+
+Schedules keep these rules.
+
+- An interval begins when the schedule is set. Setting the schedule again with the same times does
+  not restart the interval.
+- An occurrence that is more than 60 s late is *missed*, as after a power cut. The team creates a
+  single task for all missed occurrences, or none with `--skip-missed`, and reports them with the
+  event `schedule_missed`.
+- `--cron` also takes macros such as `@daily`, and ranges that wrap around, such as `fri-mon`.
+- Daylight saving time is handled as by Debian's cron. If the clock change skips a fixed time, the
+  task is due at the change. If it repeats a fixed time, the task is due only once. An expression
+  with `*` as its hour follows elapsed time.
+- Tasks are made even while the team is paused or busy. An occurrence that `--skip-if-open` leaves
+  out causes the event `schedule_skipped`.
 """
 
 from __future__ import annotations

@@ -1,7 +1,18 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Records corrections of team time, and has every section of the ledger follow them."""
+"""Records corrections of team time, and has every section of the ledger follow them.
+
+A correction has these effects:
+
+- History and request ids are kept, and skipped time does not count as their age.
+- A time that was given as a duration, and a schedule with an interval, keep their wait.
+- A date stays, except that a deadline moves with a correction that would pass it.
+- A cron schedule treats skipped occurrences as missed, unless team time was before 2020. After a
+  step back of more than a day, it goes on from the new time.
+
+Time during which the whole team was off counts towards a wait.
+"""
 
 from __future__ import annotations
 

@@ -14,8 +14,8 @@ special cases preserve that:
 - Pre-votes: They bind nobody and are ignored.
 - A vote has no duration: Zero is assumed, which is always safe.
 - Membership changed: Under joint consensus, configurations one step apart share a voter. If they
-  are further apart, an intermediate step was committed after *q*, and one of the new leader's
-  voters took part and reports that.
+  are further apart, an intermediate step was committed after the old leader's last confirmed
+  message, and one of the new leader's voters took part and reports that.
 """
 
 from __future__ import annotations

@@ -10,12 +10,10 @@ when that one can have had a quorum behind it, and leases are over `lease_s` aft
 After a long time without a leader all leases have expired. A new leader still waits half of
 `release_wait_s`, and at least `detection_s`, for robots to report.
 
-A robot that keeps a task through a gap in the radio:
-
-The waits above are lower bounds, so a leader may wait longer. A robot asks for that in its
-heartbeats, and a squad in its reports. Each ledger records the request for later leaders. A
-request that is lost, or unknown to a leader of an older release, costs work but not safety. The
-same goes for a wrong notice that a process has ended.
+A leader may wait longer than `release_wait_s`, so that a robot keeps its task through a gap in the
+radio. A robot asks for that in its heartbeats, and a squad in its reports. Each ledger records the
+request for later leaders. A request that is lost, or unknown to a leader of an older release,
+costs work but not safety. The same goes for a wrong notice that a process has ended.
 """
 
 from __future__ import annotations

@@ -1,7 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Operations with which people answer robots: alerts and requests for help."""
+"""Operations with which people answer robots: alerts and requests for help.
+
+To drive over HTTP after `take`, post `{"vx": 0.3, "vy": 0, "wz": 0, "ticket": "..."}` to
+`/robots/{robot}/drive`, again 50 ms after each answer. Every answer has the `ticket` for the next
+command. A command without it stops the robot, so begin and end with one. Never repeat a command.
+The status is 409 while the robot may not be driven, also for a moment after `take`.
+"""
 
 from __future__ import annotations
 

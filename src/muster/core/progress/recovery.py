@@ -8,10 +8,10 @@ journey, from `wait_s` and `travel_s` in the world file, both to come and for th
 expected to take twice its estimate, with an overrun of 20 to 120 s. Other waits count from their
 start.
 
-The file is refused unless each time is at least 10 s, and the steps keep their order. `reroute_s`
-must be at least 4 s shorter than `give_back_s`. Both `give_back_s` and `alert_s` must be at least
-4 s shorter than `fail_s`. Each robot reroutes and fails by its own table, also without a leader.
-The other steps follow the leader's.
+A team file that changes the table is refused unless each time is at least 10 s, and the steps keep
+their order. `reroute_s` must be at least 4 s shorter than `give_back_s`. Both `give_back_s` and
+`alert_s` must be at least 4 s shorter than `fail_s`. Each robot reroutes and fails by its own
+table, also without a leader. The other steps follow the leader's.
 """
 
 from __future__ import annotations

@@ -12,12 +12,13 @@ go out at once, because a leader counts itself only when it is durable (section 
 Beyond basic Raft, with the sections of Ongaro's thesis:
 
 - Elections: Pre-vote, so a returning robot disturbs nobody. Followers with a live leader refuse to
-  vote. A leader steps down when answers from a majority stop arriving. 4.2.3, 6.2, 9.6.
+  vote. A leader steps down when answers from a majority stop arriving. See sections 4.2.3, 6.2 and
+  9.6.
 - Leadership transfer: A leader that is unfit, low on battery or has a stalled disk hands over to
-  an up-to-date follower. 3.10.
+  an up-to-date follower. See section 3.10.
 - Replication: Pipelined with flow control. The commit index travels with the next append, or after
-  5 ms. 3.5, 10.2.
-- Snapshots: Sent in checksummed, resumable pieces. 5.
+  5 ms. See sections 3.5 and 10.2.
+- Snapshots: Sent in checksummed, resumable pieces. See chapter 5.
 """
 
 from __future__ import annotations

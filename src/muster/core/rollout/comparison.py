@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Compares two models by their outputs. The ladder builder and the roll-out gates both use it."""
+"""Compares two models by their outputs. The ladder builder and the roll-out gates both use it.
+
+A ladder with a `decoder` is compared by its results, so a version may change its resolution, its
+preprocessing or the order of its labels. DETR's raw outputs are decoded first, at a score of 0.5,
+unless `compare` gives one of them another measure.
+"""
 
 from __future__ import annotations
 

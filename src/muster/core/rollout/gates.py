@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Compares a new version with the old one on the same requests, and judges the gates."""
+"""Compares a new version with the old one on the same requests, and judges the gates.
+
+A fallback rung that has changed must pass the gates of bad outputs and disagreement too. Changed
+preprocessing, or a changed decoder, changes every rung. A rung with a new name is compared with
+the old version's outputs.
+"""
 
 from __future__ import annotations
 

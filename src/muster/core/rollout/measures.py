@@ -31,6 +31,19 @@ Small channels, such as idle wrists, share the noise of large ones. The smaller 
 more relative error it is therefore allowed. For example, one that is 50 times smaller than the
 largest fails only from an error of 80 %. A small channel whose error looks like that noise is
 ignored, unless it has become zero, stopped varying or changed its sign.
+
+The measures:
+
+- `channels`, the default for floats: the relative RMS error of the worst channel.
+- `regions`, for depth images, masks and logits: the error of the worst region.
+- `actions`, for joint targets: the error of the worst joint, over its standard deviation.
+- `detections`: the share of lost or invented boxes in the worst class. It is the default for a
+  picture ladder's results, and for DETR's `logits` with `pred_boxes`. It also reads rows of `x1,
+  y1, x2, y2, score, class`, and YOLOv8's raw layout.
+- `classes`, the default for integers: the share of changed predictions.
+- `pooled`, for embeddings and padded outputs: the relative RMS error of all values.
+- `ignore`, for debug outputs.
+- `FILE.py:FUNCTION`: the mean of the user's `function(old, new)`.
 """
 
 from __future__ import annotations

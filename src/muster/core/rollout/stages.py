@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The leader's part of a roll-out: from the robots' reports, when to go on or back."""
+"""The leader's part of a roll-out: from the robots' reports, when to go on or back.
+
+A robot that has had no leader for 30 s stops acting on a version that is on trial, and the leader
+ends a roll-out whose canary has been silent for as long.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,25 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The size of a robot, as its quantities state it, and what that size asks of a site."""
+"""The size of a robot, as its quantities state it, and what that size asks of a site.
+
+A site that passes `muster check` has room for a radius of 0.3 m. A larger robot needs its radius
+and 0.03 m on each side. It routes around narrower openings, and a task that no capable robot fits
+is refused.
+
+An opening that leaves it less than 0.1 m on each side is *tight*. The executor leads the body
+through the middle at 0.25 m/s. The body stays clear if the error of its pose is at least 0.02 m
+smaller than the gap on each side.
+
+`muster check` warns of every opening that is tight or needs a better pose than `pose_error_m`.
+Robots use such an opening even if `pose_error_m` is larger. To keep them out, put a restriction
+with `max_width_m` on its lane. Bids do not count the slow walk; give a long tight aisle a speed
+limit.
+
+Waiting spots are laid out for the team's `radius_m`, and `muster check` counts them for that size.
+A larger robot finds fewer. Until a robot has reported for the first time, its start is held at the
+team's size.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,21 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What a vehicle can do, and the legs into which it divides a task."""
+"""What a vehicle can do, and the legs into which it divides a task.
+
+For each kind of task, the vehicle is told:
+
+- `go_to`: An order to each stop.
+- `pick`, `drop`: An order whose last node has that action, with the task's parameters.
+- `carry_parcel`: A `pick`, then a `drop`.
+- `charge`: `startCharging` at its charger. The task ends at `charge_to`.
+- Another skill: The action that the team file names for it, or the factsheet's action of the same
+  name.
+- A mission: These steps in turn. At `confirm` it waits.
+
+A vehicle refuses tasks with tools, coalitions, stops that are no places, and a task whose load a
+robot has moved. Its tasks are not traded, and are not interrupted for more urgent ones.
+"""
 
 from __future__ import annotations
 

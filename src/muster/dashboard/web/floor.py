@@ -2,7 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """The floor that a team works on, as far as the page draws it, and the ways that robots are to
-take there."""
+take there.
+
+The dashboard draws a vehicle as a square, with its base as a band and its horizon dashed. Its view
+of the past has no vehicles. `muster status`, `Client.vehicles()` and `GET /vehicles` list them
+too.
+"""
 
 from __future__ import annotations
 

@@ -4,6 +4,9 @@
 """What a team did in a period, computed from the tasks that ended in it.
 
 A task records only its last attempt. Earlier attempts therefore count as waiting, not as work.
+
+A task's wait lasts until the start of its last attempt. The use of robots counts only those last
+attempts, without charging or waiting for help.
 """
 
 from __future__ import annotations

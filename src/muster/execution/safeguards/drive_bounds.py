@@ -5,6 +5,10 @@
 
 Skills plan their routes on the map. A person sees only a camera picture, and could leave the robot
 where it can get no work.
+
+The robot walks at `drive_speed` at most, and turns at 0.8 rad/s. It asks automatic doors to open,
+but calls no lift. It stops before the walls of the map, and before it would be out of reach of the
+lanes.
 """
 
 from __future__ import annotations

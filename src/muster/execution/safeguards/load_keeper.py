@@ -5,6 +5,14 @@
 
 An attempt that ends early gives its load up. Where the load would be in the way, the body keeps it
 and names a clear spot, to which the coordinator sends it. No load is ever left in a lift.
+
+For a load that was set down on its way, `muster cancel`, `tasks`, `explain` and the event
+`parcel_left` give the position and the level. The next attempt fetches the same parcel, and the
+task waits while an area keeps robots from it. Another task picks the parcel up only if it names
+it.
+
+If an attempt ends during a grasp, the hands are told to open. If they have caught the load all the
+same, muster learns that from `is_holding`, and has the robot set it down.
 """
 
 from __future__ import annotations

@@ -5,6 +5,9 @@
 
 Time forgets nothing. A point goes when the sensor looks at its place again, or the body has left.
 Points are arrays (n, 3) in the base frame.
+
+An obstacle that leaves the field of view is remembered until the sensor sees that place again, or
+the body is 3 m away.
 """
 
 from __future__ import annotations

@@ -5,6 +5,10 @@
 
 The same walk ends a stay in a marked area, and leads out of a marked lift. It executes no task,
 and stays within the distance, speed and time of the coordinator's `OfflinePermit`.
+
+With `retreat_m`, a robot rides an unmarked lift only if the leader hears it from inside the cabin,
+and otherwise steps out again. A retreat stops for what it senses, and before doors that it does
+not know to be open.
 """
 
 from __future__ import annotations

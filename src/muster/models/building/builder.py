@@ -4,6 +4,8 @@
 """Builds a ladder's folder: the models, the ladder file, a table and a plot.
 
 Everything is made in a temporary folder and moved at the end, so a failed build leaves nothing.
+
+External weights are embedded, which limits a model to 2 GB.
 """
 
 from __future__ import annotations

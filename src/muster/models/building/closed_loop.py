@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The builder's interface to a simulator in which robots walk by a policy."""
+"""The builder's interface to a simulator in which robots walk by a policy.
+
+A candidate for a gait is dropped if a robot falls on a test course, or below 80 % of the full
+policy's score. The course is flat, without pushes or loads.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,17 @@
 With a simulator, this is DAgger (Ross, Gordon and Bagnell, AISTATS 2011): the student walks, and
 learns what the teacher would have done in its place. Imitating only the teacher's own walks is not
 enough for a gait, because the first mistake leads to a state that the student has never seen.
+
+Both need a policy with one input and one output, each a row of float32.
+
+- `--distil` gives `distilled`: two new ELU layers with 15 % of the parameters. `distilled.npz` is
+  the same for a robot without ONNX Runtime.
+- `--prune` gives `pruned`: the most influential neurons of each layer, or 29 % of the parameters,
+  retrained without layer normalisation. It needs one chain of dense layers with ELU, ReLU, leaky
+  ReLU, tanh or SiLU.
+
+Training takes up to 100,000 samples beyond `--max-samples`, and leaves out those that are
+measured. Trained models are written even if they are dropped from the ladder.
 """
 
 from __future__ import annotations

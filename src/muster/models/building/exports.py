@@ -2,7 +2,22 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Finds the preprocessing and the decoder of an exported model. The user's options come first,
-then the export's own description, then what is usual for the decoder."""
+then the export's own description, then what is usual for the decoder.
+
+- A Hugging Face detector gets `detr` (DETR, YOLOS), or `rt_detr` for a head without a no-object
+  class. Its labels come from `config.json`, and its preprocessing from `preprocessor_config.json`.
+  The size is 640x480 if it takes any.
+- A Hugging Face or timm classifier gets `classes`. timm states the preprocessing in `config.json`.
+- A feature extractor, such as DINOv2, gets no decoder.
+- An Ultralytics `.onnx` file gets `yolo` with a letterbox, or `classes`. Its labels and its size
+  come from its metadata.
+- Any other file needs `--decoder`. It gets ImageNet's mean and deviation for `detr` and `classes`,
+  and otherwise pixels from 0 to 1.
+
+Pictures are always resized bilinearly. The command's options override the export. A decoder of
+your own is copied into the folder. The categories of `--labels` are matched by name, or by the
+part of a class's name before a comma, and its files by `file_name`.
+"""
 
 from __future__ import annotations
 

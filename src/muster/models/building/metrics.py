@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Scores a model's outputs on the samples. Higher is better."""
+"""Scores a model's outputs on the samples. Higher is better.
+
+Your function is called as `function(outputs, reference, samples)`, with one list entry per sample.
+`outputs` and `reference` hold the output tuples of the candidate and the full model. `samples`
+holds dictionaries of the inputs and any other arrays stored with them.
+"""
 
 from __future__ import annotations
 

@@ -11,6 +11,15 @@ the model fails is left out; ViT takes only its own. With a camera, the fastest 
 with `every: 2`.
 
 Every fourth photograph, up to 16, calibrates the quantisation, and the others are measured.
+
+The ladder file gets these defaults.
+
+- `deadline_s`, `period_s`: Twice the full rung's median latency, and at least 0.1 s.
+- `camera.max_age_s`: Twice the sum of the period, the deadline, and 0.2 s between the camera's
+  pictures.
+- `speed_factor`, with `--neighbours`: The rung's recall over that of the full rung; half of that
+  for the frame-rate rung.
+- `safe_speed_factor`, with `--neighbours`: 0.
 """
 
 from __future__ import annotations

@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Runs a recurrent model over a sequence of samples."""
+"""Runs a recurrent model over a sequence of samples.
+
+The samples of a recurrent model are one sequence. Its first half calibrates, and its second half
+is measured.
+"""
 
 from __future__ import annotations
 

@@ -5,6 +5,10 @@
 
 A single file holds samples stacked along the first axis. A folder holds one request per file, so
 their lengths may differ, or one stacked `NAME.npy` per input. Pickled data is never loaded.
+
+Every second sample calibrates static quantisation, and the others are measured. If an axis other
+than the first is dynamic, the sample of median size is kept as `sample.npz`, on which robots time
+the rungs.
 """
 
 from __future__ import annotations

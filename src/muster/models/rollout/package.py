@@ -1,7 +1,23 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Makes a version of a user's ladder file, and checks that a received one holds data only."""
+"""Makes a version of a user's ladder file, and checks that a received one holds data only.
+
+Robots refuse the following, and keep running the old version.
+
+- Code. Rungs must be `.onnx` or `.npz` files. Robots check this again, so leave `.py` rungs out of
+  the new version. A policy server, a function in `compare`, or a provider option that names a path
+  or a library, must be in the robot's own ladder file too.
+- Unsigned requests, where the team has keys or operators. Starting needs an `admin`, steering an
+  `operator`. A team with keys and no `operators` file takes no roll-outs.
+- A corrupt file, by its hash, or a rung that cannot be loaded. External weights must be regular
+  files within the model's folder.
+- An incompatible model, whose tensors have other names, types or shapes.
+- An oversized model: more than 2 GiB in total, or a file that exceeds the old ladder's `memory_mb`
+  or half the free memory.
+- A full disk. A robot keeps a reserve free for its log.
+- A version with which the ladder's process has crashed twice.
+"""
 
 from __future__ import annotations
 

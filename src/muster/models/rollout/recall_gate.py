@@ -1,7 +1,17 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Refuses a version whose rungs find fewer of the labelled objects than the old ones."""
+"""Refuses a version whose rungs find fewer of the labelled objects than the old ones.
+
+`muster model rollout --labels` measures each rung's recall, and ships the figures as the rungs'
+`recall`. It leaves out the photographs on which a build calibrates. The best rung, and each
+fallback that keeps its name, may lose a share of 0.4 times `--max-disagreement` of its recall.
+
+With `--against`, the old ladder is measured too, and a loss of recall is refused before anything
+is sent. Without it, the robots compare the figures with those of the ladder that they run, but
+only if both have the same `recall_basis`. That names the photographs and their labels, and `muster
+model ladder --labels` writes it too.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,14 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Runs the steps of training users' own models, each in a process of its own."""
+"""Runs the steps of training users' own models, each in a process of its own.
+
+`config` holds `server_round`, and the variable `MUSTER_ROBOT` names the robot. Each step runs in a
+new process at the lowest priority, while the robot is idle or charging. It is ended when work
+begins, and repeated later. A step that raises, crashes or takes over ten minutes is reported as
+`training_failed`. After that, or after a candidate that is no better, training rests for ten
+minutes. `freeze` and `reset` apply to these models too.
+"""
 
 from __future__ import annotations
 

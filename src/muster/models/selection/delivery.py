@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The speed limit that follows from what a ladder has delivered to its own robot."""
+"""The speed limit that follows from what a ladder has delivered to its own robot.
+
+With `slows_body`, the robot walks and bids at the `speed_factor` of the rung that last answered
+its inference node, here or on a teammate. After two periods of requests without an output,
+`safe_speed_factor` applies. Without requests, the active rung counts.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,17 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The state tensors of one recurrent network, carried from call to call for each caller."""
+"""The state tensors of one recurrent network, carried from call to call for each caller.
+
+Callers neither send nor receive the state. Each rung has its own, which starts from zeros and may
+have any shape. Rungs without these inputs have none. Every recurrent fallback also gets each
+input, so that it takes over warm: allow for that processor time. A better rung warms up during its
+trial.
+
+`ask_as('left_arm', inputs)` keeps a separate state for each of up to 64 callers, and
+`reset('left_arm')` clears one. In the node's services, ask for the ladder `grasp#left_arm`, and
+use a new name to start again. A recurrent ladder is not batched, cached or shared between robots.
+"""
 
 from __future__ import annotations
 

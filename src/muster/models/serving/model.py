@@ -6,6 +6,11 @@
 From time to time it is asked what it was asked when it was loaded, and the checksum of its weights
 is taken, where they can be read: ONNX Runtime keeps its own to itself. If either is not as it was,
 it is loaded again, and says so to the next question: somebody should look at such a computer.
+
+`sha256` verifies a file on every load. In memory, a model must reproduce its outputs for probe
+inputs, which takes 10 to 80 s a round. Probes miss some bit flips, especially in 8-bit networks,
+and non-deterministic models are not checked. Nor is a picture model of a fixed size that needs
+over 40 % of its deadline, or a model whose shapes are unknown at the start.
 """
 
 from __future__ import annotations

@@ -2,7 +2,16 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """The models that a robot has loaded. Ladders with the same model have it together, and those that
-were not needed for longest make room when all take too much memory."""
+were not needed for longest make room when all take too much memory.
+
+Ladders served by one `muster_inference`, or with one `ModelCache`, load identical model files once
+if their deadlines are equal. They then use that model one at a time, and a failure of the model
+affects them all. Their `memory_mb` limits add up.
+
+With `reuse_s` and `alike`, a ladder caches outputs for similar inputs. To compute common features
+once, put the shared layers in their own ladder with `reuse_s`, and request `trunk|people` and
+`trunk|doors`.
+"""
 
 from __future__ import annotations
 

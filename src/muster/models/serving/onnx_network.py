@@ -1,7 +1,21 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""ONNX models, run by ONNX Runtime on the execution providers that are installed."""
+"""ONNX models, run by ONNX Runtime on the execution providers that are installed.
+
+These options for TensorRT are from ONNX Runtime's documentation; no GPU was used to try them.
+
+    providers: [TensorRT, CUDA]
+    provider_options:
+      TensorRT:
+        trt_engine_cache_enable: true
+        trt_engine_cache_path: /var/cache/engines
+        trt_int8_enable: true
+
+muster adds the model's hash to the name of a cached engine, so a retrained model never runs the
+old one. Loading, and the first call of each shape, may take `load_s` before they count as hung: 30
+minutes with TensorRT. Give the ladder a sample, so that the engine is built at the start.
+"""
 
 from __future__ import annotations
 

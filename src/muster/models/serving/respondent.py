@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Answers in time: models in a process of their own, watched by a governor."""
+"""Answers in time: models in a process of their own, watched by a governor.
+
+`answer.outputs` has the outputs by name, and `signature` lists all names, types and shapes.
+Outputs are converted to the best rung's types; a rung whose values those cannot hold is refused.
+"""
 
 from __future__ import annotations
 

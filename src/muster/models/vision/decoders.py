@@ -5,6 +5,15 @@
 
 The corners are in the pixels of the model's input. A decoder raises ValueError for outputs that it
 cannot read.
+
+The built-in decoders read:
+
+- `classes`: One score for each class. It gives up to five rows, whose box is all that the model
+  saw.
+- `detr`: `logits` and `pred_boxes` of DETR and YOLOS.
+- `rt_detr`: The same of RT-DETR and Deformable DETR, which have no class for "nothing".
+- `yolo`: YOLOv5, YOLOv8 and later, with or without non-maximum suppression in the model. It
+  suppresses as Ultralytics does: above an intersection over union of 0.7, or 0.45 for YOLOv5.
 """
 
 from __future__ import annotations

@@ -2,7 +2,21 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """What a robot tells on /diagnostics about its squad, its share in consensus, and how much it
-talks: a level, a sentence for people and the numbers for programs."""
+talks: a level, a sentence for people and the numbers for programs.
+
+The statuses of a robot, and their values:
+
+- `<robot>: consensus`: The fields of GroupStatus; see monitoring.
+- `<robot>: squad`: `squad`, `leader`, `voters`, `came_from`.
+- `<robot>: link`: `leader`, `interval_s`, `round_trip_s`, `slowest_round_trip_s`, and `phi`: the
+  current silence has a chance of 10 to the power of `-phi` on a healthy link.
+- `<robot>: trust`: Names of the `keys`, and refused envelopes by reason.
+- `<robot>: resources <kind> <name>`: From a squad's leader: `kind`, `name`, `user`, `task_id`,
+  `waiting`.
+- `<robot>: resources`: `closed_lanes`, as JSON.
+- `<robot>: models`: Loaded models, their memory and the cache hit rate.
+- `<robot>: <ladder> shared`: Requests by answering robot, and `unanswered`.
+"""
 
 from __future__ import annotations
 

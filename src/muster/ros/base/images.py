@@ -1,7 +1,17 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Reads the pixels of a sensor_msgs/Image."""
+"""Reads the pixels of a sensor_msgs/Image.
+
+An `Image` may have these encodings.
+
+- Colour: `rgb8`, `bgr8`, `rgba8`, `bgra8`, and the same with 16 bits; `8UC3` and `8UC4` are read
+  as BGR.
+- Grey: `mono8`, `mono16`, `8UC1`.
+- YUV 4:2:2: `yuyv` or `yuv422_yuy2`; `uyvy` or `yuv422`.
+- Raw: `bayer_rggb8`, `bayer_bggr8`, `bayer_gbrg8`, `bayer_grbg8`.
+- Depth: `16UC1` or `mono16` in millimetres; `32FC1` in metres.
+"""
 
 from __future__ import annotations
 

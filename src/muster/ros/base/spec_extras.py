@@ -5,6 +5,12 @@
 
 A new field would change the message's type, and programs built against an earlier release could no
 longer talk to the team. docs/missions.md describes the format.
+
+A mission has the kind `mission`. A step's `parameters` are JSON text, and coordinates are
+`{"pose": {"x": 1, "y": 2}}`. With `SET_SCHEDULE`, the member `schedule` holds `every_s` or `cron`,
+`time_zone` and `skips_missed`. Published tasks also have `progress` and `is_interrupted`. With
+`AMEND`, `"patch": {"fields": ["priority"]}` changes only those fields. A skill server gets each
+step as a goal, with its index as `first_step`.
 """
 
 from __future__ import annotations

@@ -5,6 +5,10 @@
 
 A status has its wait as a row of `talk` whose counts are zero. An explanation has its waits as a
 row of `refusals`, but only if the request puts `MARK` before the task's id.
+
+On ROS, a robot's wait is JSON after `_waits:` in the `kind` of one row of `RobotStatus.talk`. Put
+`_waits:` before the id in `ExplainTask` to get a task's waits likewise, in the `robot` of one
+refusal.
 """
 
 from __future__ import annotations

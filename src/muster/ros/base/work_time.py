@@ -3,8 +3,8 @@
 
 """A node's reading of work time (`muster.core.work_clock`).
 
-Whatever waits for a body uses *work time*, which is the same clock except that it keeps pace with
-a slow simulator.
+Whatever waits for a body uses *work time*, which is the steady clock except that it keeps pace
+with a slow simulator.
 """
 
 from __future__ import annotations

@@ -1,7 +1,14 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Gives a camera's newest picture to a ladder, or to a teammate with a better rung."""
+"""Gives a camera's newest picture to a ladder, or to a teammate with a better rung.
+
+A call is abandoned at its deadline, which leaves the processor to the next rung. A rung with
+`every: 2` takes half as many pictures, and has twice the time for each.
+
+A robot serves the picture itself if the teammate refuses it at once, as it does while its second
+copy of the model loads.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,17 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Publishes the detections of a camera ladder."""
+"""Publishes the detections of a camera ladder.
+
+- With `vision_msgs`, `LADDER/detections` or `LADDER/classification` has a `Detection2DArray` or a
+  `Classification`, with the picture's header.
+- `neighbours` has the positions of the chosen labels in `base_footprint`, at the time of the
+  picture.
+- `sightings`, if enabled, has all detections in the map, for skills such as `inspect`.
+- `ladders` has the rung in charge, the rung and robot that delivered, the picture's age, the speed
+  limit, and the node's host and process id. Its level is `WARN` while the limit is 0, and `ERROR`
+  if the camera has a problem.
+"""
 
 from __future__ import annotations
 

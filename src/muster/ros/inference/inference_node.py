@@ -6,6 +6,9 @@ means for the robot. Robots may answer each other's questions.
 
 Programs that steer joints ask a `Respondent` in their own process instead: a service call costs
 more than most of their answers.
+
+The node batches waiting requests where the model allows that, and starts further processes within
+`workers` and `memory_mb`. Ladders with short deadlines take precedence.
 """
 
 from __future__ import annotations

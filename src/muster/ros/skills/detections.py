@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What a robot's detectors last saw, how old that is, and where it lies in the map."""
+"""What a robot's detectors last saw, how old that is, and where it lies in the map.
+
+People also count as neighbours. Reports of two sources within 0.25 m of each other are one body.
+The age of the people is that of the oldest working source, so a slow camera slows a robot that
+also has a fast tracker.
+"""
 
 from __future__ import annotations
 

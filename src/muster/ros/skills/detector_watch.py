@@ -7,6 +7,19 @@ A detector must keep publishing if the team file names it, or once it has steadi
 detects nothing. Other repeats prove nothing: a driver may publish only while it sees something.
 A message that is too old when it arrives is no better than silence. But a detector whose messages
 have always been old may only have a clock that is behind, so it slows the robot down instead.
+
+A robot stands, with `sensor_failed`, when its messages have become older than `sensing_timeout_s`,
+and 0.5 s older than the quickest. If they have always been that old, it multiplies its speed by
+the timeout divided by the age, but keeps at least a quarter of it. It then raises
+`input_unstamped`, as it does for stamps of another clock or of zero. A stamp up to 10 s behind the
+clock of the robot, of its odometry or of the sender's computer is taken as a true age. Humble does
+not report the last of these.
+
+A late message on `sightings` counts only if the robot has not moved since. Skills find its age in
+`Sight.age_s`.
+
+muster watches an unnamed detector only once it has published empty results at 2 Hz for 2 s. Until
+then, muster assumes that it publishes only on change, and its last message stays valid.
 """
 
 from __future__ import annotations

@@ -5,6 +5,8 @@
 
 A robot has a localiser if another node subscribes to its `initialpose`. An operator's pose is then
 passed on to that node. Otherwise it becomes a fix: a constant shift of the odometry.
+
+If a localiser subscribes to `initialpose`, the robot must report the new pose within 5 s.
 """
 
 from __future__ import annotations

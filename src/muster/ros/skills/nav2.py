@@ -7,6 +7,18 @@ Nav2 does not move the body itself. Its velocities come to `nav2_cmd_vel`, and a
 while the attempt for which it drives may go on. So an attempt that has lost its authority, or an
 operator's stop, ends all motion at once, whether or not Nav2 has heard of it. The same holds
 for its docking server.
+
+Nav2 plans freely on a site without rules. With one-way lanes, speed limits, doors, lifts, or
+closed or blocked lanes, it gets the waypoints of the team's route one by one.
+
+muster reserves the floor and the zones on Nav2's `plan`, and stops a body that it leads onto a
+closed lane or against a one-way lane. If Nav2 aborts, the attempt fails and uses a retry. If it is
+absent, inactive or wired to the motors, the robot gives its task back.
+
+To dock, `charge` walks to the place before the dock and sends `dock_robot` with the dock's name,
+or with its pose if the server does not know the name. The next walk begins with `undock_robot`,
+unless muster has restarted meanwhile. Without a usable docking server, the robot walks onto the
+dock with `navigate_to_pose`.
 """
 
 from __future__ import annotations

@@ -5,6 +5,9 @@
 
 Robots read the file again when it changes. While it is unreadable they accept no signature, since
 the change may have been a revocation.
+
+Until every robot has a changed file, a robot with the old list may still forward a request that
+the leader has refused.
 """
 
 from __future__ import annotations

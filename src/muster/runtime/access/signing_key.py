@@ -4,6 +4,20 @@
 """An operator's private Ed25519 key, and the bytes that it signs.
 
 `cryptography` is imported on first use: teams without signatures never load it.
+
+A signature is valid for one team and for 60 s of team time. A replay within that time is harmless,
+because it has the same request id. To release an emergency stop, the operator signs a random
+challenge that the robot replaces at each stop and restart, so an old release cannot be replayed.
+`muster locate` and `muster get-up` sign a challenge too, and such a team ignores poses on
+`initialpose`. Their signed bytes are the line `muster operation 1`, then x, y and yaw as
+little-endian doubles, then a compact JSON list of robot, challenge, request id, operation, place
+and level.
+
+Each command of driving is signed in the same way, with the robot's ticket as the challenge, so it
+cannot be replayed. The robot obeys only the person who has taken its request, by the last name in
+the request id. That keeps operators from getting in each other's way; any of them can take a
+request over. The camera picture needs no signature, like the camera's topic. Over HTTP, an
+observer sees it only while the robot asks for help.
 """
 
 from __future__ import annotations

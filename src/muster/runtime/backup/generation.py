@@ -6,6 +6,17 @@
 Each restore gives the team a higher generation, which every envelope names after the team. Robots
 of different generations exchange nothing else, since their logs have different histories. One that
 hears of a higher generation stops for good, unless its logs are empty: then it takes that one.
+
+A restore meets these cases:
+
+- A robot of the team still runs, or a robot's folder is not empty: The restore refuses.
+- A robot comes back with its old disk: It ends as soon as it hears a restored robot, and refuses
+  to start on that data again. Give it its restored folder.
+- The restore was run twice: The later one counts, and the robots of the earlier one end likewise.
+- A robot starts on an empty disk: It catches up, and has no vote until then. A majority of each
+  squad needs its restored folders.
+- The old team runs out of reach: The restored team does not walk until you have accounted for
+  every robot. The old one ends on first contact.
 """
 
 from __future__ import annotations

@@ -5,6 +5,10 @@
 
 Options, files, order lists and the API all read them here. A parser raises ValueError with a
 phrase that completes "is 'TEXT', but ...".
+
+In JSON and mission files, a `deadline` or `earliest_start` that is a number, and no date, is team
+time. The clock of a simulated team shows no date, so a date is as far from the team's present as
+from the computer's.
 """
 
 from __future__ import annotations

@@ -6,6 +6,20 @@ purpose.
 
 A scenario says what happens to a team; it never says what the team shall make of it. Times count
 from the moment at which the team is ready (a leader, and every robot heard), on the node clock.
+
+A scenario can make a body differ from its team file, to show what a wrong figure costs and how
+fast the team learns the true one. It can also answer the `confirm` steps of its missions.
+
+    bodies:
+      g1_2: {speed: 0.3, walking_w: 600}
+    tasks:
+      - name: hand-over
+        at: 1
+        kind: mission
+        steps:
+          - {kind: go_to, stops: [station_1]}
+          - {kind: confirm, answer_after_s: 20, timeout_s: 60}
+          - {kind: go_to, stops: [station_2]}
 """
 
 from __future__ import annotations

@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Finds the address of this computer that leads to a team. It sends nothing."""
+"""Finds the address of this computer that leads to a team. It sends nothing.
+
+A member whose entry has only an `interface`, and whose address has changed, rejoins through the
+members that have an `address`. A client reaches such a member only if it runs on that member's
+computer, or on one with an `address`.
+"""
 
 from __future__ import annotations
 

@@ -5,6 +5,17 @@
 
 A thread would not do: it cannot be stopped, a solver in C may hold the interpreter's lock, and its
 crash would end the robot's process.
+
+The allocator runs in a process of its own at a low priority, so it cannot hold up a heartbeat. It
+has failed in these cases:
+
+- It raises an exception, crashes, or exceeds `allocator_timeout_s`.
+- It names an unknown task or robot.
+- It picks a pair whose cost is infinite, both in `costs` and after its earlier picks.
+- It leaves a robot idle beside a task that has waited for twice `aging_s`.
+
+The process starts with a leader's first auction, whose tasks wait until it has loaded, for a
+minute at most.
 """
 
 from __future__ import annotations

@@ -5,6 +5,8 @@
 
 A user's own profile is left alone. So is that of a simulation, and a process whose discovery is
 limited to its computer is never told of peers.
+
+Each peer is contacted at the ports of its first 32 ROS processes.
 """
 
 from __future__ import annotations

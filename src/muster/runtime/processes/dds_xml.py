@@ -1,7 +1,20 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The text of muster's profiles for Fast DDS and Cyclone DDS."""
+"""The text of muster's profiles for Fast DDS and Cyclone DDS.
+
+The profile for Fast DDS has these settings, for these reasons.
+
+- No shared memory: A process that is killed while it holds a lock in shared memory can stall a
+  robot for seconds. Inference nodes keep shared memory, for camera images.
+- `non_blocking_send`, and a `sendBufferSize` of 212992: A slow link must not stall the robot.
+  Inference nodes still wait for the link, because an image is larger than the buffer.
+- `fastdds.type_propagation` is `disabled`: With Fast DDS 3 (since Kilted), a process may hang, or
+  never hear another, when its one request for a message type is lost.
+- `fastdds.max_message_size` is 4096 for task lists: A datagram that is longer than a slow link's
+  queue is lost each time it is repeated. This covers the team and the squads of the team file, in
+  any namespace given by `__ns` or a launch file.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,16 @@
 Stores stop at different shares of the reserve, so that bulk cannot crowd out what the robot needs
 for its work. Results and models stop first, then old results are deleted, and then the archive,
 the sites and the learning records stop.
+
+- Results take at most 2 GB, and the oldest make room. They leave the whole reserve free. Without
+  room, the attempt fails and `files_unwritable` is raised.
+- Models and learned weights are the versions in use or on trial, and one for a rollback. They
+  leave the whole reserve free. Without room, the roll-out or the step of training fails.
+- Sites take at most 1.5 GB, and leave half of the reserve. Without room, `files_unwritable` is
+  raised.
+- The archive leaves half, or a quarter while it reuses the space of expired records. Without room,
+  `archive_failed` is raised, and the newest 20,000 batches of records wait in memory.
+- Learning records leave half. Without room, a warning is logged and they stay in memory.
 """
 
 from __future__ import annotations

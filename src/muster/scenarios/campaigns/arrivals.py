@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Turns an order list into the tasks of a scenario."""
+"""Turns an order list into the tasks of a scenario.
+
+The dates of an order list are taken relative to its earliest one. Its missions are played without
+their clean-up steps, and must not wait for a confirmation. Any robot may take a task, whichever
+did it before.
+"""
 
 from __future__ import annotations
 

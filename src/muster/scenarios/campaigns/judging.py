@@ -2,7 +2,19 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Says whether a team keeps up with its work, whether its runs were long enough to tell, and
-whether it meets the goal."""
+whether it meets the goal.
+
+A run must last several times as long as a task takes with its wait, and as the queue takes to
+settle. That time grows steeply as the load nears the capacity.
+
+With arrival rates, a team that keeps up completes whatever happens to arrive. A goal for
+`tasks_per_hour` is therefore judged by capacity, and by the share of tasks left undone. If the
+goal limits neither waiting, deadlines nor `undone`, an overloaded team may meet it, so you can
+measure capacity by offering too much work.
+
+An order list is judged as it was played. The smallest team is the one with the fewest robots, then
+docks, then squads.
+"""
 
 from __future__ import annotations
 

@@ -19,6 +19,13 @@ The search assumes that more docks do no harm, and that a team which is short of
 better with fewer. It does not assume that of a team with another bottleneck. Each number of
 squads, and each combination of the other axes, has a search of its own, and these run side by
 side.
+
+A team starts with `seeds` runs. While its verdict is open, the number of runs is doubled, up to
+`max_seeds`. The search thus judges a team several times, so it wrongly passes one that is right at
+a limit a little more often than a campaign without a search does.
+
+The search assumes that more docks do no harm, and that a team which is short of robots would do no
+better with fewer.
 """
 
 from __future__ import annotations

@@ -6,6 +6,10 @@ the seed.
 
 The player steps it with the time and what is known of the team, performs the actions that come
 back, and tells it what became of them.
+
+With physics, a fault's `at` is its earliest time. The fault waits up to two simulated minutes for
+a suitable target, such as a walking robot. If it has no effect, it is renewed for up to two more
+minutes. `muster inject` neither waits nor renews.
 """
 
 from __future__ import annotations

@@ -1,7 +1,16 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Judges a recorded run, and leaves `summary.json` and the pictures beside its events."""
+"""Judges a recorded run, and leaves `summary.json` and the pictures beside its events.
+
+A demo checks I1 to I4, I9 and I17, and is judged by the simulator's own record. The velocity
+commands that reached a body show when its work ended (I1); grips are not recorded. The true
+centres of two robots must never be nearer than the sum of their `radius_m` (I9).
+
+For a team with `people` on one level, a demo also checks I22, with a tolerance of 0.08 m/s for the
+gait. It leaves out robots that find people with a camera ladder, and the separation of timed
+areas.
+"""
 
 from __future__ import annotations
 

@@ -4,6 +4,20 @@
 """Lists the fields of team, world and scenario files that a rehearsal ignores.
 
 A test requires shifts to draw every other field of team and world files.
+
+A rehearsal approximates the robots as follows.
+
+- Bodies: Follow velocity commands ten times a second, with limited acceleration, and stop before
+  walls. Their top speed is 1.09 times `motion.speed`, because that value includes stops and turns.
+- Sensors: By default exact odometry, `neighbours` within 5 m, all parcels, shut doors and fallen
+  robots, and a detector that never errs.
+- Skills that are ROS servers, or are not installed: The robot walks to each stop and works there
+  for the task's duration.
+- Parcels: Are taken, carried and set down, within the limits that a scenario sets. In a world
+  without parcels, and in campaigns, each delivery finds one at its first stop.
+- Failures of legs, power or control rate: The robot falls, whatever the severity, until the
+  failure ends; a push, for 10 s.
+- Failures of sensors and models: The robot is unfit while they last.
 """
 
 from __future__ import annotations

@@ -1,7 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Makes the `requests` of a scenario through a client, in virtual or in real time."""
+"""Makes the `requests` of a scenario through a client, in virtual or in real time.
+
+Requests can make work wait, so a rehearsal that has any judges progress by its time limit alone.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The time of a simulator that somebody else has started, which may run slowly or stand still."""
+"""The time of a simulator that somebody else has started, which may run slowly or stand still.
+
+In virtual time, areas and schedules go by team time, which begins at the scenario's `date`, or
+else at the present. With physics, team time counts from 0, and the `until` and `cron` of areas and
+schedules go by the computer's clock, however fast the simulator runs.
+"""
 
 from __future__ import annotations
 

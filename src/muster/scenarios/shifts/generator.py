@@ -1,7 +1,28 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Draws a shift from a seed, by filling in and merging the rows of its features."""
+"""Draws a shift from a seed, by filling in and merging the rows of its features.
+
+A seed draws these parts.
+
+- Site: Two small halls and a corridor, with doors, lifts, zones, one-way lanes, areas, and people
+  who may not look, follow robots or linger.
+- Team: 2 to 4 robots, with squads, witnesses, vehicles, charging or swaps, and the shipped
+  allocators.
+- Work: Parcels, missions, stations, machines, transfers of loads, hand-overs to vehicles, `once`
+  steps, kits and pairs. Orders come for 15 s (`--seconds`), or until the last event.
+- Faults: Robots fall, die, freeze, lose power, radio, sensors or loads, or are carried off. Doors,
+  lifts, disks and vehicles fail. A robot's fault waits up to 20 s for a drawn moment, such as a
+  lift ride.
+- Requests: Stops, drills, shutdowns, renames, clock corrections, and every row of the table of
+  operations. The team may refuse them, as it does all about roll-outs.
+- Operator: Comes 2 to 25 s after an alert, repairs or removes what it names, and presses its
+  buttons.
+
+Most shifts shorten the recovery table, to keep runs short. The referee's limits apply all the
+same. A test fails for any field of the team, world and mission files that is neither drawn nor
+exempt with a reason.
+"""
 
 from __future__ import annotations
 

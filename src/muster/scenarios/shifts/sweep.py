@@ -5,6 +5,17 @@
 
 After the first 50 runs, a seed gives its place to one that is `STRIDE` or twice that higher, if
 that draws more of the lacking pairs of features.
+
+The summary counts each *exemption*, which is a case that a referee leaves unjudged. For example,
+I15 expects no route within 2.5 m of a stalled robot. A large count shows where a bug could hide.
+
+It also counts the runs that reached each declared *situation*, such as "a mission is taken over
+after its first step". A sweep of 200 seeds or more fails if it misses one, unless `--robots` fixes
+the size of the team.
+
+The summary counts the pairs of features that took effect in one run: the fault struck, the request
+was accepted, or the work was done. Later seeds give their place to others that draw more of the
+lacking pairs. A failure prints the seed that was played, which repeats by itself.
 """
 
 from __future__ import annotations

@@ -1,7 +1,15 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Simulates what docks do to one body's battery: charging, swapping, or nothing if one is dead."""
+"""Simulates what docks do to one body's battery: charging, swapping, or nothing if one is dead.
+
+Campaigns give each battery a gauge of whole percent, and a charging power that tapers above 80 %.
+A scenario asks for these with `gauge_step` and `taper_above` under `bodies`, which can also name
+`dead_docks`. In a test, use `power_dock(name, False)`, `swap_battery(robot, charge, like_g1=True)`
+and `battery(robot)`. A run in virtual time fails if a robot has not warned by 3 %. A simulated
+swap takes `swap_s`. PyBullet has the same docks and gauges: from the scenario, or from the
+simulator's `--bodies`.
+"""
 
 from __future__ import annotations
 

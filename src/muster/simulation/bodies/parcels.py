@@ -1,7 +1,16 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Parcels without physics: they lie where they were put, or move with their carriers."""
+"""Parcels without physics: they lie where they were put, or move with their carriers.
+
+Once a scenario or a test adds loads in virtual time, the built-in skills stand in for your own
+`pick` and `drop`. With physics, a program moves loads by the service `/sim/set_loads` and reads
+the truth on `/sim/loads`.
+
+Simulated sight limits only loads, in all directions; shut doors and fallen robots are seen from
+anywhere. Grasps of two robots do not fail. Loads that are added to PyBullet pass through other
+loads, and are not drawn in camera images or films.
+"""
 
 from __future__ import annotations
 

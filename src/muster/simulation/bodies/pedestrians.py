@@ -6,6 +6,18 @@
 They do not work with the robots, and take no heed of where these want to go. Those who look stop
 before whoever is right ahead of them. The others walk up to a robot's body, and then round it. All
 turn round when that does not help. Nobody is pushed by a robot, or rides a lift.
+
+By their fields in the world file, people behave as follows.
+
+- By default, a person stops 1 m before a robot or a person, and turns round after 3 s.
+- `looks: false`: Walks up to a robot's body, also from behind a corner, and then round it.
+- `follows_s`: Walks 1 m behind a robot that comes within 3 m, for this long.
+- `lingers_s`: Stands in each doorway on the way, and in each lift cabin among its `places`.
+
+If the team file has `people`, a robot senses those within `sight_m` and `view_deg` whom no wall,
+box or shut door hides, 0.15 to 0.25 s late. PyBullet then publishes them on `people` instead of
+`neighbours`. Without that section, a robot senses everybody within 5 m at once, also through
+shelves.
 """
 
 from __future__ import annotations

@@ -5,6 +5,18 @@
 
 These checkers are newer than some users' tests and scenarios. A violation therefore ends only a
 strict run. Any other run goes on, and keeps it as a warning.
+
+A run leaves out these invariants.
+
+- I7, I12, I13: Always.
+- I4, I10: In a run with a client, until 120 s after the last fault or order. A client may close
+  the only lane, so give each wait a timeout.
+- I15: With a custom cost or another allocator, which may hold tasks back.
+- I16: For the progress and the waits of your own skills, the stock of stations, and some alerts,
+  such as `cost_failed`.
+- I15, I16: For waiting tasks behind the oldest 16, and if the team file sets `progress`, except in
+  a shift.
+- I22: Unless the team file has `people`. The separation of an area, once the site has changed.
 """
 
 from __future__ import annotations

@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Submits runs to a `concurrent.futures.Executor`: a local one, or that of a Dask cluster."""
+"""Submits runs to a `concurrent.futures.Executor`: a local one, or that of a Dask cluster.
+
+A worker's `--memory-limit` covers its runs too, although Dask's dashboard does not show them. Near
+that limit, muster ends the largest run and repeats it once.
+"""
 
 from __future__ import annotations
 

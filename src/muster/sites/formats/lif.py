@@ -5,6 +5,10 @@
 
 Nodes keep their ids as names. Edges are directed; a curved one is followed through waypoints, and
 edges between levels become lifts. The world's `layout` keeps the ids that vehicles know.
+
+With `--restrict-types`, a lane that is only for the type `walker` requires the capability
+`walker`, and one for two of several types requires `truck_or_walker`. The report lists these
+capabilities.
 """
 
 from __future__ import annotations

@@ -5,6 +5,11 @@
 
 `map_server` gives each cell of a mask a value from 0 to 100. The keepout filter forbids the cells
 of 100. On all but those of 0, the speed filter limits the speed to `base + multiplier * value`.
+
+Masks become areas, to within one cell. Give each mask's map YAML. Walls that a mask shares with
+the map are left out. A derived roadmap leads around the black cells of `--keepout-mask`; its grey
+cells are left out. `--speed-mask` needs the `type`, `base` and `multiplier` of its filter, as in
+`--speed-filter 1 100 -1`. Limits are rounded down, but are at least 0.1 m/s.
 """
 
 from __future__ import annotations

@@ -5,6 +5,9 @@
 
 Points are nodes. Lines are directed edges from `startid` to `endid`; like Nav2, this reader
 ignores a line's own coordinates and the file's `crs`.
+
+Node 7 is `node_7` unless it has a `name`. A limit in percent is a share of 0.55 m/s. Costs and
+operations are left out.
 """
 
 from __future__ import annotations

@@ -1,7 +1,19 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Imports the collision geometry of an SDF world (Gazebo) as an occupancy map with a roadmap."""
+"""Imports the collision geometry of an SDF world (Gazebo) as an occupancy map with a roadmap.
+
+Shapes from 0.1 m to 1.8 m above z = 0 are obstacles, also those of doors and robots, so remove
+these first. Meshes need the extra `[sdf]`. Models are looked for beside the world, in
+`GZ_SIM_RESOURCE_PATH` and in Gazebo's caches; one that is not found stops the import.
+`--skip-missing` lists such models instead, and lanes may then lead through them. xacro is expanded
+with its default arguments, which evaluates its Python expressions; other templates are refused.
+Heightmaps and actors are left out, a submesh counts as its whole mesh, and there is one level.
+Shapes are rounded outwards to cells of 5 cm, so an opening may lose up to 15 cm. muster uses finer
+cells if a room depends on a narrow doorway. The roadmap covers one connected area, and the report
+counts the others. If the picture shows it around the building, give a point indoors with
+`--inside`, which becomes the place `inside`.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,11 @@
 The executor steps a skill only while it has authority, and a player belongs to one attempt. So the
 rest of a chunk, and the reply to an open request, end with the attempt. Both are also dropped when
 the player was suspended, or not stepped for a while: the joints may have moved meanwhile.
+
+`done_topic` ends the task at once, and `done_output` after the step or chunk that it marks.
+
+While a policy plays, the skill is stepped, and `cmd_vel` is published, more often than the skills
+node's `rate_hz`.
 """
 
 from __future__ import annotations

@@ -1,7 +1,19 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""One attempt at a task that a policy performs: walk to its stop, if it has one, and play."""
+"""One attempt at a task that a policy performs: walk to its stop, if it has one, and play.
+
+Failures have these results.
+
+- A joint's position or an image is missing or older than `max_age_s`; the controller or the
+  inference node is absent: The chunk is dropped, and the robot waits.
+- The ladder gives its safe output or an old one, or replies after `timeout_s`: Nothing is played,
+  and the robot asks again.
+- These last 5 s longer than `timeout_s`: `NO_POLICY`, with the cause. Other robots may try.
+- The ladder refuses the inputs; an image cannot be decoded; actions are non-finite or have the
+  wrong shape: `POLICY_MISMATCH`. No step of that chunk is played, and the task uses a retry.
+- The done signal does not come: `NOT_DONE`, and the task uses a retry.
+"""
 
 from __future__ import annotations
 

@@ -7,11 +7,12 @@ Each start writes a random mark into the log, and the ledger records every membe
 incarnation with its mark. Vote requests, appends and snapshots carry the sender's record of their
 recipient, which checks it before it answers. docs/consensus.md has the safety argument.
 
-If its log lacks that start or index, the robot answers nothing for 1 s. That gives the leader time
-to reveal whether a second process is using the robot's name. The robot then raises `log_replaced`,
-takes a new incarnation and marks its log as repaired, with a term that is further ahead than any
-election that its peers can have missed. The argument above applies: it follows like a learner, and
-votes again once it has caught up with a leader elected without it.
+If a robot's log lacks the recorded start, or the last index that it has acknowledged to the
+leader, the robot answers nothing for 1 s. That gives the leader time to reveal whether a second
+process is using the robot's name. The robot then raises `log_replaced`, takes a new incarnation
+and marks its log as repaired, with a term that is further ahead than any election that its peers
+can have missed. Like any repaired robot, it follows like a learner, and votes again once it has
+caught up with a leader elected without it.
 
 - A peer that holds the record gets no vote or acknowledgement from the robot with the replaced
   log.

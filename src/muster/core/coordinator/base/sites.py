@@ -6,6 +6,19 @@
 The driver fetches the files that `SiteLibrary.needed` names, builds a configuration from each, and
 steps `SitePrepared`. It begins when an operator asks for a check, so a robot usually has the next
 version ready before the ledger names it, and switches in the step that applies that entry.
+
+When the site changes, each robot acts by its situation:
+
+- At work, away from the change: Goes on with its attempt.
+- Its route comes within 0.5 m of a change, or its stop has moved: Stops, and sets down what it
+  carries. The task is awarded again, and uses no retry.
+- In a lift: Takes new zones, doors and lifts at the end of the ride.
+- Away, new or restarted: Gets the file from a teammate, and stands until it has it. If that takes
+  long, it raises `site_outdated`.
+- Without a leader: Keeps the version that it has. It walks only if it senses its teammates.
+
+Held floor is recorded as geometry, so robots do not touch even while they have different versions.
+A new zone admits one robot at a time only once all robots have switched.
 """
 
 from __future__ import annotations

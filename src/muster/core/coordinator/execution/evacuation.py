@@ -4,6 +4,16 @@
 """One robot's part in an evacuation: the places that it may go to, its walk, and what hinders it.
 
 The traffic controller chooses among those places, so that robots do not share one.
+
+Some robots do not walk to a place:
+
+- Nearly empty, with `sit_below`: It sits down or leaves the lanes on its own level, and the alert
+  names it.
+- At a dock: It stays while it charges, and raises no alert. No other robot goes to charge.
+- Paused, stopped or unfit, or without a place: It stays where it is, and sets out when that has
+  ended.
+- Without a leader: It gets no floor, so it stays where it is, even in a doorway. When it hears the
+  alarm, it also stops leaderless work. It evacuates once it has a leader.
 """
 
 from __future__ import annotations

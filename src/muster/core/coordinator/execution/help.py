@@ -7,6 +7,17 @@ The skill has ended, but the robot does not tell the team so: it keeps the attem
 heartbeats carry a request for help. The body does nothing meanwhile, so the wait outlasts a lapsed
 lease, a pause and an emergency stop. A person who has taken the request may drive the body, which
 runs under the attempt's fencing token and lease like a skill.
+
+The robot takes no new work, and teammates get the queued tasks that they can do. It keeps hold of
+a parcel that an earlier step of its mission has picked, and sets any other down. A retry uses none
+of the task's retries.
+
+A robot that is still unfit after the answer asks again. If it fell with a mission's parcel,
+`retry` starts a new attempt at the `pick`.
+
+A request outlasts a change of leader, a pause and an emergency stop. It ends unanswered when the
+attempt does. Coalitions, idle robots and leaderless work never ask. Requests, answers and driving
+are archived as `help_...` events, but the picture is not.
 """
 
 from __future__ import annotations

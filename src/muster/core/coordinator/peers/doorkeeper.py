@@ -5,6 +5,10 @@
 
 Anybody on the network can send as much rubbish as they like, under any name. What is kept out is
 therefore always counted, but told only once in a while for each robot and reason.
+
+Rejected envelopes are counted on `/diagnostics`, and reported as `envelope_refused`. The reason
+`unknown key` means that the sender has missed a rotation or belongs to another team. The others
+are `unsigned`, `forged`, `revoked` and `replayed`.
 """
 
 from __future__ import annotations

@@ -11,11 +11,9 @@ of that one robot's reach. Without a leader everybody asks.
 
 Who may do or decide anything is not for this to say: that is for leases and the ledger.
 
-Each squad runs the SWIM failure detector, and any message counts as an acknowledgement. While
-there is a leader, only the leader probes. If it cannot reach a robot that another can, it hands
-leadership to that other robot, normally before the lease expires. To prevent oscillation it does
-so only after 30 s in office. SWIM grants no authority; only leases do. It does not run between
-squads, where DDS would need a connection for every pair of robots.
+If the leader cannot reach a robot that another can, it hands leadership to that other robot,
+normally before the lease expires. To prevent oscillation it does so only after 30 s in office.
+SWIM does not run between squads, where DDS would need a connection for every pair of robots.
 """
 
 from __future__ import annotations

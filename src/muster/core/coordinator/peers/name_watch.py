@@ -10,10 +10,7 @@ does not leave the computer. Whoever answers has heard *this* process, so it liv
 still on its way from an earlier life of the robot answers nothing, and a restart is not taken for
 a second robot.
 
-A cloned disk or start script can give two machines the same name and incarnation. Each process
-therefore identifies itself by its steady-clock reading at start, and sends that to its own inbox
-once a second. A duplicate shares that inbox and echoes the reading. Only a running process can do
-so, which rules out a delayed message from an earlier start. Both then stop and raise `name_taken`.
+Each process identifies itself by its steady-clock reading at start. Both raise `name_taken`.
 
 Heartbeats carry the same reading. A leader grants only to the process it heard first, and a robot
 accepts only grants for its own heartbeats. Under one leader, no exclusive task runs twice, even if

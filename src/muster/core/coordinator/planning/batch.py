@@ -7,10 +7,9 @@ A robot's first task decides where it works for a long time, and an auction over
 chooses it badly. A short wait costs less than that. The search for a batch ignores the cost of
 moving a task to another robot (`stability`).
 
-A robot's first task decides where it works for a long time. When many tasks arrive at once, free
-robots therefore wait for up to 0.7 s before they start, while the leader searches for a better
-plan. A robot does not wait if its task has a deadline, a common start or a priority of 200 or
-more.
+When many tasks arrive at once, free robots wait for up to 0.7 s before they start, while the
+leader searches for a better plan. A robot does not wait if its task has a deadline, a common start
+or a priority of 200 or more.
 
 When schedules are full, the search also covers pending tasks that any one robot can do at any
 time. With several squads, the parent group moves such tasks between the squads below it, unless

@@ -1,7 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Tells which closed lanes, areas or robots leave no route for a task."""
+"""Tells which closed lanes, areas or robots leave no route for a task.
+
+The team finds blocked lanes by itself. A lane is blocked while a silent or fallen robot on it
+cannot be passed, and for two minutes after a robot has been stuck there for 6 s. Routes avoid a
+blocked lane however long the detour. Without a detour robots still try it, so an outdated record
+cannot hold up a task for ever.
+"""
 
 from __future__ import annotations
 

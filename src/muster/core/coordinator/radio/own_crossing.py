@@ -1,7 +1,20 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A robot's side of moving without radio: its longer lease, and the bounds on its body."""
+"""A robot's side of moving without radio: its longer lease, and the bounds on its body.
+
+Before a robot enters a marked area, it gets a longer lease, and all the floor up to a spot beyond
+the area or to its goal inside. If it is the leader, it first hands that role to a teammate. If it
+votes, it waits until the other voters are a majority without it, and it raises `robot_stuck` if
+too few of them are switched on. A team or squad of two voters has no leader while one of them is
+inside, so give it a witness.
+
+A robot that has worked inside walks out the way it came, and reports then. It also does so if it
+is blocked, if a mission's next step is due, or if `max_silence_s` is about to run out. It begins
+no task inside. One that stays silent loses its tasks when that time is over.
+
+A skill stays within 0.2 m of the planned route there.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,17 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Connects the traffic controller with the ledger's crossings and dead spots, on the leader."""
+"""Connects the traffic controller with the ledger's crossings and dead spots, on the leader.
+
+A robot's silence may mean a dead spot, or that its own radio has failed. If it carried a load, one
+teammate may therefore go to fetch that after `load_wait_s`. If this teammate falls silent too, no
+other follows. No teammate goes into a marked area, or to a spot from which a robot has retreated.
+`muster check` prints a note if the loss of that second robot would leave the team without a
+majority.
+
+A silent robot loses its zones and docks after the ordinary wait, unless it is crossing. No other
+robot enters its zone until the longer of `load_wait_s` and `work_wait_s` has passed.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,20 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Decides what is worth a warning about consensus, for /diagnostics and `muster status` alike."""
+"""Decides what is worth a warning about consensus, for /diagnostics and `muster status` alike.
+
+The status `<robot>: consensus` has these levels and messages.
+
+- `WARN`: "no leader is known". An election; if it persists, no majority.
+- `WARN`: "hands over". The leader is unfit or its disk has stalled.
+- `WARN`: "the disk has not answered". A write has taken over 0.1 s.
+- `WARN`: "the disk is slow". 1 % of the last minute's syncs took over 0.1 s.
+- `ERROR`: The cause and remedy. The robot is out until restarted.
+- `STALE`: "starting". The boot record is not yet durable.
+
+`<robot>: talk` warns when congestion makes the robot send less often. `<robot>: link` warns of
+poor reception before messages are lost.
+"""
 
 from __future__ import annotations
 

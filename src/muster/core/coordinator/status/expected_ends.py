@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""When tasks should end, collected from the `ends_expected` events of their robots."""
+"""When tasks should end, collected from the `ends_expected` events of their robots.
+
+A robot estimates the end of its task from the route and the learned median durations. There is no
+estimate while the task waits for a person or another robot, or while its robot is unfit, silent or
+far behind.
+"""
 
 from __future__ import annotations
 

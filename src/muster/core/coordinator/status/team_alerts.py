@@ -5,6 +5,9 @@
 
 A new leader inherits the open alerts, but its detectors begin to count anew. An inherited alert
 therefore stays until the leader has found its cause again, or would have found it by now.
+
+The leader's alerts and their acknowledgements survive a change of leader. One whose cause has
+ended meanwhile may linger for up to 3 minutes.
 """
 
 from __future__ import annotations

@@ -27,5 +27,18 @@ Rehearsals and simulations check the guarantee for vehicles (I14):
   vehicle only after it has reported the end of its order. Only `muster floor clear` lifts these
   two.
 
+A commanded vehicle reacts as follows.
+
+- Its task is cancelled, changed or taken back: It gets `cancelOrder`, and keeps its load. The task
+  moves only after the vehicle has stopped.
+- It is paused: It gets `startPause`, and keeps its task and its floor.
+- `muster estop`: Every member that reaches the broker sends `startPause` within 0.42 s, also
+  without a leader. The release needs a leader, and also ends a pause that was begun at the
+  vehicle.
+- The site is evacuated: Unless it is charging, it finishes its base, and drives to an evacuation
+  place, a parking place or its home.
+- It has a fatal error, is in manual mode or is off its lanes: It gives its tasks back, except one
+  whose load it carries or whose action is released.
+
 May import the coordinator's `planning` and `base`.
 """

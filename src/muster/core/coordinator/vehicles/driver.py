@@ -9,6 +9,9 @@ recorded the grant of its edge. Floor is given back only when the vehicle has re
 A vehicle that reports no coordinates holds each edge from its last node until it reports the next.
 If it stops between them, the team first sends it on to that next node, with an order whose first
 node allows the deviation.
+
+The ledger records each update of an order before it is published, so a new leader continues a
+running order under the same ids. It may first wait 8 s for a message that is still on its way.
 """
 
 from __future__ import annotations

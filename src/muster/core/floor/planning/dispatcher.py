@@ -7,16 +7,10 @@ A robot that can reach its goals gets a plan through them, and those who stand i
 that make room. Every other robot with goals waits beside the lanes. docs/traffic.md has the
 argument why this ends with everybody served.
 
-docs/traffic.md argues that robots do not jam.
-
-This needs a waiting spot for every robot; `muster check` names the parts of a site that have too
-few. On such floor robots push each other aside, which has no such argument. A robot that works,
-has fallen or is silent does not make room, so those who need its floor wait as long as it stays.
-Two skills that show no path can block each other. A skill that steers by itself returns its floor
-if it has stood for 10 s in a circle of waiting robots. If an obstacle has left it no route, it is
-led aside. A search that is too long is given up and tried again, so the argument is not a proof
-for sites of any size. Areas and restrictions take waiting spots away, and can divide a site into
-parts that have too few.
+The argument that robots do not jam (docs/traffic.md) needs a waiting spot for every robot. With
+fewer, robots push each other aside, which has no such argument. A skill that steers by itself
+returns its floor if it has stood for 10 s in a circle of waiting robots. If an obstacle has left
+it no route, it is led aside.
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ Each attempt is a trial in the timetable. It is kept if it saves the team time, 
 beyond a bound. Replanning a few robots in another order is one step of a large neighbourhood
 search (MAPF-LNS, Li et al. 2021).
 
-The new plans are kept if they save the team time, and hold up no robot for too long. A closed lane
+New plans are kept if they save the team time, and hold up no robot for too long. A closed lane
 changes only the plans that use it.
 """
 

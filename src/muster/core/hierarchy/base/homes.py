@@ -6,14 +6,14 @@
 That ledger holds what should be. What is, the squads report; so whoever leads above tells each of
 them the difference, and has nothing to remember.
 
-Only robots move; ledgers are never merged. The parent's ledger records where each robot should be,
-and its leader sends each squad the difference from what the squads report. No leader has to
-remember a move in progress.
+Only robots move; ledgers are never merged. A move has four steps:
 
-- Told: Old squad's ledger. Takes no work, returns unstarted tasks, loses its vote.
-- Freed: Old squad's ledger. Holds no task, vote or resource; applies to the new squad.
-- Moved: Its own log, in one write. Belongs to the new squad only.
-- Forgotten: Old squad's ledger. Confirmed by the new squad.
+- Told: the robot takes no work, returns unstarted tasks, and loses its vote.
+- Freed: it holds no task, vote or resource, and applies to the new squad.
+- Moved: one write to its own log makes it a member of the new squad only.
+- Forgotten: the new squad has confirmed it.
+
+The old squad's ledger records all steps but the third.
 
 No task runs twice: the robot holds nothing when freed, its body is idle when it moves, and it
 needs a new lease afterwards. It loses its vote before it is freed, so no majority depends on a

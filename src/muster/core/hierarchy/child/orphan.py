@@ -9,7 +9,7 @@ applies there like any robot that joins a team at work (`Applicant`), or begins 
 to be its first. Until then it stays what it is, a robot with nothing to do in its present squad;
 so it can lose its way, or its life, at any step, and begin again.
 
-The steps:
+A squad without a majority is dissolved in these steps:
 
 1. A robot without authority asks the parent whether its squad still exists.
 2. Once the squad is recorded as lost and its robots have asked for `dissolve_after_s`, the parent

@@ -5,6 +5,10 @@
 
 A vehicle belongs to no squad. It competes with the squads, and holds its tasks in the team's
 ledger, beside its floor and its orders.
+
+A vehicle belongs to no squad. It gets a task with a common start only if that task names it or
+asks for `vehicle`. The two humanoids of a hand-over may be in different squads, but the one that
+unloads does not walk to the meeting place ahead of time.
 """
 
 from __future__ import annotations

@@ -5,6 +5,17 @@
 
 The loader and the vehicle set out together. The unloader sets out when the vehicle is loaded, and
 its mission stands for the order, since it is done exactly when the parcel has arrived.
+
+The order becomes three missions, whose label `hand_over_part` is `load`, `carry` or `unload`. The
+answer names the last, which is done only when the parcel has arrived. All three have its id as the
+label `hand_over`.
+
+Capabilities are asked of the two humanoids, and amounts such as `payload_kg` of all three. A hard
+deadline binds only until the vehicle is loaded; after that the parcel is delivered even if it is
+late. An order cannot be amended, apart from the priority and labels of each mission.
+
+A meeting place needs a spot beside it that is clear of all lanes by both radii and 0.8 m, and is
+refused without one.
 """
 
 from __future__ import annotations

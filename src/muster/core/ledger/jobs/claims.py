@@ -19,6 +19,11 @@ before it, and there is still no cycle. It lifts no load before it has claimed t
 - A pick after a command does not need its load in advance, because the command may produce it.
 - Steps with a condition claim their stations too. An `optional` step claims nothing in advance,
   and fails if its station is not ready.
+
+A task that waits for a predecessor or its earliest start claims nothing yet. An `optional` step
+claims nothing in advance, and fails if its station is not ready. A mission waits until all its
+machines are free if a mission ahead of it has an `optional` step at one of them, or uses one with
+a load in its hands.
 """
 
 from __future__ import annotations

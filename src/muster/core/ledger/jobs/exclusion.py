@@ -6,12 +6,12 @@
 Claims decide whose turn it is, and several tasks may have one on the same station. This module
 decides whether a step may begin now. docs/machine-access.md has the proof.
 
-Rule 4 holds however work is interrupted. A task that is taken back or amended stays with its robot
-until then. A task that is cancelled, or that the ledger fails, shows its final state at once, but
-keeps its stations until the event `claims_freed`. A robot that holds a load at a station reports
-the end only when its hands are empty, it has fallen, or 60 s have passed without an emergency
-stop. The same goes for a robot at the load's destination. A stopped robot that keeps a task for
-this reason raises `robot_stuck`.
+An admission lasts until the robot has certainly stopped, however its work is interrupted. A task
+that is taken back or amended stays with its robot until then. A task that is cancelled, or that
+the ledger fails, shows its final state at once, but keeps its stations until the event
+`claims_freed`. A robot that holds a load at a station reports the end only when its hands are
+empty, it has fallen, or 60 s have passed without an emergency stop. The same goes for a robot at
+the load's destination. A stopped robot that keeps a task for this reason raises `robot_stuck`.
 
 A robot does not retreat while its mission is at a command, because that would lead it back to the
 machine.

@@ -1,7 +1,19 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Applies what equipment and people report about stations, commands and steps."""
+"""Applies what equipment and people report about stations, commands and steps.
+
+- A report with `valid_s` turns into `unknown` unless it is renewed. After a restore, every station
+  is `unknown`.
+- If you report `ready` without a count, robots may pick or drop as many loads as the station's
+  capacity, until the next report. A station that is not `reported` keeps its earlier count when
+  such a report ends a fault.
+- A station's sensor may report a pick or a drop before the robot does, and muster still counts it
+  only once. If a station turns `full` while the robot is within 1 m, muster assumes that it has
+  sensed that robot's load.
+- A robot that finds no load marks the station `empty`, and its task waits again. A pick that names
+  its load uses a retry instead.
+"""
 
 from __future__ import annotations
 

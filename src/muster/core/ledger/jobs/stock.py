@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Follows each task's visits, and counts the loads that it takes from and puts on stations."""
+"""Follows each task's visits, and counts the loads that it takes from and puts on stations.
+
+A station counts a load that an ended task has left on it, and follows `muster load found` and
+`muster load removed`.
+"""
 
 from __future__ import annotations
 

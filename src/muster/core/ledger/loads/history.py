@@ -4,6 +4,16 @@
 """Enters what robots and operators report of a load into the table.
 
 A report is also stored with its task, with which it passes between squads and into the archive.
+
+A history has these events.
+
+- `picked`, `delivered`: A robot has taken the load up, or set it down at its destination.
+- `lost`: It has slipped from the hands.
+- `left`: Its attempt has ended early.
+- `missing`: A later attempt has not found it where it was last known to be.
+- `released`: A person or another skill has emptied the hands at a stop.
+- `found`, `removed`: An operator has said where it is.
+- `reported`: Only a station, a vehicle or a mission has named it so far.
 """
 
 from __future__ import annotations

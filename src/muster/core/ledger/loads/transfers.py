@@ -4,6 +4,9 @@
 """Follows the loads that machines put on a waiting robot, and take off it.
 
 No teammate can take such a load over, so its mission stays with that robot.
+
+The robot stays for the whole command, and no teammate takes the mission over while the load is
+aboard. If the robot had to leave during the command, a person decides its outcome.
 """
 
 from __future__ import annotations

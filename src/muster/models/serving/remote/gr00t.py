@@ -8,6 +8,23 @@ N1.6 arrays are .npy files, and later they have the form of msgpack-numpy. The c
 first from the server's description of its inputs, and the second from its first actions.
 
 Arrays are decoded from raw numbers only. Both forms can hold pickles, which are refused.
+
+Keys begin with `video.`, `state.` or `language.`, and `parts` splits a tensor into the model's
+groups of joints:
+
+    rungs:
+      - name: server
+        model: gr00t://192.168.1.20:5555
+        server:
+          inputs: {image: video.front}
+          parts:
+            state: {state.single_arm: 5, state.gripper: 1}
+            actions: {single_arm: 5, gripper: 1}
+          constants: {language.annotation.human.task_description: pick up the box}
+      - {name: on_board, model: small.onnx, speed_factor: 0.5}
+
+muster adds the axes for the batch and the time. It refuses the earliest servers, which send
+pickles. GR00T's connection is not encrypted.
 """
 
 from __future__ import annotations

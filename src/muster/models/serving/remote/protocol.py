@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What the clients of all kinds of policy server have in common."""
+"""What the clients of all kinds of policy server have in common.
+
+For a prompt that changes with the task, give the rungs on the robot a `uint8[1, n]` input, which
+they may ignore, and name it in `texts: [prompt]`. The server gets its UTF-8 bytes as a string.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A policy server in the place of a model, with a time limit for each call."""
+"""A policy server in the place of a model, with a time limit for each call.
+
+The rungs on the robot define the tensors. A first axis of size 1 is left out of requests, and
+added to replies.
+"""
 
 from __future__ import annotations
 

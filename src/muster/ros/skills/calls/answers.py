@@ -5,6 +5,10 @@
 
 The server has done its work by then, so no answer may fail the task: a field that the ledger
 cannot hold is left out, and named under `OMITTED`.
+
+In the values of a step, NaN and infinity become `null`. If the values exceed 2,048 bytes as JSON,
+the largest fields are left out and named in `_omitted`. With several stops, the values are those
+of the last, and `_stops` lists those of each.
 """
 
 from __future__ import annotations

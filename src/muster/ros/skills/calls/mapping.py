@@ -2,7 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 
 
-"""Translates between a task and the messages of its action or service, as the team file says."""
+"""Translates between a task and the messages of its action or service, as the team file says.
+
+A number field also takes the name of a constant of its message, and a `Duration` takes seconds. A
+robot checks the mapping against the type when it starts, and names the file and line of a mistake.
+"""
 
 from __future__ import annotations
 

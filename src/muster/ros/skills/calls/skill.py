@@ -2,7 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 
 
-"""One attempt at a task that an action or service performs: walk to each stop, and call there."""
+"""One attempt at a task that an action or service performs: walk to each stop, and call there.
+
+A server that aborts, gives a result that does not match `success`, or exceeds `timeout_s`, uses
+one of the task's retries. One that rejects the goal, is absent for 5 s, disappears or restarts,
+fails the attempt only for this robot.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The MQTT broker of a team file. No field holds a secret: those are in files or variables."""
+"""The MQTT broker of a team file. No field holds a secret: those are in files or variables.
+
+Every member connects with MQTT 3.1.1. It reads its credentials for each connection, so you can
+replace them while the team runs. They never enter the ledger, logs or recordings.
+"""
 
 from __future__ import annotations
 

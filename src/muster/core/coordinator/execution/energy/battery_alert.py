@@ -4,6 +4,16 @@
 """Warns of a battery that will run flat, while the robot can still walk.
 
 The robot judges only its own gauge, so the alert needs no leader and covers every cause.
+
+By the charge, the alert is raised in these cases.
+
+- Below `charge_below`: The robot does not charge by itself, can reach no dock, or has failed at
+  all that it can reach.
+- Below `battery_reserve`, or 8 % if that is more: It is paused, unfit or without a leader. One
+  percentage point lower, it also warns if it is waiting for a dock.
+- Below half of that: Its charge is not rising, whatever the cause. The alert is then critical.
+
+The text is renewed whenever the time left has halved. The alert ends when the charge rises.
 """
 
 from __future__ import annotations

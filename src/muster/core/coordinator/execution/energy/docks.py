@@ -5,6 +5,10 @@
 
 A dock that failed the robot is left alone for a while, longer each time in a row, and meanwhile
 counts for nothing in the robot's bids.
+
+If a task takes more energy than planned, the robot gives it back while it can still reach a dock
+with half of its reserve. If a dock does not charge it, it tries another. With a coarse gauge,
+noticing that can take 10 minutes.
 """
 
 from __future__ import annotations

@@ -5,6 +5,13 @@
 
 A gap, a stop or a restart can end the errand that brought the robot to its dock, and the ledger
 may give that dock away. Neither sends the person away, so the robot stands all the same.
+
+A robot that expects a swapping station tries another dock if the swap is long overdue. Bids count
+a future swap in proportion to the charge that is needed, so they underestimate it.
+
+A gap, a stop or an operator's request does not end the wait at the dock, even if the ledger gives
+the dock away meanwhile. A robot that starts at a dock with less than `charge_below` waits there
+too. Only `sit_below` outranks a swap.
 """
 
 from __future__ import annotations

@@ -1,7 +1,12 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Stops a robot while the ledger holds its step, and reports the stations that it finds empty."""
+"""Stops a robot while the ledger holds its step, and reports the stations that it finds empty.
+
+If a station breaks down or fills up while a robot walks there, the robot gives the task back. If
+the load has nowhere else to go, the robot goes on holding it instead. It stops waiting only when
+another task that is half done needs a robot.
+"""
 
 from __future__ import annotations
 

@@ -35,9 +35,9 @@ the others will not queue.
 The leader only advises. Each robot still guards its own battery, and asks for docks and floor as
 usual.
 
-An idle robot may walk to a waiting place. Such a walk has the lowest priority on the floor, and
-any task ends it. A robot that is then asked to make room, or that cannot reach its place, stays
-where it is. Nobody walks during a pause or without a leader.
+The walk to a waiting place has the lowest priority on the floor, and any task ends it. A robot
+that is then asked to make room, or that cannot reach its place, stays where it is. Nobody walks
+during a pause or without a leader.
 
 May import `planning`, `base` and `core.demand`.
 """
