@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import io
+import os
 import re
 import runpy
 import shlex
@@ -67,6 +68,11 @@ def _plain(line: str) -> str:
     return ' '.join(_VARYING.sub('#', line).split())
 
 
+def _forget(package: str) -> None:
+    for name in [name for name in sys.modules if name.partition('.')[0] == package]:
+        del sys.modules[name]
+
+
 class _Terminal:
     def __init__(self, patch: pytest.MonkeyPatch, teams: ExitStack) -> None:
         self._patch, self._teams = patch, teams
@@ -80,6 +86,8 @@ class _Terminal:
                 self._team = self._teams.enter_context(VirtualTeam(team, strict=True))
             case ['sleep', seconds] if self._team:
                 self._team.run(float(seconds))
+            case ['pip', 'install', *options, '-e', '.']:
+                self._install(options)
             case ['muster', *words, '>', file]:
                 Path(file).write_text(self._muster(words, status), encoding='utf-8')
             case ['muster', *words]:
@@ -96,6 +104,15 @@ class _Terminal:
                 assert done.returncode == 0, f'{line}: {done.stdout}{done.stderr}'
                 return done.stdout
         return ''
+
+    def _install(self, options: list[str]) -> None:
+        """Install the project into a folder of its own, and forget it when the guide ends."""
+        site, package = Path('.site').resolve(), Path.cwd().name
+        pip = [sys.executable, '-m', 'pip', 'install', '--no-index', '--target', str(site)]
+        subprocess.run([*pip, *options, '.'], check=True, capture_output=True)
+        self._patch.syspath_prepend(site)
+        self._patch.setenv('PYTHONPATH', str(site), prepend=os.pathsep)
+        self._teams.callback(_forget, package)
 
     def _muster(self, words: list[str], status: int) -> str:
         transport = self._team.transport() if self._team else None

@@ -16,6 +16,7 @@ sys.path.insert(0, str(ROOT / 'tools'))
 
 from reference.interfaces import interfaces, read_interface
 from reference.pages import PARTS, refreshed
+from reference.words import words_by_part, written_words
 
 
 @pytest.mark.parametrize('page', sorted(DOCS.rglob('*.md')), ids=relative)
@@ -43,3 +44,10 @@ def test_a_line_that_is_no_field_is_not_passed_over(tmp_path: Path) -> None:
     message.write_text('# Odd.\nfloat64 x  # [m]\nwhat is this?\n')
     with pytest.raises(ValueError, match='what is this'):
         read_interface(message)
+
+
+def test_only_written_words_are_counted() -> None:
+    page = '# Two words\n\n| a | b |\n|---|---|\n<!-- generated: x -->\nnot these\n<!-- end -->\nc'
+    assert written_words(page) == 5
+    pages = [written_words(one.read_text(encoding='utf-8')) for one in DOCS.rglob('*.md')]
+    assert words_by_part().total() == sum(pages)
