@@ -18,7 +18,7 @@ from muster.runtime.processes.dds_profile import robot_environment
 from muster.runtime.processes.isolation import simulation_environment
 
 pytest.register_assert_rewrite('tests.inputs')
-pytest_plugins = ['tests.tiers', 'tests.sweeps', 'tests.outside_tools']
+pytest_plugins = ['tests.tiers', 'tests.sweeps', 'tests.outside_tools', 'tests.resuming']
 
 # `muster up` takes free domains from 1 upwards, `muster doctor` from 101 downwards.
 TEST_DOMAINS = range(30, 80)

@@ -7,7 +7,8 @@ Each attempt's output and result are kept in build/release-check/COMMIT, so a st
 only when it is repeated is reported as such. The exit status is 0 once all stages have passed.
 
 The stages that fill every core come first. Those that wait for a clock follow, one at a time,
-while the slow tests in virtual time run beside them at idle priority, as in `tools/run_tests`.
+while the slow tests in virtual time and the table of interruptions run beside them at idle
+priority. The stages of slow tests go on after the tests that have passed.
 """
 
 from __future__ import annotations
@@ -22,7 +23,6 @@ import tempfile
 import time
 from collections.abc import Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from pathlib import Path
 from typing import IO
 
@@ -30,24 +30,22 @@ ROOT = Path(__file__).resolve().parents[1]
 SHIFTS, SHIFTS_PER_STAGE = 100, 20
 FIRST_FRESH_SEED = 1_000_000
 """Above the seeds that tests use."""
-BACKGROUND = 'slow-background'
-"""Stages whose names begin so run one after the other, beside the stages that follow them."""
-OWN_STAGE = ('simulation', 'sim', 'cli')
-"""Folders with so many tests in virtual time that each is worth resuming after."""
 IDLE = """
 { echo 19 >/proc/self/autogroup; } 2>/dev/null || true
 chrt --idle --pid 0 $$
 """
+"""Stages whose scripts begin so run one after the other, beside the stages that follow them."""
+GUARD = """
+exec 3<&0 </dev/null
+(set +x; read -r _ <&3 || kill -s {signal} 0) &
+exec 3<&-
+"""
+"""Ends a stage when its standard input closes, which also happens if this program is killed."""
 SLOW_TESTS = """
 export OMP_NUM_THREADS=1 OPENBLAS_NUM_THREADS=1
-test ! -e "$KEPT/all-have-run" || set -- --last-failed
-.venv/bin/python -m pytest -m 'slow and not soak' --no-rotation -o cache_dir="$KEPT/cache" \\
-    --junitxml "$KEPT/junit-$ATTEMPT.xml" "$@" {arguments} || {{
-    test $? != 1 || touch "$KEPT/all-have-run"
-    exit 1
-}}
+.venv/bin/python -m pytest -m 'slow and not soak' --no-rotation --resume="$KEPT/passed.txt" \\
+    --junitxml="$KEPT/junit-$ATTEMPT.xml" {arguments}
 """
-"""Once every test of a stage has run, a further attempt repeats only those that failed."""
 PIP_INSTALLATION = """
 .venv/bin/python -m venv "$SCRATCH/env"
 cd "$SCRATCH"
@@ -69,8 +67,6 @@ def stages_of(root: Path, commit: str) -> dict[str, str]:
     scenarios = sorted(file.stem for file in root.glob('config/scenarios/*.yaml'))
     muster, soak = '.venv/bin/muster', '.venv/bin/python -m pytest --soak'
     workers = f'-n {min(len(os.sched_getaffinity(0)), 8)} --dist worksteal'
-    folders = {name: f'tests/{name}' for name in OWN_STAGE}
-    folders['others'] = ' '.join(f'--ignore {one}' for one in folders.values())
     return {
         'lint': 'make lint docs',
         'quick': 'tools/run_tests quick --no-rotation',
@@ -78,12 +74,11 @@ def stages_of(root: Path, commit: str) -> dict[str, str]:
             f'shifts-{n}': f'{muster} simulate --group shifts --seeds {n}:{n + SHIFTS_PER_STAGE}'
             for n in range(first, first + SHIFTS, SHIFTS_PER_STAGE)
         },
-        'stored-seeds': f'{soak} -m soak tests/simulation/test_shifts.py',
         'mutants': 'cd tools; ../.venv/bin/python -m mutants',
-        'interruptions': '.venv/bin/python bench/interruptions.py',
+        'slow-background': IDLE + slow_tests(f'{workers} --part background'),
         **{
-            f'{BACKGROUND}-{name}': IDLE + slow_tests(f'{workers} --part background {paths}')
-            for name, paths in folders.items()
+            f'interruptions-{moment}': f'{IDLE}.venv/bin/python bench/interruptions.py -m {moment}'
+            for moment in ('early', 'late')
         },
         'slow-timed': slow_tests(f'{workers} --part timed'),
         'slow-team': slow_tests('--part team'),
@@ -124,8 +119,8 @@ class ReleaseCheck:
         self.root = root
         self.commit = clean_commit(root)
         self.folder = root / 'build' / 'release-check' / self.commit
-        self._sessions: set[int] = set()
-        """Of the stages that run in the background, where Ctrl-C does not reach them."""
+        self._inputs: set[IO[bytes]] = set()
+        """Of the stages that run; see `GUARD`."""
         self._is_ending = False
 
     def logs(self, stage: str, result: str) -> list[Path]:
@@ -162,7 +157,7 @@ class ReleaseCheck:
         for stage, script in stages.items():
             if self.logs(stage, 'passed'):
                 continue
-            if stage.startswith(BACKGROUND):
+            if script.startswith(IDLE):
                 begun.append(background.submit(self._attempt, stage, script))
             else:
                 self._attempt(stage, script)
@@ -172,9 +167,8 @@ class ReleaseCheck:
     def _end_background(self, background: ThreadPoolExecutor) -> None:
         self._is_ending = True
         background.shutdown(wait=False, cancel_futures=True)
-        for session in tuple(self._sessions):
-            with suppress(ProcessLookupError):
-                os.killpg(session, signal.SIGTERM)
+        for one in tuple(self._inputs):
+            one.close()
 
     def _attempt(self, stage: str, script: str) -> None:
         number = len(self.logs(stage, '*')) + 1
@@ -194,7 +188,7 @@ class ReleaseCheck:
                 'SCRATCH': scratch,
                 'SOURCE_URL': f'git+{self.root.as_uri()}@{self.commit}',
             }
-            status = self._call(script, variables, output, stage.startswith(BACKGROUND))
+            status = self._call(script, variables, output)
         if self._is_ending:
             return
         if clean_commit(self.root) != self.commit:
@@ -203,23 +197,24 @@ class ReleaseCheck:
         log.rename(self.folder / f'{stage}.{number}.{result}.log')
         print(f'{stage}: {result} after {time.monotonic() - began:.0f} s', flush=True)
 
-    def _call(
-        self, script: str, variables: Mapping[str, str], output: IO[bytes], has_session: bool
-    ) -> int:
+    def _call(self, script: str, variables: Mapping[str, str], output: IO[bytes]) -> int:
+        # SIGINT lets a real team be shut down. Work in virtual time has nothing to shut down.
+        guard = GUARD.format(signal='TERM' if script.startswith(IDLE) else 'INT')
         with subprocess.Popen(
-            ['sh', '-exc', script],
+            ['sh', '-exc', guard + script],
             cwd=self.root,
             env=variables,
+            stdin=subprocess.PIPE,
             stdout=output,
             stderr=output,
-            start_new_session=has_session,
+            start_new_session=True,
         ) as process:
-            if has_session:
-                self._sessions.add(process.pid)
-                if self._is_ending:
-                    os.killpg(process.pid, signal.SIGTERM)
+            assert process.stdin is not None
+            self._inputs.add(process.stdin)
+            if self._is_ending:
+                process.stdin.close()
             status = process.wait()
-        self._sessions.discard(process.pid)
+            self._inputs.remove(process.stdin)
         return status
 
 
@@ -228,6 +223,8 @@ def main() -> int:
     options.add_argument('--only', nargs='+', default=[''], help='stages whose names begin so')
     options.add_argument('--status', action='store_true', help='list the results, and run nothing')
     given = options.parse_args()
+    # A script's background jobs ignore SIGINT, and the stages would inherit that.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     try:
         check = ReleaseCheck(ROOT)
         stages = stages_of(ROOT, check.commit)

@@ -17,7 +17,7 @@ PAGE = ROOT / 'docs' / 'reference' / 'mutants.md'
 sys.path.insert(0, str(ROOT / 'tools'))
 
 from mutants.catalogue import MUTANTS, Mutant  # noqa: E402
-from mutants.table import rows_in, write  # noqa: E402
+from mutants.table import killers_in, rows_in, write  # noqa: E402
 from mutants.trial import Fate, Verdict, flaw_in, try_out  # noqa: E402
 
 
@@ -42,6 +42,18 @@ def test_writing_one_row_keeps_the_rest_of_the_page(tmp_path: Path) -> None:
     assert ['new.py::test' in new for old, new in lines if old != new] == [True]
 
 
+def test_the_page_gives_back_the_test_that_was_written(tmp_path: Path) -> None:
+    page, killer = tmp_path / 'page', 'tests/new.py::test[a | b]'
+    page.write_text(PAGE.read_text(encoding='utf-8'), encoding='utf-8')
+    verdicts = (
+        Verdict(MUTANTS[0], Fate.KILLED, (killer,), 0.0),
+        Verdict(MUTANTS[1], Fate.HUNG, (), 0.0),
+    )
+    write(verdicts, page)
+    killers = killers_in(page.read_text(encoding='utf-8'))
+    assert [killers.get(one.name) for one in MUTANTS[:2]] == [killer, None]
+
+
 def test_a_fault_that_cannot_be_planted_is_no_success() -> None:
     verdict = try_out(Mutant('is not there', 'core/raft/log.py', 'no such words', ''))
     assert verdict.fate is Fate.UNFIT
@@ -58,6 +70,7 @@ def test_a_fault_that_changes_nothing_survives() -> None:
             '"""The log of one member, in memory',
             '"""The log of a member, in memory',
             ('tests/core/raft/test_late_messages.py',),
-        )
+        ),
+        first='tests/core/raft/test_late_messages.py::test_that_was_renamed',
     )
     assert verdict.fate is Fate.SURVIVED

@@ -9,7 +9,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from release_check import BACKGROUND, IDLE, ROOT, RefusedError, ReleaseCheck, slow_tests, stages_of
+from release_check import IDLE, ROOT, RefusedError, ReleaseCheck, slow_tests, stages_of
+from tests.waiting import wait_until
 
 COMMIT = (
     'git -c user.name=a -c user.email=a@example.org commit -q --no-gpg-sign --allow-empty -m a'
@@ -19,7 +20,7 @@ import os, pytest
 
 @pytest.mark.slow
 @pytest.mark.parametrize('name', 'abc')
-def test_one(name):
+def test_one(name, request):
     with open('build/ran', 'a') as file:
         file.write(name)
     if name == 'b' and not os.path.exists('build/mended'):
@@ -62,7 +63,7 @@ def test_a_stage_does_not_count_if_the_source_changed_meanwhile(clone, change):
 
 def test_background_stages_run_at_idle_priority_beside_later_ones(clone):
     stages = {
-        BACKGROUND: IDLE + 'read -r word <build/pipe; chrt --pid $$ | grep SCHED_IDLE',
+        'idle': IDLE + 'read -r word <build/pipe; chrt --pid $$ | grep SCHED_IDLE',
         'later': 'echo go >build/pipe',
     }
     (clone / 'build').mkdir()
@@ -74,8 +75,8 @@ def test_a_check_that_ends_early_ends_its_background_and_records_nothing_of_it(c
     (clone / 'build').mkdir()
     os.mkfifo(clone / 'build/pipe')
     stages = {
-        BACKGROUND: 'echo $$ >build/pipe; exec tail -f /dev/null',
-        f'{BACKGROUND}-next': 'touch build/next',
+        'idle': IDLE + 'echo $$ >build/pipe; exec tail -f /dev/null',
+        'next': IDLE + 'touch build/next',
         'later': 'cat build/pipe >build/pid; touch new.py',
     }
     check = ReleaseCheck(clone)
@@ -83,12 +84,47 @@ def test_a_check_that_ends_early_ends_its_background_and_records_nothing_of_it(c
         check.run(stages)
     assert not Path('/proc', (clone / 'build/pid').read_text().strip()).exists()
     assert not (clone / 'build/next').exists()
-    assert [one.name for one in check.logs(BACKGROUND, '*')] == [f'{BACKGROUND}.1.unfinished.log']
+    assert [one.name for one in check.logs('idle', '*')] == ['idle.1.unfinished.log']
+
+
+def test_the_stages_end_with_a_check_that_is_killed_and_are_then_repeated(clone):
+    (clone / 'build').mkdir()
+    script = (
+        'test ! -e build/mended || exit 0\n'
+        'exec 9>build/{0}.lock; flock 9; touch build/{0}; exec tail -f /dev/null'
+    )
+    stages = {
+        'first': 'printf a >>build/ran',
+        'idle': IDLE + script.format('idle'),
+        'timed': script.format('timed'),
+    }
+    program = f'from release_check import *; ReleaseCheck(Path.cwd()).run({stages!r})'
+    variables = {**os.environ, 'PYTHONPATH': str(ROOT / 'tools')}
+    with subprocess.Popen([sys.executable, '-c', program], cwd=clone, env=variables) as check:
+        try:
+            wait_until((clone / 'build/idle').exists, 'the stage in the background')
+            wait_until((clone / 'build/timed').exists, 'the stage beside it')
+        finally:
+            check.kill()
+    for name in ('idle', 'timed'):
+        subprocess.run(['flock', '-w', '60', f'build/{name}.lock', 'true'], cwd=clone, check=True)
+    (clone / 'build/mended').touch()
+    assert passes(clone, stages)
+    assert (clone / 'build/ran').read_text() == 'a'
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(('trouble', 'ran'), [('assert 0', 'abcb'), ('pytest.exit("")', 'ababc')])
-def test_only_failed_tests_are_repeated_once_all_have_run(clone, trouble, ran):
+@pytest.mark.parametrize(
+    ('trouble', 'workers', 'ran'),
+    [
+        ('assert 0', 1, 'abcb'),
+        ('request.addfinalizer(lambda: 1 / 0)', 0, 'abcb'),
+        ('pytest.exit("")', 0, 'abbc'),
+        ('os.kill(os.getpid(), 9)', 0, 'abbc'),
+    ],
+)
+def test_only_tests_that_have_not_passed_are_repeated(clone, monkeypatch, trouble, workers, ran):
+    monkeypatch.setenv('PYTHONPATH', str(ROOT))
     (clone / '.git/info/exclude').write_text('.venv\n')
     (clone / '.venv').symlink_to(sys.prefix)
     (clone / 'build').mkdir()
@@ -96,9 +132,12 @@ def test_only_failed_tests_are_repeated_once_all_have_run(clone, trouble, ran):
         'def pytest_addoption(parser): parser.addoption("--no-rotation", action="store_true")'
     )
     (clone / 'build/test_three.py').write_text(THREE_TESTS.format(trouble=trouble))
-    stages = {'slow': slow_tests('build/test_three.py')}
+    stages = {'slow': slow_tests(f'-n {workers} -p tests.resuming build/test_three.py')}
     assert not passes(clone, stages)
     (clone / 'build/mended').touch()
+    assert passes(clone, stages)
+    for log in ReleaseCheck(clone).logs('slow', 'passed'):
+        log.unlink()  # as after a kill that follows the last test
     assert passes(clone, stages)
     assert (clone / 'build/ran').read_text() == ran
 

@@ -30,15 +30,16 @@ def main() -> int:
     if not chosen:
         print(f'no mutant matches {", ".join(given.only)}', file=sys.stderr)
         return 2
-    flaw = control({mutant.suite for mutant in chosen})
+    known = table.killers_in(table.PAGE.read_text(encoding='utf-8'))
+    with ThreadPoolExecutor(given.jobs) as pool:
+        verdicts = []
+        for verdict in pool.map(try_out, chosen, (known.get(x.name, '') for x in chosen)):
+            verdicts.append(verdict)
+            print(_line(verdict, len(verdicts), len(chosen)), flush=True)
+    flaw = control({verdict.evidence for verdict in verdicts})
     if flaw:
         print(flaw, file=sys.stderr)
         return 1
-    with ThreadPoolExecutor(given.jobs) as pool:
-        verdicts = []
-        for verdict in pool.map(try_out, chosen):
-            verdicts.append(verdict)
-            print(_line(verdict, len(verdicts), len(chosen)), flush=True)
     noticed = sum(verdict.is_noticed for verdict in verdicts)
     print(f'{noticed} of {len(verdicts)} mutants noticed')
     if noticed < len(verdicts):

@@ -21,6 +21,16 @@ def rows_in(page: str) -> dict[str, str]:
     return {line.split(' | ')[0].removeprefix('| '): line for line in lines}
 
 
+def killers_in(page: str) -> dict[str, str]:
+    """The test that noticed each mutant when its row was written, by the mutant's name."""
+    cells = {name: row.split(' | ', 2)[2] for name, row in rows_in(page).items()}
+    return {
+        name: 'tests/' + cell.strip('`| \n').replace('\\|', '|')
+        for name, cell in cells.items()
+        if '::' in cell
+    }
+
+
 def write(verdicts: Sequence[Verdict], page: Path = PAGE) -> None:
     """Update the rows of some mutants, and keep the rest of the page."""
     text = page.read_text(encoding='utf-8')

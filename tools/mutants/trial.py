@@ -53,6 +53,11 @@ class Verdict:
     def is_noticed(self) -> bool:
         return self.fate in (Fate.KILLED, Fate.HUNG)
 
+    @property
+    def evidence(self) -> tuple[str, ...]:
+        """The tests that must pass without the fault, for this verdict to mean anything."""
+        return tuple(one.partition('[')[0] for one in self.killers) or self.mutant.suite
+
 
 def flaw_in(mutant: Mutant) -> str:
     """Why a mutant cannot be planted; empty when it can."""
@@ -75,8 +80,8 @@ def control(suites: set[tuple[str, ...]]) -> str:
     return '' if fate is Fate.SURVIVED else f'the tests fail without any fault\n{output}'
 
 
-def try_out(mutant: Mutant) -> Verdict:
-    """Run its tests against a source with this one fault."""
+def try_out(mutant: Mutant, first: str = '') -> Verdict:
+    """Run its tests against a source with this one fault, unless the test `first` notices it."""
     began = time.monotonic()
     flaw = flaw_in(mutant)
     if flaw:
@@ -87,7 +92,9 @@ def try_out(mutant: Mutant) -> Verdict:
         # The copy keeps all other bytecode. Kernels are cached under a digest of their code.
         Path(cache_from_source(str(broken))).unlink(missing_ok=True)
         broken.write_text(text.replace(mutant.old, mutant.new), encoding='utf-8')
-        fate, output = _run_tests(mutant.suite, Path(folder))
+        fate, output = _run_tests((first,) if first else mutant.suite, Path(folder))
+        if first and fate is not Fate.KILLED:
+            fate, output = _run_tests(mutant.suite, Path(folder))
     killers = tuple(_FAILED.findall(output)) if fate is Fate.KILLED else ()
     if fate is Fate.KILLED and not killers:
         fate = Fate.UNFIT
