@@ -130,9 +130,7 @@ def test_a_robot_that_waits_for_a_lift_on_a_site_without_one_breaks_i16(monkeypa
     'wait', [Wait(WaitKind.ROUTE), Wait(WaitKind.FLOOR, 'cart_1'), Wait(WaitKind.LIFT, 'robot_1')]
 )
 def test_a_vehicle_with_an_invented_cause_breaks_i16(monkeypatch, wait):
-    shift = read_shift(
-        Path(__file__).with_name('shifts') / 'long/load_kept_before_a_dead_door.json'
-    )
+    shift = read_shift(Path(__file__).with_name('shifts') / 'load_kept_before_a_dead_door.json')
     world = shift.world | {'areas': {}}
     monkeypatch.setattr(VehicleService, 'waits', lambda _: [('cart_1', wait)])
     assert findings(replace(shift, world=world, events=())) == {finding.FALSE_CAUSE}
