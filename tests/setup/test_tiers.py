@@ -12,6 +12,7 @@ from xml.etree import ElementTree
 
 import pytest
 from tests import rotation
+from tests.conftest import pytest_plugins
 
 pytestmark = pytest.mark.slow
 SAMPLE = """
@@ -69,7 +70,7 @@ FEW_PLUGINS = {
 """Importing the others is most of each start of pytest."""
 QUICK = ['logic', 'plain', 'seeded', 'smoke']
 SLOW = ['idle_True', 'ros', 'slow_1', 'team', 'waits_False']
-PLUGINS = ('tests/conftest.py', 'tests/tiers.py', 'tests/sweeps.py', 'tests/outside_tools.py')
+PLUGINS = ('tests/conftest.py', *(f'{one.replace(".", "/")}.py' for one in pytest_plugins))
 
 
 @pytest.fixture
