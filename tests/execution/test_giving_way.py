@@ -9,7 +9,7 @@ from tests.traffic.test_piloted_team import pilots  # noqa: F401 (a fixture)
 from muster.core.floor import geometry
 from muster.core.types import TaskState
 
-from .test_people import AISLE, DOORWAY, HALL, STEP_S, team_in, where
+from .test_people import AISLE, DOORWAY, HALL, STEP_S, follow, team_in, where
 
 SPEED = 1.2
 DEAD_END = {
@@ -202,6 +202,7 @@ INTERRUPTIONS = {
     'radio_gap': lambda team: team.inject('partition', 'r1', duration_s=8),
     'stop': stop_and_release,
     'restart': restart,
+    'teammate_stays_down': lambda team: team.cut_power('r2'),
 }
 
 
@@ -254,4 +255,73 @@ def test_a_robot_that_somebody_has_stopped_leaves_its_spot_to_them(tmp_path, vie
         task = team.client.submit('go_to', ['b'])
         team.run_until(lambda: abs(where(team)) > 0.8, 25)
         assert walk(team, [0.8 + 0.6j, 0j]) == 0
+        finish(team, task)
+
+
+def test_a_robot_that_has_stepped_aside_stays_there_until_the_person_has_passed(tmp_path):
+    boxes = [{'name': f'b{y}', 'center': [5, y], 'size': [3, 0.6, 1]} for y in (-1.3, 1.3)]
+    with team_in(tmp_path, {}, boxes=boxes) as team:
+        team.place_person('ann', 'b')
+        task = team.client.submit('go_to', ['b'])
+        team.run(15)
+        spot = where(team)
+        assert spot.real < 3.5 and abs(spot.imag) > 1.0
+        follow(team, (5 - spot.real) / 0.5, lambda t: 5 - 0.5 * t + 0j)
+        assert abs(where(team) - spot) < 0.05
+        assert walk(team, [spot.real + 0j, 0j]) == 0
+        finish(team, task)
+
+
+@pytest.mark.parametrize('seed', range(3))
+def test_a_led_robot_does_not_walk_up_to_the_person_on_its_stop(tmp_path, seed):
+    starts = ((0, 0, 0), (-1.2, 0, 0))
+    with team_in(tmp_path, {}, starts, seed=seed) as team:
+        team.place_person('ann', (6.5, 2.5))
+        tasks = [team.client.submit('go_to', ['b'], robot=x) for x in ('r1', 'r2')]
+        team.run_until(lambda: where(team).real > 1.8)
+        gaps, _ = follow(team, 14, lambda _: 5 + 0j)
+        assert gaps.min() > 0.8
+        assert all(abs(where(team, x).imag) > 0.9 for x in ('r1', 'r2'))
+        assert walk(team, [5 + 0j, 0j], ('r1', 'r2')) == 0
+        finish(team, tasks[0])
+
+
+@pytest.mark.parametrize('ahead_m', [1.1, 1.4, 1.8])
+def test_a_led_robot_goes_round_somebody_who_stops_on_its_granted_floor(tmp_path, ahead_m):
+    places = HALL['places'] | {'e': {'x': 8, 'y': 2}}
+    starts, lanes = ((0, 0, 0), (-1.2, 0, 0)), [*HALL['lanes'], ['b', 'e']]
+    with team_in(tmp_path, {}, starts, places=places, lanes=lanes) as team:
+        task = team.client.submit('go_to', ['c'], robot='r1')
+        team.client.submit('go_to', ['e'], robot='r2')
+        team.run_until(lambda: where(team).real > 1.0)
+        at = where(team) + ahead_m
+        gaps, speeds = follow(team, 12, lambda _: at)
+        assert where(team).real > at.real + 0.7 and gaps.min() > 0.6
+        assert (speeds < 0.05).sum() * STEP_S < 2.0
+        team.remove_person('ann')
+        finish(team, task)
+
+
+@pytest.mark.slow
+def test_a_robot_takes_another_way_if_people_stay_in_the_breadth_of_a_wide_aisle(tmp_path):
+    world = {
+        'bounds': [-2, -1.4, 12, 5],
+        'boxes': [{'name': 'shelf', 'center': [5, 1.7], 'size': [6, 0.6, 1.6]}],
+        'places': HALL['places'] | {'d': {'x': 0, 'y': 3.4}, 'e': {'x': 10, 'y': 3.4}},
+        'lanes': [*HALL['lanes'], ['a', 'd'], ['d', 'e'], ['e', 'c']],
+    }
+    with team_in(tmp_path, {}, **world) as team:
+        for name, y in (('ann', 0.5), ('bob', -0.5)):
+            team.place_person(name, (6.5, y))
+        finish(team, team.client.submit('go_to', ['c']), 120)
+        assert not team.simulation.robots['r1'].coordinator.ledger.blockers
+
+
+@pytest.mark.slow
+def test_a_long_wait_for_somebody_deep_in_a_dead_end_raises_an_alert(tmp_path):
+    with team_in(tmp_path, {}, **DEAD_END) as team:
+        team.place_person('ann', 'b')
+        task = team.client.submit('go_to', ['b'])
+        team.run_until(lambda: [one.code for one in team.client.alerts()] == ['robot_stuck'], 110)
+        assert where(team).real < 2 and walk(team, [5 + 0j, -3 + 0j]) < 5
         finish(team, task)

@@ -4,6 +4,7 @@
 """Robots among people, judged by the true positions of both (invariant I22)."""
 
 import cmath
+import dataclasses
 import json
 import math
 import random
@@ -13,7 +14,7 @@ import pytest
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig, separating_speed
-from muster.core.types import ConfigurationError, Outcome, TaskState
+from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskState
 from muster.execution.people.corners import blind_corners
 from muster.execution.people.speed import (
     Walk,
@@ -21,8 +22,8 @@ from muster.execution.people.speed import (
     speed_near_people,
     speed_within_sight,
 )
-from muster.execution.people.tracks import Track
-from muster.execution.skills import SkillStep, Trouble, Twist2D
+from muster.execution.people.tracks import PeopleTracks, Track
+from muster.execution.skills import SensedPeople, SkillStep, Trouble, Twist2D
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.testing import VirtualTeam
@@ -294,3 +295,22 @@ def test_a_body_leaves_room_for_somebody_who_may_swerve_into_its_path(side):
     oncoming, standing = Track(at, -1 + 0j, at, 0.0), Track(at - 1.3, 0j, at, 0.0)
     assert contact_speed(walk, [oncoming], 0.2, FloorConfig()) < 0.3
     assert contact_speed(walk, [standing], 0.2, FloorConfig()) == 0.6
+
+
+def test_a_body_leaves_more_room_for_somebody_who_steps_to_and_fro():
+    def speed(sway_m):
+        people = PeopleTracks(1.6)
+        for number in range(20):
+            at = Pose2D(0.5, 0.72 + sway_m * (1 - number % 2))
+            people.update(SensedPeople((at,), 0.2), 1.0 + number * STEP_S)
+        steady = [dataclasses.replace(one, velocity=0j) for one in people.tracks]
+        return contact_speed(Walk(0j, 0.0, 1 + 0j, 0.6), steady, 0.2, FloorConfig())
+
+    assert speed(0.0) == 0.6 and speed(0.08) < 0.6
+
+
+def test_a_body_that_must_slow_down_first_looks_further_ahead():
+    oncoming = [Track(2.6 + 0j, -1.4 + 0j, 0j, 0.0)]
+    slow, fast = (Walk(0j, 0.0, 1 + 0j, 0.6, present) for present in (0.1, 0.6))
+    assert contact_speed(slow, oncoming, 0.2, FloorConfig()) > 0.0
+    assert contact_speed(fast, oncoming, 0.2, FloorConfig()) == 0.0

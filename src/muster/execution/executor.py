@@ -426,7 +426,7 @@ class SkillExecutor:
             view = replace(view, pose=here) if level else view
             guard.begin_step(permit, view, work_now)
             if people is not None:
-                guard.heed_people(people.standing, people.stood_s, view.top_speed)
+                guard.heed_people(people.standing, people.stood_s, people.wait_at, view.top_speed)
             self._update_retreat(guard, view, cleared, now)
         is_retreating = self.guard is not None and self.guard.retreat.is_on
         if execution is not None:

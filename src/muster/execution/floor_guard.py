@@ -94,6 +94,7 @@ class FloorGuard:
         """When it was last commanded a speed from which it cannot stop within a track's room."""
         self._refused_since = math.inf
         self._obstacles = RouteObstacles()
+        self._waits_for_person_at: Pose2D | None = None
         self._ahead: tuple[object, ...] = ()
         self._reported_at = 0j
         """The route ahead of the body, and its position, when the strips were last made."""
@@ -147,15 +148,18 @@ class FloorGuard:
         if now > self._held_until:
             self._held_until = -math.inf
 
-    def heed_people(self, standing: list[complex], stood_s: float, top_speed: float) -> None:
-        """Take where people stand, and for how long one has stopped the body. It gives back floor
-        that leads into somebody, so that the controller can plan a way round."""
-        obstacles, held = self._obstacles, self.held
-        obstacles.people, obstacles.stood_s = standing, stood_s
+    def heed_people(
+        self, standing: list[complex], stood_s: float, wait_at: Pose2D | None, top_speed: float
+    ) -> None:
+        """Take where people stand, for how long one has stopped the body, and where it waits for
+        one. It gives back floor that leads into somebody, or no longer to where it wants to go, so
+        that the controller can plan anew from close by."""
+        obstacles, held, is_new = self._obstacles, self.held, wait_at != self._waits_for_person_at
+        obstacles.people, obstacles.stood_s, self._waits_for_person_at = standing, stood_s, wait_at
         if held is None or not self.is_led or held.is_wide or self.load.is_stated:
             return
-        if obstacles.is_person_on(held.line):
-            held.shorten(self._config.stopping_m(top_speed))
+        if is_new or obstacles.is_person_on(held.line):
+            held.cut(self._config.stopping_m(top_speed))
 
     def steer(
         self, step: SkillStep, view: BodyView, zone: tuple[str, str], now: float

@@ -115,6 +115,12 @@ class HeldFloor:
         """Give back what lies beyond the first point that is at least so far ahead."""
         del self.line[len(geometry.prefix(self.line, metres)) :]
 
+    def cut(self, metres: float) -> None:
+        """Give back all that lies more than so far ahead, also the rest of a straight part."""
+        if geometry.length(self.line) > metres + TRACK_M:
+            *kept, end = geometry.prefix(self.line, metres)
+            self.line = [*kept, *Strip.of('', [end]).line]
+
     def narrow_to(self, line: Sequence[complex]) -> bool:
         """Keep only a narrow track along a line, if that lies within the floor."""
         track = Strip.of('', line).line

@@ -150,6 +150,8 @@ class Navigator:
         self._goal_free_s = -math.inf
         self._traffic_s = -math.inf
         """When somebody nearby last moved."""
+        self._person_s = -math.inf
+        """When a person was last near."""
         self._looks_at_s = math.inf
         self._detours: dict[str, float] = {}
         """[m] by zone: the longer it has waited for one, the farther it walks around it."""
@@ -178,9 +180,10 @@ class Navigator:
         is_close = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
         if (np.hypot(*velocities[is_close].T) > STILL_M_S).any():
             self._traffic_s = body.now_s
-        if body.people and any(gap(here, at) < 2 * CROWDED_M for at in body.people.poses):
-            # A person will move on, so the lane is not blocked, and it is no time to give up.
-            self._traffic_s = self._patience_s = self._goal_free_s = body.now_s
+        people = body.people.poses if body.people else ()
+        if is_by_person := any(gap(here, at) < 2 * CROWDED_M for at in people):
+            # A person will move on, so it is no time to give up.
+            self._person_s = self._goal_free_s = body.now_s
         self._heed_surroundings(body)
         if gap(here, goal) <= ARRIVED_M:
             return Leg(Getting.THERE)
@@ -209,11 +212,13 @@ class Navigator:
         if body.now_s - self._headway.since > STUCK_S:
             if not self._must_arrive and self._is_occupied(others) and gap(here, goal) < BESIDE_M:
                 return Leg(Getting.THERE, detail='beside the goal, where somebody else stands')
-            if body.now_s - self._patience_s > body.patience_s:
+            if body.now_s - max(self._patience_s, self._person_s) > body.patience_s:
                 where = f'({goal.x:.1f}, {goal.y:.1f})'
                 detail = f'the way to {where} stays blocked, {remaining_m:.1f} m before it'
                 return Leg(Getting.NOWHERE, detail=detail, trouble=Trouble.WAY_BLOCKED)
             obstacle = self._note_obstacle(body)
+            if is_by_person:  # The robot tries another way, but the lane stays open for the team.
+                obstacle = None
             if not self._plan(body):
                 return self._nowhere(f'no way leads to ({goal.x:.1f}, {goal.y:.1f})')
         wanted = self._towards_carrot(here, has_company)

@@ -22,7 +22,7 @@ from muster.core.floor.coverage import Coverage
 from muster.core.floor.doorways import end_outside_doorways
 from muster.core.floor.evacuation import Refuges
 from muster.core.floor.geometry import Shape, is_within
-from muster.core.floor.graph import FloorGraph
+from muster.core.floor.graph import FloorGraph, meets
 from muster.core.floor.messages import FloorGrant, FloorReport, FloorRequest, Hold, Strip
 from muster.core.floor.passages import PassageUse
 from muster.core.floor.paths import Paths
@@ -142,6 +142,11 @@ class TrafficController:
             # Likewise, it returns floor that it was granted before a rule came into force.
             allows, plan = self.dispatcher.rules(request).allows, self._table.plans[robot]
             has_refused |= not all(allows(request, step.a, step.b) for step in plan)
+        if request.obstacles and request.held.line[-1] != before.held.line[-1]:
+            # It also returns floor that leads into an obstacle, which was known only afterwards.
+            ahead = itertools.islice(self._table.plans[robot], self._table.held(robot), None)
+            pairs = itertools.product(ahead, graph.line(request.obstacles))
+            has_refused |= any(meets(step.a, step.b, at) for step, at in pairs)
         is_hindered = (request.obstacles, request.rules) != (before.obstacles, before.rules)
         if is_hindered or has_lost_zone or has_refused:
             self.dispatcher.drop_plan(walker)

@@ -73,6 +73,9 @@ class Spots:
         """The same, also in a zone and near a place for long stays."""
         self.is_in_doorway = lru_cache(4096)(self._is_in_doorway)
         """Whether a body at a point of `on_grid` stands in a doorway, or right before one."""
+        self.around = lru_cache(128)(self._around)
+        """All points of the grid with room for a body and a straight walk to a pose, and how far
+        [m] each is from the lanes, up to `OFF_LANE_M`."""
         self.near = lru_cache(1024)(self._find)
         """Spots with a straight walk to a pose, the best first, a body's room apart."""
 
@@ -112,6 +115,15 @@ class Spots:
         near = self._roadmap.lanes_near(start, ON_LANE_M)[:2] if one_way else ()
         arcs = (arc for lane, _ in near for arc in (lane, lane[::-1]) if arc in one_way)
         return any((walk * (b - a).conjugate()).real < 0 for a, b in map(self._ends, arcs))
+
+    def is_usable(self, at: Pose2D) -> bool:
+        """Whether a body can walk to a pose and wait there, outside zones and aisles."""
+        is_free = not (self._zones.at(at) or self.is_in_aisle(at))
+        return is_free and self._roadmap.is_reachable(at)
+
+    def lanes_from(self, at: Pose2D) -> list[list[complex]]:
+        """Return the ends of the lanes along which somebody can leave a pose."""
+        return [self._ends(lane) for lane, _ in self._roadmap.lanes_near(at, ON_LANE_M / 2)]
 
     def is_for_stays(self, at: Pose2D) -> bool:
         """Whether a pose is at a dock, a seat or a parking place."""
@@ -205,21 +217,27 @@ class Spots:
     def _ends(self, lane: Lane) -> list[complex]:
         return [complex(at.x, at.y) for at in map(self._roadmap.places.__getitem__, lane)]
 
-    def _find(self, anchor: Pose2D) -> tuple[Pose2D, ...]:
+    def _around(self, anchor: Pose2D) -> tuple[Floats, Floats]:
         level, origin = self._roadmap.on_level(anchor).level, np.array((anchor.x, anchor.y))
         steps = np.arange(-math.ceil(REACH_M / GRID_M), math.ceil(REACH_M / GRID_M) + 1)
         grid = np.stack(np.meshgrid(steps, steps), axis=-1).reshape(-1, 2)
         points = (np.round(origin / GRID_M) + grid) * GRID_M
         points = points[self.clearance(points, level) >= ROOM_M]
         if not len(points):
-            return ()
+            return points, np.zeros(0)
         lines = origin + np.linspace(0, 1, 24)[:, None, None] * (points - origin)
         least = self.clearance(lines.reshape(-1, 2), level).reshape(24, -1).min(axis=0)
         points = points[least >= min(0.25, float(self.clearance(origin[None], level)[0]))]
         off_lane, plane = np.full(len(points), OFF_LANE_M), points @ (1, 1j)
         for ends, _ in self._roadmap.lanes_near(anchor, 1.5 * REACH_M + OFF_LANE_M):
             off_lane = np.minimum(off_lane, np.abs(plane - feet(plane, *self._ends(ends))))
-        costs = np.hypot(*(points - origin).T) + ON_LANE_COST * (OFF_LANE_M - off_lane)
+        return points, off_lane
+
+    def _find(self, anchor: Pose2D) -> tuple[Pose2D, ...]:
+        level, (points, off_lane) = self._roadmap.on_level(anchor).level, self._around(anchor)
+        costs = np.hypot(*(points - (anchor.x, anchor.y)).T) + ON_LANE_COST * (
+            OFF_LANE_M - off_lane
+        )
         ranked = points[np.argsort(costs.round(6), kind='stable')].round(3).tolist()
         poses = [Pose2D(x, y, 0.0, level) for x, y in ranked]
         preferred = (at for at in poses if not _is_near(at, self._stays, 1.5 * STAY_M))
@@ -229,8 +247,7 @@ class Spots:
         chosen: list[Pose2D] = []
         for spot in candidates:
             is_apart = all(separation(spot, other) >= APART_M - 1e-3 for other in chosen)
-            is_free = is_apart and not (self._zones.at(spot) or self.is_in_aisle(spot))
-            if is_free and self._roadmap.is_reachable(spot):
+            if is_apart and self.is_usable(spot):
                 chosen.append(spot)
                 if len(chosen) == MOST:
                     break

@@ -12,25 +12,27 @@ from __future__ import annotations
 import cmath
 import itertools
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 import numpy as np
 
 from muster.core.floor import geometry
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PeopleConfig
+from muster.core.segments import Points, feet
 from muster.core.traffic.spots import STEP_M, Spots, is_taken, on_grid
 from muster.core.types import Pose2D, separation
+from muster.execution.itinerary import THERE_M
 from muster.execution.people.precedence import (
     IN_WAY_M,
     LOOKS_M,
     ROOM_M,
     Approach,
     Situation,
-    course,
     first_person,
 )
 from muster.execution.people.tracks import PeopleTracks
+from muster.execution.people.waiting_spots import Needs, ranked_spots, room_along
 from muster.execution.route_follower import TURN_LIMIT
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import BodyView, SkillStep
@@ -56,6 +58,8 @@ class GivingWay:
         self._path: list[complex] = []
         """The body's path when it began to wait."""
         self._stop: Pose2D | None = None
+        self._has_looked = False
+        """It has waited in vain for somebody whom it could not see, on its way to that stop."""
         self._is_settled = False
         """False while the body makes do with where it stands, or is on its way out of an aisle."""
 
@@ -65,7 +69,7 @@ class GivingWay:
         """Return where to wait, or None. A pair with a load cannot back out, so it stays."""
         here, stop = view.pose, next(iter(step.stops or step.path[-1:]), None)
         if stop != self._stop or step.outcome is not None or step.load:
-            self._spot, self._stop = None, stop
+            self._spot, self._stop, self._has_looked = None, stop, False
             return None
         if stop is None or not (self._spot or self._people.tracks):
             return None
@@ -77,7 +81,7 @@ class GivingWay:
         walk = Approach(_point(here), end, self._path, separation(here, stop), is_waiting)
         if not self._must_wait(walk, view, situation, now):
             self._spot = None
-        elif not self._may_stay(ROOM_M + situation.separation_m):
+        elif not self._may_stay(view, situation):
             self._choose(walk, view, situation)
         return self._spot
 
@@ -98,66 +102,89 @@ class GivingWay:
             return False
         if math.hypot(view.velocity.vx, view.velocity.vy, view.velocity.wz) > MOVING:
             self._seen_at = now  # It has yet to reach its spot, and to look from there.
-        return now - self._seen_at <= HIDDEN_S
+        is_due = now - self._seen_at > HIDDEN_S
+        self._has_looked |= is_due
+        return not is_due
 
-    def _may_stay(self, room_m: float) -> bool:
+    def _may_stay(self, view: BodyView, situation: Situation) -> bool:
         """Whether the body has a good spot. One that somebody comes up to is given up."""
         if self._spot is None or not self._is_settled:
             return False
-        if any(abs(one.at - _point(self._spot)) < room_m for one in self._people.tracks):
+        people, here, at = self._people, _point(view.pose), _point(self._spot)
+        if any(abs(one - at) < ROOM_M + situation.separation_m for one in people.standing):
             self._left.append(self._spot)
             return False
-        return True
+        if any(geometry.to_segment(at, *people.course(x, here)) < IN_WAY_M for x in people.tracks):
+            return False
+        return abs(at - here) < THERE_M or (
+            not is_taken(self._spot, view.pose, view.neighbours)
+            and any(self._reachable(np.array([at]), view, situation))
+        )
 
     def _choose(self, walk: Approach, view: BodyView, situation: Situation) -> None:
         """Take the best spot that a straight walk leads to, or else head out of a narrow place."""
-        spots, here, awaited = situation.spots, view.pose, self._awaited
-        way = []
+        spots, here, way = situation.spots, view.pose, []
         if spots.blocks_passage(here):
-            way = spots.way_out(here, [awaited, *(one.at for one in self._people.tracks)])
-        anchors = [walk.stop] * (abs(awaited - _point(walk.stop)) < IN_WAY_M)
-        ranked = (x for at in (*anchors, on_grid((way or [here])[-1])) for x in spots.near(at))
-        free = [x for x in ranked if not spots.blocks_passage(x)]
-        if any(abs(at - awaited) < IN_WAY_M for at in self._people.standing):
-            # With the person in sight, the body need not come back to look for them.
-            free.sort(key=lambda x: not self._sees(x, awaited, spots))
-        found = next((x for x in free if self._can_take(x, view, situation)), None)
+            way = spots.way_out(here, [self._awaited, *(one.at for one in self._people.tracks)])
+        anchor = on_grid((way or [here])[-1])
+        ranked = ranked_spots(spots, anchor, self._needs(walk, here, way, spots))
+        room_m = ROOM_M + situation.separation_m
+        for one in self._people.tracks:
+            ranked = ranked[np.abs(ranked - one.at) > room_m + STEP_M / 2]
+        reachable = self._reachable(ranked, view, situation)
+        found = next((x for x in reachable if self._is_free(x, view, spots)), None)
         self._is_settled = found is not None
-        onward = (x for x in reversed(way) if self._can_reach(x, view, situation))
+        corners = np.array([_point(at) for at in reversed(way)], dtype=complex)
+        onward = self._reachable(corners, view, situation)
         self._spot = found or next(onward, None) or self._spot or here
 
-    def _sees(self, spot: Pose2D, person: complex, spots: Spots) -> bool:
-        if abs(person - _point(spot)) > self._config.sight_m - STEP_M:
-            return False
-        line = np.linspace((spot.x, spot.y), (person.real, person.imag), 100)
-        return bool(spots.clearance(line, spot.level).min() > 0.0)
+    def _needs(self, walk: Approach, here: Pose2D, way: Sequence[Pose2D], spots: Spots) -> Needs:
+        people, awaited = self._people, self._awaited
+        courses: list[Sequence[complex]] = [people.course(x, walk.here) for x in people.tracks]
+        rejoins_at = _point(way[-1]) if way else _last_room(walk, awaited, spots)
+        stands = any(abs(at - awaited) < IN_WAY_M for at in people.standing)
+        if stands:
+            courses += spots.lanes_from(Pose2D(awaited.real, awaited.imag, 0.0, here.level))
+        if abs(rejoins_at - awaited) > IN_WAY_M:  # They will come out of the narrow place here.
+            onward = (rejoins_at - awaited) / abs(rejoins_at - awaited)
+            courses.append((rejoins_at, rejoins_at + LOOKS_M * onward))
+        chosen = _point(self._spot) if self._spot else None
+        sight_m = self._config.sight_m - STEP_M
+        watched = awaited if stands else None
+        return Needs(here, rejoins_at, courses, watched, sight_m, self._has_looked, chosen)
 
-    def _can_take(self, spot: Pose2D, view: BodyView, situation: Situation) -> bool:
-        """Whether a spot is free, in nobody's way, and within reach."""
-        at, room_m = _point(spot), ROOM_M + situation.separation_m
+    def _is_free(self, spot: Pose2D, view: BodyView, spots: Spots) -> bool:
         return (
             all(separation(spot, one) > IN_WAY_M for one in self._left)
             and not is_taken(spot, view.pose, view.neighbours)
-            and all(
-                abs(one.at - at) > room_m and geometry.to_segment(at, *course(one)) > IN_WAY_M
-                for one in self._people.tracks
-            )
-            and self._can_reach(spot, view, situation)
+            and not (spots.blocks_passage(spot) or spots.is_for_stays(spot))
+            and spots.is_usable(spot)
         )
 
-    def _can_reach(self, spot: Pose2D, view: BodyView, situation: Situation) -> bool:
-        """Whether a straight walk to a spot is allowed, and brings the body nearer to nobody."""
-        here, spots, room_m = view.pose, situation.spots, ROOM_M + situation.separation_m
-        start, end = _point(here), _point(spot)
-        line = np.linspace((here.x, here.y), (spot.x, spot.y))
-        return (
-            all(
-                geometry.to_segment(one.at, start, end) >= min(room_m, abs(one.at - start) - 0.05)
-                for one in self._people.tracks
-            )
-            and spots.clearance(line, here.level).min() >= self._body.radius_m
-            and not (self._rules.bars([start, end]) or spots.is_against_traffic(here, spot))
-        )
+    def _reachable(self, points: Points, view: BodyView, situation: Situation) -> Iterator[Pose2D]:
+        """Yield the points to which a straight walk is allowed, and leads nearer to nobody."""
+        spots, here, start = situation.spots, view.pose, _point(view.pose)
+        room_m = ROOM_M + situation.separation_m
+        for at in (one.at for one in self._people.tracks):
+            metres = np.abs(feet(at, start, points) - at)
+            points = points[metres >= min(room_m, abs(at - start) - 0.05)]
+        points = points[room_along(spots, start, points, here.level) >= self._body.radius_m]
+        for end in points.round(3).tolist():
+            spot = Pose2D(end.real, end.imag, 0.0, here.level)
+            if not (self._rules.bars([start, end]) or spots.is_against_traffic(here, spot)):
+                yield spot
+
+
+def _last_room(walk: Approach, person: complex, spots: Spots) -> complex:
+    """Return the last point of a path before a person or a narrow place."""
+    index, foot = geometry.nearest(person, walk.path)
+    line, last = [*walk.path[: index + 1], foot], walk.path[0]
+    for metres in np.arange(STEP_M, geometry.length(line) + STEP_M, STEP_M).tolist():
+        at = geometry.prefix(line, metres)[-1]
+        if spots.is_tight(on_grid(Pose2D(at.real, at.imag, 0.0, walk.stop.level))):
+            break
+        last = at
+    return last
 
 
 def _path_to(stop: Pose2D, step: SkillStep, here: Pose2D, metres: float) -> list[complex]:

@@ -131,7 +131,8 @@ class PeopleKeeper:
                 no_faster_than(step, 0.0).waiting(NO_SOURCE) if self._config.separation_m else step
             )
         heading = velocity / abs(velocity) * cmath.rect(1.0, here.yaw)
-        walk = Walk(complex(here.x, here.y), here.yaw, heading, abs(velocity))
+        present = math.hypot(view.velocity.vx, view.velocity.vy)
+        walk = Walk(complex(here.x, here.y), here.yaw, heading, abs(velocity), present)
         speed = self._speed(walk, view.people.age_s)
         self.is_slowed = speed < walk.speed
         if speed < min(LEAST_SPEED, walk.speed):

@@ -11,11 +11,11 @@ from dataclasses import dataclass
 import numpy as np
 
 from muster.core.floor import geometry
+from muster.core.floor.geometry import Segment
 from muster.core.floor.walker import LONG_STAY_S
 from muster.core.traffic.spots import STEP_M, Spots, on_grid
 from muster.core.types import Pose2D
-from muster.execution.people.speed import WALKING_SPEED
-from muster.execution.people.tracks import PeopleTracks, Track
+from muster.execution.people.tracks import WALKING_SPEED, PeopleTracks, Track
 
 IN_WAY_M = 0.75
 """[m] from a stop or a path within which a person is in a robot's way."""
@@ -26,8 +26,6 @@ CLEARS_M = 1.0
 """[m] of a narrow place that a robot would rather finish than back out of."""
 ROOM_M = 1.15
 """[m] that a waiting robot leaves to people, beyond the separation."""
-COURSE_S = 4.0
-"""[s] for which a person is expected to walk straight on."""
 
 
 @dataclass(frozen=True)
@@ -64,21 +62,17 @@ def first_person(people: PeopleTracks, walk: Approach, situation: Situation) -> 
     standing = people.standing
     for one in people.tracks:
         stays = walk.is_waiting or one.spot in standing
+        course = people.course(one, walk.here)
         if (
             (stays and _has_stop(one, walk, situation))
             or _needs_passage(one, stays, walk, situation.spots)
             or (stays and _is_too_near(one, walk, situation))
             or (stays and _would_be_trapped(one, walk, situation))
-            or (situation.people_go_first and _heads_for_path(one, walk))
+            or (walk.is_waiting and _comes_towards(one, course, walk))
+            or (situation.people_go_first and _heads_for_path(one, course, walk))
         ):
             return one.at
     return None
-
-
-def course(person: Track) -> tuple[complex, complex]:
-    """Return where a person is, and where they will soon be."""
-    walks = abs(person.velocity) > WALKING_SPEED
-    return person.at, person.at + person.velocity * COURSE_S * walks
 
 
 def _has_stop(person: Track, walk: Approach, situation: Situation) -> bool:
@@ -118,9 +112,22 @@ def _would_be_trapped(person: Track, walk: Approach, situation: Situation) -> bo
     return not spots.way_out(at, [complex(stop.x, stop.y)]) and bool(spots.way_out(at))
 
 
-def _heads_for_path(person: Track, walk: Approach) -> bool:
+def _comes_towards(person: Track, course: Segment, walk: Approach) -> bool:
+    """Whether a person comes the other way along the robot's path, and has yet to pass it."""
+    if course[0] == course[1]:
+        return False
+    robot = (walk.here - person.at) / person.heading
+    if robot.real < 0.0 or abs(robot.imag) > ROOM_M + IN_WAY_M:
+        return False
+    index, foot = geometry.nearest(person.at, walk.path)
+    onward = walk.path[min(index + 1, len(walk.path) - 1)] - walk.path[index]
+    is_opposed = (person.heading * onward.conjugate()).real < -abs(onward) / 2
+    return is_opposed and abs(foot - person.at) < ROOM_M
+
+
+def _heads_for_path(person: Track, course: Segment, walk: Approach) -> bool:
     """Whether a person walks towards the robot's path, and is not ahead on it already."""
-    start, end = course(person)
+    start, end = course
     index, foot = geometry.nearest(start, walk.path)
     before = [*walk.path[: index + 1], foot]
     is_ahead = abs(foot - start) < IN_WAY_M and geometry.length(before) > CLEARS_M

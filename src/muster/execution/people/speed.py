@@ -12,14 +12,12 @@ from dataclasses import dataclass
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M, PeopleConfig, separating_speed
-from muster.execution.people.tracks import Track
+from muster.execution.people.tracks import WALKING_SPEED, Track
 
 CLEARANCE_M = 0.1
 """[m] between the outlines of a body and a person that it walks towards."""
 SHARES = (1.0, 0.8, 0.6, 0.45, 0.3, 0.15)
 """Of a command's speed, tried in turn."""
-WALKING_SPEED = 0.2
-"""[m/s] from which a person walks."""
 SWERVE = 0.2
 """[m/s] at which a walking person may leave their straight course, as real people often do."""
 MOMENTS = 8
@@ -35,6 +33,8 @@ class Walk:
     heading: complex
     """The direction of its motion, as a unit vector."""
     speed: float
+    present: float = 0.0
+    """The speed [m/s] that the body has now, from which it must slow down first."""
 
     def towards(self, point: complex) -> float:
         """Return the cosine of the angle between the motion and the direction of a point."""
@@ -47,26 +47,32 @@ def contact_speed(walk: Walk, tracks: Sequence[Track], age_s: float, body: Floor
     or stand still. So it lets somebody who crosses go first."""
     near_m = body.radius_m + body.pose_error_m + PERSON_RADIUS_M + CLEARANCE_M
     ways = [
-        ((one.at - walk.at + velocity * age_s) / walk.heading, velocity / walk.heading)
+        (
+            (one.at - walk.at + velocity * age_s) / walk.heading,
+            velocity / walk.heading,
+            near_m + one.scatter_m,
+        )
         for one in tracks
         for velocity in {0j, one.velocity}
     ]
     for speed in (share * walk.speed for share in SHARES):
-        if not any(_meets(at, velocity, speed, near_m, body) for at, velocity in ways):
+        stop_s = body.reaction_s + max(speed, walk.present) / body.deceleration
+        if not any(_meets(*way, speed, stop_s, body) for way in ways):
             return speed
     return 0.0
 
 
-def _meets(at: complex, velocity: complex, speed: float, near_m: float, body: FloorConfig) -> bool:
+def _meets(
+    at: complex, velocity: complex, near_m: float, speed: float, stop_s: float, body: FloorConfig
+) -> bool:
     """Whether a body that walks along the real axis and then brakes comes near to a person who is
     ahead of it, or who walks and so may get there."""
-    stop_s = body.reaction_s + speed / body.deceleration
     swerve = SWERVE if abs(velocity) > WALKING_SPEED else 0.0
     if abs(at) > near_m + (speed + abs(velocity) + swerve) * stop_s:
         return False
     for seconds in (stop_s * number / MOMENTS for number in range(MOMENTS + 1)):
-        braked_m = body.deceleration * max(0.0, seconds - body.reaction_s) ** 2 / 2
-        offset = at + velocity * seconds - (speed * seconds - braked_m)
+        braking_s = max(0.0, seconds - stop_s + speed / body.deceleration)
+        offset = at + velocity * seconds - (speed * seconds - body.deceleration * braking_s**2 / 2)
         if abs(offset) < near_m + swerve * seconds and (offset.real > 0.0 or swerve):
             return True
     return False

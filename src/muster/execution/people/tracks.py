@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 
 from muster.execution.skills import SensedPeople
@@ -14,6 +15,14 @@ MATCH_M = 0.4
 SMOOTHING_S = 0.25
 STILL_M, STILL_S = 0.25, 0.8
 """Somebody who stays so near to a spot for so long stands."""
+WALKING_SPEED = 0.2
+"""[m/s] from which a person walks."""
+MOST_SCATTER_M, SCATTER_S = 0.2, 1.0
+"""The largest scatter of a track, and the time constant with which it fades."""
+COURSE_S = 4.0
+"""[s] for which a person is expected to walk straight on, or to wait for a robot in their way."""
+HELD_UP_M = 1.3
+"""[m] from a robot within which a person who stops may be waiting for it."""
 
 
 @dataclass(frozen=True)
@@ -25,6 +34,10 @@ class Track:
     spot: complex
     since: float
     """They have stayed near `spot` since this time [s]."""
+    heading: complex = 0j
+    """The direction in which they last walked, as a unit vector; 0 if that was not seen."""
+    scatter_m: float = 0.0
+    """By how much recent detections have missed their predictions, by noise or sudden steps."""
 
 
 class PeopleTracks:
@@ -37,6 +50,14 @@ class PeopleTracks:
     @property
     def standing(self) -> list[complex]:
         return [one.spot for one in self.tracks if self._taken_at - one.since >= STILL_S]
+
+    def course(self, person: Track, robot: complex) -> tuple[complex, complex]:
+        """Return where a person is, and where they will soon be if a robot lets them."""
+        if abs(person.velocity) > WALKING_SPEED:
+            return person.at, person.at + person.velocity * COURSE_S
+        has_paused = self._taken_at - person.since < COURSE_S
+        is_held_up = has_paused and abs(robot - person.at) < HELD_UP_M
+        return person.at, person.at + 2 * HELD_UP_M * is_held_up * person.heading
 
     def update(self, people: SensedPeople | None, now: float) -> None:
         """Take what is sensed at present, which may be the same as before."""
@@ -59,4 +80,9 @@ class PeopleTracks:
             velocity *= self._top_speed / max(abs(velocity), self._top_speed)
             stays = abs(at - last.spot) < STILL_M
             spot, since = (last.spot, last.since) if stays else (at, taken_at)
-            self.tracks.append(Track(at, velocity, spot, since))
+            if taken_at - passed_s - since < STILL_S <= taken_at - since:
+                spot = at  # They have come to rest, somewhat beyond where they slowed down.
+            heading = velocity / abs(velocity) if abs(velocity) > WALKING_SPEED else last.heading
+            faded_m = last.scatter_m * math.exp(-max(passed_s, 0.0) / SCATTER_S)
+            scatter_m = min(max(abs(change), faded_m), MOST_SCATTER_M)
+            self.tracks.append(Track(at, velocity, spot, since, heading, scatter_m))

@@ -242,7 +242,8 @@ class Dispatcher:
             walker.pair.note_route(is_found=False)
             return
         rest = planner.rest_query(walker)
-        goals = walker.goals[:MOST_STAGES]
+        # An obstacle before a later goal may have gone by then, so only the first needs a route.
+        goals = walker.goals[: 1 if rest.obstacles else MOST_STAGES]
         open_floor = [planner.to(goal, rest) for goal in goals]
         for start, to_goal in zip((rest.start, *goals), open_floor, strict=False):
             if to_goal[planner.first_spots(start, rest)].min(initial=math.inf) == math.inf:
