@@ -158,7 +158,8 @@ class FloorGuard:
         obstacles.people, obstacles.stood_s, self._waits_for_person_at = standing, stood_s, wait_at
         if held is None or not self.is_led or held.is_wide or self.load.is_stated:
             return
-        if is_new or obstacles.is_person_on(held.line):
+        has_radio = self.retreat.speed == math.inf  # Without it, no new floor would come.
+        if has_radio and (is_new or obstacles.is_person_on(held.line)):
             held.cut(self._config.stopping_m(top_speed))
 
     def steer(

@@ -235,9 +235,8 @@ class Spots:
 
     def _find(self, anchor: Pose2D) -> tuple[Pose2D, ...]:
         level, (points, off_lane) = self._roadmap.on_level(anchor).level, self._around(anchor)
-        costs = np.hypot(*(points - (anchor.x, anchor.y)).T) + ON_LANE_COST * (
-            OFF_LANE_M - off_lane
-        )
+        metres = np.hypot(*(points - (anchor.x, anchor.y)).T)
+        costs = metres + ON_LANE_COST * (OFF_LANE_M - off_lane)
         ranked = points[np.argsort(costs.round(6), kind='stable')].round(3).tolist()
         poses = [Pose2D(x, y, 0.0, level) for x, y in ranked]
         preferred = (at for at in poses if not _is_near(at, self._stays, 1.5 * STAY_M))
