@@ -52,7 +52,7 @@ class Needs:
 def ranked_spots(spots: Spots, anchor: Pose2D, needs: Needs) -> Points:
     """Return the points around an anchor, the best first."""
     grid, off_lane = spots.around(anchor)
-    points: Points = grid @ (1, 1j)
+    points = np.asarray(grid @ (1, 1j), dtype=np.complex128)
     costs = OUTWARD_SHARE * np.abs(points - complex(needs.here.x, needs.here.y))
     costs += np.abs(points - needs.rejoins_at) + ON_LANE_COST * (OFF_LANE_M - off_lane)
     off_course = np.full(len(points), PASSING_M)
