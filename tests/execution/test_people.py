@@ -314,3 +314,18 @@ def test_a_body_that_must_slow_down_first_looks_further_ahead():
     slow, fast = (Walk(0j, 0.0, 1 + 0j, 0.6, present) for present in (0.1, 0.6))
     assert contact_speed(slow, oncoming, 0.2, FloorConfig()) > 0.0
     assert contact_speed(fast, oncoming, 0.2, FloorConfig()) == 0.0
+
+
+@pytest.mark.parametrize(('people', 'stands'), [({}, False), ({'separation_m': 1.0}, True)])
+def test_with_odometry_alone_a_robot_stands_only_where_a_separation_applies(
+    tmp_path, people, stands
+):
+    with team_in(tmp_path, people) as team:
+        team.simulation.terrain.shows_neighbours = False
+        team.run(1)
+        task = team.client.submit('go_to', ['b'])
+        team.run(8)
+        assert (abs(where(team)) < 0.05) == stands
+        team.simulation.terrain.shows_neighbours = True
+        done = team.client.wait(task.id, timeout=30)
+        assert (done.state, done.attempt) == (TaskState.DONE, 1)
