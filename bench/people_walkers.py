@@ -37,8 +37,8 @@ AT_M, TAKEN_M, BESIDE_M = 0.2, 0.6, 1.0
 """A person works at a place, or beside it if somebody else has taken it."""
 KEEPS_RIGHT = cmath.rect(1.0, -0.03)
 """Turns the preferred velocity, since ORCA cannot resolve an exactly head-on meeting."""
-STALLED = 0.001
-"""The share of the preferred speed below which ORCA has found no velocity."""
+STALLED_S = 0.3 * STEP_S
+"""A step that gains less than so long a walk at the preferred velocity has stalled."""
 GAP_S = 2.0
 """[s] without a sample after which a recorded person has left."""
 
@@ -84,6 +84,8 @@ class Pedestrian:
         self._spot = complex(ways.points[self._places[0]])
         self.state = Mover(self._spot, 0j)
         self._orca = _simulator(world)
+        edges = (zip(x, [*x[1:], x[0]], strict=True) for x in _polygons(world))
+        self._edges = np.array([one for some in edges for one in some]).T
         self._works_s = starts_s
         self.walked_s = 0.0
         """Of the walk that is under way."""
@@ -152,13 +154,21 @@ class Pedestrian:
             )
         orca.set_agent_pref_velocity(0, _pair(wanted))
         orca.do_step()
-        at, velocity = orca.get_agent_position(0), orca.get_agent_velocity(0)
-        here, state = self.state.at, Mover(complex(at.x, at.y), complex(velocity.x, velocity.y))
+        at = orca.get_agent_position(0)
+        here, there = self.state.at, complex(at.x, at.y)
         is_free = all(abs(one.at - here) > BESIDE_M for one in (*people, *robots))
-        if is_free and self.walked_s and abs(state.velocity) < STALLED * abs(wanted):
-            # RVO2 can give no velocity at all to an agent that touches a wall.
-            state = Mover(here + wanted * STEP_S, wanted)
-        self.state = state
+        if is_free and self.walked_s and wanted and ((there - here) / wanted).real < STALLED_S:
+            # Beside a wall, RVO2 can hold an agent back for ever at a corner that it has passed.
+            there = here + wanted * STEP_S
+        there = self._off_walls(there)
+        self.state = Mover(there, (there - here) / STEP_S)
+
+    def _off_walls(self, at: complex) -> complex:
+        """Return the nearest point that keeps a person's radius from the nearest wall."""
+        a, b = self._edges
+        offsets = at - a - np.clip(((at - a) / (b - a)).real, 0.0, 1.0) * (b - a)
+        offset = complex(offsets[np.abs(offsets).argmin()])
+        return at + offset * max(0.0, RADIUS_M / abs(offset) - 1.0)
 
 
 class OrcaCrowd:

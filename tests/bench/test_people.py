@@ -96,3 +96,15 @@ def test_a_pedestrian_who_was_pushed_against_a_wall_walks_on(bench):
     for _ in range(100):
         one.step((), ())
     assert one.trips_s and not one.squeezes
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize(('floor', 'seed'), [('stubs', 13), ('stubs', 14), ('warehouse', 11)])
+def test_pedestrians_finish_their_walks_on_a_floor_without_robots(bench, floor, seed):
+    pytest.importorskip('pyrvo')
+    plan = bench('floors').load_floor(floor, 4)
+    world, places = World.model_validate(plan['world']), [*plan['picks'], *plan['drops']]
+    crowd = bench('people_walkers').OrcaCrowd(world, places, 3, seed)
+    for _ in range(3000):
+        crowd.step(())
+    assert max(max(one.walked_s, *one.trips_s) for one in crowd.people) < 60
