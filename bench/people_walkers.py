@@ -37,8 +37,6 @@ AT_M, TAKEN_M, BESIDE_M = 0.2, 0.6, 1.0
 """A person works at a place, or beside it if somebody else has taken it."""
 KEEPS_RIGHT = cmath.rect(1.0, -0.03)
 """Turns the preferred velocity, since ORCA cannot resolve an exactly head-on meeting."""
-STALLED_S = 0.3 * STEP_S
-"""A step that gains less than so long a walk at the preferred velocity has stalled."""
 GAP_S = 2.0
 """[s] without a sample after which a recorded person has left."""
 
@@ -84,8 +82,6 @@ class Pedestrian:
         self._spot = complex(ways.points[self._places[0]])
         self.state = Mover(self._spot, 0j)
         self._orca = _simulator(world)
-        edges = (zip(x, [*x[1:], x[0]], strict=True) for x in _polygons(world))
-        self._edges = np.array([one for some in edges for one in some]).T
         self._works_s = starts_s
         self.walked_s = 0.0
         """Of the walk that is under way."""
@@ -145,30 +141,13 @@ class Pedestrian:
 
     def _move(self, wanted: complex, people: Sequence[Mover], robots: Sequence[Mover]) -> None:
         orca = self._orca
-        orca.clear_agents()
         agents = [(x, RADIUS_M) for x in (self.state, *people)] + [(x, ROBOT_M) for x in robots]
-        for one, radius_m in agents:
-            # Range [m], neighbours, and the horizons [s] for agents and for obstacles.
-            orca.add_agent(
-                _pair(one.at), 5.0, 10, 2.0, 0.3, radius_m, TOP_SPEED, _pair(one.velocity)
-            )
+        _place_agents(orca, agents)
         orca.set_agent_pref_velocity(0, _pair(wanted))
         orca.do_step()
         at = orca.get_agent_position(0)
         here, there = self.state.at, complex(at.x, at.y)
-        is_free = all(abs(one.at - here) > BESIDE_M for one in (*people, *robots))
-        if is_free and self.walked_s and wanted and ((there - here) / wanted).real < STALLED_S:
-            # Beside a wall, RVO2 can hold an agent back for ever at a corner that it has passed.
-            there = here + wanted * STEP_S
-        there = self._off_walls(there)
         self.state = Mover(there, (there - here) / STEP_S)
-
-    def _off_walls(self, at: complex) -> complex:
-        """Return the nearest point that keeps a person's radius from the nearest wall."""
-        a, b = self._edges
-        offsets = at - a - np.clip(((at - a) / (b - a)).real, 0.0, 1.0) * (b - a)
-        offset = complex(offsets[np.abs(offsets).argmin()])
-        return at + offset * max(0.0, RADIUS_M / abs(offset) - 1.0)
 
 
 class OrcaCrowd:
@@ -235,6 +214,22 @@ class RecordedCrowd:
 
 def _pair(point: complex) -> tuple[float, float]:
     return float(point.real), float(point.imag)
+
+
+def _place_agents(orca: Any, agents: Sequence[tuple[Mover, float]]) -> None:
+    """Give a simulator these agents and radii, and move its other agents out of range.
+
+    `clear_agents` cannot be used: in pyrvo 0.4.3, the search tree goes on using the freed agents.
+    """
+    for number in range(max(len(agents), orca.get_num_agents())):
+        if number == orca.get_num_agents():
+            # Range [m], neighbours, and the horizons [s] for agents and for obstacles.
+            orca.add_agent((0.0, 0.0), 5.0, 10, 2.0, 0.3, RADIUS_M, TOP_SPEED, (0.0, 0.0))
+        unused = Mover(agents[0][0].at + 100.0 * number, 0j), RADIUS_M
+        one, radius_m = agents[number] if number < len(agents) else unused
+        orca.set_agent_position(number, _pair(one.at))
+        orca.set_agent_velocity(number, _pair(one.velocity))
+        orca.set_agent_radius(number, radius_m)
 
 
 def _simulator(world: World) -> Any:

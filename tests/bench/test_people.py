@@ -87,6 +87,18 @@ def test_a_robot_in_an_aisle_delays_only_a_pedestrian_who_heeds_it(bench):
 
 
 @pytest.mark.soak
+def test_a_robot_that_a_pedestrian_no_longer_heeds_leaves_no_trace(bench):
+    pytest.importorskip('pyrvo')
+    walkers = bench('people_walkers')
+    world = World.model_validate(bench('floors').stubs(4)['world'])
+    one = walkers.Pedestrian(world, walkers.Ways(world), ['p2_1', 'p2_8'], True, 0.0)
+    one.step((), [walkers.Mover(3 + y * 1j, 0j) for y in (6.6, 7.8, 9.0)])
+    for _ in range(100):
+        one.step((), ())
+    assert one.trips_s == [pytest.approx(8.4 / walkers.SPEED, abs=0.3)]
+
+
+@pytest.mark.soak
 def test_a_pedestrian_who_was_pushed_against_a_wall_walks_on(bench):
     pytest.importorskip('pyrvo')
     walkers = bench('people_walkers')
