@@ -84,7 +84,8 @@ def test_qualities_of_service_are_those_described() -> None:
 
 
 def test_every_kind_of_envelope_is_described_and_no_other() -> None:
-    assert set(re.findall(r'^- `([\w.]+)`: ', wire.__doc__ or '', re.M)) == set(wire.KINDS)
+    described = dict(re.findall(r'^- `([\w.]+)` \(`(\w+)`\): ', wire.__doc__ or '', re.M))
+    assert described == {kind: message.__name__ for kind, message in wire.KINDS.items()}
 
 
 def test_every_service_is_described() -> None:

@@ -5,77 +5,85 @@
 
 The kind is readable in a packet dump; the payload is a msgpack map, or an array where a message is
 sent all the time, so that a field with a default may be added, at the end, without breaking older
-peers. Long payloads are compressed: entries of the log that travel together are much alike.
+peers. Long payloads are compressed with zlib: log entries that travel together are much alike.
 
-What goes to one peer at one moment shares an envelope, whose kind names all that is in it, such as
-`raft.append_reply+team.heartbeat`.
+What goes to one peer at one moment shares an envelope. It holds an array of payloads, and its kind
+names all that is in it, such as `raft.append_reply+team.heartbeat`. Kinds are prefixed with the
+group's name in a parent group (`warehouse/raft.append`), and with the squad's name after a robot
+has changed squads.
 
-An Envelope's payload is a msgpack map, or an array for frequent messages; long ones are compressed
-with zlib. A batch joins its kinds with `+` (`team.grant+raft.append`) and holds an array of
-payloads. Kinds are prefixed with the group's name in a parent group (`warehouse/raft.append`), and
-with the squad's name after a robot has changed squads.
+Each kind's message, who sends it, and to whom:
 
-Who sends each kind, and to whom:
-
-- `raft.vote`: from a candidate, also for a pre-vote; to every robot.
-- `raft.vote_reply`: from a robot that was asked for its vote; to the one that asked.
-- `raft.append`: from the leader, every `heartbeat_s` and when there are entries; to every robot.
-- `raft.append_reply`: from a robot; to the leader.
-- `raft.snapshot`: from the leader; to a follower behind the compacted log.
-- `raft.snapshot_reply`: from a robot that is sent a snapshot; to the leader.
-- `raft.propose`: from a robot, with commands for the log; to the leader.
-- `raft.read`: from a client of linearizable reads; no robot sends it; to the leader.
-- `raft.read_reply`: from the leader; to the robot that asked.
-- `raft.take_over`: from a leader that hands over; to its successor.
-- `swim.ping`: from the leader, or every robot while there is none; to the probed robot.
-- `swim.ask`: from a robot whose probe timed out; to others, which probe for it.
-- `swim.ack`: from the probed robot, or an intermediary; to the one that asked.
-- `swim.nack`: from an intermediary whose probe timed out; to the one that asked.
-- `team.heartbeat`: from a robot, every `report_s`; to the leader.
-- `team.grant`: from the leader; to the robot whose heartbeat it answers.
-- `auction.call`: from the leader; to live, fit robots with room.
-- `auction.bids`: from a robot that was called; to the leader.
-- `ledger.claim`: from a robot that is ready, starts or ends an attempt, or requests or releases a
-  resource; to the leader.
-- `trade.ask`: from the leader; to robots whose tasks may change hands.
-- `trade.reply`: from a robot that was asked about a trade; to the leader.
-- `alone.standings`: from a robot in leaderless mode; to its squad.
-- `request.forward`: from a robot with an unanswered request; to the leader.
-- `unit.report`: from the leader of a squad, or of a group of squads; to the leader of the group
-  above.
-- `unit.grant`: from the leader of a group of squads; to the leader that it answers, or has orders
-  for.
-- `unit.help`: sent as `unit.report`, while robots ask for help; to the leader of the group above.
-- `unit.learning_report`: sent as `unit.report`, in a team that learns; to the leader of the group
-  above.
-- `unit.learning_grant`: sent as `unit.grant`, with the team's learned model; to a leader that
-  lacks it.
-- `learning.update`: from a robot that is sampled for a round of learning; to the leader.
-- `unit.ask_there`: from a robot that does not lead the group above; to a robot that took it for
-  the leader.
-- `unit.seat`: from the leader of a group of squads; to a robot that replaces a lost voter of that
-  group.
-- `unit.ask_home`: from a robot without authority, or one that its squad has freed; to the leader
-  of the parent group, or a robot that may know it.
-- `unit.home`: from the leader of a group of squads; to a robot that is to join another squad.
-- `unit.offer`: from the leader of a group of squads; to the leaders of the most promising squads.
-- `unit.prices`: from a squad's leader that was asked; to the one that asked.
-- `team.join`: from a robot that belongs to no team; to a robot that does, then its leader.
-- `team.joined`: from the leader, or a robot that names it; to the robot that wants to join.
-- `team.roll_call`: from a robot that has had no leader for 5 s; to its squad.
-- `team.farewell`: from the leader; to a former member.
-- `team.namesake`: from every robot, once a second; a leader that hears a duplicate; to that name's
-  inbox.
-- `team.stops`: from every member, while an emergency stop is open; to its peers.
-- `time.report`: from every robot, and the leader of each unit, every 5 s; to its leader.
-- `time.told`: from a leader; to a member whose time is out of step.
-- `floor.report`: from every robot, one to five times a second; to the team's leader.
-- `floor.grant`: from the team's leader; to a robot that has reported.
-- `floor.redirect`: from a robot that does not lead the team; to a robot that has reported to it.
-- `floor.vehicle_link`: from a member that reaches the vehicles' broker, or has heard a stop of
-  one; to the team's leader.
-- `floor.vehicle_speak`: from the team's leader, while it does not reach that broker; to the member
-  that speaks for it.
+- `raft.vote` (`Vote`): from a candidate, also for a pre-vote; to every robot.
+- `raft.vote_reply` (`VoteReply`): from a robot that was asked for its vote; to the one that asked.
+- `raft.append` (`Append`): from the leader, every `heartbeat_s` and when there are entries; to
+  every robot.
+- `raft.append_reply` (`AppendReply`): from a robot; to the leader.
+- `raft.snapshot` (`SnapshotChunk`): from the leader; to a follower behind the compacted log.
+- `raft.snapshot_reply` (`SnapshotReply`): from a robot that is sent a snapshot; to the leader.
+- `raft.propose` (`Propose`): from a robot, with commands for the log; to the leader.
+- `raft.read` (`ReadRequest`): from a client of linearizable reads; no robot sends it; to the
+  leader.
+- `raft.read_reply` (`ReadReply`): from the leader; to the robot that asked.
+- `raft.take_over` (`TakeOver`): from a leader that hands over; to its successor.
+- `swim.ping` (`Ping`): from the leader, or every robot while there is none; to the probed robot.
+- `swim.ask` (`Ask`): from a robot whose probe timed out; to others, which probe for it.
+- `swim.ack` (`Ack`): from the probed robot, or an intermediary; to the one that asked.
+- `swim.nack` (`Nack`): from an intermediary whose probe timed out; to the one that asked.
+- `team.heartbeat` (`Heartbeat`): from a robot, every `report_s`; to the leader.
+- `team.grant` (`Grant`): from the leader; to the robot whose heartbeat it answers.
+- `auction.call` (`Call`): from the leader; to live, fit robots with room.
+- `auction.bids` (`Bids`): from a robot that was called; to the leader.
+- `ledger.claim` (`ClaimMade`): from a robot that is ready, starts or ends an attempt, or requests
+  or releases a resource; to the leader.
+- `trade.ask` (`TradeAsk`): from the leader; to robots whose tasks may change hands.
+- `trade.reply` (`TradeReply`): from a robot that was asked about a trade; to the leader.
+- `alone.standings` (`Standings`): from a robot in leaderless mode; to its squad.
+- `request.forward` (`RequestForwarded`): from a robot with an unanswered request; to the leader.
+- `unit.report` (`UnitReport`): from the leader of a squad, or of a group of squads; to the leader
+  of the group above.
+- `unit.grant` (`UnitGrant`): from the leader of a group of squads; to the leader that it answers,
+  or has orders for.
+- `unit.help` (`HelpReport`): sent as `unit.report`, while robots ask for help; to the leader of
+  the group above.
+- `unit.learning_report` (`LearningReport`): sent as `unit.report`, in a team that learns; to the
+  leader of the group above.
+- `unit.learning_grant` (`LearningGrant`): sent as `unit.grant`, with the team's learned model; to
+  a leader that lacks it.
+- `learning.update` (`Update`): from a robot that is sampled for a round of learning; to the
+  leader.
+- `unit.ask_there` (`AskThere`): from a robot that does not lead the group above; to a robot that
+  took it for the leader.
+- `unit.seat` (`SeatGiven`): from the leader of a group of squads; to a robot that replaces a lost
+  voter of that group.
+- `unit.ask_home` (`HomeAsked`): from a robot without authority, or one that its squad has freed;
+  to the leader of the parent group, or a robot that may know it.
+- `unit.home` (`HomeGiven`): from the leader of a group of squads; to a robot that is to join
+  another squad.
+- `unit.offer` (`Offer`): from the leader of a group of squads; to the leaders of the most
+  promising squads.
+- `unit.prices` (`Prices`): from a squad's leader that was asked; to the one that asked.
+- `team.join` (`JoinAsked`): from a robot that belongs to no team; to a robot that does, then its
+  leader.
+- `team.joined` (`JoinAnswered`): from the leader, or a robot that names it; to the robot that
+  wants to join.
+- `team.roll_call` (`RollCall`): from a robot that has had no leader for 5 s; to its squad.
+- `team.farewell` (`Farewell`): from the leader; to a former member.
+- `team.namesake` (`Namesake`): from every robot, once a second; a leader that hears a duplicate;
+  to that name's inbox.
+- `team.stops` (`Stops`): from every member, while an emergency stop is open; to its peers.
+- `time.report` (`ClockReport`): from every robot, and the leader of each unit, every 5 s; to its
+  leader.
+- `time.told` (`TimeTold`): from a leader; to a member whose time is out of step.
+- `floor.report` (`FloorReport`): from every robot, one to five times a second; to the team's
+  leader.
+- `floor.grant` (`FloorGrant`): from the team's leader; to a robot that has reported.
+- `floor.redirect` (`FloorRedirect`): from a robot that does not lead the team; to a robot that has
+  reported to it.
+- `floor.vehicle_link` (`LinkReport`): from a member that reaches the vehicles' broker, or has
+  heard a stop of one; to the team's leader.
+- `floor.vehicle_speak` (`SpeakFor`): from the team's leader, while it does not reach that broker;
+  to the member that speaks for it.
 """
 
 from __future__ import annotations
