@@ -12,6 +12,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.stop_relay import StopRelay
 from muster.core.ledger.commands import FollowDuty
 from muster.core.ledger.features import SUPPORTED, Feature
+from muster.simulation.bodies.kinematic import KinematicBody
 
 from .sites import Site
 
@@ -114,3 +115,27 @@ def test_nothing_is_committed_while_a_robot_has_an_older_release(tmp_path):
         site.switch_on('r1')
         site.run_until(lambda: 'r1' in stopped(site), 2)
         assert site.simulation.ledger.duty.stops is None
+
+
+@pytest.mark.parametrize('squads', ['a', 'aaa', 'aaabbb'])
+@pytest.mark.parametrize('is_at_work', [True, False])
+def test_a_stopped_robot_wins_no_task_before_its_body_has_reported(
+    tmp_path, monkeypatch, squads, is_at_work
+):
+    """On a real robot, the body's report of its fitness comes later than the stop."""
+    with Site(tmp_path, squads=squads) as site:
+        site.run(3)
+        order = site.client.submit('go_to', ['middle']) if is_at_work else None
+        site.run(3)
+        attempt = site.client.task(order.id).attempt if order else 0
+        with monkeypatch.context() as late:
+            late.setattr(KinematicBody, 'unfit_reason', '')
+            estop(site)
+            order = order or site.client.submit('go_to', ['middle'])
+            site.run(2)
+            assert len(stopped(site)) == len(squads)
+            robots = site.simulation.robots.values()
+            assert not any(one.body.unfit_reason for one in robots)
+            assert site.client.task(order.id).attempt == attempt
+        site.client.release_estop()
+        site.finish(order)

@@ -31,7 +31,7 @@ from muster.core.ledger.commands import FreeResources, ReadyForTask
 from muster.core.ledger.state import DOCK
 from muster.core.ledger.task import Task
 from muster.core.site.local_rules import RADIO_MARGIN_M
-from muster.core.types import STOPPED, Instant, Outcome, Pose2D, Step
+from muster.core.types import Instant, Outcome, Pose2D, Step
 
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
 NO_WORK = Prospect()
@@ -260,7 +260,7 @@ class Errands:
         return None if self._is_braked() else self.unloading.let_go_again()
 
     def _is_braked(self) -> bool:
-        return self.state.is_stopped or self.state.report.unfit_reason == STOPPED
+        return self.state.is_stopped
 
     def reason_to_end_unloading(self, running: Running) -> str:
         return self.unloading.reason_to_stop(running)

@@ -52,6 +52,7 @@ from muster.core.membership.lease import AuthorityLease
 from muster.core.membership.messages import Grant
 from muster.core.site.renames import renamed_spec
 from muster.core.types import (
+    STOPPED,
     Cargo,
     Instant,
     Outcome,
@@ -108,6 +109,8 @@ class Performer:
         leader at once. Returns whether more has changed than its pose and its battery."""
         if self.state.last_stop.has_arrived:
             report = self.state.last_stop.as_unfit(report)
+        if self._lags_behind_stop(report):
+            report = msgspec.structs.replace(report, is_fit=False, unfit_reason=STOPPED)
         self.state.whereabouts = whereabouts
         is_news = self._way.sensed(whereabouts)
         self._unloading.load = whereabouts.load
@@ -126,6 +129,11 @@ class Performer:
             )
         self.state.report = report
         return is_news
+
+    def _lags_behind_stop(self, report: RobotReport) -> bool:
+        """Whether the body reports itself fit, although the robot knows of an emergency stop.
+        The leader would award it tasks, which it could only give back."""
+        return report.is_fit and self._config.stops is not None and self._config.stops.is_stopped
 
     def site_changed(self, former_names: Mapping[str, str]) -> None:
         """Go on with the site that the configuration has now."""
@@ -277,7 +285,9 @@ class Performer:
         ----------
         has_news : False if only time has passed since the last call.
         """
-        if not has_news and self._can_wait(now.steady):
+        if self._lags_behind_stop(self.state.report):
+            self.sensed(self.state.report, self.state.whereabouts)
+        elif not has_news and self._can_wait(now.steady):
             self.heartbeats.tick(self._leader, now)
             self.state.claims.tick(self._leader, now.steady)
             return
