@@ -23,6 +23,8 @@ AGE_S, REACTION_S, DECELERATION = 0.25, 0.6, 0.8
 """The oldest detection of the simulated sensor, and the default bounds of a body."""
 FORESEEN_M = 0.3
 """By which a person may miss the point to which the earlier velocity, or standing, would lead."""
+STANDING = 0.2
+"""[m/s] below which a person stands, so that a robot may creep away from them."""
 SAME_EVENT_S = 2.0
 COUNTS = ('walked_into', 'touched_while_walking', 'separation_broken', 'surprised_while_creeping')
 
@@ -72,14 +74,17 @@ class Judge:
             abs(one.at - body.at) <= SIGHT_M and self._is_open(body.at, one.at)
             for body, one in known
         )
+        body, then = known[0]
+        was_behind = ((then.at - body.at) * robot.velocity.conjugate()).real < 0.0
+        was_overtaken = speed <= CREEPING and was_behind and abs(then.velocity) < STANDING
+        had_time = was_seen and not was_overtaken
         if abs(offset) < CONTACT_M and closing > WALKING:
             found.append('touched_while_walking')
-            then = known[0][1]
             foreseen = (then.at, then.at + then.velocity * steps * STEP_S)
-            if was_seen and any(abs(at - person.at) < FORESEEN_M for at in foreseen):
+            if had_time and any(abs(at - person.at) < FORESEEN_M for at in foreseen):
                 found.append('walked_into')
         if abs(offset) < self._separation_m:
-            if speed > CREEPING or (closing > CLOSING and was_seen):
+            if speed > CREEPING or (closing > CLOSING and had_time):
                 found.append('separation_broken')
             elif closing > CLOSING:
                 found.append('surprised_while_creeping')

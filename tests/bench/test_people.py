@@ -54,6 +54,20 @@ def test_the_judge_blames_a_robot_for_what_it_could_avoid(
     assert {kind: n for kind, n in judge.counts.items() if n} == dict.fromkeys(counted, 1)
 
 
+@pytest.mark.parametrize(('behind_m', 'is_to_blame'), [(0.6, False), (1.8, True)])
+def test_the_judge_gives_a_creeping_robot_time_to_stop_for_somebody_who_sets_off(
+    bench, behind_m, is_to_blame
+):
+    mover = bench('people_walkers').Mover
+    judge = bench('people_judge').Judge(1.0, lambda a, b: True)
+    for now in (step / 10 - 4 for step in range(42)):
+        walks = 1.2 * now > -behind_m
+        person = mover(1.2 * now + 0j, 1.2 + 0j) if walks else mover(-behind_m + 0j, 0j)
+        judge.look(now, [mover(0.15 * now + 0j, 0.15 + 0j)], {'a': person})
+    assert judge.counts['touched_while_walking'] == 1
+    assert judge.counts['walked_into'] == judge.counts['separation_broken'] == is_to_blame
+
+
 def test_a_recorded_walk_is_interpolated_and_a_gap_is_an_absence(bench, tmp_path):
     file = tmp_path / 'walks.csv'
     file.write_text('time,id,x,y\n51,a,1,2\n50,a,0,0\n60,a,9,9\n')

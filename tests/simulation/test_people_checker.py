@@ -50,6 +50,23 @@ def test_an_encounter_is_counted_once_as_what_it_was(person, options, found):
     assert judge(person, **options) == ({found: 1} if found else {})
 
 
+@pytest.mark.parametrize(
+    ('speed', 'behind_m', 'found'),
+    [
+        (0.15, 0.6, {Exemption.PERSON_STEPPED_IN}),
+        (0.15, 1.8, {WALKED_INTO, SEPARATION_BROKEN}),
+        (0.25, 0.6, {WALKED_INTO, SEPARATION_BROKEN}),
+    ],
+)
+def test_a_robot_that_is_overtaken_is_to_blame_if_it_was_too_fast_or_had_time_to_stop(
+    speed, behind_m, found
+):
+    def person(now):
+        return max(-behind_m, 1.2 * (now - 4)), 0
+
+    assert judge(person, speed, separation_m=1.0, seconds=4.15).keys() == found
+
+
 def test_a_robot_that_walks_on_after_it_has_sensed_a_hidden_person_is_to_blame():
     found = judge(lambda now: (0.9, 0.6), separation_m=1.5, sensed_from_s=3.0, seconds=5.0)
     assert found == {Exemption.PERSON_HIDDEN: 1, SEPARATION_BROKEN: 1}

@@ -8,6 +8,8 @@ reaction and deceleration. Then it must not
 
 - move towards a person whom it touches, if they were in its way or walked steadily meanwhile;
 - walk, or creep towards a person, within the separation, if they kept to the stated speed.
+
+A robot may creep away from somebody who stands. Its time to stop begins when they set off.
 """
 
 from __future__ import annotations
@@ -41,6 +43,8 @@ ESTIMATES_S = 0.7
 """[s] before a stop begins, in which a robot learns how somebody moves."""
 STEADY_M = 0.1
 """[m] by which a steady walk may differ from a straight line at one speed."""
+STANDS_SPEED = 0.2
+"""[m/s] below which a person stands."""
 STEP_S = 0.2
 """[s] of walking that somebody who is placed anew may do at once."""
 PARTED_M = 0.2
@@ -135,6 +139,10 @@ class Encounters:
             return Exemption.PERSON_PLACED
         if any(name not in one.sensed for one in motions):
             return Exemption.PERSON_HIDDEN
+        creeps = all(abs(one.velocity) <= CREEP_SPEED + self._still_speed for one in motions)
+        before = [one.robots[robot] for one in watched[len(stop) - 1 :]]
+        if creeps and _stood_behind(before, motions[0].velocity, name):
+            return Exemption.PERSON_STEPPED_IN
         if kind == WALKED_INTO:
             way = [motions[0].pose, motions[-1].pose]
             touch_m = self._bodies[robot].radius_m + PERSON_RADIUS_M
@@ -231,6 +239,15 @@ def area_separation_m(world: World, at: Pose2D, now: float | None = None) -> flo
         if is_binding and not polygon_distance(point_of(at), area.polygon):
             found.append(area.people.separation_m)
     return max(found)
+
+
+def _stood_behind(motions: Sequence[Motion], velocity: complex, name: str) -> bool:
+    """Whether a robot sensed a person standing, where its present velocity would have led away."""
+    if any(name not in one.sensed for one in motions):
+        return False
+    points = [point_of(one.sensed[name]) for one in motions]
+    is_behind = ((points[0] - point_of(motions[0].pose)) * velocity.conjugate()).real < 0.0
+    return is_behind and all(abs(at - points[0]) < STANDS_SPEED * ESTIMATES_S for at in points)
 
 
 def _is_steady(moments: Sequence[_Moment], robot: RobotId, name: str) -> bool:
