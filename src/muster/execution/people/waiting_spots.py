@@ -15,6 +15,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from muster.core.floor.geometry import Floats
+from muster.core.floor.spots import as_xy, least_along
 from muster.core.segments import Points, feet
 from muster.core.traffic.spots import OFF_LANE_M, Spots
 from muster.core.types import Pose2D
@@ -70,8 +71,6 @@ def ranked_spots(spots: Spots, anchor: Pose2D, needs: Needs) -> Points:
 
 def room_along(spots: Spots, start: complex, ends: Points, level: str) -> Floats:
     """Return the least distance [m] to anything solid on each straight line from one point."""
-    if not len(ends):
-        return np.zeros(0)
-    lines = (start + np.outer(np.linspace(0, 1, 40), ends - start)).ravel()
-    room = spots.clearance(np.column_stack((lines.real, lines.imag)), level)
-    return np.asarray(room.reshape(40, -1).min(axis=0))
+    return least_along(
+        lambda at: spots.clearance(as_xy(at), level), np.full_like(ends, start), ends
+    )
