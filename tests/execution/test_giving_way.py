@@ -325,3 +325,17 @@ def test_a_long_wait_for_somebody_deep_in_a_dead_end_raises_an_alert(tmp_path):
         team.run_until(lambda: [one.code for one in team.client.alerts()] == ['robot_stuck'], 110)
         assert where(team).real < 2 and walk(team, [5 + 0j, -3 + 0j]) < 5
         finish(team, task)
+
+
+@pytest.mark.parametrize('gap_m', [0.5, 1.0])
+@pytest.mark.parametrize('speed', [0.5, 1.6])
+def test_a_robot_that_creeps_away_stops_when_she_sets_off_and_overtakes_it(tmp_path, gap_m, speed):
+    with team_in(tmp_path, {'separation_m': 1.0}, ((4, 0, 0),)) as team:
+        team.place_person('ann', (4.3 - gap_m, 0))
+        team.run(2)
+        task = team.client.submit('go_to', ['c'])
+        team.run_until(lambda: where(team).real > 4.3)
+        _, speeds = follow(team, 2, lambda seconds: complex(4.3 - gap_m + speed * seconds))
+        assert speeds[0] > 0.1 and speeds[round(0.7 / STEP_S) :].max() < 0.03
+        team.remove_person('ann')
+        finish(team, task)

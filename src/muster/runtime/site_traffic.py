@@ -37,13 +37,13 @@ def spots_of(world: World) -> Spots:
 
 def floor_graph_of(world: World, config: FloorConfig, has_people: bool = False) -> FloorGraph:
     """The spots and moves of a world, for bodies within some bounds."""
-    hindrance = spots_of(world).hindrance if has_people else None
+    blocks_doorway = spots_of(world).blocks_doorway if has_people else None
     with _lock:
         known = _graphs[0][1] if _graphs and _graphs[0][0] is world else None
         if known is None or (known.config, known.has_people) != (config, has_people):
             parking = [name for name, place in world.places.items() if place.kind == PARKING]
             parts = world.roadmap(), partial(_clearance, world), world.one_at_a_time()
-            _graphs[:] = [(world, FloorGraph(*parts, config, parking, hindrance))]
+            _graphs[:] = [(world, FloorGraph(*parts, config, parking, blocks_doorway))]
             _graphs[0][1].prepare()
         return _graphs[0][1]
 

@@ -459,7 +459,7 @@ class TrafficController:
         most_m = needed_m if self._is_followed(walker) else max(needed_m, AHEAD_M)
         for before, step in itertools.pairwise(itertools.islice(plan, held - 1, None)):
             must_go_on = self.coverage.area_at(level, step.a) is not None
-            is_enough = metres > most_m and not (must_go_on or graph.hindrance(level, step.a))
+            is_enough = metres > most_m and not (must_go_on or graph.blocks_doorway(level, step.a))
             if is_enough or before is last:
                 break
             if self._now + metres / walker.request.speed < step.not_before and not must_go_on:
@@ -478,7 +478,7 @@ class TrafficController:
                 break
             metres += abs(step.b - step.a)
         if graph.has_people and walker.waits_for and walker.pair is None:
-            end_outside_doorways(walker, claim, graph, self.walkers, self._is_followed(walker))
+            end_outside_doorways(walker, claim, graph, self.walkers)
 
     def _end_circular_wait(self, walker: Walker) -> None:
         """A crossing is granted whole, so its first step also waits for those who precede its

@@ -8,31 +8,24 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from muster.core.floor.graph import FloorGraph
-from muster.core.floor.people import Hindrance
 from muster.core.floor.reservations import Claim
 from muster.core.floor.walker import Walker
 from muster.core.types import RobotId
 
 
 def end_outside_doorways(
-    walker: Walker,
-    claim: Claim,
-    graph: FloorGraph,
-    walkers: Mapping[RobotId, Walker],
-    is_followed: bool,
+    walker: Walker, claim: Claim, graph: FloorGraph, walkers: Mapping[RobotId, Walker]
 ) -> None:
     """Cut back the claim of a robot that will have to wait at its end.
 
-    The claim ends at the last of its points that hinders people least. A robot that others wait
-    for may come right up to a doorway. One for which its own blocker waits gets all that is free,
-    because otherwise neither would move.
+    The claim ends at the last of its points that blocks no doorway. A robot for which its own
+    blocker waits gets all that is free, because otherwise neither would move.
     """
     if claim.free is None or _waits_in_circle(walker, walkers):
         return
     line, level, held = claim.free[0], walker.request.held.level, len(walker.line) - 1
-    accepted = Hindrance.BEFORE_DOORWAY if is_followed else Hindrance.NONE
     ends = reversed(range(held, len(line)))
-    end = min(ends, key=lambda n: max(graph.hindrance(level, line[n]), accepted))
+    end = min(ends, key=lambda n: graph.blocks_doorway(level, line[n]))
     claim.cut(end + 1 if end > held else 0)
 
 

@@ -40,7 +40,6 @@ from muster.core.floor.kernels.intervals import descend
 from muster.core.floor.kernels.shapes import TOLERANCE_M
 from muster.core.floor.messages import Footprint, Strip
 from muster.core.floor.moves import MOVE_M, Moves, moves_off_lanes
-from muster.core.floor.people import Hindrance
 from muster.core.floor.spots import ROOM_M, Ints, LanePieces, as_xy, beside_lanes, least_along
 from muster.core.floor.walls import Walls
 from muster.core.site.local_rules import RADIO_MARGIN_M
@@ -90,7 +89,7 @@ class FloorGraph:
     ----------
     clearance : [m] from points (k, 2) of a level to the nearest solid thing.
     parking : the places that are meant for idle robots.
-    hindrance : how much a body at a pose is in the way of people in doorways; None without people.
+    blocks_doorway : whether a body at a pose keeps people from a doorway; None without people.
     """
 
     def __init__(
@@ -100,9 +99,10 @@ class FloorGraph:
         zones: Zones,
         config: FloorConfig,
         parking: Collection[str] = (),
-        hindrance: Callable[[Pose2D], Hindrance] | None = None,
+        blocks_doorway: Callable[[Pose2D], bool] | None = None,
     ) -> None:
-        self.config, self.has_people, self._hindrance = config, hindrance is not None, hindrance
+        self.config, self._blocks_doorway = config, blocks_doorway
+        self.has_people = blocks_doorway is not None
         self._roadmap, self._clearance, self._zones = roadmap, clearance, zones
         poses = {name: roadmap.on_level(at) for name, at in roadmap.places.items()}
         self._levels = sorted({at.level for at in poses.values()})
@@ -188,9 +188,9 @@ class FloorGraph:
         at = self.strip(level, [point], 0.0).line[0]
         return Pose2D(at.real, at.imag, 0.0, level)
 
-    def hindrance(self, level: str, point: complex) -> Hindrance:
-        """Return how much a body at a point is in the way of people in a doorway."""
-        return self._hindrance(self.pose(level, point)) if self._hindrance else Hindrance.NONE
+    def blocks_doorway(self, level: str, point: complex) -> bool:
+        """Return whether a body at a point keeps people from a doorway."""
+        return self._blocks_doorway is not None and self._blocks_doorway(self.pose(level, point))
 
     def local(self, level: str, line: Iterable[complex]) -> tuple[str, list[complex]]:
         """The full name of a level, and points of the graph's plane in the map frame."""

@@ -11,21 +11,12 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass
-from enum import IntEnum
 
 from muster.core.floor.config import FloorConfig
 
 PERSON_RADIUS_M = 0.25
 CREEP_SPEED = 0.15
 """[m/s] at which a body may move away from a near person, and pass a blind corner."""
-
-
-class Hindrance(IntEnum):
-    """How much a standing body is in the way of people who pass a doorway."""
-
-    NONE = 0
-    BEFORE_DOORWAY = 1
-    IN_DOORWAY = 2
 
 
 @dataclass(frozen=True)

@@ -14,7 +14,6 @@ from functools import cached_property, lru_cache
 
 import numpy as np
 
-from muster.core.floor.people import Hindrance
 from muster.core.segments import feet, foot
 from muster.core.site.graph import Floats
 from muster.core.site.roadmap import Roadmap
@@ -39,6 +38,8 @@ STAY_M, REFUGE_M = 0.8, 2.5
 """[m] around a place for long stays, and around a zone's refuge, that are meant for waiting."""
 FRAME_M, DOORWAY_M = 0.75, 1.75
 """[m] before a doorway within which a body blocks it, and the greatest depth of a doorway."""
+BESIDE_FRAME_M = 0.8
+"""[m] from the frame of a doorway at which a person can pass between it and a body."""
 STEP_M = 0.25
 """[m] between two looks at the width of a lane."""
 
@@ -133,12 +134,15 @@ class Spots:
         """Whether a body at a pose would keep a person from an aisle or a doorway."""
         return self.is_tight(on_grid(at)) or self.is_in_doorway(on_grid(at))
 
-    def hindrance(self, at: Pose2D) -> Hindrance:
-        """Return how much a body at a pose is in the way of people in a doorway."""
-        at = on_grid(self._roadmap.on_level(at))
-        if not self.is_in_doorway(at):
-            return Hindrance.NONE
-        return Hindrance.IN_DOORWAY if self.is_tight(at) else Hindrance.BEFORE_DOORWAY
+    def blocks_doorway(self, at: Pose2D) -> bool:
+        """Whether a body at a pose leaves a person no room to pass through a doorway."""
+        at = self._roadmap.on_level(at)
+        if not self.is_in_doorway(on_grid(at)):
+            return False
+        return self.is_tight(on_grid(at)) or self._room_m(at) < BESIDE_FRAME_M
+
+    def _room_m(self, at: Pose2D) -> float:
+        return float(self.clearance(np.array([(at.x, at.y)]), at.level)[0])
 
     def way_out(self, here: Pose2D, avoid: Sequence[complex] = ()) -> list[Pose2D]:
         """Return the corners of the shortest walk along lanes to where a body blocks no passage.
@@ -194,13 +198,16 @@ class Spots:
             a, b = self._ends(lane)
             step = STEP_M * (b - a) / (abs(b - a) or 1.0)
             line = (complex(at.x, at.y) + number * step for number in range(-reach, reach + 1))
-            probes = (on_grid(Pose2D(one.real, one.imag, 0.0, at.level)) for one in line)
-            marks = [(index - reach, self.is_tight(one)) for index, one in enumerate(probes)]
-            for is_tight, group in itertools.groupby(marks, lambda mark: mark[1]):
-                run = [number * STEP_M for number, _ in group]
-                is_near = run[0] <= FRAME_M and run[-1] >= -FRAME_M
-                if is_tight and is_near and run[-1] - run[0] <= DOORWAY_M:
-                    return True
+            probes = [on_grid(Pose2D(one.real, one.imag, 0.0, at.level)) for one in line]
+            marks = [self.is_tight(one) for one in probes]
+            for is_tight, group in itertools.groupby(range(len(probes)), marks.__getitem__):
+                run = list(group)
+                first_m, last_m = ((index - reach) * STEP_M for index in (run[0], run[-1]))
+                is_near = first_m <= FRAME_M and last_m >= -FRAME_M
+                if is_tight and is_near and last_m - first_m <= DOORWAY_M:
+                    sides = probes[run[0] - 1], probes[run[-1] + 1]
+                    if min(map(self._room_m, sides)) >= ROOM_M:
+                        return True
         return False
 
     def _is_tight(self, at: Pose2D) -> bool:
