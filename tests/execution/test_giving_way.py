@@ -7,7 +7,9 @@ import pytest
 from tests.traffic.test_piloted_team import pilots  # noqa: F401 (a fixture)
 
 from muster.core.floor import geometry
-from muster.core.types import TaskState
+from muster.core.types import Pose2D, TaskState
+from muster.runtime.files.world_file import World
+from muster.runtime.site_traffic import spots_of
 
 from .test_people import AISLE, DOORWAY, HALL, STEP_S, follow, team_in, where
 
@@ -339,3 +341,17 @@ def test_a_robot_that_creeps_away_stops_when_she_sets_off_and_overtakes_it(tmp_p
         assert speeds[0] > 0.1 and speeds[round(0.7 / STEP_S) :].max() < 0.03
         team.remove_person('ann')
         finish(team, task)
+
+
+@pytest.mark.parametrize(
+    ('at', 'blocks'),
+    [(4 + 0j, True), (3.6 + 0j, True), (4.4 + 0j, True), (3.25 + 0j, False), (-1.4 + 2.9j, False)],
+)
+def test_a_body_blocks_a_doorway_only_if_nobody_can_pass_it_and_a_corner_is_no_doorway(at, blocks):
+    plan = HALL | DOOR
+    places = plan['places'] | {'corner': {'x': -1.4, 'y': 2.9}}
+    places['middle'] = {'x': 1.5, 'y': 0}
+    lanes = [['middle', 'corner'], ['middle', 'c']]
+    spots = spots_of(World(**plan | {'places': places, 'lanes': lanes}))
+    assert spots.is_tight(Pose2D(-1.5, 3.0))
+    assert spots.blocks_doorway(Pose2D(at.real, at.imag)) == blocks
