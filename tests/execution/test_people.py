@@ -12,6 +12,7 @@ import random
 import numpy as np
 import pytest
 
+from muster.core.floor import geometry
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig, separating_speed
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskState
@@ -133,6 +134,7 @@ def test_a_corner_slows_a_body_and_a_plain_wall_does_not(yaw):
 
     assert speed(1.0) == CREEP_SPEED < speed(2.8) < 0.6 < speed(15.0)
     assert speed(15.0, sight_m=3.0) < 0.6
+    assert speed(-1.0) == CREEP_SPEED < speed(-2.5) < 0.6, 'the corner is behind it'
 
 
 @pytest.mark.parametrize('aside_m', [0.0, 0.35])
@@ -329,3 +331,14 @@ def test_with_odometry_alone_a_robot_stands_only_where_a_separation_applies(
         team.simulation.terrain.shows_neighbours = True
         done = team.client.wait(task.id, timeout=30)
         assert (done.state, done.attempt) == (TaskState.DONE, 1)
+
+
+@pytest.mark.parametrize('passed_m', [0.3, 0.6])
+def test_the_separation_is_kept_from_somebody_who_steps_out_behind_a_robot(tmp_path, passed_m):
+    walls = [{'start': [x, 0.55], 'end': [x, 3.5], 'thickness': 0.1} for x in (2.8, 4.0)]
+    with team_in(tmp_path, {'separation_m': 1.0}, ((3.4, 0, 0),), walls=walls) as team:
+        team.client.submit('go_to', ['c'])
+        team.run_until(lambda: where(team).real > 4 + passed_m)
+        line = [3.7 + 1.2j, 3.7 + 0.2j, 4.1 + 0.2j]
+        gaps, speeds = follow(team, 1.5, lambda now: geometry.prefix(line, 1.6 * now)[-1])
+        assert gaps.min() < 1.0 and speeds[gaps < 1.0].max() < CREEP_SPEED + 0.02

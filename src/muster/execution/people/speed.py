@@ -87,9 +87,8 @@ def speed_near_people(
     for one in tracks:
         spare_m, towards = abs(one.at - walk.at) - config.separation_m, walk.towards(one.at)
         speed = separating_speed(spare_m, towards, age_s, body, config.speed)
-        may_creep = (
-            towards < 0.0 and abs(one.velocity) < WALKING_SPEED and _is_in_view(walk, config)
-        )
+        leaves = towards < 0.0 and abs(one.velocity) < WALKING_SPEED
+        may_creep = leaves and _is_in_view(walk.heading, walk, config)
         limit = min(limit, max(speed, CREEP_SPEED) if may_creep else speed)
     return limit
 
@@ -97,21 +96,24 @@ def speed_near_people(
 def speed_within_sight(
     walk: Walk, corners: Iterable[complex], age_s: float, body: FloorConfig, config: PeopleConfig
 ) -> float:
-    """Return the speed that keeps the separation from a person who is just out of sight ahead.
+    """Return the speed that keeps the separation from a person who is just out of sight.
 
-    That may be 0 at a corner, which a body could then never pass, so it creeps there.
+    That may be 0 at a corner, which a body could then never pass, so it creeps there. A corner
+    behind the body counts too, if it is in view: somebody who steps out there can catch up.
     """
-    if not _is_in_view(walk, config):
+    if not _is_in_view(walk.heading, walk, config):
         return CREEP_SPEED
     unseen = (walk.at + config.sight_m * walk.heading, *corners)
-    ahead = ((abs(at - walk.at), cosine) for at in unseen if (cosine := walk.towards(at)) >= 0.0)
     speeds = (
-        separating_speed(metres - config.separation_m, cosine, age_s, body, config.speed)
-        for metres, cosine in ahead
+        separating_speed(
+            abs(at - walk.at) - config.separation_m, cosine, age_s, body, config.speed
+        )
+        for at in unseen
+        if (cosine := walk.towards(at)) >= 0.0 or _is_in_view(at - walk.at, walk, config)
     )
     return max(min(speeds), CREEP_SPEED)
 
 
-def _is_in_view(walk: Walk, config: PeopleConfig) -> bool:
-    bearing = cmath.phase(walk.heading / cmath.rect(1.0, walk.yaw))
+def _is_in_view(direction: complex, walk: Walk, config: PeopleConfig) -> bool:
+    bearing = cmath.phase(direction / cmath.rect(1.0, walk.yaw))
     return abs(bearing) <= math.radians(config.view_deg) / 2
