@@ -109,7 +109,8 @@ class Performer:
         leader at once. Returns whether more has changed than its pose and its battery."""
         if self.state.last_stop.has_arrived:
             report = self.state.last_stop.as_unfit(report)
-        if self._lags_behind_stop(report):
+        if (stops := self._config.stops) is not None and stops.is_stopped and report.is_fit:
+            # The body tells of the stop later. Until then the leader would award it tasks.
             report = msgspec.structs.replace(report, is_fit=False, unfit_reason=STOPPED)
         self.state.whereabouts = whereabouts
         is_news = self._way.sensed(whereabouts)
@@ -129,11 +130,6 @@ class Performer:
             )
         self.state.report = report
         return is_news
-
-    def _lags_behind_stop(self, report: RobotReport) -> bool:
-        """Whether the body reports itself fit, although the robot knows of an emergency stop.
-        The leader would award it tasks, which it could only give back."""
-        return report.is_fit and self._config.stops is not None and self._config.stops.is_stopped
 
     def site_changed(self, former_names: Mapping[str, str]) -> None:
         """Go on with the site that the configuration has now."""
@@ -285,8 +281,9 @@ class Performer:
         ----------
         has_news : False if only time has passed since the last call.
         """
-        if self._lags_behind_stop(self.state.report):
-            self.sensed(self.state.report, self.state.whereabouts)
+        stops = self._config.stops
+        if stops is not None and stops.is_stopped and self.state.report.is_fit:
+            self.sensed(self.state.report, self.state.whereabouts)  # That marks it as unfit.
         elif not has_news and self._can_wait(now.steady):
             self.heartbeats.tick(self._leader, now)
             self.state.claims.tick(self._leader, now.steady)
