@@ -41,9 +41,17 @@ raise SystemExit(installed.bring_up(installed.Installation(installed.Path('repo'
 """
 IMPORT_ALL = """
 import importlib, pkgutil, muster
+ABSENT = {  # The wheels have no `launch`, and the other two come with extras.
+    'launch': 'muster.ros.base.launching',
+    'asyncua': 'muster.equipment.opc_ua',
+    'zmq': 'muster.models.serving.remote.gr00t',
+}
 for module in pkgutil.walk_packages(muster.__path__, 'muster.'):
-    if not module.name.endswith('.launching'):  # the wheels have no `launch`
+    try:
         importlib.import_module(module.name)
+    except ModuleNotFoundError as error:
+        if error.name not in ABSENT or not module.name.startswith(ABSENT[error.name]):
+            raise
 """
 WITHOUT_EVENTS_EXECUTOR = """
 import sys
