@@ -22,7 +22,7 @@ from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.task import Task
 from muster.core.progress.obstructions import wait_for
 from muster.core.stations import OUT_OF_SERVICE, members_of
-from muster.core.types import Pose2D, RobotId, separation
+from muster.core.types import Pose2D, RobotId, TaskState, separation
 from muster.core.waits import Wait, WaitKind
 from muster.runtime.files import world_file
 from muster.runtime.routes import roadmap_of
@@ -168,6 +168,10 @@ class Causes:
                 return self._users(wait) - crew
             case WaitKind.PARTNER:
                 return only_if(spec.robots_needed > 1 or mates, *crew, *mates)
+            case WaitKind.READINESS if by not in truth.tracks:  # A squad has not begun its part.
+                mate = truth.tasks[wait.detail] if wait.detail in mates else None
+                is_due = mate and mate.robot == by and mate.state is TaskState.AWARDED
+                return only_if(is_due, wait.detail)
             case WaitKind.READINESS | WaitKind.STOP:
                 return crew.union(*(truth.crew_of(truth.tasks[x]) for x in mates)) & {by}
             case WaitKind.JOINT_AWARD | WaitKind.MEETING_PLACE:
