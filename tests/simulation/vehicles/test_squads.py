@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 
 from muster.core.types import Step, Stop, TakeBack, TaskState
+from muster.core.waits import WaitKind
 from muster.simulation.faults import Crash
 
 from .test_hand_over import MOMENTS, HandOverYard, only
@@ -38,6 +39,26 @@ def test_a_task_that_a_squad_has_not_begun_has_a_cause_in_every_squad() -> None:
     assert not yard.run().violation
     answers = [one.host.explain(yard.task('second').id) for one in yard.robots.values()]
     assert {one.waits[0].blocked_by for one in answers if one} == {'robot_1', 'squad_0'}
+
+
+def test_the_vehicle_of_a_hand_over_waits_for_a_busy_squad_which_does_not_wait_for_it() -> None:
+    yard = HandOverYard(robots=2, squads=2, seconds=9.0)
+    for robot, place in zip(yard.robots, ('ne', 'se'), strict=True):
+        yard.submit(3.0, robot, 'go_to', place, robot=robot)
+    assert not yard.run().violation
+    load, carry, _ = yard.parts()
+    assert (load.state, carry.state) == (TaskState.AWARDED, TaskState.AWARDED)
+
+    def causes(task):
+        answers = (one.host.explain(task.id) for one in yard.robots.values())
+        return {(x.kind, x.blocked_by) for one in answers if one for x in one.waits}
+
+    assert causes(carry) == {(WaitKind.READINESS, load.robot)}
+    assert causes(load) <= {
+        (WaitKind.ROBOT, load.robot),
+        *((WaitKind.QUEUE, robot) for robot in yard.robots),
+    }
+    assert causes(load)
 
 
 def test_a_stop_that_only_a_robot_without_a_seat_hears_holds_a_vehicle() -> None:

@@ -111,7 +111,7 @@ def explain(
         waits = waits or [Wait(WaitKind.ROBOT)]
         words = _of_waiting(task, account, waits_for)
     else:
-        if task.state is TaskState.AWARDED and _is_with_squad(ledger, task):
+        if _is_with_squad(ledger, task):
             waits = waits or [Wait(WaitKind.ROBOT, task.robot, f'{task.robot} has not begun it')]
         words = _of_held(task, crew, account, auction if full != account else None, waits_for)
     offers = [_priced(offer, crew) for offer in full.offers]
@@ -192,19 +192,32 @@ def _awaited(ledger: LedgerState, task: Task, now: float) -> Iterator[Wait]:
     if task.spec.earliest_start_s > now:
         left_s = task.spec.earliest_start_s - now
         yield Wait(WaitKind.START_TIME, detail=f'{left_s:.0f} s from now')
-    if task.state is TaskState.AWARDED and not _is_with_squad(ledger, task):
+    if _is_with_squad(ledger, task):
+        return
+    if task.state is TaskState.AWARDED:
         yield from _queues(ledger, task)
-    for mate in ledger.setting_out_with(task):
+    yield from _joint_start(ledger, task)
+
+
+def _joint_start(ledger: LedgerState, task: Task) -> Iterator[Wait]:
+    """A vehicle reports that it is ready only after the squads have begun their tasks."""
+    mates = ledger.setting_out_with(task)
+    of_squads = [one for one in mates if _is_with_squad(ledger, one)]
+    for mate in mates:
         if mate.id != task.id and mate.state is TaskState.PENDING:
             yield Wait(WaitKind.JOINT_AWARD, mate.id)
         elif mate.state is TaskState.AWARDED and mate.sets_out_together:
-            for robot in _without(mate.crew, mate.ready):
-                yield Wait(WaitKind.READINESS, robot, mate.id)
+            awaited = mate.crew if mate in of_squads or not of_squads else ()
+            yield from (
+                Wait(WaitKind.READINESS, x, mate.id) for x in _without(awaited, mate.ready)
+            )
 
 
 def _is_with_squad(ledger: LedgerState, task: Task) -> bool:
-    """A squad works in parallel, and only its own ledger has the queues of its robots."""
-    return ledger.is_of_units and task.robot not in ledger.vehicles
+    """Whether a squad has a task and has not begun it. Only the squad's own ledger has the queues
+    and the readiness of its robots."""
+    is_awarded = task.state is TaskState.AWARDED
+    return is_awarded and ledger.is_of_units and task.robot not in ledger.vehicles
 
 
 def _closed_lanes(ledger: LedgerState, account: Account) -> Iterator[Wait]:
