@@ -87,7 +87,7 @@ class Errands:
         self.waiting.ended(running, outcome, detail)
         self.idling.ended(running, outcome, now)
         match running.errand:
-            case Errand.LET_GO if outcome is Outcome.ROBOT_FAILED and self._is_braked():
+            case Errand.LET_GO if outcome is Outcome.ROBOT_FAILED and self.state.is_stopped:
                 self.unloading.refused = running
             case Errand.CHARGE:
                 self.state.charging.ended(running, outcome, detail, now)
@@ -257,10 +257,7 @@ class Errands:
 
     def let_go(self) -> Running | None:
         """A stopped body moves no hands, so it is asked again after its release."""
-        return None if self._is_braked() else self.unloading.let_go_again()
-
-    def _is_braked(self) -> bool:
-        return self.state.is_stopped
+        return None if self.state.is_stopped else self.unloading.let_go_again()
 
     def reason_to_end_unloading(self, running: Running) -> str:
         return self.unloading.reason_to_stop(running)
