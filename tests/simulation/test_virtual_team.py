@@ -4,6 +4,7 @@
 """Programs drive a team in virtual time."""
 
 import asyncio
+import gc
 import subprocess
 import sys
 from datetime import datetime, timezone
@@ -70,6 +71,27 @@ def test_timeouts_are_virtual_and_waiters_share_the_clock(virtual_team, tmp_path
     with pytest.raises(WaitTimeoutError):
         next(team.client.events(timeout=3, kinds='task_done'))
     assert team.now - began == pytest.approx(15, abs=1)
+
+
+@pytest.mark.parametrize('is_handed_over', [False, True])
+def test_ctrl_c_as_a_call_begins_leaves_nothing_behind(
+    virtual_team, tmp_path, monkeypatch, recwarn, is_handed_over
+):
+    client = virtual_team(write_hall(tmp_path)).client
+    hand_over = asyncio.BaseEventLoop.call_soon_threadsafe
+
+    def interrupt(*arguments, **options):
+        monkeypatch.undo()
+        if is_handed_over:
+            hand_over(*arguments, **options)
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(asyncio.BaseEventLoop, 'call_soon_threadsafe', interrupt)
+    with pytest.raises(KeyboardInterrupt):
+        client.tasks()
+    assert not client.tasks()
+    gc.collect()
+    assert not [one for one in recwarn if one.category is RuntimeWarning]
 
 
 def test_a_stop_needs_no_leader_and_outlives_a_restart(virtual_team, tmp_path):

@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import asyncio
-import concurrent.futures
 import functools
 import threading
 from collections.abc import Callable, Coroutine, Iterable, Iterator, Sequence
+from concurrent.futures import CancelledError, Future
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
 
@@ -55,7 +55,7 @@ def _blocking(
 ) -> Callable[Concatenate[Client, Arguments], Result]:
     @functools.wraps(method)
     def call(self: Client, /, *args: Arguments.args, **kwargs: Arguments.kwargs) -> Result:
-        return self._run(method(self._client, *args, **kwargs))
+        return self._run(lambda: method(self._client, *args, **kwargs))
 
     return call
 
@@ -108,7 +108,7 @@ class Client:
         )
         self._thread.start()
         try:
-            self._run(self._client.__aenter__())
+            self._run(self._client.__aenter__)
         except BaseException:
             self.__exit__()
             raise
@@ -130,17 +130,25 @@ class Client:
         await self._client.__aexit__()
         await asyncio.get_running_loop().shutdown_default_executor()
 
-    def _run(self, call: Coroutine[Any, Any, Result]) -> Result:
-        if self._loop is None or threading.current_thread() is self._thread:
-            call.close()
+    def _run(self, method: Callable[[], Coroutine[Any, Any, Result]]) -> Result:
+        """The coroutine is created on the loop's thread, where Ctrl-C cannot abandon it."""
+        loop = self._loop
+        if loop is None or threading.current_thread() is self._thread:
             raise RuntimeError('use the client inside `with Client() as team:`, not in on_answer')
-        future = asyncio.run_coroutine_threadsafe(call, self._loop)
+        started: Future[Future[Result]] = Future()
+
+        async def call() -> Result:
+            return await method()
+
         try:
-            return future.result()
-        except concurrent.futures.CancelledError:
+            loop.call_soon_threadsafe(
+                lambda: started.set_result(asyncio.run_coroutine_threadsafe(call(), loop))
+            )
+            return started.result().result()
+        except CancelledError:
             raise RuntimeError('another thread has closed the client') from None
         finally:
-            future.cancel()  # after Ctrl-C
+            started.add_done_callback(lambda one: one.result().cancel())  # after Ctrl-C
 
     request = _blocking(AsyncClient.request)
     request_all = _blocking(AsyncClient.request_all)
