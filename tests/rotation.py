@@ -10,7 +10,6 @@ from collections import Counter
 
 ONE_IN = {
     # Generated faults and planted bugs, which the same referees judge.
-    'simulation/test_shifts.py::test_a_shift_that_once_failed_now_passes[long/': 14,
     'simulation/test_checkers.py': 2,
     'simulation/test_referee.py': 4,
     'simulation/test_runs.py': 5,

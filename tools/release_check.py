@@ -76,7 +76,6 @@ def stages_of(root: Path, commit: str) -> dict[str, str]:
         },
         'mutants': 'cd tools; ../.venv/bin/python -m mutants',
         'slow-background': IDLE + slow_tests(f'{workers} --part background'),
-        'stored-seeds': f'{IDLE}{soak} -m soak tests/simulation/test_shifts.py',
         **{
             f'interruptions-{moment}': f'{IDLE}.venv/bin/python bench/interruptions.py -m {moment}'
             for moment in ('early', 'late')

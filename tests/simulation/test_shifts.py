@@ -27,12 +27,6 @@ from muster.scenarios.shifts.shift_file import read_shift, shift_text
 from muster.simulation.referees.exemptions import Exemption
 
 STORED = Path(__file__).with_name('shifts')
-"""Those in its folder `long` take turns; the others run on every commit."""
-
-
-def stored(file):
-    """A whole seed, which was never shrunk, takes a minute or more."""
-    return pytest.param(file, marks=[pytest.mark.soak] * file.stem.startswith('seed_'))
 
 
 def command(*arguments):
@@ -47,11 +41,7 @@ def test_a_slice_of_the_seeds_keeps_every_invariant(breadth):
     assert result.tasks['DONE'] > result.runs
 
 
-@pytest.mark.parametrize(
-    'file',
-    [stored(one) for one in sorted(STORED.rglob('*.json'))],
-    ids=lambda file: file.relative_to(STORED).with_suffix('').as_posix(),
-)
+@pytest.mark.parametrize('file', sorted(STORED.rglob('*.json')), ids=lambda file: file.stem)
 def test_a_shift_that_once_failed_now_passes(file):
     shift = read_shift(file)
     assert shift.situations
