@@ -86,7 +86,7 @@ coverage: ready ## Lines and branches of the safety code that its own tests do n
 		$(patsubst %,tests/core/%,ledger membership raft trust floor progress vehicles test_queues.py) \
 		tests/execution tests/runtime/backup $(TEST_ARGS)
 
-mutants: ready ## Plant known bugs in the safety code; the quick tests must notice each (MUTANT_ARGS)
+mutants: ready ## Plant known bugs in the safety code; the tests of every commit must notice each (MUTANT_ARGS)
 	@cd tools && ../$(BIN)/python -m mutants $(MUTANT_ARGS)
 
 mutants-drawn: ready ## The share of 100 random mutants that the quick tests catch (MUTANT_ARGS)

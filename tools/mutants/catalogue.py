@@ -13,6 +13,7 @@ from .floor import FLOOR
 from .machines import MACHINES
 from .mutant import RAFT, Mutant
 from .radio import RADIO
+from .shifts import SHIFTS
 from .stops import STOPS
 from .supervision import SUPERVISION
 
@@ -438,4 +439,5 @@ MUTANTS = (
     *DISKS_AND_NIGHT,
     *STOPS,
     *SUPERVISION,
+    *SHIFTS,
 )

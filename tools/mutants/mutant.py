@@ -6,9 +6,19 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import NamedTuple
 
 RAFT = 'core/raft'
 CORE = ('tests/core/raft',)
+STORED_SHIFT = 'tests/simulation/test_shifts.py::test_a_shift_that_once_failed_now_passes'
+
+
+class Replacement(NamedTuple):
+    """Text that occurs once in a file under src/muster, and what takes its place."""
+
+    file: str
+    old: str
+    new: str
 
 
 @dataclass(frozen=True)
@@ -21,6 +31,7 @@ class Mutant:
     file : under src/muster.
     old, new : text that occurs there once, and what takes its place.
     suite : tests that must notice.
+    also : further replacements, where other code would make up for the first.
     """
 
     name: str
@@ -28,6 +39,11 @@ class Mutant:
     old: str
     new: str
     suite: tuple[str, ...] = CORE
+    also: tuple[Replacement, ...] = ()
+
+    @property
+    def replacements(self) -> tuple[Replacement, ...]:
+        return Replacement(self.file, self.old, self.new), *self.also
 
 
 @dataclass(frozen=True)

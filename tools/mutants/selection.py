@@ -3,8 +3,9 @@
 
 """A pytest plugin that keeps only the tests that may take the credit for catching a mutant.
 
-A test in rotation does not count, because most commits do not run its case. Neither does a real
-team, which a busy computer could fail. `MUTANT_TESTS` may name a file that lists tests to run.
+Those are the quick tests and the stored shifts. A test in rotation does not count, because most
+commits do not run its case. Neither does a real team, which a busy computer could fail.
+`MUTANT_TESTS` may name a file that lists tests to run.
 """
 
 from __future__ import annotations
@@ -13,6 +14,8 @@ import os
 from pathlib import Path
 
 import pytest
+
+from .mutant import STORED_SHIFT
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -25,4 +28,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 def _counts(item: pytest.Item) -> bool:
     marks = {mark.name for mark in item.iter_markers()}
-    return not marks & {'sweep', 'team'} and 'sweep' not in getattr(item, 'fixturenames', ())
+    if item.nodeid.startswith(STORED_SHIFT):
+        marks.discard('slow')
+    is_sweep = 'sweep' in marks or 'sweep' in getattr(item, 'fixturenames', ())
+    return not is_sweep and marks.isdisjoint({'slow', 'soak', 'team'})

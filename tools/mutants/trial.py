@@ -3,7 +3,7 @@
 
 """Planting a fault in a copy of the source, and running the tests against it.
 
-Only quick tests that run on every commit count: see `selection`.
+Only tests that run on every commit count: see `selection`.
 """
 
 from __future__ import annotations
@@ -56,17 +56,18 @@ class Verdict:
     @property
     def evidence(self) -> tuple[str, ...]:
         """The tests that must pass without the fault, for this verdict to mean anything."""
-        return tuple(one.partition('[')[0] for one in self.killers) or self.mutant.suite
+        tests = (x if x in self.mutant.suite else x.partition('[')[0] for x in self.killers)
+        return tuple(tests) or self.mutant.suite
 
 
 def flaw_in(mutant: Mutant) -> str:
     """Why a mutant cannot be planted; empty when it can."""
-    text = (SOURCE / mutant.file).read_text(encoding='utf-8')
-    count = text.count(mutant.old)
-    if count != 1:
-        return f'{mutant.file}: {mutant.old!r} occurs {count} times, not once'
-    if mutant.old == mutant.new:
-        return f'{mutant.file}: {mutant.old!r} would stay as it is'
+    for file, old, new in mutant.replacements:
+        count = (SOURCE / file).read_text(encoding='utf-8').count(old)
+        if count != 1:
+            return f'{file}: {old!r} occurs {count} times, not once'
+        if old == new:
+            return f'{file}: {old!r} would stay as it is'
     return ''
 
 
@@ -87,11 +88,12 @@ def try_out(mutant: Mutant, first: str = '') -> Verdict:
     if flaw:
         return Verdict(mutant, Fate.UNFIT, (), 0.0, flaw)
     with tempfile.TemporaryDirectory() as folder:
-        broken = _copy_source(Path(folder)) / mutant.file
-        text = broken.read_text(encoding='utf-8')
-        # The copy keeps all other bytecode. Kernels are cached under a digest of their code.
-        Path(cache_from_source(str(broken))).unlink(missing_ok=True)
-        broken.write_text(text.replace(mutant.old, mutant.new), encoding='utf-8')
+        source = _copy_source(Path(folder))
+        for file, old, new in mutant.replacements:
+            text = (source / file).read_text(encoding='utf-8')
+            # The copy keeps all other bytecode. Kernels are cached under a digest of their code.
+            Path(cache_from_source(str(source / file))).unlink(missing_ok=True)
+            (source / file).write_text(text.replace(old, new), encoding='utf-8')
         fate, output = _run_tests((first,) if first else mutant.suite, Path(folder))
         if first and fate is not Fate.KILLED:
             fate, output = _run_tests(mutant.suite, Path(folder))
@@ -121,7 +123,7 @@ def _run_tests(
     )
     try:
         done = subprocess.run(
-            [*command, '-p', 'mutants.selection', '-m', 'not slow and not soak', *suite],
+            [*command, '-p', 'mutants.selection', *suite],
             cwd=ROOT,
             env=environment,
             capture_output=True,
