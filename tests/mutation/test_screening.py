@@ -15,7 +15,7 @@ from .test_mutants import ROOT
 sys.path.insert(0, str(ROOT / 'tools'))
 
 from mutants import selection
-from mutants.mutant import Edit
+from mutants.mutant import STORED_SHIFT, Edit
 from mutants.screening import Screening
 from mutants.statements import statements
 from mutants.survey import Survey
@@ -70,11 +70,20 @@ def test_a_failure_among_many_mutants_counts_only_for_one_that_causes_it_alone(s
     assert dict(screening.together()) == {EDITS[1]: COSTLY, EDITS[3]: COSTLY}
 
 
-def test_tests_in_rotation_do_not_count(monkeypatch):
-    def item(*marks, fixtures=()):
-        return SimpleNamespace(iter_markers=lambda: marks, fixturenames=fixtures)
+def item(*marks, fixtures=(), name='tests/test_any.py::test'):
+    return SimpleNamespace(nodeid=name, iter_markers=lambda: marks, fixturenames=fixtures)
 
+
+def test_tests_in_rotation_do_not_count(monkeypatch):
     monkeypatch.delenv('MUTANT_TESTS', raising=False)
     items = [item(pytest.mark.sweep), always := item(), item(fixtures=['sweep'])]
     selection.pytest_collection_modifyitems(items)
     assert items == [always]
+
+
+def test_of_the_slow_tests_only_stored_shifts_count(monkeypatch):
+    monkeypatch.delenv('MUTANT_TESTS', raising=False)
+    stored = item(pytest.mark.slow, name=f'{STORED_SHIFT}[any]')
+    items = [item(pytest.mark.slow), stored, item(pytest.mark.soak)]
+    selection.pytest_collection_modifyitems(items)
+    assert items == [stored]
