@@ -67,12 +67,15 @@ def pytest_collection_modifyitems(config, items):
         items[:] = filter(_is_for_soak, items)
 
 
+def pytest_collection():
+    # Imports and simulations make millions of objects and few cycles.
+    gc.set_threshold(50_000, 10, 10)
+
+
 def pytest_collection_finish():
     # Otherwise every full garbage collection scans thousands of collected tests.
     gc.collect()
     gc.freeze()
-    # Simulations make millions of objects and few cycles.
-    gc.set_threshold(50_000, 10, 10)
 
 
 def _allow_reruns(items):

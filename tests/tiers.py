@@ -19,6 +19,7 @@ BACKGROUND = (
     'cli/test_rehears',
     'cli/test_trained_rungs',
     'core/',
+    'dashboard/test_outlook',
     'dashboard/test_spool',
     'docs/test_shell',
     'execution/',
@@ -48,10 +49,12 @@ SLOW = (
     'cli/test_trained_rungs',
     'core/allocation/oracles/',
     'core/rollout/test_pictures',
+    'dashboard/test_outlook',
     'dashboard/test_spool',
     'dispatch/',
     'docs/test_own_cost',
     'docs/test_shell',
+    'docs/test_site.py',
     'fuzzing/',
     'installation/',
     'runtime/inference/',
@@ -66,6 +69,8 @@ SLOW = (
 """Tests whose paths begin so are left to the slow tier, as are those with the `SLOW_MARKS`."""
 SLOW_MARKS = {'ros', 'team', 'browser', 'physics'}
 TIMED_MARKS = {'ros', 'team', 'browser', 'real_time'}
+QUICK = 'not slow and not soak'
+"""The `-m` with which `tools/run_tests` selects the quick tier."""
 IDLE_TIMEOUT_S = 1800
 """[s] for a test at idle priority, which may get no processor for minutes."""
 
@@ -83,6 +88,14 @@ def name_of(path):
     return os.path.relpath(path, TESTS)
 
 
+def marks_in(text):
+    return set(re.findall(r'\bmark\.(\w+)', text))
+
+
+def is_slow(path, marks):
+    return 'smoke' not in marks and bool(marks & SLOW_MARKS or name_of(path).startswith(SLOW))
+
+
 def part_of(path, marks):
     if 'team' in marks:
         return 'smoke' if 'smoke' in marks else 'team'
@@ -93,15 +106,26 @@ def part_of(path, marks):
 @functools.cache
 def possible_parts(path):
     """The parts that a file can have tests of, judged by the marks that its text names."""
-    named = {'', *re.findall(r'\bmark\.(\w+)', path.read_text(encoding='utf-8'))}
+    named = {'', *marks_in(path.read_text(encoding='utf-8'))}
     return {part_of(path, {one, other}) for one in named for other in named}
 
 
+def may_have_quick_tests(path):
+    """Judge by the file's folder and the marks that it gives to all of its tests."""
+    text = path.read_text(encoding='utf-8')
+    statement = re.search(r'^pytestmark = (\[[^]]*]|.*)', text, re.MULTILINE)
+    marks = marks_in(statement[1]) if statement else set()
+    return 'smoke' in marks_in(text) or not ('slow' in marks or is_slow(path, marks))
+
+
 def pytest_ignore_collect(collection_path, config):
+    """Importing the files whose tests would all be deselected takes much of a run's start."""
     parts = config.getoption('part')
-    if parts and collection_path.match('test_*.py'):
-        return possible_parts(collection_path).isdisjoint(parts) or None
-    return None
+    if not (parts and collection_path.match('test_*.py')):
+        return None
+    if config.getoption('markexpr') == QUICK and not may_have_quick_tests(collection_path):
+        return True
+    return possible_parts(collection_path).isdisjoint(parts) or None
 
 
 @pytest.hookimpl(tryfirst=True)  # before `-m` and `-k` select
@@ -115,7 +139,7 @@ def pytest_collection_modifyitems(config, items):
             raise pytest.UsageError(
                 f'{item.nodeid} would never run: write its marks as pytest.mark.NAME in its file'
             )
-        if 'smoke' not in marks and (marks & SLOW_MARKS or name_of(item.path).startswith(SLOW)):
+        if is_slow(item.path, marks):
             item.add_marker(pytest.mark.slow)
         if is_idle:
             item.add_marker(pytest.mark.timeout(IDLE_TIMEOUT_S), append=False)

@@ -177,6 +177,29 @@ def test_a_test_that_its_part_would_overlook_is_refused(run_tier, tmp_path):
     assert 'test_hidden' in run_tier.output
 
 
+@pytest.mark.parametrize(
+    ('name', 'marks'),
+    [
+        ('traffic/test_unused.py', '[]'),
+        ('test_unused.py', 'pytest.mark.slow'),
+        ('test_unused.py', '[\n    pytest.mark.timeout(9),\n    pytest.mark.physics,\n]'),
+    ],
+)
+def test_the_quick_tier_imports_no_file_of_slow_tests(run_tier, tmp_path, name, marks):
+    file = tmp_path / 'tests' / name
+    file.parent.mkdir(exist_ok=True)
+    text = f"import pytest\nfrom test_sample import note\npytestmark = {marks}\nnote('import')\n"
+    file.write_text(text)
+    assert run_tier('quick') == (0, QUICK)
+
+
+def test_a_smoke_test_runs_in_the_quick_tier_although_its_folder_is_slow(run_tier, tmp_path):
+    (tmp_path / 'tests/traffic').mkdir()
+    text = textwrap.dedent(MARKED_SAMPLE).format(mark='smoke', count=1)
+    (tmp_path / 'tests/traffic/test_marked.py').write_text(text)
+    assert run_tier('quick') == (0, sorted([*QUICK, 'marked_0']))
+
+
 def test_listed_slow_tests_take_turns_unless_they_are_asked_for(run_tier, tmp_path):
     def count(*arguments):
         (tmp_path / 'ran').write_text('')
