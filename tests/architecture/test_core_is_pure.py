@@ -71,8 +71,13 @@ def parse(path: Path) -> ast.Module:
     return ast.parse(path.read_text(), str(path))
 
 
-def imports(tree: ast.AST) -> Iterator[str]:
-    for node in ast.walk(tree):
+@functools.cache
+def nodes(path: Path) -> tuple[ast.AST, ...]:
+    return tuple(ast.walk(parse(path)))
+
+
+def imports(path: Path) -> Iterator[str]:
+    for node in nodes(path):
         if isinstance(node, ast.Import):
             yield from (alias.name for alias in node.names)
         elif isinstance(node, ast.ImportFrom):
@@ -88,13 +93,13 @@ def offences(is_forbidden) -> list[str]:
     return [
         f'{name_of(path)}:{node.lineno}'
         for path in MODULES
-        for node in ast.walk(parse(path))
+        for node in nodes(path)
         if is_forbidden(node)
     ]
 
 
 def test_a_module_imports_nothing_that_touches_the_world() -> None:
-    found = ((name_of(path), name) for path in MODULES for name in imports(parse(path)))
+    found = ((name_of(path), name) for path in MODULES for name in imports(path))
     assert [one for one in found if one[1].partition('.')[0] not in ALLOWED] == []
 
 
@@ -147,7 +152,7 @@ def test_no_package_of_the_core_depends_on_itself_through_others() -> None:
     edges: dict[str, set[str]] = {}
     for path in CORE.rglob('*.py'):
         package = path.relative_to(CORE).parts[0]
-        for name in imports(parse(path)):
+        for name in imports(path):
             parts = name.split('.')
             if parts[:2] == ['muster', 'core'] and len(parts) > 2 and parts[2] != package:
                 edges.setdefault(package, set()).add(parts[2])

@@ -31,14 +31,19 @@ def run(tmp_path, monkeypatch):
     return lambda *arguments: CliRunner().invoke(cli, arguments)
 
 
+@pytest.fixture(scope='module')
+def overview():
+    return ''.join(CliRunner().invoke(cli, ['--help']).output.split())
+
+
 @pytest.mark.parametrize('command', COMMANDS)
-def test_every_command_has_help(run, command):
+def test_every_command_has_help(run, overview, command):
     result = run(command, '--help')
     assert result.exit_code == ExitCode.OK
     assert 'Usage:' in result.output
     summary = cli.get_command(None, command).get_short_help_str(200)
     assert summary
-    assert ''.join(summary.split()) in ''.join(run('--help').output.split())
+    assert ''.join(summary.split()) in overview
 
 
 def test_a_mistyped_command_is_answered_with_the_one_that_was_meant(run):

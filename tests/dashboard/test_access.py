@@ -27,6 +27,7 @@ from muster.dashboard.web.blame import LOGGER
 from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.patience import Patience
 from muster.dashboard.web.server import application
+from muster.runtime.access import operators
 from muster.runtime.access.operators import OperatorsFile, Right
 
 from .certificates import certificate_for
@@ -88,7 +89,9 @@ def _from(remote: str) -> Any:
 
 
 @pytest.fixture
-def house(tmp_path: Path) -> Iterator[House]:
+def house(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[House]:
+    # At its real cost, the hash of tokens would take most of these tests' time.
+    monkeypatch.setitem(operators._SCRYPT, 'n', 16)
     yield House(tmp_path)
 
 

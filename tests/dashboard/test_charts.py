@@ -1,6 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
+import numpy as np
 import pytest
 from cli.sample_run import ROBOTS, sample_run
 from matplotlib.image import imread
@@ -19,7 +20,8 @@ def world():
 def colours(path):
     """The set of RGB triples in a picture."""
     picture = (imread(path)[..., :3] * 255).round().astype(int)
-    return set(map(tuple, picture.reshape(-1, 3)))
+    numbers = np.unique(picture @ (0x10000, 0x100, 1))
+    return {tuple(int(one).to_bytes(3, 'big')) for one in numbers}
 
 
 def test_the_timeline_shows_work_absence_and_faults(tmp_path):
