@@ -35,6 +35,7 @@ def test_every_old_path_gives_the_moved_module_itself():
         assert sys.modules[new].__name__ == new
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     'code',
     [

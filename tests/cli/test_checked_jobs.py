@@ -37,6 +37,8 @@ def check(*files):
     return result.exit_code, [one['message'] for one in findings]
 
 
+@pytest.mark.slow
+@pytest.mark.background
 @pytest.mark.parametrize(('name', 'status'), [('mission.yaml', 2), ('scenario.yaml', 0)])
 @pytest.mark.parametrize(
     ('old', 'new', 'named'),
@@ -84,6 +86,8 @@ def test_work_for_vehicles_passes():
     assert not [flaw for one in stage.scenario.tasks for flaw in checker.task_flaws(one.spec(0.0))]
 
 
+@pytest.mark.slow
+@pytest.mark.background
 @pytest.mark.parametrize(
     ('operation', 'arguments', 'name'),
     [

@@ -46,6 +46,8 @@ def project(tmp_path):
     return tmp_path / 'Our Lab'
 
 
+@pytest.mark.slow
+@pytest.mark.background
 def test_the_project_is_checked_and_rehearsed_at_once(project):
     assert muster('check', '--strict', project / 'scenario.yaml').exit_code == 0
     assert (

@@ -207,6 +207,7 @@ def test_a_failure_lasts_as_long_as_told_or_until_mended(tmp_path: Path, is_mend
     assert lasted_s == pytest.approx(22, abs=0.6)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize('name', sorted(FAILURES.keys() - {'mend'}))
 def test_every_failure_takes_effect(tmp_path: Path, name: str) -> None:
     fault: dict[str, Any] = {'at': 0, 'target': 'r1', 'failure': name}

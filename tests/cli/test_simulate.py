@@ -31,6 +31,8 @@ def test_a_team_is_simulated_unless_a_group_is_asked_for():
     assert 'executions' in result.stdout
 
 
+@pytest.mark.slow
+@pytest.mark.background
 def test_groups_come_in_several_sizes():
     result = run('--group', 'consensus', '--seeds', '0:4', '--json')
     assert result.exit_code == ExitCode.OK
@@ -69,6 +71,8 @@ def test_seeds_that_are_none_are_refused(seeds):
     assert seeds in result.stderr
 
 
+@pytest.mark.slow
+@pytest.mark.background
 def test_a_failure_is_shrunk_and_can_be_repeated(monkeypatch):
     monkeypatch.setattr(Leader, 'has_lease', lambda self, now: True)
     result = run('--group', 'consensus', '--seeds', '0', '--robots', '5', '--forever')

@@ -178,6 +178,8 @@ def test_memory_stops_growing(is_rolling, hours, monkeypatch):
     assert {traffic.tasks_per_hour, *(rate for _, rate in traffic.trend)} == {360}
 
 
+@pytest.mark.slow
+@pytest.mark.background
 def test_the_page_and_the_report_agree_on_every_level():
     team = InventedTeam(SITE, robots=2, open_tasks=0)
     document = TeamDocument(lambda name: Floor(TEAM, SITE))

@@ -89,6 +89,8 @@ def huge_archive(tmp_path_factory):
     return path.read_bytes()
 
 
+@pytest.mark.slow
+@pytest.mark.background
 @pytest.mark.parametrize(
     ('name', 'suffix', 'excess'),
     [

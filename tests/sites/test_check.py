@@ -167,6 +167,7 @@ def test_a_site_or_level_without_an_evacuation_place_is_named(world, words, tmp_
         assert words in finding.message
 
 
+@pytest.mark.slow
 def test_the_shipped_files_have_no_findings() -> None:
     config = share_folder() / 'config'
     for path in (

@@ -136,6 +136,7 @@ def test_robots_that_start_too_close_are_named(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(('robots', 'is_warned'), [(128, False), (129, True)])
 def test_a_team_that_is_too_large_for_one_leader_is_named(tmp_path, robots, is_warned):
     starts = [(1.1 * (n % 65), 1.1 * (n // 65)) for n in range(robots)]
