@@ -3,6 +3,8 @@
 
 """A detection counts by the age of its picture, whatever clock has stamped it."""
 
+import random
+
 import pytest
 from diagnostic_msgs.msg import DiagnosticStatus, KeyValue
 from geometry_msgs.msg import Point, Pose, PoseArray
@@ -44,6 +46,25 @@ def test_a_steady_delay_or_a_clock_that_is_behind_slows_the_robot(behind_s, shar
         assert ('neighbours' in robot.alerts.get('input_unstamped', '')) == (share < 1)
         robot.drivers['neighbours'] = lambda: robot.stamped(people(), behind_s + 0.7)
         assert robot.stops()
+
+
+@pytest.mark.parametrize(
+    ('delay_s', 'jitter_s', 'clock'), [(1.2, 0.0, 'own'), (1.2, 1.0, 'own'), (6.0, 0.1, 'behind')]
+)
+def test_a_detector_of_objects_that_takes_longer_only_slows_the_robot(delay_s, jitter_s, clock):
+    draw = random.Random(1)
+    with lone_robot() as robot:
+
+        def detect(delay_s, jitter_s=0.0):
+            robot.drivers['objects'] = lambda: robot.stamped(
+                DRIVERS['objects'](), CLOCKS[clock] + delay_s + jitter_s * draw.random()
+            )
+
+        detect(0.2)
+        assert robot.walked(4) > 1.9
+        detect(delay_s, jitter_s)
+        assert all(robot.walked(0.5) > 0.05 for _ in range(20))
+        assert robot.walked(4) < 1.8 and not robot.alerts.get('sensor_failed')
 
 
 @pytest.mark.parametrize('behind_s', [3.0, 90.0, -5.0])

@@ -69,7 +69,7 @@ class Detections:
         timeout_s: Callable[[], float],
         guard: Callable[[Any], Any],
     ) -> None:
-        self.watches = {topic: DetectorWatch() for topic in (*TOPICS, CAMERA)}
+        self.watches = {x: DetectorWatch(x != names.OBJECTS) for x in (*TOPICS, CAMERA)}
         self.objects: dict[str, Pose2D] = {}
         self.held: tuple[str, ...] = ()
         self.sight: Sight | None = None

@@ -15,6 +15,9 @@ the timeout divided by the age, but keeps at least a quarter of it. It then rais
 clock of the robot, of its odometry or of the sender's computer is taken as a true age. Humble does
 not report the last of these.
 
+A detector of objects takes longer when it has something to measure, and protects nobody. Its delay
+therefore only slows the robot, unless pictures queue up before it or the delay has grown by 10 s.
+
 A late message on `sightings` counts only if the robot has not moved since. Skills find its age in
 `Sight.age_s`.
 
@@ -29,19 +32,23 @@ from collections.abc import Sequence
 
 from builtin_interfaces.msg import Time
 
-from muster.core.health.stamp_age import AHEAD_S, StampAge
+from muster.core.health.stamp_age import AHEAD_S, BEHIND_S, StampAge
 from muster.ros.base.stamps import Stamps, seconds
 
 REPEATS_S, PERIOD_S = 2.0, 0.6
 """[s] for which a periodic driver repeats an empty reading, and at most between two of those."""
 SLOWEST = 0.25
 """The lowest share of its speed to which an old detection limits a robot."""
+QUEUE_S, QUEUE_MESSAGES = 1.5, 5
+"""Pictures queue up if the delay has grown with every message for so long, and so many times."""
 
 
 class DetectorWatch:
     """Follows one topic. Times are those of the site."""
 
-    def __init__(self) -> None:
+    def __init__(self, senses_people: bool = True) -> None:
+        self._senses_people = senses_people
+        self._grows_since, self._growths = math.inf, 0
         self.is_expected = False
         """Its silence is a failure."""
         self.is_required = False
@@ -68,7 +75,12 @@ class DetectorWatch:
         if stamp is not None:
             if self._stamps.repeats(stamp, reading):
                 return
-            self.age_s = self.age.age_s(seconds(stamp), now, *clocks, sent_s=sent_s)
+            age_s = self.age.age_s(seconds(stamp), now, *clocks, sent_s=sent_s)
+            if age_s > self.age_s:
+                self._grows_since, self._growths = min(self._grows_since, now), self._growths + 1
+            else:
+                self._grows_since, self._growths = math.inf, 0
+            self.age_s = age_s
         since = now if now - self._heard_at > PERIOD_S else min(self._empty_since, now)
         self._heard_at, self._empty_since = now, math.inf if reading else since
         self.is_expected |= self.is_required or now - self._empty_since >= REPEATS_S
@@ -91,7 +103,8 @@ class DetectorWatch:
         """[s] for which it has been silent or late beyond a timeout; not positive if it works."""
         if self.max_age_s:
             return self.silent_s(now) + self.age_s - self.max_age_s
-        is_late = self._age_s(now) > max(timeout_s, self.age.least_s + AHEAD_S)
+        allowed_s = AHEAD_S if self._senses_people or self._has_queue else BEHIND_S
+        is_late = self._age_s(now) > max(timeout_s, self.age.least_s + allowed_s)
         self._late_since = min(self._late_since, self._heard_at) if is_late else math.inf
         return max(self.silent_s(now) - timeout_s, now - self._late_since + 1e-9)
 
@@ -100,6 +113,10 @@ class DetectorWatch:
         otherwise would in the timeout. A ladder sets its own limit."""
         age_s = 0.0 if self.max_age_s else self._age_s(now)
         return max(timeout_s / max(age_s, timeout_s), SLOWEST)
+
+    @property
+    def _has_queue(self) -> bool:
+        return self._growths >= QUEUE_MESSAGES and self._heard_at - self._grows_since >= QUEUE_S
 
     def _age_s(self, now: float) -> float:
         """A driver that publishes only on change has nothing under way once it is silent."""
