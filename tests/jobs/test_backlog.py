@@ -15,6 +15,8 @@ from muster.core.ledger.jobs.claims import NOT_THERE, ClaimTable
 from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.queues import MOST_OVERTAKEN
 from muster.core.types import ReportStation, TaskSpec
+from muster.equipment.device import Reading
+from muster.equipment.life import LifeWatch
 
 REPORTED = {'is_reported': True}
 
@@ -119,6 +121,30 @@ def test_only_a_running_controller_can_deny_a_drop_by_an_unchanged_count(is_aliv
     report('ready', 1)
     report('ready', 0)
     assert second in line.ledger.waiting_ids()
+
+
+@pytest.mark.parametrize(
+    ('stamps', 'senses_every_drop', 'is_served'),
+    [
+        ([0] * 12, False, True),
+        (range(12), False, True),
+        ([*range(8), 7, 7, 7, 7], False, False),
+        (range(12), True, False),
+    ],
+    ids=['stamped on change', 'running', 'halted', 'asked for'],
+)
+def test_without_a_life_counter_only_a_count_in_doubt_keeps_a_drop(
+    stamps, senses_every_drop, is_served
+):
+    line, watch = Line(infeed=REPORTED), LifeWatch()
+    first, second = (line.submit(*carry('yard', 'infeed')) for _ in range(2))
+    for now, stamp in enumerate(stamps):
+        if now == 9:
+            line.run(first)
+        read = Reading('ready', count=0, written_at=stamp, senses_every_drop=senses_every_drop)
+        values = watch.judge(read, now).values | {'_link': 'r'}
+        line.ask(ReportStation, 'infeed', 'ready', 0, values=values, valid_s=99.0)
+    assert (second in line.ledger.waiting_ids()) == is_served
 
 
 def test_a_correction_of_the_clock_moves_a_start_in_its_line():

@@ -16,7 +16,7 @@ from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.ledger.loads import retention
 from muster.core.ledger.loads.transfers import steps_aboard
-from muster.core.step_checks import load_warnings, rule_flaws
+from muster.core.step_checks import load_warnings, rule_flaws, transfer_notes
 from muster.core.types import FindLoad, RemoveLoad, TaskSpec, TaskState
 from muster.core.vehicles.records import Load, VehicleRecord
 from muster.core.waits import WaitKind
@@ -195,6 +195,28 @@ def test_a_dispenser_from_which_the_robot_picks_frees_it_meanwhile():
     line = Line(pantry={})
     task = line.submit(*DELIVERY[:2], *move('', 'pantry', 'out'))
     assert not any(one.transfer for one in line.ledger.tasks[task].spec.steps)
+
+
+@pytest.mark.parametrize(
+    ('before', 'after', 'is_loaded'),
+    [
+        (move('', 'in', 'pantry'), (), False),
+        ((step('carry_parcel', 'in', 'pantry'),), (step('go_to', 'home'),), False),
+        ((step('pick', 'in'), step('go_to', 'pantry'), step('drop')), (), False),
+        (move('', 'in', 'pantry'), DELIVERY[2:], True),
+        (move('', 'in', 'pantry'), (step('go_to', 'office'), step('confirm')), True),
+        (DELIVERY[:1], (), True),
+    ],
+)
+def test_a_dispense_that_fills_the_missions_own_load_gives_the_robot_none(
+    before, after, is_loaded
+):
+    steps = (*before, DELIVERY[1], *after)
+    for features in (SUPPORTED, SUPPORTED - Feature.FEWER_GUESSES):
+        line = Line(features, pantry={}, office={})
+        read = line.ledger.tasks[line.submit(*steps)].spec.steps[len(before)]
+        assert bool(read.transfer) == (is_loaded or features != SUPPORTED)
+    assert any(transfer_notes(steps)) == (after != DELIVERY[2:])
 
 
 @pytest.mark.parametrize(

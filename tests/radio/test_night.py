@@ -165,6 +165,18 @@ def test_a_crash_of_the_one_robot_left_on_does_not_begin_the_morning(tmp_path):
         assert team.works()
 
 
+@pytest.mark.parametrize(('squads', 'night_s'), [('aaa', 2), ('a', 70)])
+def test_work_resumes_after_every_process_was_killed_and_started_again(tmp_path, squads, night_s):
+    with Night(tmp_path, squads) as team:
+        team.client.shutdown()
+        team.run(2)
+        for name in team.names:
+            team.inject('process_kill', name)
+        team.run(night_s)
+        team.on(*team.names)
+        assert team.works()
+
+
 @pytest.mark.parametrize('orders', [('hold', 'shutdown'), ('shutdown', 'hold')])
 def test_an_operators_pause_outlasts_the_night(tmp_path, orders):
     with Night(tmp_path) as team:

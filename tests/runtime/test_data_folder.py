@@ -3,6 +3,9 @@
 
 """A robot finds its data in either layout, and its stops in that data."""
 
+import os
+import time
+
 import pytest
 
 from muster.core.types import ConfigurationError
@@ -77,6 +80,12 @@ def test_neither_a_reboot_nor_an_orderly_end_counts_as_a_crash(tmp_path, monkeyp
         assert crash_mark.CrashMark(tmp_path).follows_crash
         end()
         assert not crash_mark.CrashMark(tmp_path).follows_crash
+
+
+def test_a_process_that_was_killed_long_ago_was_not_replaced_by_a_supervisor(tmp_path):
+    crash_mark.CrashMark(tmp_path).set()
+    os.utime(tmp_path / 'running', (0, time.time() - 600))
+    assert not crash_mark.CrashMark(tmp_path).follows_crash
 
 
 def test_the_stops_of_a_newer_release_are_refused(tmp_path):

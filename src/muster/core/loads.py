@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
+from itertools import dropwhile
 
 import msgspec
 
@@ -176,9 +177,10 @@ def delivery_of(steps: Sequence[Step], pick: int) -> int | None:
     return next((index for index in ends if pick in delivered_by(steps, index)), None)
 
 
-def with_default_transfers(spec: TaskSpec) -> TaskSpec:
-    """Read `dispense` and `ingest` as Open-RMF does, unless the mission picks the load itself.
-    If a robot has as many drops ahead as it holds loads, give each drop one."""
+def with_default_transfers(spec: TaskSpec, spares_own_loads: bool = True) -> TaskSpec:
+    """Read `dispense` and `ingest` as Open-RMF does, unless the mission picks the load itself, or
+    the machine fills one of the mission's own loads. If a robot has as many drops ahead as it
+    holds loads, give each drop one."""
     steps, place, is_loaded = list(spec.steps), '', False
     for index, step in enumerate(spec.steps):
         place = (step.stops[-1].group or step.stops[-1].place) if step.stops else place
@@ -187,7 +189,8 @@ def with_default_transfers(spec: TaskSpec) -> TaskSpec:
                 one for one in steps[index:] if one.kind in HANDLING or one.command == 'ingest'
             )
             following = next(later, None)
-            if following.command if following else place == step.station:
+            is_filling = spares_own_loads and _fills_own_load(spec.steps, index)
+            if (following.command if following else place == step.station) and not is_filling:
                 steps[index] = msgspec.structs.replace(step, transfer=TO_ROBOT)
         elif step.command == 'ingest' and is_loaded and not step.transfer:
             steps[index] = msgspec.structs.replace(step, transfer=FROM_ROBOT)
@@ -198,6 +201,18 @@ def with_default_transfers(spec: TaskSpec) -> TaskSpec:
     return (
         spec if spec.steps == tuple(steps) else msgspec.structs.replace(spec, steps=tuple(steps))
     )
+
+
+def _fills_own_load(steps: Sequence[Step], index: int) -> bool:
+    """Return whether a command's mission has left a load at its station, and does not walk on to
+    a machine or a person who could receive another."""
+    place, is_left = '', False
+    for step in steps[:index]:
+        place = (step.stops[-1].group or step.stops[-1].place) if step.stops else place
+        if step.kind in HANDLING and place == steps[index].station:
+            is_left = step.kind != PICK
+    onward = dropwhile(lambda one: not one.stops, steps[index + 1 :])
+    return is_left and not any(one.kind == 'confirm' or one.command == 'ingest' for one in onward)
 
 
 def _drops_in_a_row(steps: Sequence[Step]) -> int:

@@ -163,6 +163,7 @@ def step_spec(mission: TaskSpec, step: Step, index: int) -> TaskSpec:
         duration_s=step.duration_s,
         priority=mission.priority,
         requester=mission.requester,
+        retries=mission.retries,
         first_step=index,
         once=step.once,
         keeps_load=step.optional or step.retries > 0,

@@ -18,7 +18,8 @@ from muster.core.types import StationState, Step, Stop, TaskId, TaskSpec
 LINK = '_link'
 """The value of a station that names the link which serves its equipment."""
 ALIVE = '_alive'
-"""The value by which a link says that the controller's life counter runs."""
+"""The value by which a link says that the controller's life counter runs, or else that its count
+is in doubt."""
 SENT_AS = 'sent_as'
 """The value of the report `sent` that becomes `StationCommand.sent_as`."""
 OUT_OF_SERVICE = ('faulty', 'unknown')

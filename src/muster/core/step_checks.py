@@ -16,6 +16,7 @@ from muster.core.loads import (
     DROP,
     FIRST_PICKED,
     PICK,
+    TO_ROBOT,
     TRANSFERS,
     delivered_by,
     named_load,
@@ -72,6 +73,26 @@ def load_warnings(steps: Sequence[Step]) -> Iterator[str]:
             f'steps[{index}]: it takes only one of the loads that the mission leaves there; to '
             'move a kit, drop its parts `into` a container'
         )
+
+
+def transfer_notes(steps: Sequence[Step]) -> Iterator[str]:
+    """Name each `dispense` whose mission does not show whether the robot gets a load."""
+    spec = TaskSpec(kind=MISSION, steps=tuple(steps))
+    read, by_name = (with_default_transfers(spec, spares).steps for spares in (True, False))
+    for index, step in enumerate(steps):
+        later = read[index + 1 :]
+        if step.transfer or by_name[index].transfer != TO_ROBOT:
+            continue
+        if not read[index].transfer:
+            yield (
+                f'steps[{index}]: this dispense fills the load that the mission has left there; '
+                'write `transfer: to_robot` if it puts one on the robot'
+            )
+        elif not any(one.transfer in TRANSFERS for one in later):
+            yield (
+                f'steps[{index}]: the robot waits for a load from this dispense; write '
+                '`transfer: none` if it gets none'
+            )
 
 
 def _reference_flaws(step: Step, earlier: Sequence[Step]) -> Iterator[str]:

@@ -45,6 +45,10 @@ class Reading:
     loads: tuple[str, ...] | None = None
     values: dict[str, Any] = field(default_factory=dict)
     life: Life | None = field(default=None, compare=False)
+    written_at: object = field(default=None, compare=False)
+    """The time at which the controller last wrote the count, if the equipment tells it."""
+    senses_every_drop: bool = field(default=False, compare=False)
+    """No load can leave the station without having been counted."""
 
 
 @dataclass(frozen=True)

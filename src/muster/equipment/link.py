@@ -198,7 +198,9 @@ class StationLink:
     async def _report(self, station: StationStatus, reading: Reading) -> None:
         last, age_s = self._reported, self._now() - self._reported_at
         is_news = last is None or replace(last, values=reading.values) != reading
-        differs = station.values != reading.values or station.reason != reading.reason
+        # Doubt comes and goes where the controller's cycle is slower than the link's.
+        values, told = ({ALIVE: False} | one.values for one in (reading, station))
+        differs = told != values or station.reason != reading.reason
         if is_news or age_s >= (VALUES_S if differs else RENEW * self._valid_s):
             await self._publish(station.name, reading, self._valid_s)
 

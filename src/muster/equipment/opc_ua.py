@@ -69,9 +69,12 @@ class OpcUaDevice:
             flaw = self._locate(f'count: is {count!r:.40}; name a node that counts the loads')
             return Reading('unknown', flaw, values=values)
         life = Life(entry.life, good_value(data[entry.life]), entry.life_s) if entry.life else None
+        counter = entry.count or entry.loads
         return Reading(
             *_state_of(entry, data),
             life=life,
+            written_at=data[counter].SourceTimestamp if counter else None,
+            senses_every_drop=entry.senses_every_drop,
             count=None if count is None else int(count),
             loads=_names(good_value(data[entry.loads])) if entry.loads else None,
             values=values,

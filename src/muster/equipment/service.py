@@ -13,7 +13,8 @@ second. Its report replaces a state that an operator has set, and counts for the
 - The server restarts, or refuses the login: The station is `unknown`, with the reason, and all
   links keep trying.
 - The controller goes to STOP, and keeps its values: With `life`, the station is `unknown`. Without
-  it, a dropped load stays counted until `count` changes or a person reports the station.
+  it, a dropped load stays counted until `count` changes or a person reports the station, if the
+  mapping has `senses_every_drop`, or if the controller has ceased to renew the stamp of `count`.
 - A value has bad or uncertain quality: The state is `unknown`, an entry of `values` is `null`, and
   no command starts or ends on it.
 - The server refuses a write, or a parameter does not fit: The step fails.

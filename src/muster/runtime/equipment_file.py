@@ -245,6 +245,9 @@ class MappingEntry(Strict):
     """A node that the controller's program keeps changing."""
     life_s: float = Field(default=3.0, ge=1, le=600)
     """The station is `unknown` when that node has stood still for so long."""
+    senses_every_drop: bool = False
+    """Without `life`, a dropped load stays counted until `count` or `loads` changes, so that a
+    halted controller gets no second one. Leave it off if a load can leave unseen."""
     count: NodeId | None = None
     """A node with the number of loads, or a presence sensor."""
     loads: NodeId | None = None
@@ -281,6 +284,7 @@ class MappingEntry(Strict):
         if sum(map(bool, (self.server, self.dispenser, self.ingestor))) != 1:
             raise ValueError('give exactly one of server, dispenser and ingestor')
         of_opc_ua = {'state', 'count', 'loads', 'values', 'commands', 'life', 'life_s'}
+        of_opc_ua |= {'senses_every_drop'}
         of_rmf = {'remembers_requests', 'publishes_states'}
         if wrong := self.model_fields_set & (of_rmf if self.server else of_opc_ua):
             protocol = 'OPC UA' if self.server else 'Open-RMF'
@@ -335,6 +339,17 @@ def unguarded_commands(equipment: EquipmentFile) -> Iterator[str]:
                 )
             if command.withdraw is None:
                 yield f'{at}: cannot withdraw a request, {waits}; add withdraw'
+
+
+def unwatched_counts(equipment: EquipmentFile) -> Iterator[str]:
+    """Name the stations whose count may stay the same because their controller has halted."""
+    for name, entry in equipment.stations.items():
+        is_decided = entry.life or 'senses_every_drop' in entry.model_fields_set
+        if (entry.count or entry.loads) and not is_decided:
+            yield (
+                f'stations.{name}: if its controller halts unnoticed, robots go on dropping loads '
+                'there; map `life`, or set `senses_every_drop`'
+            )
 
 
 def _mistakes(equipment: EquipmentFile, team: Team | None) -> Iterator[str]:

@@ -57,6 +57,7 @@ from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.history import Archive
 from muster.core.ledger.ledger import Ledger
+from muster.core.membership.config import REPLACED_S
 from muster.core.rollout.agent import LadderStatus
 from muster.core.stops.keeper import StopKeeper
 from muster.core.stops.table import NO_STOPS, Stops
@@ -178,6 +179,7 @@ class SimulatedRobot:
     sent_bytes: int = 0
     has_crashed: bool = False
     """Its last process was killed, and its computer stayed on."""
+    _crashed_at: float = 0.0
     stored_stops: Stops = NO_STOPS
     """The table of stops on its disk. It is lost with the log."""
     _is_braked: bool = False
@@ -277,7 +279,8 @@ class SimulatedRobot:
         records = {group: tuple(disk.records) for group, disk in self.disks.items()}
         secret = f'{self.name}/{self.lives}'
         stops = StopKeeper(self.name, stoppable(self.config), secret, self.stored_stops)
-        config = replace(self.config, stops=stops, follows_crash=self.has_crashed)
+        is_replaced = self.has_crashed and self.shared.agenda.now < self._crashed_at + REPLACED_S
+        config = replace(self.config, stops=stops, follows_crash=is_replaced)
         self.host = Host(config, self.groups, records, rng, self.now())
         self.shared.referee.booted(self.name, self.host)
         self._perform(self.host.start())
@@ -298,6 +301,7 @@ class SimulatedRobot:
         self.shared.bites['crashes'] += 1
         ended = ProcessEnded(self.name, self.host.coordinator.incarnation)
         self.is_known_dead = self.has_crashed = not loses_power
+        self._crashed_at = self.shared.agenda.now
         for other in () if loses_power else self.shared.robots.values():
             if other.host is not None and self.shared.network.is_cut(self.name, other.name):
                 self.is_known_dead = False

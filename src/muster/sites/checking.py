@@ -64,7 +64,12 @@ from typing import Any
 from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError
 from muster.runtime.configure import coordinator_config
-from muster.runtime.equipment_file import equipment_path, read_equipment, unguarded_commands
+from muster.runtime.equipment_file import (
+    equipment_path,
+    read_equipment,
+    unguarded_commands,
+    unwatched_counts,
+)
 from muster.runtime.files.gait_file import load_gait
 from muster.runtime.files.health_file import read_health
 from muster.runtime.files.robots.model_file import ModelFile
@@ -154,7 +159,7 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
         elif kind == 'ladder':
             findings += _check_ladder(path)
         elif kind == 'equipment':
-            findings += _check_equipment(path)
+            findings += _check_equipment(path, notes)
         else:
             site = load_site(path, **options)
             kind = site.format
@@ -258,7 +263,7 @@ def _check_team(
     if team.equipment:
         equipment_file = equipment_path(team, path)
         try:
-            findings += _check_equipment(equipment_file, team)
+            findings += _check_equipment(equipment_file, notes, team)
         except ConfigurationError as error:
             findings += findings_of(equipment_file, error)
     findings += _check_ladders(team, path)
@@ -318,8 +323,10 @@ def _check_ladder(path: Path, robots: int = 1) -> list[Finding]:
         return list(findings_of(path, error))
 
 
-def _check_equipment(path: Path, team: Team | None = None) -> list[Finding]:
-    messages = unguarded_commands(read_equipment(path, team))
+def _check_equipment(path: Path, notes: list[str], team: Team | None = None) -> list[Finding]:
+    equipment = read_equipment(path, team)
+    notes += unwatched_counts(equipment)
+    messages = unguarded_commands(equipment)
     return [Finding(Severity.WARNING, 'unguarded_command', one, str(path)) for one in messages]
 
 

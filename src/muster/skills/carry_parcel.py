@@ -26,7 +26,13 @@ from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
-from muster.skills.handling.finding import UNSEEN_S, LoadSearch, bearing, outcome_without_load
+from muster.skills.handling.finding import (
+    UNSEEN_S,
+    LoadSearch,
+    bearing,
+    has_own_rules,
+    outcome_without_load,
+)
 from muster.skills.handling.identity import (
     SAME_M,
     Spot,
@@ -95,7 +101,7 @@ class CarryParcel:
         """The other parcels that the robot is meant to hold."""
         self._wrong = ''
         """A parcel that was caught by mistake, until it has been put back."""
-        self._has_own_rules = spec.keeps_load
+        self._has_own_rules = has_own_rules(spec)
         self._has_erred = False
         self._losses = 0
         self._is_named = bool(self._parcel)

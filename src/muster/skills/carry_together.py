@@ -27,7 +27,7 @@ from muster.runtime.files.world_file import Parcel, World, end_of
 from muster.skills.approach import Approach
 from muster.skills.carry_parcel import CAMERA
 from muster.skills.fitness import failed, unfit_step
-from muster.skills.handling.finding import LoadSearch, outcome_without_load
+from muster.skills.handling.finding import LoadSearch, has_own_rules, outcome_without_load
 from muster.skills.navigation import Getting, Leg, Navigator
 from muster.skills.parameters import parameter_of
 from muster.skills.routing import Router, gap
@@ -83,6 +83,7 @@ class CarryTogether:
         parcel = _named_beam(spec, world)
         self._name = parcel.name
         source = self._router.pose_of(spec.stops[0])
+        self._has_own_rules = has_own_rules(spec)
         self._search = LoadSearch.for_task(self._router, spec, world, source)
         self._seen_at: Pose2D | None = None
         self._work_s = spec.duration_s
@@ -140,7 +141,7 @@ class CarryTogether:
             return self._walk(leg, body, f'looking for {self._name}')
         if (leg := self._search.unreached) is not None:
             return failed(f'{self._name}: {leg.detail}', leg.trouble, self._progress)
-        outcome = outcome_without_load(body, has_own_rules=False)
+        outcome = outcome_without_load(body, self._has_own_rules)
         return failed(detail, Trouble.NOT_FOUND, self._progress, outcome)
 
     def _approach(self, body: BodyView) -> SkillStep:

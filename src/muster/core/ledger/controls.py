@@ -10,8 +10,8 @@ cannot end a newer pause.
 After a shutdown:
 
 - Work resumes by itself when most of the robots that are on have restarted. Witnesses are not
-  counted. A restart after a crash does not count either. A pause that an operator has ordered
-  stays in force.
+  counted. A restart within a minute of a crash does not count either, unless most robots of the
+  squad come back together. A pause that an operator has ordered stays in force.
 - Robots that are still off 15 minutes after work has resumed raise their alerts, and may lose
   their votes. A robot that has found no leader 15 minutes after its start raises `no_leader`.
 - A robot that was already off does not know of the shutdown. Switch it on last, or it raises
@@ -35,6 +35,7 @@ from muster.core.ledger.commands import (
     SetPause,
     SetStops,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.holders import note_unloaded
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.section import LOST, SHARED, Correction, Scope, Section, fields
@@ -111,7 +112,7 @@ def shut_down(request: ShutDown, state: LedgerState, at: float) -> Applied:
     is_own_pause = duty.shutdown is not None and duty.shutdown.ends_pause
     shutdown = PlannedAbsence(at, ends_pause=is_own_pause or not duty.pause)
     state.change_duty(pause=duty.pause or Pause.FINISHING, shutdown=shutdown)
-    state.restarted = {}
+    state.restarted, state.crashed_at = {}, {}
     return accept(state, request.request_id, '', Change('team_paused', detail='it shuts down'))
 
 
@@ -138,6 +139,19 @@ def note_loss(state: LedgerState, member: RobotId, at: float) -> bool:
     return state.duty.is_shut_down if state.is_of_units else state.duty.may_be_off(member)
 
 
+def note_restart(state: LedgerState, robot: RobotId, follows_crash: bool, at: float) -> None:
+    """Record a start during a shutdown. Robots crash one by one, so if most of them come back
+    together, somebody has killed and started them."""
+    if not follows_crash:
+        state.restarted[robot] = at
+    elif state.all_have(Feature.FEWER_GUESSES):
+        recent = {k: when for k, when in state.crashed_at.items() if at - when < SETTLE_S}
+        state.crashed_at = recent | {robot: at}
+        robots = {name for name, one in state.members.items() if not one.is_witness}
+        if len(robots & state.crashed_at.keys()) > max(len(robots) / 2, 1):
+            state.restarted |= state.crashed_at
+
+
 def count_restarts(state: LedgerState) -> Restarts:
     """Count in the ledger of a squad. Witnesses may run all night, so they are left out."""
     on = {k for k, has in state.members.items() if state.is_present(k) and not has.is_witness}
@@ -146,6 +160,7 @@ def count_restarts(state: LedgerState) -> Restarts:
 
 def _keep_start_up(state: LedgerState, correction: Correction) -> None:
     state.restarted = {robot: correction.shift(at) for robot, at in state.restarted.items()}
+    state.crashed_at = {robot: correction.shift(at) for robot, at in state.crashed_at.items()}
     # Until the start-up, `since` only tells one shutdown from another.
     if (shutdown := state.duty.shutdown) is not None and shutdown.is_starting:
         state.adjust_duty(shutdown=replace(shutdown, since=correction.shift(shutdown.since)))
@@ -157,7 +172,7 @@ SECTION = Section(
     fields=(
         *fields(SHARED, 'duty.number', 'duty.pause', 'duty.paused', 'duty.at_home'),
         *fields(SHARED, 'duty.is_evacuating', 'duty.stops'),
-        *fields(LOST, 'duty.shutdown', 'restarted'),
+        *fields(LOST, 'duty.shutdown', 'restarted', 'crashed_at'),
     ),
     rules={
         PauseRobot: pause_robot,

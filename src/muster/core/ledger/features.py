@@ -101,6 +101,9 @@ class Feature(enum.IntFlag):
     LONG_RUNS = enum.auto()
     """`StationCommand.sent_as` and `Station.sensed`. A renewal leaves no record, and a review
     looks only at the front of each queue."""
+    FEWER_GUESSES = enum.auto()
+    """A `dispense` that works on a dropped load puts nothing on the robot, a link says when its
+    count is in doubt, and robots that were killed together count as restarted."""
 
 
 _ALL = sum(Feature)

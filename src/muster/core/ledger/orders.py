@@ -66,7 +66,7 @@ def follow_duty(state: LedgerState, command: FollowDuty) -> Applied:
     state.moving = {robot: step for robot, step in state.moving.items() if robot not in dismissed}
     new, old = command.duty.shutdown, state.duty.shutdown
     if new is None or old is None or new.since != old.since:
-        state.restarted = {}
+        state.restarted, state.crashed_at = {}, {}
     before, state.duty = state.duty, command.duty
     same = msgspec.structs.replace(
         state.duty, number=before.number, idle_orders=before.idle_orders, stops=before.stops

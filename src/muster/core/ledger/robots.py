@@ -23,7 +23,7 @@ from muster.core.ledger.commands import (
     RecordLog,
     RecoverTeam,
 )
-from muster.core.ledger.controls import note_loss
+from muster.core.ledger.controls import note_loss, note_restart
 from muster.core.ledger.features import Feature, names
 from muster.core.ledger.homes import forget_squad
 from muster.core.ledger.loads.holders import begin_table
@@ -166,8 +166,8 @@ def join(state: LedgerState, command: JoinRobot) -> Applied:
         changes += release_all(state, robot, f'{robot} has restarted', command.at)
         changes += free_all(state, robot)
     has_started = known is None or command.incarnation > known.incarnation
-    if state.duty.is_shut_down and has_started and not command.follows_crash:
-        state.restarted[robot] = command.at
+    if state.duty.is_shut_down and has_started:
+        note_restart(state, robot, bool(command.follows_crash), command.at)
     state.roster[robot] = RosterEntry(command.incarnation, True)
     if robot in state.kept_work:
         state.kept_work[robot] = KeptWork(kept_tasks(state, robot))

@@ -261,6 +261,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     alerts: tuple[OpenAlert, ...] | msgspec.UnsetType = msgspec.UNSET
     kept_work: dict[RobotId, KeptWork] | msgspec.UnsetType = msgspec.UNSET
     restarted: dict[RobotId, float] | msgspec.UnsetType = msgspec.UNSET
+    crashed_at: dict[RobotId, float] | msgspec.UnsetType = msgspec.UNSET
     stations: dict[str, Station] | msgspec.UnsetType = msgspec.UNSET
     job_records: dict[TaskId, JobRecord] | msgspec.UnsetType = msgspec.UNSET
     demand: History | msgspec.UnsetType = msgspec.UNSET
@@ -298,6 +299,8 @@ class LedgerState:
         self.roster: dict[RobotId, RosterEntry] = {}
         self.restarted: dict[RobotId, float] = {}
         """[s] team time at which robots have restarted during the newest shutdown."""
+        self.crashed_at: dict[RobotId, float] = {}
+        """[s] Likewise for the latest restarts that followed a crash."""
         self.kept_work: dict[RobotId, KeptWork] = {}
         self.features: dict[RobotId, int] = {}
         """Bits of `Feature` by member. A snapshot of release 0.1 drops them, so replicas may
@@ -652,7 +655,8 @@ class LedgerState:
     def with_defaults(self, spec: TaskSpec) -> TaskSpec:
         """Return a requested task as the ledger holds it."""
         is_open = spec.steps and self.all_have(Feature.LOAD_TABLE)
-        return with_default_transfers(spec) if is_open else spec
+        spares_own_loads = self.all_have(Feature.FEWER_GUESSES)
+        return with_default_transfers(spec, spares_own_loads) if is_open else spec
 
     def make_task(self, request_id: RequestId, spec: TaskSpec, at: float) -> Task:
         """Enter a new task under the next number."""

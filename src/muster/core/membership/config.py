@@ -12,6 +12,9 @@ from muster.core.types import ConfigurationError
 
 Voters: TypeAlias = Literal['auto', 'all', 'witnesses']
 
+REPLACED_S = 60.0
+"""[s] within which a supervisor replaces a crashed process. A later start is a person's."""
+
 
 @dataclass(frozen=True)
 class MembershipConfig:

@@ -23,7 +23,7 @@ from muster.core.ledger.commands import EnableFeatures
 from muster.core.ledger.features import SUPPORTED
 from muster.core.ledger.ledger import Ledger
 from muster.core.operations.table import OPERATIONS
-from muster.core.step_checks import load_warnings
+from muster.core.step_checks import load_warnings, transfer_notes
 from muster.core.types import ConfigurationError, SetSchedule, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config
 from muster.runtime.equipment_file import equipment_path, read_equipment
@@ -165,9 +165,17 @@ def check_files(paths: Sequence[Path], **options: Any) -> list[FileReport]:
         if report.kind == 'team':
             teams.append(path)
         elif report.kind == 'scenario':
-            found = findings_of(path, file_error(path, scenario_flaws(read_scenario(path))))
+            stage = read_scenario(path)
+            found = findings_of(path, file_error(path, scenario_flaws(stage)))
             doubts = (replace(one, severity=Severity.WARNING) for one in found)
-            reports[path] = replace(report, findings=(*report.findings, *doubts))
+            notes = (
+                f'tasks[{index}].{note}'
+                for index, task in enumerate(stage.scenario.tasks)
+                for note in transfer_notes(task.spec(0.0).steps)
+            )
+            reports[path] = replace(
+                report, findings=(*report.findings, *doubts), notes=(*report.notes, *notes)
+            )
     return [reports.get(path) or _check_mission(path, teams) for path in paths]
 
 
@@ -182,4 +190,6 @@ def _check_mission(path: Path, teams: Sequence[Path]) -> FileReport:
     hint = 'only its form was checked; name a valid team file too, for its stations and skills'
     findings = () if teams else (Finding(Severity.WARNING, 'no_team', hint, str(path)),)
     doubts = (Finding(Severity.WARNING, 'loads', x, str(path)) for x in load_warnings(spec.steps))
-    return FileReport(str(path), 'mission', (*findings, *doubts))
+    return FileReport(
+        str(path), 'mission', (*findings, *doubts), tuple(transfer_notes(spec.steps))
+    )

@@ -11,7 +11,7 @@ A robot delivers a load in these steps.
   place, and looks for 5 s at each. If it finds nothing, the attempt fails with `NOT_FOUND`. If it
   sees no object at all, that uses no retry: the task waits for its load, and raises
   `task_keeps_failing`. A load that was lost on its way is not waited for, nor is that of a step
-  with `optional` or `retries`.
+  with `optional` or `retries`, or of an order whose `retries` is not the default.
 2. It grasps, and checks which load it has. It repeats a failed grasp and puts a wrong load back,
   for up to eight tries.
 3. It reports the load's position every 2 m, so that a teammate finds it after a crash or a power

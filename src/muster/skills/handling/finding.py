@@ -97,12 +97,17 @@ class LoadSearch:
         self._navigator = self._looks_since = None
 
 
+def has_own_rules(spec: TaskSpec) -> bool:
+    """Return whether an order or its step says what is to follow a failure."""
+    return spec.keeps_load or spec.retries != TaskSpec(kind=spec.kind).retries
+
+
 def outcome_without_load(body: BodyView, has_own_rules: bool) -> Outcome:
     """Return how an attempt ends that has not found its load.
 
     A robot that recognises nothing at all cannot tell a missing load from a late one, or from a
     fault of its detector, so it uses none of the task's retries. It does if the load was lost on
-    its way, or if the step `has_own_rules` for a failure.
+    its way, or if the order `has_own_rules` for a failure.
     """
     is_lost = any(body.loads.values()) or (body.last_seen and body.last_seen.is_under_way)
     return (

@@ -177,7 +177,7 @@ class CoordinatorConfig:
     people: PeopleConfig | None = field(default=None, kw_only=True)
     """None for a team that does not tell people from other obstacles."""
     follows_crash: bool = False
-    """The process replaces one that crashed, so nobody has switched the robot on."""
+    """The process replaces one that has just crashed, so nobody has switched the robot on."""
     stops: StopKeeper | None = field(default=None, compare=False)
     """The emergency stops that the process knows; set by its driver."""
     ended_processes: dict[RobotId, int] = field(default_factory=dict, compare=False)

@@ -90,7 +90,7 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
         misses=old.misses if available else 0,
     )
     if state.all_have(Feature.LONG_RUNS):
-        new = _with_unseen_drops(old, new, request)
+        new = _with_unseen_drops(old, new, request, state.all_have(Feature.FEWER_GUESSES))
     state.stations[request.name] = new
     if old.config.is_reported and new.count is not None:
         attribute_change(state, request.name, new.available - old.available or old.room - new.room)
@@ -110,15 +110,19 @@ def _only_renews(old: Station, new: Station, report: ReportStation) -> bool:
     return is_periodic and new == replace(old, valid_until=new.valid_until, values=new.values)
 
 
-def _with_unseen_drops(old: Station, new: Station, report: ReportStation) -> Station:
-    """A stopped controller repeats its last count. Unless a life counter vouches for it, a count
-    that has not changed since a robot's drop does not take that load away."""
+def _with_unseen_drops(
+    old: Station, new: Station, report: ReportStation, is_trusting: bool
+) -> Station:
+    """A stopped controller repeats its last count. If its link doubts that it runs, a count that
+    has not changed since a robot's drop does not take that load away. A link that says nothing
+    about this has no doubt if the ledger `is_trusting`."""
     values, is_counted = report.values or {}, (report.count, report.loads) != (None, None)
     if LINK not in values or values.get(ALIVE):
         return replace(new, sensed=None)
     if not is_counted:
         return new
-    if new.available == old.sensed and new.available < old.available:
+    is_in_doubt = ALIVE in values or not is_trusting
+    if is_in_doubt and new.available == old.sensed and new.available < old.available:
         reason = new.reason or 'its sensor has not shown the last drop'
         kept = replace(new, loads=old.loads, reason=reason)
         return kept.with_stock(old.available, min(old.room, new.room))
