@@ -196,7 +196,8 @@ class Store:
 
     def _as_stored(self, values: Values) -> Values:
         """Results up to release 0.5.0 have no order time, and keep their former length."""
-        return values[:-1] if self._plan.release and values[-1] is None else values
+        is_shorter = self._plan.release in ('0.2.0', '0.3.0', '0.4.0', '0.5.0')
+        return values[:-1] if is_shorter and values[-1] is None else values
 
 
 def with_stored_release(folder: Path, plan: Plan) -> Plan:
