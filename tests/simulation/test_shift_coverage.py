@@ -30,7 +30,7 @@ EXEMPT = {
     'a file cannot change it': 'MissionModel.kind StepModel.status',
     'it changes the spelling of messages, and no modelled make needs it': 'Dialect.schema_keys',
     'it matters only for large teams and backlogs, which test_growing_teams.py plays': (
-        'BetweenSquads.keep_partners BetweenSquads.least_voters Retention.most_open_tasks'
+        'BetweenSquads.keep_partners Retention.most_open_tasks'
     ),
     'it names plug-ins that the user installs': 'Team.costs',
     'in virtual time, stairs are level floor, so no site has any': 'Restriction.stairs',

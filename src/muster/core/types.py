@@ -18,6 +18,7 @@ from typing import Annotated, Any, Final, Literal, TypeAlias
 import msgspec
 from msgspec.structs import force_setattr
 
+from muster.core.editions import FIRST as FIRST_EDITION
 from muster.core.model_versions import ModelFile, ModelReport, RolloutAction, RolloutPlan
 from muster.core.site_versions import SiteHistory
 from muster.core.stops.table import Stops
@@ -1021,6 +1022,8 @@ class Duty(_Sparse, frozen=True):
     holds: dict[TaskId, TaskHold] = {}
     stops: Stops | None = None
     """The committed emergency stops."""
+    edition: int = FIRST_EDITION
+    """The edition that the team's rules follow."""
 
     @property
     def is_shut_down(self) -> bool:

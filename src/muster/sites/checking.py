@@ -61,6 +61,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from muster.core.editions import LEAVE_KEEPS_FLOOR
 from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError
 from muster.runtime.configure import coordinator_config
@@ -81,6 +82,7 @@ from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import read_yaml, with_lines
 from muster.runtime.squad_checks import squad_weaknesses, survived_losses
 from muster.sites.document import Element, read_document
+from muster.sites.edition_notes import edition_notes
 from muster.sites.loading import load_site
 from muster.sites.model_checks import model_mistakes
 from muster.sites.people_checks import check_people
@@ -248,7 +250,9 @@ def _check_team(
     findings += _in(path, check_team(team, world))
     findings += _in(path, check_people(team, world, path.parent))
     notes += radio_notes(team, world)
-    if len(team.robots) > 1 and not team.coordination.leave_keeps_floor:
+    notes += edition_notes(team)
+    is_stated = LEAVE_KEEPS_FLOOR.setting not in team.file_edition.unstated  # else it has a note
+    if len(team.robots) > 1 and is_stated and not team.coordination.leave_keeps_floor:
         notes.append(
             'after `muster leave`, teammates walk where that robot stands; take it off the floor '
             'first, or set `coordination: {leave_keeps_floor: true}`'

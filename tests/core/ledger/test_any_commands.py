@@ -83,6 +83,7 @@ from muster.core.ledger.commands import (
     ReviewStations,
     SetAlerts,
     SetBlockers,
+    SetEdition,
     SetEvacuation,
     SetFloor,
     SetHome,
@@ -247,6 +248,7 @@ class Dice:
                 request, (Leave(request, robot), ShutDown(request))[attempt % 2], at
             ),
             NoteDemand: lambda: NoteDemand(Minute(number(0, 500), {'go_to@a': 1}), (1.0,), {}),
+            SetEdition: lambda: SetEdition(number(1, 2), at),
             SetIdleOrders: lambda: SetIdleOrders({robot: IdleOrder(charges=True)}),
             SetStops: lambda: SetStops(Stops({request: OpenStop(request, (robot,))})),
             NoteStartUp: lambda: NoteStartUp(at, (robot,), one((True, False)), at),

@@ -15,6 +15,7 @@ from pathlib import Path
 import click
 
 from muster.cli.terminal.output import echo, json_option
+from muster.core.editions import NEWEST
 from muster.core.types import ConfigurationError
 
 NAME = re.compile('[a-z][a-z0-9_]{0,39}')
@@ -48,7 +49,8 @@ def init(folder: Path, name: str | None, as_json: bool, job: str | None = None) 
     for template in sorted(templates.rglob('*.in')):
         parts = template.relative_to(templates).with_suffix('').parts
         path = folder.joinpath(*(name if one == 'package' else one for one in parts))
-        files[path] = template.read_bytes().replace(b'@name@', name.encode())
+        text = template.read_bytes().replace(b'@edition@', b'%d' % NEWEST)
+        files[path] = text.replace(b'@name@', name.encode())
     if there := [str(path) for path in files if path.exists() or path.is_symlink()]:
         raise ConfigurationError(
             f'{", ".join(there)} would be replaced, so nothing was written; name another folder'

@@ -24,7 +24,7 @@ from muster.core.allocation.config import AUCTION
 from muster.core.allocation.consensus_bundle import Standings
 from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.effects import Effect, SwitchSite
+from muster.core.coordinator.base.effects import Effect, SwitchSite, Warn
 from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
@@ -259,6 +259,11 @@ class Coordinator:
     @property
     def _leadership(self) -> Leadership | None:
         return self._role.term
+
+    @property
+    def leader_alerts(self) -> tuple[Warn, ...]:
+        """The team's alerts that this robot finds while it leads."""
+        return self._leadership.alerts if self._leadership is not None else ()
 
     # What drivers call
 

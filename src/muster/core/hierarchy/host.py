@@ -314,6 +314,7 @@ class Host:
             self.alerts.forget()
             return ()
         self.alerts.hear([self._webhook_alert.state, self._stray_alert.state])
+        self.alerts.hear(self._top_machine.leader_alerts)
         if (traffic := self.traffic) is not None:
             if traffic.progress is not None and traffic.controller is not None:
                 self.alerts.hear(traffic.progress.alerts)
@@ -828,7 +829,7 @@ class Host:
         if unit is None:
             floor.agent = None
         elif floor.agent is None:
-            floor.agent = Agent(unit, floor.group, floor.outbox, self.time)
+            floor.agent = Agent(unit, floor.group, floor.outbox, self.time, self.config.edition)
 
 
 def _board(

@@ -737,6 +737,13 @@ class EnableFeatures(msgspec.Struct, frozen=True, tag='features'):
     at: float
 
 
+class SetEdition(msgspec.Struct, frozen=True, tag='edition'):
+    """The team files of all members name this edition, so the team follows it from now on."""
+
+    edition: int
+    at: float
+
+
 class RecordLog(msgspec.Struct, frozen=True, tag='record_log'):
     """The log of a robot that replicates this ledger holds a start with this mark."""
 
@@ -918,6 +925,7 @@ Command: TypeAlias = (
     | ForgetRobot
     | JoinRobot
     | EnableFeatures
+    | SetEdition
     | RecordLog
     | LoseRobot
     | KeepWork

@@ -104,6 +104,8 @@ class Feature(enum.IntFlag):
     FEWER_GUESSES = enum.auto()
     """A `dispense` that works on a dropped load puts nothing on the robot, a link says when its
     count is in doubt, and robots that were killed together count as restarted."""
+    EDITIONS = enum.auto()
+    """The command `SetEdition`."""
 
 
 _ALL = sum(Feature)

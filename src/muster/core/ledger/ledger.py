@@ -30,6 +30,7 @@ from muster.core.ledger import (
     commands,
     controls,
     demand,
+    edition,
     floor,
     forgetting,
     help_requests,
@@ -91,6 +92,7 @@ SECTIONS = (
     rollouts.SECTION,
     learning.SECTION,
     demand.SECTION,
+    edition.SECTION,
 )
 """Every kind of state that the ledger holds."""
 FIELDS = tuple(field for section in SECTIONS for field in section.fields)

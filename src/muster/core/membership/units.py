@@ -83,6 +83,8 @@ class Summary(msgspec.Struct, frozen=True, array_like=True):
     """All robots that are present have `Feature.SQUADS`."""
     waits: dict[TaskId, float] = {}
     """[s] for which the unit is to keep these tasks if it falls silent."""
+    editions: tuple[int, ...] = ()
+    """The editions that the team files of its robots name; empty while one is unknown."""
 
 
 class Stage(enum.IntEnum):

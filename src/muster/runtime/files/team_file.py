@@ -20,9 +20,10 @@ from typing import Annotated, Any, Literal
 from pydantic import AfterValidator, ConfigDict, Field, model_validator
 
 from muster.core.allocation.config import AUCTION
+from muster.core.editions import FIRST, FileEdition
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PeopleConfig
-from muster.core.hierarchy.base.plan import FEWEST_SEATS, MOST_UNITS
+from muster.core.hierarchy.base.plan import MOST_UNITS, voters_above
 from muster.core.learning.own_models import MAX_MODELS
 from muster.core.membership.config import Voters
 from muster.core.progress.recovery import (
@@ -36,6 +37,7 @@ from muster.core.squads.sizes import SizeLimits
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
 from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.call_entry import CallEntry
+from muster.runtime.files.edition import Edition, take_defaults, unstated_settings
 from muster.runtime.files.jobs.station_entry import StationEntry, station_mistakes
 from muster.runtime.files.member_entry import MemberEntry, RobotName, shared_addresses
 from muster.runtime.files.obstructions import blocked_lanes, blocked_places
@@ -365,7 +367,8 @@ class Coordination(Strict):
     """The radius that robots keep from a dead spot, at most 10; 0 lets them pass."""
     leave_keeps_floor: bool = False
     """A robot that [has left the team](docs/maintenance.md#remove-or-replace-a-robot) keeps its
-    floor until `muster floor clear`. Otherwise its teammates walk where it stood."""
+    floor until `muster floor clear`. Otherwise its teammates walk where it stood. The default
+    is `true` from edition 2 on."""
 
     @model_validator(mode='before')
     @classmethod
@@ -450,14 +453,14 @@ class BetweenSquads(Strict):
     """Automatic squads have up to `most_robots`, and keep robots with rare capabilities together.
     Change it only before the first start, or while the team has one squad."""
     least_voters: Literal[5, 7] = 5
-    """Voters of a parent group, as far as it has members. A running team may raise it."""
+    """Voters of a parent group, as far as it has members. A running team may raise it. The
+    default is 7 from edition 2 on."""
 
     @property
     def sizes(self) -> SizeLimits:
         """The limits as the core takes them."""
         limits = self.fewest_robots, self.most_robots, self.resize_after_s
-        voters = self.least_voters if self.least_voters > FEWEST_SEATS else 0
-        return SizeLimits(*limits, self.keep_partners, voters)
+        return SizeLimits(*limits, self.keep_partners, voters_above(self.least_voters))
 
     @model_validator(mode='after')
     def _halves_are_large_enough(self) -> BetweenSquads:
@@ -529,6 +532,8 @@ class Team(Strict):
 
     team: str = RobotName
     """Team name: lower case, digits and underscores. Envelopes of other teams are dropped."""
+    edition: Edition = FIRST
+    """The [edition](docs/upgrading.md#editions) whose defaults and rules the team follows."""
     world: str
     """World file: a name, or a path relative to the team file."""
     network: Literal['localhost', 'subnet'] = 'localhost'
@@ -590,6 +595,16 @@ class Team(Strict):
     serves: names, or paths relative to the team file."""
     share_models: bool = False
     """The robots of a squad [share](docs/inference.md#sharing-between-robots) those ladders."""
+
+    @model_validator(mode='after')
+    def _take_defaults_of_edition(self) -> Team:
+        take_defaults(self, self.edition)
+        return self
+
+    @property
+    def file_edition(self) -> FileEdition:
+        """The edition, with the settings that the file leaves to it."""
+        return FileEdition(self.edition, unstated_settings(self))
 
     @model_validator(mode='after')
     def _entries_go_together(self) -> Team:

@@ -19,10 +19,12 @@ from msgspec.structs import replace
 
 from muster.core.catalogue.ledger_events import LEDGER_EVENTS
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.leader.edition import Editions, disagreement, follow_files
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.leader.readiness import Readiness
 from muster.core.coordinator.leader.timekeeper import Timekeeper
@@ -91,6 +93,8 @@ class LeaderTerm(abc.ABC):
         self._time = time
         self._is_top = is_top
         self.timekeeper = Timekeeper(replica, outbox, time, is_top)
+        self.alerts: tuple[Warn, ...] = ()
+        """The team's alerts that the last housekeeping has found."""
         self._has_caught_up = False
         self._spelling = Spelling(config)
         self._reception = Reception(
@@ -195,6 +199,9 @@ class LeaderTerm(abc.ABC):
     def _keep_house_for_the_team(self, now: Instant) -> None:
         if added := self.common_features(now) & ~self._ledger.enabled:
             self._replica.propose('features', EnableFeatures(added, now.node))
+        editions = self.editions(now)
+        follow_files(self._replica, editions, now.node)
+        self.alerts = (disagreement(editions, self._ledger.duty.edition),)
         if self._ledger.duty.shutdown is not None:
             self._follow_start_up(self._ledger.duty.shutdown, now)
         if self._rescue is not None:
@@ -252,6 +259,10 @@ class LeaderTerm(abc.ABC):
     @abc.abstractmethod
     def common_features(self, now: Instant) -> int:
         """The ledger features that all the group's robots have, by the roster."""
+
+    @abc.abstractmethod
+    def editions(self, now: Instant) -> Editions:
+        """Return the editions in the team files of the group's members."""
 
     @abc.abstractmethod
     def _workers(self, now: Instant) -> Iterator[Worker]:

@@ -61,6 +61,16 @@ class Attendance:
 
     def common_features(self, now: Instant) -> int:
         """The ledger features that all robots have, in the units that have ever been heard."""
+        ledger, units = self._replica.ledger, self._counted(now)
+        return ledger.enabled | common(ledger.features.get(unit, 0) for unit in units)
+
+    def editions(self, now: Instant) -> dict[GroupId, tuple[int, ...]]:
+        """Return the editions in the team files of each unit; an empty tuple while unknown."""
+        told = self.summaries
+        return {unit: told[unit].editions if unit in told else () for unit in self._counted(now)}
+
+    def _counted(self, now: Instant) -> list[GroupId]:
+        """Return the units, but after a short wait only those that have ever been heard."""
         ledger = self._replica.ledger
         units = [unit for unit in self.units if not ledger.is_dissolved(unit)]
         if (
@@ -68,7 +78,7 @@ class Attendance:
             >= UNHEARD_S + self._group.membership.detection_s
         ):
             units = [unit for unit in units if unit in ledger.roster] or units
-        return ledger.enabled | common(ledger.features.get(unit, 0) for unit in units)
+        return units
 
     def is_alive(self, unit: GroupId, now: Instant) -> bool:
         return self._watch.is_alive(unit, now.steady)

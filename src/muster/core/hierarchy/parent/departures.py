@@ -42,7 +42,7 @@ class Departures:
         replica: Replica,
         attendance: Attendance,
     ) -> None:
-        team, self._keeps_floor = config.team, config.leave_keeps_floor
+        team, self._config = config.team, config
         self._is_top = group.name == team
         self._is_of_squads = not any(unit.startswith(f'{team}_') for unit in group.units)
         self._group, self._attendance = group, attendance
@@ -86,5 +86,6 @@ class Departures:
         gone = tuple(self.released())
         back = tuple(robot for crew in squads.values() for robot in crew if robot in duty.left)
         if gone or back or heirs != duty.heirs:
-            note = NoteDepartures(gone, back, heirs, now.node, self._keeps_floor)
+            keeps_floor = self._config.keeps_floor_in(duty.edition)
+            note = NoteDepartures(gone, back, heirs, now.node, keeps_floor)
             self._replica.propose('departures', note)

@@ -17,6 +17,7 @@ from typing import cast
 
 from muster.core.allocation.messages import Prices
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.sites import SiteLibrary
@@ -120,6 +121,11 @@ class Station:
     def directorate(self) -> Directorate | None:
         """None unless this robot leads the group."""
         return self._role.term
+
+    @property
+    def leader_alerts(self) -> tuple[Warn, ...]:
+        """The team's alerts that this robot finds while it leads."""
+        return self.directorate.alerts if self.directorate is not None else ()
 
     def requested(self, request: Request, now: Instant) -> None:
         """An operator asks something of the whole team."""
