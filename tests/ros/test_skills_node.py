@@ -354,6 +354,31 @@ def test_an_operator_stops_the_body_until_he_lets_it_go_on(stage: Stage) -> None
     stage.until(lambda: stage.commands[-1].linear.x == 0.5)
 
 
+def test_a_stopped_robot_keeps_its_load_until_it_is_released(stage: Stage) -> None:
+    grips = []
+
+    def grip(request, response):
+        grips.append(request.data)
+        response.success = True
+        return response
+
+    stage.skills.create_service(SetBool, names.GRIP, grip)
+    holding = stage.skills.create_publisher(Bool, names.IS_HOLDING, qos.SENSORS)
+    stage.skills.create_timer(0.05, lambda: holding.publish(Bool(data=False not in grips)))
+    brake = stage.skills.create_client(SetBool, names.ESTOP)
+    stage.until(brake.service_is_ready)
+    stage.walk()
+    stage.until(lambda: Walk.seen.is_holding)
+    brake.call_async(SetBool.Request(data=True))
+    stage.until(lambda: stage.ends)
+    sent = len(stage.commands)
+    stage.until(lambda: len(stage.commands) > sent + 10)
+    assert stage.ends[0].outcome is Outcome.STOPPED and not grips
+    brake.call_async(SetBool.Request(data=False))
+    stage.until(lambda: grips)
+    assert grips == [False]
+
+
 def test_a_deactivated_server_lets_go_of_the_body(stage: Stage) -> None:
     stage.walk()
     stage.skills.trigger_deactivate()
