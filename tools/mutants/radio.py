@@ -193,7 +193,7 @@ RADIO = (
     ),
     Mutant(
         'retreats faster than its bound',
-        'execution/executor.py',
+        'execution/steering.py',
         'min(view.top_speed, guard.retreat.speed)',
         'view.top_speed',
         ('tests/execution/test_without_radio.py',),
@@ -207,7 +207,7 @@ RADIO = (
     ),
     Mutant(
         'retreats into a person',
-        'execution/executor.py',
+        'execution/steering.py',
         ' or things_ahead(view, line)',
         '',
         ('tests/execution/test_without_radio.py',),
@@ -221,7 +221,7 @@ RADIO = (
     ),
     Mutant(
         'retreats during a hold',
-        'execution/executor.py',
+        'execution/steering.py',
         'cleared.may_retreat or',
         'True or',
         ('tests/radio/test_resuming.py::test_a_robot_that_has_heard_a_hold_does_not_retreat',),

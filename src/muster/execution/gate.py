@@ -3,7 +3,7 @@
 
 """Keeps a body out of zones that it may not walk in, whatever its skill wants.
 
-Skills say which way they are going (`SkillStep.path`). The gate sees from that which zone comes
+Skills say which way they are going (`SkillStep.path`). The guard sees from that which zone comes
 next, so that the coordinator can ask for it in time, and tells the skill where to wait until it is
 the robot's turn (`BodyView.wait_at`). A skill that does not listen is stopped at the zone's edge;
 a body that stands in a zone which is not its own does not move at all.
@@ -54,8 +54,8 @@ EDGE_M = 0.15
 at which it has left it whatever the error of its pose."""
 
 
-class Gate:
-    """Of one body."""
+class ZoneGuard:
+    """Serves one body."""
 
     def __init__(self, zones: Zones, spots: Spots | None = None) -> None:
         self.whereabouts = Whereabouts()
@@ -158,3 +158,7 @@ class Gate:
         if self._stands.update(here, now, not (holds_zone and view.is_led)) > YIELDS_AFTER_S:
             self._yields_until = now + YIELDS_S
         return now < self._yields_until
+
+
+Gate = ZoneGuard
+"""The name up to release 0.6.0."""

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from graphlib import CycleError, TopologicalSorter
 
-from muster.core.health.faults import Fault, Gate
+from muster.core.health.faults import Combination, Fault
 from muster.core.types import ConfigurationError
 
 
@@ -54,7 +54,7 @@ class FaultTree:
 
     def __post_init__(self) -> None:
         for name, fault in self.faults.items():
-            if isinstance(fault, Gate):
+            if isinstance(fault, Combination):
                 self._check_names(f'faults.{name}', fault.of)
                 if not 1 <= fault.least <= len(fault.of):
                     raise ConfigurationError(
@@ -72,7 +72,7 @@ class FaultTree:
     def order(self) -> tuple[str, ...]:
         """All faults, each after those that it depends on."""
         parts = {
-            name: fault.of if isinstance(fault, Gate) else ()
+            name: fault.of if isinstance(fault, Combination) else ()
             for name, fault in self.faults.items()
         }
         return tuple(TopologicalSorter(parts).static_order())

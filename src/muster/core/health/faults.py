@@ -42,11 +42,13 @@ class Silence:
 
 
 @dataclass(frozen=True)
-class Gate:
+class Combination:
     """At least so many of some other faults are there: one of them for `any`, each for `all`."""
 
     of: tuple[str, ...]
     least: int
 
 
-Fault: TypeAlias = Limit | Silence | Gate
+Fault: TypeAlias = Limit | Silence | Combination
+Gate = Combination
+"""The name up to release 0.6.0."""

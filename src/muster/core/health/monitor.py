@@ -19,7 +19,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from muster.core.health.fault_tree import FaultTree, Mode
-from muster.core.health.faults import Fault, Gate, Limit, Silence
+from muster.core.health.faults import Combination, Fault, Limit, Silence
 from muster.core.health.handicaps import Handicap
 from muster.core.health.trend import Trend
 
@@ -78,7 +78,9 @@ class Health:
         self._latches = {name: _Latch() for name in self._order}
         self._foreseen = {name: _Latch() for name in self._order}
         self._facts: dict[str, Trend] = {
-            fault.fact: Trend() for fault in tree.faults.values() if not isinstance(fault, Gate)
+            fault.fact: Trend()
+            for fault in tree.faults.values()
+            if not isinstance(fault, Combination)
         }
 
     @property
@@ -124,7 +126,7 @@ class Health:
 
     def _find(self, name: str, fault: Fault, judged: dict[str, Finding], now: float) -> Finding:
         match fault:
-            case Gate(of=parts, least=least):
+            case Combination(of=parts, least=least):
                 there = sum(judged[part].is_there for part in parts)
                 words = f'{there} of {len(parts)} are there, and {least} are enough'
                 return Finding(there >= least, words)
@@ -163,7 +165,7 @@ class Health:
     def _causes(self, name: str, findings: dict[str, Finding]) -> Iterator[str]:
         """What was measured beneath a fault that is there."""
         fault = self._tree.faults[name]
-        if not isinstance(fault, Gate):
+        if not isinstance(fault, Combination):
             yield findings[name].words
             return
         for part in fault.of:

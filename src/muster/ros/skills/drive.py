@@ -68,12 +68,10 @@ class Drive:
         """Give a body that did not move another try."""
         self._monitor.retry()
 
-    def move(self, velocity: Twist2D, deadline: float = math.inf) -> None:
-        """Command the body for one period, at the share of its speed that it may use. From the
-        steady time `deadline` on, command it to stand."""
+    def move(self, command: Twist2D, deadline: float = math.inf) -> None:
+        """Command the body for one period. From the steady time `deadline` on, command it to
+        stand."""
         body = self._body
-        factor = body.handicap().speed_factor
-        command = Twist2D(factor * velocity.vx, factor * velocity.vy, factor * velocity.wz)
         self._match()
         if steady_now() >= deadline:
             command = Twist2D()

@@ -18,7 +18,7 @@ from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Report
 from muster.core.health.fault_tree import FaultTree, Mode
-from muster.core.health.faults import Gate
+from muster.core.health.faults import Combination
 from muster.core.health.monitor import Condition, Health
 from muster.core.types import RobotId, Severity
 from muster.ros.base import names, qos
@@ -124,7 +124,7 @@ def health_status(
         finding, path = condition.findings[name], f'{above}/{name}'
         yield KeyValue(key=path, value=f'{"FAULT" if finding.is_there else "ok"}: {finding.words}')
         fault = tree.faults[name]
-        for part in fault.of if isinstance(fault, Gate) else ():
+        for part in fault.of if isinstance(fault, Combination) else ():
             yield from branch(part, path)
 
     mode = condition.mode.name

@@ -206,6 +206,7 @@ class SkillHost:
         if (attempt := self.executor.execution) is not None and attempt.last.takes_picture:
             view = replace(view, picture=self.take_picture())
         self.executor.keeps_place = self._is_open and not self._is_frozen
+        self.executor.handicap = body.handicap()
         self.executor.pose_check.is_lost = bool(body.lost)
         output = self.executor.step(view, self.stepped_at, body.time())
         step, execution = output.step, output.execution

@@ -13,7 +13,7 @@ from typing import Any, Literal
 from pydantic import Field, model_validator
 
 from muster.core.health.fault_tree import FaultTree, Mode, Provision
-from muster.core.health.faults import Fault, Gate, Limit, Silence
+from muster.core.health.faults import Combination, Fault, Limit, Silence
 from muster.core.types import ConfigurationError
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 
@@ -75,7 +75,7 @@ class FaultEntry(Strict):
         bound = self._bound
         if bound is None:
             parts = self.any or self.all or self.of
-            return Gate(parts, self.at_least or (1 if self.any else len(parts)))
+            return Combination(parts, self.at_least or (1 if self.any else len(parts)))
         clears_at = bound if self.clears_at is None else self.clears_at
         is_above = self.above is not None
         return Limit(self.fact, bound, is_above, clears_at, self.for_s, self.within_s)
