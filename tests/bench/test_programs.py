@@ -100,6 +100,7 @@ SHORT_RUNS = (
         ('longest_step_ms', 'needless_elections', 'leader_cpu_vs_release', 'idle_cpu_vs_release'),
         (*REAL_TIME, pytest.mark.physics),
     ),
+    short_run('python_calls', '--quick', '', ('calls_per_idle_second', 'calls_per_single_award')),
     short_run(
         'radio',
         '--quick --only calm roaming dead_spots',

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The team of bench/awards.py in virtual time, with counts of what it sends, writes and calls.
+"""The team of bench/awards.py in virtual time, with counts of what it sends and writes.
 
 Five coordinators with every default feature are driven as the ROS node drives them. Messages,
 writes and searches take a fixed time, so the counts do not depend on the computer.
@@ -12,15 +12,11 @@ from __future__ import annotations
 import heapq
 import itertools
 import random
-import sys
 from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import asdict
 from functools import partial
-from pathlib import Path
-from types import FrameType
 
-import muster
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, Persist, Report, Search, Send
@@ -46,9 +42,6 @@ LATENCY_S, SYNC_S = 0.001, 0.001
 WALL_S = 1_800_000_000.0
 LATER_S = 50.0
 """[s] from its request until a task may begin, so that the bodies have nothing to do."""
-_SOURCE = str(Path(muster.__file__).parent)
-_INLINED = ('<listcomp>', '<setcomp>', '<dictcomp>')
-"""These are calls only before Python 3.12."""
 
 
 class MeteredTeam:
@@ -57,7 +50,7 @@ class MeteredTeam:
     def __init__(self) -> None:
         self.now = 0.0
         self.counts: Counter[str] = Counter()
-        """Envelopes, their bytes, writes, Python calls, and events by kind."""
+        """Envelopes, their bytes, writes, and events by kind."""
         self._agenda: list[tuple[float, int, Callable[[], None]]] = []
         self._order = itertools.count()
         self._asked = 0
@@ -95,24 +88,10 @@ class MeteredTeam:
             action()
         self.now = until
 
-    def meter(self, work: Callable[[], object]) -> Counter[str]:
-        """What some work adds to the counts. Calls are those of muster's own functions, and each
-        step of one of its generators."""
-        before, calls = self.counts.copy(), 0
-
-        def count(frame: FrameType, event: str, _: object) -> None:
-            nonlocal calls
-            if event == 'call':
-                code = frame.f_code
-                calls += code.co_filename.startswith(_SOURCE) and code.co_name not in _INLINED
-
-        former = sys.getprofile()
-        sys.setprofile(count)
-        try:
-            work()
-        finally:
-            sys.setprofile(former)
-        self.counts['calls'] += calls
+    def meter(self, work: Callable[[MeteredTeam], object]) -> Counter[str]:
+        """What some work adds to the counts."""
+        before = self.counts.copy()
+        work(self)
         return self.counts - before
 
     def _instant(self) -> Instant:
@@ -156,6 +135,31 @@ class MeteredTeam:
         for other in ROBOTS:
             if other != name and effect.recipient in ('', other):
                 self._after(LATENCY_S, partial(self._step, other, envelope))
+
+
+def four_idle_seconds(team: MeteredTeam) -> None:
+    team.run(4.0)
+
+
+def single_requests(team: MeteredTeam) -> None:
+    for _ in range(40):
+        team.submit(1)
+        team.run(0.035)
+
+
+def bursts(team: MeteredTeam) -> None:
+    for _ in range(6):
+        team.submit(50)
+        team.run(0.02)
+    team.run(0.2)
+
+
+def bursts_request_by_request(team: MeteredTeam) -> None:
+    for _ in range(6):
+        for _ in range(50):
+            team.submit(1)
+            team.run(0.002)
+        team.run(0.1)
 
 
 def _config(name: str) -> CoordinatorConfig:

@@ -3,8 +3,9 @@
 
 """What awards and idle time cost a team of five, in counts that need no clock.
 
-Each budget lies about a tenth above the count, which leaves room for other versions of Python and
-zlib. Before you raise one, run bench/awards.py to see what the change costs.
+Each budget lies about a tenth above the count, which leaves room for other versions of zlib.
+Before you raise one, run bench/awards.py to see what the change costs. bench/python_calls.py
+counts the calls of the same work.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from collections import Counter
 
 import pytest
 
+from core.coordinator import metered_team
 from core.coordinator.metered_team import ROBOTS, MeteredTeam
 from core.coordinator.team import team_at_work
 from muster.core import kernel
@@ -40,49 +42,27 @@ def _excess(counts: Counter[str], per: int, **budget: float) -> dict[str, str]:
 
 
 def test_an_idle_second(team):
-    counts = team.meter(lambda: team.run(4.0))
+    counts = team.meter(metered_team.four_idle_seconds)
     assert not counts['writes']
-    assert not _excess(counts, 4, envelopes=115, bytes=15_000, calls=16_600)
+    assert not _excess(counts, 4, envelopes=115, bytes=15_000)
 
 
 def test_a_single_award(team):
-    def one_after_the_other() -> None:
-        for _ in range(40):
-            team.submit(1)
-            team.run(0.035)
-
-    counts = team.meter(one_after_the_other)
+    counts = team.meter(metered_team.single_requests)
     assert counts['task_awarded'] == 40
-    assert not _excess(
-        counts, 40, envelopes=22, bytes=4_300, writes=11, calls=5_200, searches=0.06
-    )
+    assert not _excess(counts, 40, envelopes=22, bytes=4_300, writes=11, searches=0.06)
 
 
 def test_an_award_in_a_burst(team):
-    def burst() -> None:
-        for _ in range(6):
-            team.submit(50)
-            team.run(0.02)
-        team.run(0.2)
-
-    counts = team.meter(burst)
+    counts = team.meter(metered_team.bursts)
     assert counts['task_awarded'] == 300
-    assert not _excess(
-        counts, 300, envelopes=1.13, bytes=525, writes=0.62, calls=1_105, auction_closed=0.085
-    )
+    assert not _excess(counts, 300, envelopes=1.13, bytes=525, writes=0.62, auction_closed=0.085)
 
 
 def test_an_award_in_a_burst_that_arrives_request_by_request(team):
-    def burst() -> None:
-        for _ in range(6):
-            for _ in range(50):
-                team.submit(1)
-                team.run(0.002)
-            team.run(0.1)
-
-    counts = team.meter(burst)
+    counts = team.meter(metered_team.bursts_request_by_request)
     assert counts['task_awarded'] == 300
-    assert not _excess(counts, 300, envelopes=3.0, bytes=930, calls=1_480, auction_closed=0.085)
+    assert not _excess(counts, 300, envelopes=3.0, bytes=930, auction_closed=0.085)
 
 
 def test_an_endless_stream_of_requests_delays_no_award_for_long(team):

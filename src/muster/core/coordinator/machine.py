@@ -879,8 +879,7 @@ class Coordinator:
             known = (replica.applied_index, state.term, state.leader, replica.is_awake)
             if known != self._known:
                 self._known = known
-                if self.ledger.duty.stops is not None:
-                    self.learn_stops(self.ledger.duty.stops, now.steady)
+                self.learn_stops(self.ledger.duty.stops, now.steady)
                 self._follow_site()
                 self._rerouting.follow(self.ledger)
                 self._accord.look()

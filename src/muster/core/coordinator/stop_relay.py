@@ -50,15 +50,23 @@ class StopRelay:
     def __init__(self, keeper: StopKeeper, peers: Callable[[], Collection[RobotId]]) -> None:
         self.outbox = Outbox(keeper.me)
         self._keeper, self._peers = keeper, peers
-        self.told = NO_STOPS
+        self._told = NO_STOPS
         """The keeper's table at the last tick. Another one makes a tick due."""
-        self.due = math.inf
+        self._due = math.inf
         """Steady time of the next repetition."""
-        self.rests_until = -math.inf
+        self._rests_until = -math.inf
         """No stop is open, so only another table makes a tick necessary before then."""
         self._last_peer = keeper.me
         self._members_due = -math.inf
         self._answers: dict[RobotId, Stops] = {}
+
+    def next_tick(self) -> float:
+        """Steady time at which `tick` is next needed."""
+        return self._due if self._keeper.known is self._told else -math.inf
+
+    def is_resting(self, now: float) -> bool:
+        """Whether a tick would do nothing."""
+        return now < self._rests_until and self._keeper.known is self._told
 
     def heard(self, event: EnvelopeReceived, now: float) -> None:
         """Take a peer's table; ProtocolError if the envelope holds none."""
@@ -83,9 +91,9 @@ class StopRelay:
         committed = ledger.duty.stops or NO_STOPS
         if committed is not keeper.committed:
             keeper.learn(committed, now)
-            keeper.committed, self.due = committed, -math.inf
-        self.rests_until = -math.inf if keeper.known.open or committed.open else self._members_due
-        if now < self.due and keeper.known is self.told and not self._answers:
+            keeper.committed, self._due = committed, -math.inf
+        self._rests_until = -math.inf if keeper.known.open or committed.open else self._members_due
+        if now < self.next_tick() and not self._answers:
             return ()
         known = keeper.known
         is_pending = known.open != committed.open
@@ -95,15 +103,15 @@ class StopRelay:
         answers, self._answers = self._answers, {}
         if squad.is_awake:
             for peer in sorted({*answers, *self._recipients(known, squad, is_pending)}):
-                asked = (*committed.open, *self.told.open, *answers.get(peer, NO_STOPS).open)
+                asked = (*committed.open, *self._told.open, *answers.get(peer, NO_STOPS).open)
                 self.outbox.send(peer, known.summary(asked))
-        self.told = known
-        self.due = now + (URGENT_S if is_pending else ROUTINE_S if known.open else math.inf)
+        self._told = known
+        self._due = now + (URGENT_S if is_pending else ROUTINE_S if known.open else math.inf)
         return self.outbox.drain(now)
 
     def _recipients(self, known: Stops, squad: Replica, is_pending: bool) -> list[RobotId]:
         peers = sorted(one for one in self._peers() if _may_understand(one, squad.ledger))
-        if known.open != self.told.open:
+        if known.open != self._told.open:
             return peers
         if not (peers and (known.open or is_pending)):
             return []

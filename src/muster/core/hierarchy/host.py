@@ -295,8 +295,7 @@ class Host:
             effects += self._webhook_alert.look(top.ledger.deliveries if top else (), now.steady)
             effects += self._stray_alert.look(top.ledger if top else None, now.work)
             effects += self._record_alerts(now)
-        relay = self._stop_relay
-        if now.steady >= relay.rests_until or self.stops.known is not relay.told:
+        if not self._stop_relay.is_resting(now.steady):
             effects += self._relay_stops(now)
         return effects
 
@@ -327,10 +326,7 @@ class Host:
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
         due = self._next_tick() if self._floors else self.coordinator.next_tick()
-        relay = self._stop_relay
-        if self.stops.known is not relay.told:
-            return -math.inf
-        due = due if due < relay.due else relay.due
+        due = min(due, self._stop_relay.next_tick())
         return due if self.traffic is None or due < self.traffic.due else self.traffic.due
 
     def _with_traffic(self, effects: tuple[Effect, ...], now: Instant) -> tuple[Effect, ...]:

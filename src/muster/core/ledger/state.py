@@ -660,10 +660,7 @@ class LedgerState:
 
     def make_task(self, request_id: RequestId, spec: TaskSpec, at: float) -> Task:
         """Enter a new task under the next number."""
-        task_id, spec = (
-            task_name(self.tasks_made + 1),
-            self.with_defaults(spec) if spec.steps else spec,
-        )
+        task_id, spec = task_name(self.tasks_made + 1), self.with_defaults(spec)
         task = Task(id=task_id, request_id=request_id, spec=from_step(spec, 0), submitted_at=at)
         self.enter(task)
         return task
@@ -677,7 +674,7 @@ class LedgerState:
     def enter(self, task: Task) -> None:
         """Add a task, or replace it without a step in its life."""
         is_pending = task.state is TaskState.PENDING
-        self.index.put(task, is_pending and self.job_records.wait_of(task.id) is not None)
+        self.index.put(task, is_pending and self.job_wait(task.id) is not None)
         self.has_successors = bool(self.index.successors)
         if (task.spec.steps or self.stations) and not task.order and self.all_have(Feature.JOBS):
             self.changed_jobs[task.id] = None

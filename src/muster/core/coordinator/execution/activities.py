@@ -23,7 +23,6 @@ from __future__ import annotations
 import enum
 from collections.abc import Callable
 from dataclasses import dataclass
-from operator import attrgetter
 from typing import TypeAlias
 
 from muster.core.coordinator.base.running import Errand, Running
@@ -76,7 +75,7 @@ class Row:
 ACTIVITIES = (
     Row(
         Errand.LET_GO,
-        attrgetter('unloading.refused'),
+        lambda x: x.unloading.refused,
         Errands.let_go,
         reason_to_end=Errands.reason_to_end_unloading,
         needs_lease=False,
@@ -90,7 +89,7 @@ ACTIVITIES = (
     ),
     Row(
         Activity.SWAP,
-        attrgetter('state.charging.swap.dock'),
+        lambda x: x.state.charging.swap.dock,
         Errands.charge,
         holds=True,
         reason_to_end=Errands.reason_to_end_charge,
@@ -104,19 +103,19 @@ ACTIVITIES = (
     ),
     Row(Activity.PAUSE, lambda x: x.state.is_paused(), holds=True),
     Row(Activity.CYCLE, Errands.awaits_machine, holds=True),
-    Row(Activity.RETREAT, attrgetter('state.whereabouts.is_retreating'), holds=True),
-    Row(Activity.CROSSING, attrgetter('is_crossing'), holds=True),
+    Row(Activity.RETREAT, lambda x: x.state.whereabouts.is_retreating, holds=True),
+    Row(Activity.CROSSING, lambda x: x.is_crossing, holds=True),
     Row(Errand.WAY_OUT, Errands.must_leave_zone, Errands.leave_zone, holds=True),
     Row(
         Errand.SET_DOWN,
-        attrgetter('unloading.is_busy'),
+        lambda x: x.unloading.is_busy,
         lambda x: x.unloading.set_out(x.now.work),
         holds=True,
         reason_to_end=Errands.reason_to_end_unloading,
     ),
     Row(
         Errand.LAST_STOP,
-        attrgetter('state.last_stop.is_wanted'),
+        lambda x: x.state.last_stop.is_wanted,
         lambda x: x.state.last_stop.set_out(x.state.report),
         holds=True,
         interrupts=lambda x: NEARLY_EMPTY,
@@ -136,7 +135,7 @@ ACTIVITIES = (
     Row(Activity.DOCKED, reason_to_end=Errands.reason_to_end_charge),
     Row(
         Errand.CHARGE,
-        attrgetter('state.replica.ledger.reservations'),
+        Errands.may_charge,
         Errands.charge,
         reason_to_end=Errands.reason_to_end_charge,
     ),
@@ -145,7 +144,7 @@ ACTIVITIES = (
     Row(Activity.STANDBY, Errands.stands_by, holds=True),
     Row(
         Activity.TASK,
-        attrgetter('prospect.has_work'),
+        lambda x: x.prospect.has_work,
         Errands.begin_task,
         interrupts=lambda x: 'something can begin',
         spares=(Activity.LEADERLESS, Errand.WAY_HOME),
@@ -161,7 +160,7 @@ ACTIVITIES = (
     ),
     Row(
         Errand.WAY_HOME,
-        attrgetter('state.way_home.is_wanted'),
+        lambda x: x.state.way_home.is_wanted,
         lambda x: x.state.way_home.set_out(x.state.report.pose, x.now.work),
         reason_to_end=lambda x, _: '' if x.state.way_home.is_wanted else 'it is called back',
     ),
@@ -180,7 +179,7 @@ ACTIVITIES = (
     ),
     Row(
         Errand.IDLE,
-        Errands.may_idle,
+        lambda x: x.is_idle() or x.may_step_aside(),
         Errands.idle,
         reason_to_end=Errands.reason_to_end_idling,
     ),

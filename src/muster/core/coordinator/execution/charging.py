@@ -498,6 +498,8 @@ class Charging:
     def follow_swap(self, report: RobotReport, now: float) -> None:
         """Take a valid reading. A process that starts at a dock with a low battery takes its
         swap to be under way, because an earlier one may have called somebody."""
+        if not self._motion.swap_s:
+            return
         stay, places = self._stay, self._team.roadmap.places
         if stay is not None and not stay.has_docked and self.is_docked(report):
             stay.has_docked = True

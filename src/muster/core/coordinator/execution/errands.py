@@ -69,13 +69,12 @@ class Errands:
         state.charging.consider(state.report, running, state.schedule, now, state.has_lease)
         state.watch_battery(now.work)
         chosen, prospect = self._choose(running, now)
-        is_evacuating = self._ledger.duty.is_evacuating
-        if self.departure.yields(chosen, now.work) or is_evacuating:
+        if self.departure.yields(chosen, now.work) or state.evacuation.is_on:
             chosen, prospect = None, NO_WORK
         if running and running.errand is Errand.MAKE_ROOM and chosen and chosen.awaits_others:
             prospect = Prospect(is_promised=prospect.is_promised)  # It can wait elsewhere.
         self._chosen, self.prospect = chosen, prospect
-        if not is_evacuating:
+        if not state.evacuation.is_on:
             if state.evacuation.evacuee is not None:
                 state.evacuation.reset()
         elif not is_crossing:
@@ -249,8 +248,7 @@ class Errands:
         return state.has_lease and not (is_paused or is_busy)
 
     def must_leave_zone(self) -> bool:
-        next_task = None if self.unloading.is_busy else self._chosen
-        return self.state.whereabouts.is_inside and self.way.should_step_out(next_task)
+        return self.way.should_step_out(None if self.unloading.is_busy else self._chosen)
 
     def leave_zone(self) -> Running | None:
         return self.way.step_out(self.state.report.pose, self.now.work)
@@ -263,7 +261,7 @@ class Errands:
         return self.unloading.reason_to_stop(running)
 
     def is_alarmed(self) -> bool:
-        return self._ledger.duty.is_evacuating or self.state.evacuation.must_stand
+        return self.state.evacuation.is_on or self.state.evacuation.must_stand
 
     def evacuate(self) -> Running | None:
         """Return the walk to a marked place, or the one that makes room there for the next."""
@@ -297,12 +295,6 @@ class Errands:
         if self._config.people is None or self.prospect.has_work or self.prospect.is_promised:
             return False
         return self.may_walk() and not self.state.reason_to_retire()
-
-    def may_idle(self) -> bool:
-        """Return whether the robot may walk anywhere while it has no work."""
-        if self._config.idle == 'stay' and self._config.people is None:
-            return False
-        return self.is_idle() or self.may_step_aside()
 
     def idle(self) -> Running | None:
         """Return the walk to its waiting place, or else out of the way of people."""

@@ -102,6 +102,11 @@ class Performer:
         self._leader: RobotId = ''
         self._look_due = -math.inf
 
+    @property
+    def _step(self) -> int:
+        """The number of the running mission's step; 0 without a mission."""
+        return self._errands.mission.step if self._errands.mission is not None else 0
+
     # What comes in
 
     def sensed(self, report: RobotReport, whereabouts: Whereabouts = Whereabouts()) -> bool:
@@ -109,8 +114,7 @@ class Performer:
         leader at once. Returns whether more has changed than its pose and its battery."""
         if self.state.last_stop.has_arrived:
             report = self.state.last_stop.as_unfit(report)
-        if (stops := self._config.stops) is not None and stops.is_stopped and report.is_fit:
-            # The body tells of the stop later. Until then the leader would award it tasks.
+        if self._lags_behind_stop(report):
             report = msgspec.structs.replace(report, is_fit=False, unfit_reason=STOPPED)
         self.state.whereabouts = whereabouts
         is_news = self._way.sensed(whereabouts)
@@ -130,6 +134,11 @@ class Performer:
             )
         self.state.report = report
         return is_news
+
+    def _lags_behind_stop(self, report: RobotReport) -> bool:
+        """Whether the body reports itself fit, although the robot knows of an emergency stop.
+        The leader would award it tasks, which it could only give back."""
+        return report.is_fit and self._config.stops is not None and self._config.stops.is_stopped
 
     def site_changed(self, former_names: Mapping[str, str]) -> None:
         """Go on with the site that the configuration has now."""
@@ -175,10 +184,7 @@ class Performer:
             return
         if event.result is not None and not self._replica.ledger.all_have(Feature.CONTROLS):
             event = msgspec.structs.replace(event, result=None)  # some replicas would drop it
-        state, step = (
-            self.state,
-            self._errands.mission.step if self._errands.mission is not None else 0,
-        )
+        state, step = self.state, self._step
         if state.help.request is not None:
             state.help.drive_ended(now)
         elif station := self._stations.found_empty(running, event, step):
@@ -281,8 +287,7 @@ class Performer:
         ----------
         has_news : False if only time has passed since the last call.
         """
-        stops = self._config.stops
-        if stops is not None and stops.is_stopped and self.state.report.is_fit:
+        if self._lags_behind_stop(self.state.report):
             self.sensed(self.state.report, self.state.whereabouts)  # That marks it as unfit.
         elif not has_news and self._can_wait(now.steady):
             self.heartbeats.tick(self._leader, now)
@@ -303,19 +308,17 @@ class Performer:
         self._note_hold_up(work_now)
         self._unloading.tick(self.state.report, work_now)
         if self._replica.ledger.duty.holds or self._stations.wait is not None:
-            step = self._errands.mission.step if self._errands.mission is not None else 0
-            self._stations.tick(self.state.running, step, self.waiting.body, work_now)
+            self._stations.tick(self.state.running, self._step, self.waiting.body, work_now)
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
             self._see_to_help(self.state.running, work_now)
-        mission = self._errands.mission
-        must_return = mission is not None and self._errands.must_return()
+        mission, must_return = self._errands.mission, self._errands.must_return()
         if mission is not None and not must_return and (end := mission.tick(work_now)) is not None:
             self._end_mission(mission, end, work_now)
         may_retreat = not self._config.radio.retreat_m or activities.may_retreat(self._errands)
         people_go_first = self._config.people is not None and self._errands.is_alarmed()
-        self._way.permits = may_retreat, must_return, people_go_first
-        hold = self._stations.wait and self._stations.standstill(self.state.report.pose)
+        self._way.permit(may_retreat, must_return, people_go_first)
+        hold = self._stations.standstill(self.state.report.pose)
         self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease, hold)
         at_gate = self._gate.wait if self.state.running is not None else None
         self.waiting.tick(self._way.standstill or at_gate, now)
@@ -368,7 +371,7 @@ class Performer:
     # The body
 
     def _note_hold_up(self, now: float) -> None:
-        state, before = self.state, self.state.hold_up.reason
+        state, before, mission = self.state, self.state.hold_up.reason, self._errands.mission
         if self._config.tools:
             state.hold_up.note_tools(
                 self._replica.ledger.reservation_of(self._config.me, TOOL), now
@@ -378,8 +381,7 @@ class Performer:
             lambda: state.outlook().free_in_s,
             now,
             is_barred=state.is_barred,
-            is_unconfirmed=self._errands.mission is not None
-            and self._errands.mission.is_unconfirmed(now),
+            is_unconfirmed=mission is not None and mission.is_unconfirmed(now),
             awaits_station=self._stations.is_overdue,
             is_paused=state.is_paused(),
             needs_help=state.help.request is not None,

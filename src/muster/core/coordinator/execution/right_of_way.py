@@ -65,8 +65,7 @@ class RightOfWay:
         self.standstill: Wait | None = None
         self._must_tell = bool(ledger.duty.number)
         """The body may have been told otherwise in another squad."""
-        self.permits = self._told_permits = True, False, False
-        """`may_retreat` and `must_return` of `ClearZone`. The next `tick` tells the body."""
+        self._permits = True, False, False
         self._asked_for = ''
         self._passed: tuple[TaskId, int] | None = None
         """The newest attempt during which the body was in a zone."""
@@ -101,6 +100,12 @@ class RightOfWay:
         is_own = mine is not None and mine.is_granted and mine.names == (seen.zone,)
         return seen.zone if seen.is_inside and not is_own else ''
 
+    def permit(self, may_retreat: bool, must_return: bool, people_go_first: bool) -> None:
+        """Set the fields of `ClearZone` with these names. The next `tick` tells the body."""
+        permits = may_retreat, must_return, people_go_first
+        self._must_tell |= permits != self._permits
+        self._permits = permits
+
     def tick(
         self,
         running: Running | None,
@@ -116,8 +121,8 @@ class RightOfWay:
         hold : a station's reason for the body to stand.
         """
         wait = standstill(self._config, self._ledger) or hold
-        if wait != self.standstill or self._must_tell or self.permits != self._told_permits:
-            self.standstill, self._must_tell, self._told_permits = wait, False, self.permits
+        if wait != self.standstill or self._must_tell:
+            self.standstill, self._must_tell = wait, False
             self._tell()
         if not (self._config.zones or self._config.site_version):
             return
@@ -180,7 +185,7 @@ class RightOfWay:
 
     def _tell(self) -> None:
         self._order += 1
-        self._outbox.clear(ClearZone(self._cleared, self._order, self.standstill, *self.permits))
+        self._outbox.clear(ClearZone(self._cleared, self._order, self.standstill, *self._permits))
 
     # Making way
 

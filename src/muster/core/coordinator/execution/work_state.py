@@ -91,8 +91,7 @@ class WorkState:
         report, alert, docks = self.report, self._battery_alert, self.charging.docks
         if not report.is_battery_known or report.unfit_reason == NOT_SENSED:
             return
-        if self.config.own_motion.swap_s:
-            self.charging.follow_swap(report, now)
+        self.charging.follow_swap(report, now)
         if report.battery == self._ample_charge:
             return
         motion = self.config.own_motion

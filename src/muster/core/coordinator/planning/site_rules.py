@@ -71,11 +71,8 @@ def objections_of_rules(
         best of these, because a refusal is final.
     heeds_areas : if not, only restrictions count.
     """
-    book, floor, members = (
-        config.roadmap.rules.local,
-        config.floor,
-        ledger.members or config.founders,
-    )
+    book, floor = config.roadmap.rules.local, config.floor
+    members = ledger.members or config.founders
     if not (book or (floor is not None and book.is_too_narrow(members, floor.config.radius_m))):
         return
     body, skill = body_of(config), skill_of(spec, config.skills)

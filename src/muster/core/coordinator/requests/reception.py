@@ -349,7 +349,7 @@ class Reception:
         stations = self._site[0].stations if self._site else {}
         if spec is not None and stations and any(visits_of(spec, stations)):
             feature = Feature.JOBS
-        if spec is not None and spec.steps and has_load_rules(spec):
+        if spec is not None and has_load_rules(spec):
             feature = Feature.LOAD_TABLE
         if not feature or self._replica.ledger.all_have(feature):
             return ''
