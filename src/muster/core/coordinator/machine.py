@@ -514,6 +514,12 @@ class Coordinator:
             self._outbox.next_due(),
         )
 
+    def rests_until(self) -> float:
+        """Steady time up to which the robot neither works nor awards work, if nothing happens."""
+        if self.is_at_work or not self.replica.leader:
+            return -math.inf
+        return self._leadership.next_auction() if self._leadership is not None else math.inf
+
     def robot_view(self, now: Instant) -> RobotView:
         """This robot's state."""
         return draw_robot(self.config, self.replica, self._performer, now)

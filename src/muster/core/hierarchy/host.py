@@ -329,6 +329,17 @@ class Host:
         due = min(due, self._stop_relay.next_tick())
         return due if self.traffic is None or due < self.traffic.due else self.traffic.due
 
+    def rests_until(self) -> float:
+        """Steady time up to which a driver may skip ticks and sense less often.
+
+        Auctions have no timers of their own and advance with any step, so a leader does not rest
+        while one is due. A task that only waits keeps nobody else awake.
+        """
+        for station in self.stations.values():
+            if station.directorate is not None and station.replica.ledger.count_open:
+                return -math.inf
+        return min(self.coordinator.rests_until(), self.next_tick())
+
     def _with_traffic(self, effects: tuple[Effect, ...], now: Instant) -> tuple[Effect, ...]:
         """Add what is due about the floor, and what follows from its entry in the ledger."""
         if self.traffic is None:

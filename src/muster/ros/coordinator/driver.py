@@ -403,11 +403,7 @@ class Driver:
         machine = self.machine
         if machine is None or self._vehicles is not None or self._surveyor.is_active:
             return -math.inf
-        coordinator = machine.coordinator
-        has_work = coordinator.is_at_work or coordinator.ledger.count_open
-        if has_work or not coordinator.replica.leader or self._bulletin.is_behind(machine):
-            return -math.inf
-        return machine.next_tick()
+        return -math.inf if self._bulletin.is_behind(machine) else machine.rests_until()
 
     def step(self, event: Event) -> None:
         """Something has happened in the robot itself."""

@@ -107,6 +107,10 @@ class Auctioneer:
         """An auction is under way, or its result is."""
         return bool(self._auction or self._delegation.open) or self._replica.is_under_way(_KEY)
 
+    def next_tick(self) -> float:
+        """Steady time from which a `tick` may open or close an auction."""
+        return -math.inf if self.is_open else self._next_at
+
     def wake(self) -> None:
         """Something has changed: do not wait for the next try."""
         self._next_at = -math.inf

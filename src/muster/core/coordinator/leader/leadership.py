@@ -298,6 +298,10 @@ class Leadership(LeaderTerm):
             self._raft.slow_down(self.slowdown)
         self._blockers.tick(self._roster, self.watch, now.steady)
 
+    def next_auction(self) -> float:
+        """Steady time from which a step may open or close an auction."""
+        return self._auctioneer.next_tick()
+
     def _allocate(self, now: Instant) -> None:
         self._auctioneer.tick(now)
         if self._trader.is_due(now):
