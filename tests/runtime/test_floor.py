@@ -8,6 +8,8 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
+from muster.core import kernel
+from muster.core.floor.kernels import solids
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.floor import MAP_OBSTACLE, Floor, floor_of
 from muster.runtime.files.occupancy import (
@@ -18,7 +20,7 @@ from muster.runtime.files.occupancy import (
     encode_map,
     solid_boxes,
 )
-from muster.runtime.files.site_entries import Level, OccupancyMap
+from muster.runtime.files.site_entries import Box, Level, OccupancyMap
 from muster.runtime.files.world_file import Wall, World
 
 BOUNDS = (-20.0, -20.0, 20.0, 20.0)
@@ -75,3 +77,45 @@ def test_a_damaged_image_is_explained() -> None:
     grid = room()
     with pytest.raises(ConfigurationError, match='not a complete PNG'):
         decode_map(grid.model_copy(update={'png': grid.png[:60]}))
+
+
+def cluttered_floor(rng: np.random.Generator, walls: int) -> Floor:
+    ends = rng.uniform(-15, 15, (walls, 2, 2)).round(1)
+    some = tuple(Wall(start=tuple(a), end=tuple(b)) for a, b in ends.tolist())
+    return Floor(World(name='hall', bounds=BOUNDS, places={}, walls=some))
+
+
+@pytest.mark.parametrize('walls', [0, 1, 40])
+def test_compiled_geometry_gives_the_same_bits(walls: int) -> None:
+    pytest.importorskip('numba')
+    rng = np.random.default_rng(walls)
+    floor = cluttered_floor(rng, walls)
+    starts, ends = rng.uniform(-21, 21, (2, 400, 2))
+    starts[0, 0] = ends[1, 1] = np.nan
+    box = Box(name='door', center=(0, 0), size=(4, 1, 2), yaw=0.3)
+
+    def answers() -> list[object]:
+        return [
+            np.nan_to_num(floor.clearance(starts), nan=99.0).tobytes(),
+            floor.hides(starts, ends).tolist(),
+            floor.hides(starts, ends, [box]).tolist(),
+            [floor.between(a, b) for a, b in zip(starts[2:40], ends[2:40], strict=True)],
+        ]
+
+    with kernel.running(compiled=False):
+        expected = answers()
+    with kernel.running(compiled=True):
+        assert answers() == expected
+
+
+def test_no_kind_of_array_makes_a_robot_compile_again() -> None:
+    pytest.importorskip('numba')
+    floor = cluttered_floor(np.random.default_rng(0), 3)
+    lines = np.arange(8.0).reshape(2, 4)
+    read_only = np.broadcast_to(lines[0, :2], (1, 2))
+    with kernel.running(compiled=True):
+        for points in (lines[:, :2], lines[:, :2].T, lines[:, 2:].astype(int), read_only):
+            floor.clearance(points)
+            floor.hides(points, points + 1, [Box(name='door', center=(0, 0), size=(1, 1, 1))])
+    assert len(solids.clearances.compiled.signatures) == 1
+    assert len(solids.mark_hidden.compiled.signatures) == 1

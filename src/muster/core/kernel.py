@@ -41,11 +41,13 @@ _is_quickened: ContextVar[bool] = ContextVar('is_quickened', default=False)
 class Kernel(Generic[P, T]):
     """A function with a compiled twin."""
 
-    def __init__(self, plain: Callable[P, T], is_inlined: bool = False) -> None:
+    def __init__(
+        self, plain: Callable[P, T], is_inlined: bool = False, is_brief: bool = False
+    ) -> None:
         self.plain = plain
         # Without numba's reference counts, which cost more than the arithmetic that they would
         # guard; so a kernel cannot allocate, and its callers hand it all the arrays it needs.
-        self._options = {'nogil': True, 'forceinline': is_inlined, '_nrt': False}
+        self._options = {'nogil': not is_brief, 'forceinline': is_inlined, '_nrt': False}
         self.__doc__ = plain.__doc__
         self.__name__ = plain.__name__
         self.__module__ = plain.__module__
@@ -120,6 +122,14 @@ def inlined(function: Callable[P, T]) -> Kernel[P, T]:
     a path.
     """
     return Kernel(function, is_inlined=True)
+
+
+def brief(function: Callable[P, T]) -> Kernel[P, T]:
+    """Declare a kernel that keeps the interpreter's lock.
+
+    It ends sooner than a control loop would get the lock back from a busy thread.
+    """
+    return Kernel(function, is_brief=True)
 
 
 def can_compile() -> bool:

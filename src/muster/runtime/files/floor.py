@@ -16,6 +16,8 @@ from typing import Protocol
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.floor.kernels import solids
+from muster.core.kernel import runs_compiled
 from muster.core.types import Pose2D
 from muster.runtime.files.occupancy import DistanceField, distance_field
 from muster.runtime.files.site_entries import Box, OccupancyMap, Wall
@@ -31,8 +33,11 @@ MAP_OBSTACLE = 'an obstacle on the map'
 FEW_PAIRS, BATCH_PAIRS = 2000, 16_000
 """Pairs of a point and a rectangle that are measured without first discarding far rectangles, and
 without dividing the points."""
+KERNEL_PAIRS = 100_000
+"""Pairs of a point and a rectangle up to which the kernel, which measures all, is used."""
 BATCH_POINTS = 500_000
 """Points on lines that are held in memory at once."""
+NO_BOUNDS = np.array([-math.inf, -math.inf, math.inf, math.inf])
 
 
 class Solids(Protocol):
@@ -71,16 +76,12 @@ class Floor:
         """(6, rectangles) x, y, half length, half width, cosine and sine of the yaw."""
         self._maps = [grid for grid in world.maps if world.level_of(grid.level) == self.level]
         self._fields: list[DistanceField] | None = None
-        x_min, y_min, x_max, y_max = world.bounds
-        self._low, self._high = np.array([x_min, y_min]), np.array([x_max, y_max])
+        self._bounds = np.array(world.bounds, np.float64)
 
     def clearance(self, points: Array) -> Array:
         """Distance [m] of points (k, 2) to the nearest solid thing or edge of the floor; negative
         inside."""
-        edges = np.minimum(points - self._low, self._high - points)
-        least: Array = np.minimum(edges[:, 0], edges[:, 1])
-        if self._names:
-            least = np.minimum(least, _least_distances(points, self._rectangles))
+        least = _clearances(points, self._rectangles, self._bounds)
         return np.minimum(least, self._map_clearance(points)) if self._maps else least
 
     def line_clearance(self, starts: Array, ends: Array, step_m: float = SAMPLE_M) -> Array:
@@ -115,8 +116,7 @@ class Floor:
 
     def between(self, a: Array, b: Array) -> str:
         """What stands between two points (2,) [m], or '' when one sees the other."""
-        count = math.ceil(float(np.hypot(*(b - a))) / SAMPLE_M) + 1
-        return self._nearest(np.linspace(a, b, count), 0.0)
+        return self._nearest(_samples(a, b), 0.0)
 
     def hides(self, starts: Array, ends: Array, more: Sequence[Box] = ()) -> NDArray[np.bool_]:
         """Whether something solid, or one of some more boxes, is on each of many lines of sight,
@@ -124,15 +124,7 @@ class Floor:
         rectangles = self._rectangles
         if more:
             rectangles = np.hstack((rectangles, _columns(list(map(_outline, more)))))
-        x, y, half_x, half_y, cos, sin = rectangles
-        middle, half = (starts + ends) / 2, (ends - starts) / 2
-        dx, dy, hx, hy = middle[:, :1] - x, middle[:, 1:] - y, half[:, :1], half[:, 1:]
-        along, across = np.abs(hx * cos + hy * sin), np.abs(hy * cos - hx * sin)
-        # A line misses a rectangle only if one of their three axes separates them.
-        hits = np.abs(dx * cos + dy * sin) < half_x + along
-        hits &= np.abs(dy * cos - dx * sin) < half_y + across
-        hits &= np.abs(dx * hy - dy * hx) < half_x * across + half_y * along
-        is_hidden = np.asarray(hits.any(axis=1))
+        is_hidden = _are_hidden(starts, ends, rectangles)
         if self._maps:
             is_hidden |= self.line_clearance(starts, ends, SAMPLE_M / 2) <= 0.0
         return is_hidden
@@ -141,9 +133,9 @@ class Floor:
         """The name of the solid nearest to any of the points, if it is nearer than a distance."""
         name = ''
         if self._names:
-            distances = _least_distances(points, self._rectangles)
-            if distances.min() < within_m:
-                within_m = float(distances.min())
+            distances = _clearances(points, self._rectangles, NO_BOUNDS)
+            if (least_m := float(distances.min())) < within_m:
+                within_m = least_m
                 nearest = _distances(points[distances == within_m], self._rectangles)
                 name = self._names[int(nearest.min(axis=0).argmin())]
         if self._maps and self._map_clearance(points).min() < within_m:
@@ -190,6 +182,54 @@ def _columns(rectangles: Sequence[tuple[float, ...]]) -> Array:
 def _shares(count: int) -> Array:
     """(count, 1) evenly from 0 to 1."""
     return np.linspace(0.0, 1.0, count)[:, np.newaxis]
+
+
+def _samples(a: Array, b: Array) -> Array:
+    """(k, 2) points along a line: those of `np.linspace`, which takes several times as long."""
+    offset = b - a
+    dx, dy = offset.tolist()
+    steps = math.ceil(abs(complex(dx, dy)) / SAMPLE_M)
+    if not (dx and dy):
+        return np.linspace(a, b, steps + 1)
+    points: Array = np.arange(steps + 1.0)[:, np.newaxis] * (offset / steps) + a
+    points[-1] = b
+    return points
+
+
+def _for_kernel(points: Array) -> Array:
+    """Copy an array. For another type, layout or write flag, numba would stop to compile."""
+    return np.array(points, np.float64, order='C')
+
+
+def _clearances(points: Array, rectangles: Array, bounds: Array) -> Array:
+    """(points,) signed distance to the nearest rectangle or bound."""
+    if len(points) * rectangles.shape[1] <= KERNEL_PAIRS and runs_compiled():
+        found = np.empty(len(points))
+        solids.clearances.compiled(_for_kernel(points), rectangles, bounds, found)
+        return found
+    least = _least_distances(points, rectangles) if rectangles.size else None
+    if bounds is NO_BOUNDS and least is not None:
+        return least
+    edges = np.minimum(points - bounds[:2], bounds[2:] - points)
+    to_edge: Array = np.minimum(edges[:, 0], edges[:, 1])
+    return to_edge if least is None else np.minimum(to_edge, least)
+
+
+def _are_hidden(starts: Array, ends: Array, rectangles: Array) -> NDArray[np.bool_]:
+    """(lines,) whether each meets a rectangle."""
+    if runs_compiled():
+        is_hidden = np.zeros(len(starts), np.bool_)
+        solids.mark_hidden.compiled(_for_kernel(starts), _for_kernel(ends), rectangles, is_hidden)
+        return is_hidden
+    x, y, half_x, half_y, cos, sin = rectangles
+    middle, half = (starts + ends) / 2, (ends - starts) / 2
+    dx, dy, hx, hy = middle[:, :1] - x, middle[:, 1:] - y, half[:, :1], half[:, 1:]
+    along, across = np.abs(hx * cos + hy * sin), np.abs(hy * cos - hx * sin)
+    # A line misses a rectangle only if one of their three axes separates them.
+    hits = np.abs(dx * cos + dy * sin) < half_x + along
+    hits &= np.abs(dy * cos - dx * sin) < half_y + across
+    hits &= np.abs(dx * hy - dy * hx) < half_x * across + half_y * along
+    return np.asarray(hits.any(axis=1))
 
 
 def _least_distances(points: Array, rectangles: Array) -> Array:

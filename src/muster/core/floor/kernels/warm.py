@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from muster.core.floor.kernels import intervals, order, shapes
+from muster.core.floor.kernels import intervals, order, shapes, solids
 from muster.core.floor.kernels.arrays import (
     NO_BODIES,
     NO_LEGS,
@@ -39,3 +39,6 @@ def warm() -> None:
         intervals.descend(network, floats, floats, 0, np.zeros(0, np.intp))
         costs = floats, (floats, floats, floats), floats, floats
         intervals.search(network, table, new_scratch(1, 0), NO_BODIES, *costs)
+        points, rectangles = np.zeros((1, 2)), np.zeros((6, 1))
+        solids.clearances(points, rectangles, np.zeros(4), floats)
+        solids.mark_hidden(points, points, rectangles, np.zeros(1, np.bool_))
