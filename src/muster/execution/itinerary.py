@@ -8,6 +8,7 @@ from __future__ import annotations
 import itertools
 import math
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import TypeAlias
 
 from muster.core.floor import geometry
@@ -80,7 +81,7 @@ class ItineraryReader:
             barrier, refuge, before = self._next
             if barrier:
                 goals, is_whole = [*goals[:before], refuge], False
-        goals = Strip.of('', goals[:MOST_GOALS]).line
+        goals = list(_to_centimetres(tuple(goals[:MOST_GOALS])))
         waits = len(goals) == 1 and bool(barrier) and barrier == asked
         if len(goals) == 1 and abs(goals[0] - at) < THERE_M and not waits:
             goals = []
@@ -105,6 +106,11 @@ def _on_level(step: SkillStep, level: str) -> _Route:
     stops = [complex(x.x, x.y) for x in step.stops if x.level in ('', level)]
     goals = list(itertools.takewhile({*points}.__contains__, stops))
     return poses, points, goals + points[-1:] * (goals[-1:] != points[-1:])
+
+
+@lru_cache(maxsize=64)
+def _to_centimetres(points: tuple[complex, ...]) -> tuple[complex, ...]:
+    return tuple(Strip.of('', points).line)
 
 
 def _thinned(path: list[complex]) -> list[complex]:

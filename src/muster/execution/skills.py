@@ -29,6 +29,7 @@ from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.core.waits import Wait
 from muster.execution.pilot import STANDING, DockingPilot, Leg
 from muster.execution.policy_link import JointCommand, PolicyLink
+from muster.execution.quick_init import quick_init
 from muster.execution.results import Result as Result
 from muster.execution.values import Trouble as Trouble
 from muster.execution.values import Twist2D as Twist2D
@@ -115,6 +116,7 @@ class PilotAccess(Protocol):
         ...
 
 
+@quick_init
 @dataclass(frozen=True)
 class BodyView:
     """What the robot knows at one step."""
@@ -219,6 +221,7 @@ class BodyView:
     """Set on a robot that has a working source of people, if its team file has `people`."""
 
 
+@quick_init
 @dataclass(frozen=True)
 class SkillStep:
     """What a skill wants for the next period, and whether it has ended."""

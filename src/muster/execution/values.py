@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from muster.core.types import ASKED, FALLEN, STUCK
+from muster.execution.quick_init import quick_init
 
 
 class Trouble(enum.IntEnum):
@@ -60,6 +61,7 @@ HELP_CAUSES: dict[int, str] = {
 """The troubles that are a cause to ask for a person, by a skill or by a rule of the team."""
 
 
+@quick_init
 @dataclass(frozen=True)
 class Twist2D:
     """Velocity command in the robot's base_link frame: m/s, m/s, rad/s."""

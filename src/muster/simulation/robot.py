@@ -285,7 +285,9 @@ class SimulatedRobot:
         self.shared.referee.booted(self.name, self.host)
         self._perform(self.host.start())
         life = self.lives
-        link = ProcessLink(lambda: self.now().steady, self._lease_remaining_s)
+        link = ProcessLink(
+            lambda: self.clock.steady(self.shared.agenda.now), self._lease_remaining_s
+        )
         self.body.process_started(partial(self._in_life, life), link)
         if self.shared.broker is not None:
             self._codec = self.shared.broker.attach(

@@ -65,8 +65,8 @@ CHANGE_COST = 0.25
 
 @dataclass
 class _Track:
-    position: Array
-    velocity: Array
+    position: complex
+    velocity: complex
     seen_s: float
 
 
@@ -89,16 +89,21 @@ class Neighbourhood:
             self._last, self._read_s = neighbours, now_s
             old = list(self._tracks)
             self._tracks = [self._match(now_s, pose, old) for pose in neighbours]
-        return (
-            np.array([track.position for track in self._tracks]).reshape(-1, 2),
-            np.array([track.velocity for track in self._tracks]).reshape(-1, 2),
-        )
+        states = np.array([(one.position, one.velocity) for one in self._tracks], np.complex128)
+        columns = states.view(np.float64).reshape(-1, 4)
+        return columns[:, :2], columns[:, 2:]
+
+    def has_moving(self, here: Pose2D, within_m: float, faster_than: float) -> bool:
+        """Whether somebody near a pose exceeds a speed [m/s]."""
+        at = complex(here.x, here.y)
+        near = (one for one in self._tracks if abs(one.position - at) < within_m)
+        return any(abs(one.velocity) > faster_than for one in near)
 
     def _match(self, now_s: float, pose: Pose2D, old: list[_Track]) -> _Track:
-        position = np.array((pose.x, pose.y))
-        gaps = [math.dist(track.position.tolist(), (pose.x, pose.y)) for track in old]
+        position = complex(pose.x, pose.y)
+        gaps = [abs(track.position - position) for track in old]
         if not gaps or min(gaps) > self.MATCH_M:
-            return _Track(position, np.zeros(2), now_s)
+            return _Track(position, 0j, now_s)
         track = old.pop(gaps.index(min(gaps)))
         elapsed_s = now_s - track.seen_s
         if elapsed_s <= 0.0:
@@ -166,9 +171,24 @@ class Avoidance:
         return cost + SOLID_COST * np.maximum(0.0, SOLID_M - least)
 
 
+def _may_meet(fastest: Array, here: Array, around: Surroundings) -> bool:
+    """Whether anybody could come within the personal distance before the horizon."""
+    speed, at = math.hypot(*fastest.tolist()), here.tolist()
+    reach_m = around.personal_m + HORIZON_S * speed + 0.01  # The centimetre covers rounding.
+    return not all(
+        math.dist(other, at) > reach_m + HORIZON_S * math.hypot(*velocity)
+        for other, velocity in zip(around.others.tolist(), around.velocities.tolist(), strict=True)
+    )
+
+
+def _share(values: Array) -> Array:
+    """Clip to [0, 1]. For so few values `np.clip` takes three times as long."""
+    return np.asarray(np.minimum(np.maximum(values, 0.0), 1.0))
+
+
 def _meeting_costs(candidates: Array, here: Array, around: Surroundings) -> Array:
     """How soon and how close each candidate meets somebody: (candidates,), 0 = nobody."""
-    if not len(around.others):
+    if not _may_meet(candidates[0], here, around):
         return np.zeros(len(candidates))
     offsets, personal_m = around.others - here, around.personal_m
     relative = candidates[:, np.newaxis] - around.velocities
@@ -178,9 +198,9 @@ def _meeting_costs(candidates: Array, here: Array, around: Surroundings) -> Arra
     discriminant = closing**2 - squared * (distance**2 - personal_m**2)
     meets = (discriminant > 0.0) & (closing > 0.0)
     entry_s = (closing - np.sqrt(np.maximum(discriminant, 0.0))) / squared
-    urgency = MEETING_COST * np.clip(1.0 - entry_s / HORIZON_S, 0.0, 1.0)
-    urgency += IMMINENT_COST * np.clip(1.0 - entry_s / IMMINENT_S, 0.0, 1.0)
+    urgency = MEETING_COST * _share(1.0 - entry_s / HORIZON_S)
+    urgency += IMMINENT_COST * _share(1.0 - entry_s / IMMINENT_S)
     too_close = np.maximum(0.0, personal_m - distance) / personal_m
     approach = closing / (distance + 1e-9) / APART_SPEED
-    touching = TOUCHING_COST * too_close * np.clip(0.5 + 0.5 * approach, 0.0, 1.0)
+    touching = TOUCHING_COST * too_close * _share(0.5 + 0.5 * approach)
     return (np.where(meets, urgency, 0.0) + touching).max(axis=1)

@@ -20,6 +20,7 @@ from muster.core.site.rules import RouteConditions
 from muster.core.site.sizes import excess_m
 from muster.core.traffic.spots import ZoneSpot
 from muster.core.types import Blocker, Pose2D
+from muster.execution.quick_init import quick_init
 from muster.execution.skills import SHUT, TOP_SPEED, BodyView, Trouble, Twist2D
 from muster.execution.values import Hindered
 from muster.runtime.files.floor import BODY_M
@@ -99,6 +100,7 @@ class Getting(enum.Enum):
 STANDING = Twist2D()
 
 
+@quick_init
 @dataclass(frozen=True)
 class Leg:
     """What the navigator wants for the next period."""
@@ -177,8 +179,7 @@ class Navigator:
             self._route = self._find_way(replace(body, is_led=True))
             self._headway.best_m = self._remaining(body.pose)
         others, velocities = self._neighbourhood.update(body.now_s, body.neighbours)
-        is_close = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
-        if (np.hypot(*velocities[is_close].T) > STILL_M_S).any():
+        if self._neighbourhood.has_moving(here, 2 * CROWDED_M, STILL_M_S):
             self._traffic_s = body.now_s
         people = body.people.poses if body.people else ()
         if is_by_person := any(gap(here, at) < 2 * CROWDED_M for at in people):
@@ -473,4 +474,5 @@ def _soon(body: BodyView) -> Array:
 
 def _nearest(at: Pose2D, others: Array) -> float:
     """[m] from a pose to the nearest of others (k, 2)."""
-    return float(np.hypot(*(others - (at.x, at.y)).T).min(initial=math.inf))
+    here = complex(at.x, at.y)
+    return min((abs(complex(x, y) - here) for x, y in others.tolist()), default=math.inf)

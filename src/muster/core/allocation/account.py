@@ -21,6 +21,7 @@ TOP_OFFERS = 4
 """Offers kept, the winners' beside them."""
 FOR_URGENT = 'it lets more urgent tasks end sooner'
 """Why a trade that saves nothing was made."""
+_TERM_NAMES = {int(term): term.name.lower() for term in Term}
 
 
 class Offer(msgspec.Struct, frozen=True, array_like=True):
@@ -40,9 +41,9 @@ class Offer(msgspec.Struct, frozen=True, array_like=True):
     def named_terms(self) -> dict[str, float]:
         """[cost units] the terms that are not 0, by name; the robot's own by their own names."""
         named = {
-            Term(number).name.lower(): CENT * cents
+            _TERM_NAMES[number]: CENT * cents
             for number, cents in enumerate(self.terms)
-            if cents and not (Term(number) is Term.PRIVATE and self.extra)
+            if cents and not (number == Term.PRIVATE and self.extra)
         }
         return {**named, **self.extra}
 

@@ -126,8 +126,8 @@ class Terrain:
             at
             for name, body in self.bodies.items()
             if west <= (at := body.pose).x <= east
-            and separation(here, at) <= SENSING_M
             and name != robot
+            and separation(here, at) <= SENSING_M
             and self._is_there(name)
         ]
         if self.obstacles:
