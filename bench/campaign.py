@@ -25,7 +25,7 @@ from pathlib import Path
 import yaml
 from campaign_physics import virtual_vs_pybullet_error
 from campaign_queue import queue_theory_error
-from campaign_shift import fast_vs_full_error, shift_speeds
+from campaign_shift import fast_vs_full_error, rehearsal_speeds, shift_speeds
 from campaign_speed import ROOT, median_ratio, source_of, time_in_turns
 from harness import Peer, Report, exit_status, parser, publish
 
@@ -48,7 +48,7 @@ ERRORS = {
     'queue': queue_theory_error,
 }
 """Each function gives the figure of its own name."""
-PARTS = ('speed', 'dask', 'shift', *ERRORS)
+PARTS = ('speed', 'dask', 'rehearsal', 'shift', *ERRORS)
 Results = dict[tuple[str, int], Outcome | Exception]
 
 
@@ -173,6 +173,8 @@ def main() -> int:
         if 'dask' in options.only:
             figures, failures = on_dask(Path(name), work_s, seeds)
             report.figures |= figures
+    if 'rehearsal' in options.only:
+        report.figures |= rehearsal_speeds(options.quick, options.against)
     if 'shift' in options.only:
         report.figures |= shift_speeds(options.quick, options.against)
     for part, error in ERRORS.items():

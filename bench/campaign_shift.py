@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The speed of a campaign's runs beside release 0.2.0, and the error of slowed heartbeats."""
+"""The speed of campaigns and rehearsals beside releases, and the error of slowed heartbeats."""
 
 from __future__ import annotations
 
@@ -19,7 +19,8 @@ from muster.scenarios.campaigns.campaign_file import DEFAULT_TEAM, read_campaign
 from muster.scenarios.campaigns.running import OK, Job, run_job
 from muster.scenarios.campaigns.staging import DEFAULT_ROBOT
 
-RELEASE = '66696256'
+RELEASE, LAST_RELEASE = '66696256', 'e9b8783c'
+REHEARSAL_WARMUP_S = 20.0
 WARMUP_S = 40.0
 """By then either version has elected its leaders, and all robots walk."""
 TASKS_PER_ROBOT_HOUR = 60
@@ -36,10 +37,26 @@ def shift_speeds(quick: bool, against: str | None = None) -> dict[str, float]:
         scenario = _write_shift(folder, robots, WARMUP_S + seconds)
         other = source_of(against or RELEASE, folder / 'peer')
         players = {'this version': (ROOT, scenario), 'the other version': (other, scenario)}
-        own, peer = time_in_turns(players, seconds, rounds, WARMUP_S, as_campaign=True).values()
+        own, peer = time_in_turns(players, seconds, rounds, WARMUP_S, slowed=players).values()
     return {
         'shift_virtual_s_per_cpu_s': statistics.median(own),
         'shift_speed_vs_release': median_ratio(own, peer),
+    }
+
+
+def rehearsal_speeds(quick: bool, against: str | None = None) -> dict[str, float]:
+    """The speed of four busy robots with full and with slow heartbeats, over that of the last
+    release with full ones."""
+    robots, seconds, rounds = (2, 10.0, 1) if quick else (4, 60.0, 5)
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        scenario = _write_shift(folder, robots, REHEARSAL_WARMUP_S + seconds)
+        other = source_of(against or LAST_RELEASE, folder / 'peer')
+        players = {'full': (ROOT, scenario), 'slow': (ROOT, scenario), 'peer': (other, scenario)}
+        speeds = time_in_turns(players, seconds, rounds, REHEARSAL_WARMUP_S, slowed=['slow'])
+    return {
+        'rehearsal_speed_vs_release': median_ratio(speeds['full'], speeds['peer']),
+        'slowed_rehearsal_speed_vs_release': median_ratio(speeds['slow'], speeds['peer']),
     }
 
 

@@ -17,7 +17,7 @@ import statistics
 import subprocess
 import sys
 import time
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
@@ -75,20 +75,20 @@ def time_in_turns(
     seconds: float,
     rounds: int,
     warmup_s: float = 0.0,
-    as_campaign: bool = False,
+    slowed: Container[str] = (),
 ) -> dict[str, list[float]]:
     """Virtual seconds per processor second in each round, by player: a source and a scenario.
 
     Parameters
     ----------
     warmup_s : is played before the seconds that are timed.
-    as_campaign : versions whose campaigns slow the heartbeats do so.
+    slowed : the players that slow their heartbeats, if their version can.
     """
-    arguments = [str(seconds), str(warmup_s), str(int(as_campaign))]
     speeds: dict[str, list[float]] = {name: [] for name in players}
     with ExitStack() as stack:
         processes = {
-            name: stack.enter_context(_start(*one, arguments)) for name, one in players.items()
+            name: stack.enter_context(_start(*one, [seconds, warmup_s, int(name in slowed)]))
+            for name, one in players.items()
         }
         for _ in range(rounds + 1):  # the first loads or compiles the kernels
             for name, process in processes.items():
@@ -105,9 +105,9 @@ def median_ratio(speeds: list[float], others: list[float]) -> float:
     return statistics.median(one / other for one, other in zip(speeds, others, strict=True))
 
 
-def _start(source: Path, scenario: Path, arguments: list[str]) -> subprocess.Popen[str]:
+def _start(source: Path, scenario: Path, arguments: list[float]) -> subprocess.Popen[str]:
     return subprocess.Popen(
-        [sys.executable, __file__, str(scenario), *arguments],
+        [sys.executable, __file__, str(scenario), *map(str, arguments)],
         env=environment_for(source),
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
@@ -123,7 +123,7 @@ def _stop() -> None:
     raise _TimeIsUp
 
 
-def _play(scenario: Path, seconds: float, warmup_s: float, as_campaign: float) -> None:
+def _play(scenario: Path, seconds: float, warmup_s: float, is_slowed: float) -> None:
     """Once for each line of the input; prints the processor time."""
     from muster.cli.play.rehearsal import Rehearsal  # the path that every release has
 
@@ -134,7 +134,7 @@ def _play(scenario: Path, seconds: float, warmup_s: float, as_campaign: float) -
 
     stage = read_scenario(scenario)
     can_slow = 'slows_heartbeats' in inspect.signature(Rehearsal).parameters
-    options = {'slows_heartbeats': True} if as_campaign and can_slow else {}
+    options = {'slows_heartbeats': True} if is_slowed and can_slow else {}
     began: list[float] = []
     for _ in sys.stdin:
         rehearsal = Rehearsal(stage, 0, **options)

@@ -220,6 +220,7 @@ def test_a_benchmark_measures_muster(run, program, arguments, prelude, figures):
 @pytest.mark.parametrize(
     ('part', 'figure'),
     [
+        ('rehearsal', 'slowed_rehearsal_speed_vs_release'),
         ('shift', 'shift_speed_vs_release'),
         ('heartbeats', 'fast_vs_full_error'),
         ('queue', 'queue_theory_error'),

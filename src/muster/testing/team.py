@@ -47,6 +47,7 @@ from muster.runtime.files.scenario_file import (
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.scenarios.play.rehearsal import LOOK_S, Rehearsal
+from muster.scenarios.play.slow_heartbeats import fault_error, require_no_faults
 from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.battery import G1_BATTERY
 from muster.simulation.robot import SimulatedRobot
@@ -95,6 +96,8 @@ class VirtualTeam:
     loads : where loads lie at the start, by name, as for `add_load`.
     strict : raise every broken invariant, also those that otherwise give an `InvariantWarning`.
         By default, the scenario's `strict` or `MUSTER_STRICT=1` asks for that.
+    slow_heartbeats : run faster, with fewer heartbeats and longer steps. Any fault, such as
+        `inject`, `off` or `move`, then raises `ConfigurationError`.
     """
 
     def __init__(
@@ -110,16 +113,29 @@ class VirtualTeam:
         handling: Mapping[str, float | bool] | None = None,
         loads: Mapping[str, StopEntry] | None = None,
         strict: bool | None = None,
+        slow_heartbeats: bool = False,
     ) -> None:
         stage = _with_handling(_read_stage(team, world, scenario), handling or {})
         if stage.scenario.shift:
             raise ConfigurationError(f'{stage.scenario_file} has a shift: use `muster rehearse`')
         if unknown := ', '.join(sorted({*(skills or ())} - stage.team.skills.keys())):
             raise ConfigurationError(f'{stage.team_file}: add {unknown} to its `skills`')
+        if slow_heartbeats:
+            require_no_faults(stage, '`slow_heartbeats`')
+        self._has_slow_heartbeats = slow_heartbeats
+        if off:
+            self._admit_fault('`off` names a member')
         start_s = start.timestamp() if isinstance(start, datetime) else start
         self._stage = stage
         self._fallbacks_read = 0
-        self._rehearsal = Rehearsal(stage, seed, has_clients=True, skills=skills, start_s=start_s)
+        self._rehearsal = Rehearsal(
+            stage,
+            seed,
+            slows_heartbeats=slow_heartbeats,
+            has_clients=True,
+            skills=skills,
+            start_s=start_s,
+        )
         assert self._rehearsal.link is not None
         self._link = self._rehearsal.link
         self._stack = contextlib.ExitStack()
@@ -166,7 +182,12 @@ class VirtualTeam:
                         logging.getLogger(__name__).warning('Fallback: %s', fallback)
 
     def __repr__(self) -> str:
-        return f'VirtualTeam(seed={self.simulation.seed}, start={self.start!r})'
+        slow = ', slow_heartbeats=True' if self._has_slow_heartbeats else ''
+        return f'VirtualTeam(seed={self.simulation.seed}, start={self.start!r}{slow})'
+
+    def _admit_fault(self, cause: str) -> None:
+        if self._has_slow_heartbeats:
+            raise fault_error(cause, '`slow_heartbeats`')
 
     def _tell_how_to_repeat(self, kind: object, *error: object) -> None:
         if kind is not None:
@@ -232,6 +253,7 @@ class VirtualTeam:
         Options are `severity`, `duration_s`, `companions`, `lane`, `center` and `period_s`. The
         failure `mend` ends a robot's failures.
         """
+        self._admit_fault(f'{failure} is injected')
         wanted = Failure(self._robot(robot).name, failure, **options)
         for name in wanted.companions:
             self._stage.team.require_member(name)
@@ -248,6 +270,7 @@ class VirtualTeam:
 
     def cut_power(self, robot: RobotId) -> None:
         """Cut a member's power. Its teammates cannot tell that from a gap in its radio."""
+        self._admit_fault('power_loss is injected')
         with self._link.lock:
             member = self._robot(robot)
             self._rehearsal.injector.inject(Failure(member.name, 'power_loss'))
@@ -261,6 +284,7 @@ class VirtualTeam:
 
     def move(self, robot: RobotId, to: StopEntry) -> None:
         """Carry a robot to a place, or to `(x, y)` or `(x, y, yaw)` on its level."""
+        self._admit_fault(f'{robot} is carried away')
         for field, why in move_offences(robot, to, self._stage.team, self._stage.world):
             raise ConfigurationError(f'{field} {why}')
         with self._link.lock:

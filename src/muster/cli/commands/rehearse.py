@@ -11,6 +11,7 @@ import shlex
 import sys
 import time
 from collections import Counter
+from functools import partial
 
 import click
 
@@ -35,10 +36,21 @@ from muster.scenarios.runs.preflight import check_stage
 )
 @scheduler_option
 @click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
+@click.option(
+    '--slow-heartbeats',
+    is_flag=True,
+    help='Run faster, with fewer heartbeats and longer steps. Only for scenarios without faults.',
+)
 @json_option
 @site_options('scenario')
 def rehearse(
-    scenario: str, seeds: range, jobs: int | None, scheduler: str, trace: bool, as_json: bool
+    scenario: str,
+    seeds: range,
+    jobs: int | None,
+    scheduler: str,
+    trace: bool,
+    as_json: bool,
+    slow_heartbeats: bool = False,
 ) -> None:
     """Play a scenario in virtual time, once per seed, and check the invariants.
 
@@ -61,6 +73,7 @@ def rehearse(
     from muster.runtime.files.share import find_config
     from muster.scenarios.play.rehearsal import RehearsalResult
     from muster.scenarios.play.rehearsal_fields import ignored_in
+    from muster.scenarios.play.slow_heartbeats import require_no_faults
     from muster.scenarios.shifts.run import rehearse_stage
     from muster.simulation.campaign import sum_up
     from muster.simulation.crew import results_of
@@ -69,13 +82,18 @@ def rehearse(
     file = find_config(scenario, 'scenarios')
     stage = read_scenario(file)
     check_stage(stage)
+    play = partial(rehearse_stage, slow_heartbeats=slow_heartbeats)
     ignored = ignored_in(stage)
+    flag = ' --slow-heartbeats' if slow_heartbeats else ''
+    if slow_heartbeats:
+        require_no_faults(stage, '--slow-heartbeats')
+        ignored = [*ignored, '--slow-heartbeats: robots report rarely, and take longer steps']
     if ignored and not as_json:
         echo('\n  '.join(('This rehearsal ignores or approximates:', *ignored)), err=True)
     if trace or not scheduler:
         prepare_kernels()
     if trace:
-        run = rehearse_stage((stage, seeds[0]))
+        run = play((stage, seeds[0]))
         echo('\n'.join(run.trace))
         sys.exit(ExitCode.FAILED if run.violation else ExitCode.OK)
     began = time.monotonic()
@@ -95,9 +113,7 @@ def rehearse(
             warned[run.seed] = run.warnings
         return run
 
-    result = sum_up(
-        map(note, results_of(rehearse_stage, played, processes, scheduler)), shown.after
-    )
+    result = sum_up(map(note, results_of(play, played, processes, scheduler)), shown.after)
     sensed = stage.scenario.sensors.describe()
     shown.close()
     took_s = time.monotonic() - began
@@ -126,7 +142,9 @@ def rehearse(
         if warned:
             echo('  With `strict: true` in the scenario, such a run fails.')
         if failure is not None:
-            repeat = f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed} --trace'
+            repeat = (
+                f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed}{flag} --trace'
+            )
             faults = [line.strip() for line in failure.trace if FAULT_MARK in line]
             text = failure_text(failure.seed, failure.violation, faults, failure.trace, repeat)
             echo(text, err=True)

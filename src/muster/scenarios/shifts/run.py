@@ -26,6 +26,7 @@ from muster.runtime.faults.failures import Failure
 from muster.runtime.files.scenario_file import Stage
 from muster.scenarios.checks.truth import PERIOD_S
 from muster.scenarios.play.rehearsal import Rehearsal, RehearsalResult
+from muster.scenarios.play.slow_heartbeats import require_no_faults
 from muster.scenarios.shifts.crew import Crew, renamed
 from muster.scenarios.shifts.endings import has_ended_well
 from muster.scenarios.shifts.measuring import MEASURE, Measure
@@ -254,9 +255,15 @@ def run_shift(shift: Shift) -> RunResult:
     return ShiftRun(shift).run()
 
 
-def rehearse_stage(job: tuple[Stage, int]) -> RehearsalResult:
-    """Play a scenario with a seed, and with its shift if it has one."""
+def rehearse_stage(job: tuple[Stage, int], *, slow_heartbeats: bool = False) -> RehearsalResult:
+    """Play a scenario with a seed, and with its shift if it has one.
+
+    With `slow_heartbeats` it takes less time, and a scenario with faults is a ConfigurationError.
+    """
     stage, seed = job
+    if slow_heartbeats:
+        require_no_faults(stage, '`slow_heartbeats`')
+        return Rehearsal(stage, seed, slows_heartbeats=True).run()
     return (
         ShiftRun(shift_in(stage, seed), stage) if stage.scenario.shift else Rehearsal(*job)
     ).run()
