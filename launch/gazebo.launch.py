@@ -36,6 +36,7 @@ from muster.ros.base.launching import (
     ending_with_launch,
     given_arguments,
 )
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
@@ -123,7 +124,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
         **simulation_environment(os.environ, allows_network=allows_network),
         **transport_environment(os.environ, allows_network),
     }
-    own_scene = Path(given['world']).expanduser() if given['world'] else None
+    own_scene = user_path(given['world']) if given['world'] else None
     if own_scene is not None:
         inherited = os.environ.get('GZ_SIM_RESOURCE_PATH', '')
         environment['GZ_SIM_RESOURCE_PATH'] = resource_path(own_scene, inherited)

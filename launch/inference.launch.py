@@ -4,13 +4,13 @@
 """Start the models of a robot: `ros2 launch muster inference.launch.py robot:=g1_1`."""
 
 import os
-from pathlib import Path
 
 from launch import LaunchContext, LaunchDescription
 from launch.actions import DeclareLaunchArgument, OpaqueFunction
 from launch_ros.actions import Node
 
 from muster.ros.base.launching import BOOLEAN, ending_with_launch, given_arguments, starting_again
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import inference_spec, ladder_files, namespace_of
@@ -71,7 +71,7 @@ def models(context: LaunchContext) -> list[Node]:
         use_sim_time=given['use_sim_time'] == 'true',
         allows_network=given['allow_network'] == 'true',
         more_ladders=more,
-        data_folder=Path(given['data']) / team.team if given['data'] else None,
+        data_folder=user_path(given['data']) / team.team if given['data'] else None,
     )
     pushed = context.launch_configurations.get('ros_namespace', '')
 

@@ -12,7 +12,7 @@ It starts neither muster nor a localiser. The robot must provide `map`, `scan`, 
 """
 
 import os
-from pathlib import Path, PurePosixPath
+from pathlib import PurePosixPath
 
 from launch import LaunchContext, LaunchDescription
 from launch.actions import DeclareLaunchArgument, OpaqueFunction
@@ -21,6 +21,7 @@ from launch_ros.actions import Node
 from muster.core.types import ConfigurationError
 from muster.ros.base import names
 from muster.ros.base.launching import BOOLEAN, ending_with_launch, given_arguments
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import share_folder
 from muster.runtime.processes.process_specs import namespace_of
 
@@ -81,7 +82,7 @@ def servers(context: LaunchContext) -> list[Node]:
         share_folder() / 'config/nav2' / f'{one}.yaml' for one in ('common', given['release'])
     ]
     if given['nav2_parameters']:
-        files.append(Path(given['nav2_parameters']).resolve())
+        files.append(user_path(given['nav2_parameters']).resolve())
         if not files[-1].is_file():
             raise ConfigurationError(f'nav2_parameters: there is no file {files[-1]}')
     above = (context.launch_configurations.get('ros_namespace', ''), given['namespace'])

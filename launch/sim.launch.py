@@ -9,7 +9,6 @@ everything ends.
 
 import os
 import tempfile
-from pathlib import Path
 
 from launch import LaunchContext, LaunchDescription
 from launch.actions import (
@@ -21,6 +20,7 @@ from launch.substitutions import ThisLaunchFileDir
 from launch_ros.actions import Node
 
 from muster.ros.base.launching import BOOLEAN, ending_all, ending_with_launch, given_arguments
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions, process_specs
@@ -69,7 +69,7 @@ def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescrip
     simulator, *_ = process_specs(
         team,
         team_file,
-        Path(data),
+        user_path(data),
         simulator=SimulatorOptions(
             seed=int(given['seed']), has_window=given['gui'] == 'true', rate=float(given['rate'])
         ),

@@ -11,7 +11,6 @@ import os
 import shlex
 import sys
 from collections.abc import Collection
-from pathlib import Path
 
 from launch import LaunchContext, LaunchDescription
 from launch.actions import DeclareLaunchArgument, ExecuteProcess, OpaqueFunction
@@ -21,6 +20,7 @@ from launch_ros.substitutions import ExecutableInPackage
 from muster.core.types import ConfigurationError
 from muster.ros.base.launching import BOOLEAN, ending_with_launch, given_arguments, starting_again
 from muster.ros.base.names import require_team_namespace
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import (
@@ -47,7 +47,7 @@ ARGUMENTS = (
     ),
     DeclareLaunchArgument(
         'data',
-        default_value=str(Path(os.environ.get('ROS_HOME', '~/.ros')).expanduser() / 'muster'),
+        default_value=str(user_path(os.environ.get('ROS_HOME', '~/.ros')) / 'muster'),
         description='Data folder, by default ~/.ros/muster. It must survive reboots.',
     ),
     DeclareLaunchArgument(
@@ -125,11 +125,11 @@ def processes(context: LaunchContext) -> list[ExecuteProcess]:
     require_team_namespace(namespace_of('', *above), team.member_names)
     parameter_file = None
     if given['parameters']:
-        parameter_file = Path(given['parameters']).expanduser().resolve()
+        parameter_file = user_path(given['parameters']).resolve()
     specs = process_specs(
         team,
         team_file,
-        Path(given['data']) / team.team,
+        user_path(given['data']) / team.team,
         robots=[given['robot']] if given['robot'] else [],
         dashboard_port=DASHBOARD_PORT if given['dashboard'] == 'true' else None,
         use_sim_time=is_simulated,

@@ -16,6 +16,7 @@ import click
 
 from muster.cli.arguments.quantities import Duration
 from muster.cli.terminal.output import echo
+from muster.runtime.files.path_option import UserPath
 from muster_sim.fitting.commands import robot
 
 if TYPE_CHECKING:
@@ -24,7 +25,7 @@ if TYPE_CHECKING:
 output_option = click.option(
     '-o',
     '--output',
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     help='Write the world file here, instead of printing it.',
 )
 seed_option = click.option('--seed', default=0, show_default=True, help='Random seed.')
@@ -153,7 +154,7 @@ def disaster(output: Path | None, seed: int, **size: Any) -> None:
 
 
 @world.command()
-@click.argument('file', type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.argument('file', type=UserPath(exists=True, dir_okay=False, path_type=Path))
 @output_option
 def roadmap(file: Path, output: Path | None) -> None:
     """Derive a roadmap from the free space between the walls and boxes of FILE.
@@ -173,7 +174,7 @@ def roadmap(file: Path, output: Path | None) -> None:
     '--output',
     default='.',
     show_default=True,
-    type=click.Path(file_okay=False, path_type=Path),
+    type=UserPath(file_okay=False, path_type=Path),
     help='Folder for the two files.',
 )
 @click.option(
@@ -200,13 +201,13 @@ def gazebo(team: str, output: Path, walk: bool = False) -> None:
 
 
 @sim.command()
-@click.argument('run', type=click.Path(exists=True, path_type=Path))
+@click.argument('run', type=UserPath(exists=True, path_type=Path))
 @click.option(
     '-o',
     '--output',
     default='run.gif',
     show_default=True,
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     help='The file to write: .gif, .png for one picture, or .mp4, .mkv or .webm with ffmpeg.',
 )
 @click.option(

@@ -17,6 +17,7 @@ from muster.cli.arguments.options import glide_option, network_option, simulator
 from muster.cli.arguments.quantities import Duration
 from muster.cli.terminal.output import echo
 from muster.core.types import ConfigurationError, MusterError
+from muster.runtime.files.path_option import UserPath
 from muster.runtime.processes.isolation import simulation_environment
 from muster.runtime.simulators import PYBULLET
 
@@ -58,7 +59,7 @@ NEEDED = {
 )
 @click.option(
     '--film',
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     help='Record the motion in this file, for `muster sim render`.',
 )
 @click.option(
@@ -77,7 +78,7 @@ NEEDED = {
 @glide_option
 @click.option(
     '--scene',
-    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    type=UserPath(exists=True, dir_okay=False, path_type=Path),
     help="An SDF world for Gazebo, from which `muster import` has made the team's world file.",
 )
 @network_option

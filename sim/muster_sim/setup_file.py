@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import combinations
 from pathlib import Path
@@ -16,6 +15,7 @@ from muster.core.types import ConfigurationError, separation
 from muster.models.serving.ladder_file import LadderFile, camera_ladders
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.gait_file import GaitFile, read_gait
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.robots.battery_traits import (
     BatteryTraits,
     unknown_names,
@@ -126,7 +126,7 @@ def _with_pictures(world: World, world_file: Path) -> World:
     people = list(world.people)
     for number, person in enumerate(people):
         if person.picture:
-            path = world_file.parent / os.path.expanduser(person.picture)  # noqa: PTH111
+            path = world_file.parent / user_path(person.picture)
             try:
                 read_cutout(path)
             except ConfigurationError as error:

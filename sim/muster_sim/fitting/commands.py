@@ -12,8 +12,10 @@ import click
 
 from muster.cli.terminal.output import echo
 from muster.core.types import ConfigurationError
+from muster.runtime.files.path_option import UserPath
+from muster.runtime.files.paths import user_path
 
-FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+FILE = UserPath(exists=True, dir_okay=False, path_type=Path)
 
 
 @click.group()
@@ -36,7 +38,7 @@ def robot() -> None:
 @click.option(
     '-o',
     '--output',
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     help='Write the gait file here, instead of printing it.',
 )
 def draft_gait(config: Path, urdf: Path | None, joints: str | None, output: Path | None) -> None:
@@ -67,7 +69,7 @@ def draft_gait(config: Path, urdf: Path | None, joints: str | None, output: Path
 @click.option(
     '-o',
     '--output',
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     help='Write the model file here, instead of printing it.',
 )
 def draft(
@@ -102,7 +104,7 @@ def draft(
         relative(policy),
         urdf=relative(urdf),
         gait=relative(gait),
-        packages={name: relative(Path(path)) for name, path in packages.items()},
+        packages={name: relative(user_path(path)) for name, path in packages.items()},
         xacro_args=_pairs('--xacro-arg', xacro_arg),
     )
     _give(text, output)

@@ -23,6 +23,7 @@ import numpy as np
 from muster.core.types import ConfigurationError
 from muster.models.rollout.managed_ladder import ManagedLadder
 from muster.models.selection.governor import Change
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster_sim.walking.policy_messages import (
@@ -98,9 +99,9 @@ def _reply(ladder: ManagedLadder, packet: bytes, changes: list[Change]) -> Polic
 def main() -> int:
     """Run until interrupted. A mistake in a file ends it with status 2."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('--team', type=Path, required=True)
+    parser.add_argument('--team', type=user_path, required=True)
     parser.add_argument('--robot', required=True)
-    parser.add_argument('--data', type=Path, required=True)
+    parser.add_argument('--data', type=user_path, required=True)
     options, _ = parser.parse_known_args()  # `ros2 launch` adds arguments for nodes
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.paths import user_path
 
 
 def find_function(
@@ -25,7 +26,7 @@ def find_function(
         )
     try:
         if place.endswith('.py'):
-            members = runpy.run_path(str(folder / Path(place).expanduser()))
+            members = runpy.run_path(str(folder / user_path(place)))
         else:
             members = vars(importlib.import_module(place))
     except Exception as error:  # the user's code may raise anything

@@ -15,10 +15,10 @@ import signal
 import sys
 import threading
 from collections.abc import Sequence
-from pathlib import Path
 
 from muster.models.selection.sharing.balance import BALANCES
 from muster.models.selection.sharing.caller import Terms
+from muster.runtime.files.paths import user_path
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -92,7 +92,10 @@ def _parser() -> argparse.ArgumentParser:
         help='a ladder file, or the name of one in config/ladders; may be repeated',
     )
     parser.add_argument(
-        '--data', type=Path, metavar='FOLDER', help='the data folder that muster_robot is given'
+        '--data',
+        type=user_path,
+        metavar='FOLDER',
+        help='the data folder that muster_robot is given',
     )
     parser.add_argument(
         '--share-with',

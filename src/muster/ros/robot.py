@@ -50,6 +50,7 @@ from muster.runtime.crash_mark import CrashMark
 from muster.runtime.cron import Calendar
 from muster.runtime.data_folder import resolve_data
 from muster.runtime.files.health_file import misspelt, read_health
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.text_file import decode, read_bytes
@@ -65,6 +66,7 @@ from muster.runtime.processes.dds_sockets import SocketRenewal
 from muster.runtime.processes.stop_signals import set_on_stop_signals
 from muster.runtime.squad_checks import squad_weaknesses
 from muster.runtime.stop_file import StopFile
+from muster.runtime.stray_data import take_strays
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""
@@ -125,12 +127,10 @@ class Robot:
         policies = {} if is_witness else policy_skills(team_file, team_model, capabilities)
         key_file = None
         if team_model.keys:
-            key_file = KeyFile(
-                team_file.parent / Path(team_model.keys).expanduser(), team_model.team
-            )
+            key_file = KeyFile(team_file.parent / user_path(team_model.keys), team_model.team)
         verifier = None
         if team_model.operators:
-            operators = team_file.parent / Path(team_model.operators).expanduser()
+            operators = team_file.parent / user_path(team_model.operators)
             verifier = Verifier(operators, team_model.team)
         section = team_model.vda5050
         vehicles = VehicleFiles(section, world, team_file.parent) if section else None
@@ -143,6 +143,7 @@ class Robot:
             raise StorageError(
                 f'{folder} cannot be made ({error.strerror}): choose another data folder'
             ) from error
+        strays = take_strays(data, team_model.team, robot)
         brake = Brake(folder / 'stopped')
         self._stops = StopFile(folder, robot, stoppable(config), brake.is_pulled, steady_now())
         self._mark = CrashMark(folder)
@@ -191,6 +192,8 @@ class Robot:
         )
         _require_findable(self._coordinator, names.COORDINATOR_NODE, robot, team_model)
         unsafe = check_settings(self._coordinator, set(team_model.member_names) - {robot})
+        self._stop_cause = strays.stop or self._stops.cause
+        self._tell_of_stored_data(strays.warning)
         sites = SitePublisher(self._coordinator, team_model, world, robot, own_site, authority)
         self._coordinator.on_sensed = sites.follow
         warn, needs = self._coordinator.event_log.warn, self._coordinator.files
@@ -254,6 +257,14 @@ class Robot:
             self._skills.use_policies(policy_host)
             self._skills.teach(policy_host.skills)
 
+    def _tell_of_stored_data(self, of_strays: str) -> None:
+        warn = self._coordinator.event_log.warn
+        if of_strays:
+            warn(Warn('stray_data', True, of_strays))
+        if self._stop_cause:
+            remedy = 'If all is safe, run `muster estop --all --release`'
+            warn(Warn('stop_restored', True, f'{self._stop_cause}. {remedy}'))
+
     def _simulated_now(self) -> float | None:
         node = self._coordinator
         is_simulated = node.get_parameter('use_sim_time').value
@@ -294,6 +305,9 @@ class Robot:
     def _between_callbacks(self) -> None:
         self._coordinator.keep_time()
         self._stops.write_soon()
+        if self._stop_cause and not self._stops.keeper.known.open:
+            self._stop_cause = ''
+            self._coordinator.event_log.end(['stop_restored'], 'the stop is released')
         change = self._address.change()
         if change and (self._address.is_named or not self._coordinator.has_lease):
             self._address_change = change

@@ -21,7 +21,8 @@ import os
 import signal
 import sys
 from collections.abc import Sequence
-from pathlib import Path
+
+from muster.runtime.files.paths import user_path
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -93,7 +94,7 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument(
         '--data',
         required=True,
-        type=Path,
+        type=user_path,
         help='folder for the consensus logs, with one subfolder per robot',
     )
     parser.add_argument(

@@ -33,10 +33,9 @@ def resolve_data(data: Path, team: str, robot: str) -> Path:
     ConfigurationError
         both hold data of this robot.
     """
-    layouts = [data, data / team, *([data.parent] if data.name == team else [])]
     used: dict[str, Path] = {}
-    for layout in layouts:
-        if _holds_data(layout / robot, f'{team}/{robot}'):
+    for layout in layouts_of(data, team):
+        if holds_data(layout / robot, f'{team}/{robot}'):
             used.setdefault(os.path.realpath(layout / robot), layout)
     if len(used) > 1:
         folders = ' and '.join(str(layout / robot) for layout in used.values())
@@ -49,7 +48,12 @@ def resolve_data(data: Path, team: str, robot: str) -> Path:
     return next(iter(used.values()), data)
 
 
-def _holds_data(folder: Path, owner: str) -> bool:
+def layouts_of(data: Path, team: str) -> list[Path]:
+    """Return the folders in which a robot that was given `data` may have its subfolder."""
+    return [data, data / team, *([data.parent] if data.name == team else [])]
+
+
+def holds_data(folder: Path, owner: str) -> bool:
     """A robot of the same name in another team does not count. A damaged log does."""
     segments = []
     with contextlib.suppress(OSError):

@@ -82,9 +82,14 @@ class StopFile:
                 f'`muster estop {me} --release`'
             )
         self._written = self._tried = stored
+        members = tuple(members)
         self.keeper = StopKeeper(
             me, members, secrets.token_hex(16), stored, threading.RLock(), now - self._age_s()
         )
+        self.cause = ''
+        """Why a stop is in force that the operator may believe to have ended."""
+        if (stored.holds(me) and not is_marked) if me in members else stored.open:
+            self.cause = _returned_stop(self._path, stored)
         if (is_marked or self.warning) and not self.keeper.is_stopped:
             self.keeper.stop('', (me,), 0.0)
             self.keeper.take_notes()  # No operator has asked for anything.
@@ -115,3 +120,13 @@ class StopFile:
         if self.keeper.known is not self._tried and not self._writing.locked():
             self._tried = self.keeper.known
             threading.Thread(target=self.write, name='stops', daemon=True).start()
+
+
+def _returned_stop(path: Path | None, stored: Stops) -> str:
+    """Release 0.5 ends a stop by deleting the file `stopped`, which a person can do as well."""
+    held = sorted({one for stop in stored.open.values() for one in stop.robots if stop.holds(one)})
+    return (
+        f'{path} holds a stop of {", ".join(held)}, which the team obeys unless it knows of its '
+        'release. A release is not recorded there after a rollback to 0.5, or by deleting the '
+        'file `stopped`'
+    )

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.vehicles.broker import PASSWORD_VARIABLE, USERNAME_VARIABLE, BrokerEntry
 
 MOST_BYTES = 65535
@@ -68,7 +69,7 @@ def _secret(folder: Path, key: str, name: str, variable: str) -> str:
 
 
 def _file(folder: Path, key: str, name: str) -> Path:
-    path = folder / os.path.expanduser(name)  # noqa: PTH111 (that of Path raises for unknown users)
+    path = folder / user_path(name)
     if not os.path.isfile(path):  # noqa: PTH113 (that of Path raises for long names)
         raise ConfigurationError(
             f'vda5050.broker.{key} names no file; give its path, relative to {folder}'

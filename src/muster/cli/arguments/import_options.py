@@ -11,6 +11,8 @@ from typing import Any, TypeVar
 
 import click
 
+from muster.runtime.files.path_option import UserPath
+
 Command = TypeVar('Command', bound=Callable[..., Any])
 
 OPTIONS = (
@@ -28,7 +30,7 @@ OPTIONS = (
     click.option(
         '--map',
         'map_file',
-        type=click.Path(dir_okay=False, path_type=Path),
+        type=UserPath(dir_okay=False, path_type=Path),
         help='Nav2 route graph: the map YAML that supplies the obstacles.',
     ),
     click.option(
@@ -44,12 +46,12 @@ OPTIONS = (
     ),
     click.option(
         '--keepout-mask',
-        type=click.Path(dir_okay=False, path_type=Path),
+        type=UserPath(dir_okay=False, path_type=Path),
         help="Nav2 map or route graph: the map YAML of a keepout filter's mask.",
     ),
     click.option(
         '--speed-mask',
-        type=click.Path(dir_okay=False, path_type=Path),
+        type=UserPath(dir_okay=False, path_type=Path),
         help="Nav2 map or route graph: the map YAML of a speed filter's mask.",
     ),
     click.option(

@@ -16,6 +16,7 @@ from click.core import ParameterSource
 
 from muster.cli.arguments.import_options import import_options
 from muster.cli.terminal.output import echo
+from muster.runtime.files.path_option import UserPath
 
 IMPORT_OPTIONS = (
     *('graph', 'keep_offset', 'map_file', 'vehicle_type', 'restrict_types'),
@@ -24,7 +25,7 @@ IMPORT_OPTIONS = (
 OPTIONS = (
     click.option(
         '--site',
-        type=click.Path(dir_okay=False, path_type=Path),
+        type=UserPath(dir_okay=False, path_type=Path),
         help='Make a team and tasks for this world file, or any file that `muster import` reads.',
     ),
     click.option(

@@ -26,6 +26,7 @@ from muster.cli.client.connection import connect, url_option
 from muster.cli.client.order import ask
 from muster.cli.client.submission import refusals_located
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from muster.client import Client
@@ -67,7 +68,7 @@ _PLAIN: dict[str, dict[str, Any]] = {
 )
 @click.option(
     '--steps',
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     metavar='FILE',
     help='Take all steps from this mission file.',
 )

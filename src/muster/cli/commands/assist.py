@@ -15,6 +15,7 @@ from muster.cli.arguments.quantities import Duration
 from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.client.errors import FailedError, NoTeamError, RefusedError
+from muster.runtime.files.path_option import UserPath
 
 PERIOD_S = 0.05
 """[s] from a robot's answer to the next command."""
@@ -47,7 +48,7 @@ def list_(as_json: bool) -> None:
 
 @assist.command()
 @click.argument('robot')
-@click.argument('file', type=click.Path(dir_okay=False, path_type=Path))
+@click.argument('file', type=UserPath(dir_okay=False, path_type=Path))
 @url_option
 @json_option
 def picture(robot: str, file: Path, as_json: bool) -> None:

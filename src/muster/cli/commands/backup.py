@@ -12,10 +12,11 @@ import click
 from muster.cli.arguments.options import timeout_option
 from muster.cli.terminal.output import json_option, print_json
 from muster.client.errors import RefusedError
+from muster.runtime.files.path_option import UserPath
 
 
 @click.command()
-@click.argument('file', type=click.Path(dir_okay=False, path_type=Path))
+@click.argument('file', type=UserPath(dir_okay=False, path_type=Path))
 @timeout_option('How long to wait for the leader.')
 @json_option
 def backup(file: Path, timeout: float, as_json: bool) -> None:

@@ -11,6 +11,7 @@ from pathlib import Path
 import click
 
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.runtime.files.path_option import UserPath
 
 
 @click.command()
@@ -44,7 +45,7 @@ from muster.cli.terminal.output import echo, json_option, print_json
 @click.option(
     '-o',
     '--output',
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     default='muster.pyz',
     show_default=True,
     help='The file to write. It must not exist.',

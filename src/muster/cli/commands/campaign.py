@@ -20,6 +20,7 @@ from muster.cli.arguments.workers import scheduler_option
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.cli.terminal.run_progress import RunProgress
 from muster.client.exits import ExitCode
+from muster.runtime.files.path_option import UserPath
 from muster.runtime.preparation import prepare_kernels
 
 if TYPE_CHECKING:
@@ -36,7 +37,7 @@ SHOWN = 10
 @click.argument('file')
 @click.option(
     '--out',
-    type=click.Path(file_okay=False, path_type=Path),
+    type=UserPath(file_okay=False, path_type=Path),
     help='Folder for the results and the report.  [default: runs/campaigns/NAME]',
 )
 @click.option(

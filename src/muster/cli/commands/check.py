@@ -14,13 +14,14 @@ import click
 from muster.cli.arguments.import_options import import_options
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.client.exits import ExitCode
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     pass
 
 
 @click.command()
-@click.argument('files', nargs=-1, required=True, type=click.Path(path_type=Path))
+@click.argument('files', nargs=-1, required=True, type=UserPath(path_type=Path))
 @click.option('--strict', is_flag=True, help='Treat warnings as errors.')
 @import_options
 @json_option

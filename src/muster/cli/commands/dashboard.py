@@ -11,8 +11,9 @@ from pathlib import Path
 import click
 
 from muster.cli.terminal.output import json_option
+from muster.runtime.files.path_option import UserPath
 
-FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+FILE = UserPath(exists=True, dir_okay=False, path_type=Path)
 
 
 @click.command()

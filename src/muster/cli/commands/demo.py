@@ -20,6 +20,7 @@ from muster.cli.arguments.options import (
 from muster.cli.arguments.site_options import site_options
 from muster.cli.terminal.output import json_option
 from muster.client.exits import ExitCode
+from muster.runtime.files.path_option import UserPath
 from muster.runtime.simulators import PYBULLET
 
 
@@ -55,7 +56,7 @@ from muster.runtime.simulators import PYBULLET
 @click.option('--no-view', is_flag=True, help='Print the final report only.')
 @click.option(
     '--runs',
-    type=click.Path(file_okay=False, path_type=Path),
+    type=UserPath(file_okay=False, path_type=Path),
     default=Path('runs'),
     show_default=True,
     help='Folder in which each run gets a subfolder.',

@@ -12,12 +12,13 @@ import click
 
 from muster.cli.arguments.import_options import import_options
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from muster.sites import Site
 
 PICTURE_FORMATS = ('png', 'svg', 'pdf')
-FILE = click.Path(dir_okay=False, path_type=Path)
+FILE = UserPath(dir_okay=False, path_type=Path)
 
 
 @click.command('import')

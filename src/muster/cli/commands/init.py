@@ -17,6 +17,7 @@ import click
 from muster.cli.terminal.output import echo, json_option
 from muster.core.editions import NEWEST
 from muster.core.types import ConfigurationError
+from muster.runtime.files.path_option import UserPath
 
 NAME = re.compile('[a-z][a-z0-9_]{0,39}')
 TAKEN = {'muster', 'muster_sim', 'muster_msgs', 'launch', 'resource', 'rclpy', 'setup', 'build'}
@@ -25,7 +26,7 @@ JOBS = ('totes', 'machine', 'round', 'kitting')
 
 
 @click.command()
-@click.argument('folder', type=click.Path(file_okay=False, path_type=Path))
+@click.argument('folder', type=UserPath(file_okay=False, path_type=Path))
 @click.option('--name', help="Of the package and the team; by default, the folder's.")
 @click.option('--job', type=click.Choice(JOBS), help='Write a working example of this job.')
 @json_option

@@ -16,13 +16,14 @@ import click
 from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import ExitCode, FailedError, RefusedError
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from muster.core.trust.keys import TeamKeys
 
 
 _file = click.argument(
-    'file', metavar='FILE', type=click.Path(dir_okay=False, path_type=Path), required=True
+    'file', metavar='FILE', type=UserPath(dir_okay=False, path_type=Path), required=True
 )
 
 

@@ -12,6 +12,7 @@ import click
 
 from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from muster.core.learning.status import Learning
@@ -56,7 +57,7 @@ def _show(learned: Learning) -> None:
     print_rich(values, *([errors] if learned.errors else []))
 
 
-_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+_FILE = UserPath(exists=True, dir_okay=False, path_type=Path)
 
 
 @learning.command()
@@ -65,7 +66,7 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 @click.option(
     '--out',
     required=True,
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     help='The new ONNX file.',
 )
 @click.option('--tensor', multiple=True, help='The tensor that each array replaces, in order.')

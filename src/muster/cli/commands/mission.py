@@ -12,13 +12,14 @@ import click
 
 from muster.cli.arguments.task_options import given_fields, task_options
 from muster.cli.client.submission import refusals_located, submission_options, submit_task
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from muster.core.types import TaskSpec
 
 
 @click.command()
-@click.argument('file', type=click.Path(dir_okay=False, path_type=Path))
+@click.argument('file', type=UserPath(dir_okay=False, path_type=Path))
 @task_options
 @submission_options
 def mission(file: Path, **options: Any) -> None:

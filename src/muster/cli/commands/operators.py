@@ -17,6 +17,7 @@ import click
 
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.core.types import ConfigurationError
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from muster.runtime.access.operators import OperatorsFile
@@ -161,7 +162,7 @@ def keygen(name: str, as_json: bool) -> None:
 
 
 @operators.command()
-@click.argument('file', type=click.Path(dir_okay=False, path_type=Path))
+@click.argument('file', type=UserPath(dir_okay=False, path_type=Path))
 @click.argument('name')
 @click.argument('public_key')
 @click.option(
@@ -191,7 +192,7 @@ def grant(file: Path, name: str, public_key: str, role: str, as_json: bool) -> N
 
 
 @operators.command()
-@click.argument('file', type=click.Path(dir_okay=False, path_type=Path))
+@click.argument('file', type=UserPath(dir_okay=False, path_type=Path))
 @click.argument('name')
 @json_option
 def revoke(file: Path, name: str, as_json: bool) -> None:

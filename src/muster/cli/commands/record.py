@@ -10,10 +10,11 @@ from pathlib import Path
 import click
 
 from muster.cli.terminal.output import json_option
+from muster.runtime.files.path_option import UserPath
 
 
 @click.command()
-@click.argument('folder', type=click.Path(file_okay=False, path_type=Path), required=False)
+@click.argument('folder', type=UserPath(file_okay=False, path_type=Path), required=False)
 @click.option(
     '--also',
     multiple=True,

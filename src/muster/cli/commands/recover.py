@@ -14,13 +14,14 @@ import click
 
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.client.exits import RefusedError
+from muster.runtime.files.path_option import UserPath
 
 ACCEPT = '--i-accept-data-loss'
 
 
 @click.command()
 @click.argument(
-    'folder', metavar='DIR', type=click.Path(exists=True, file_okay=False, path_type=Path)
+    'folder', metavar='DIR', type=UserPath(exists=True, file_okay=False, path_type=Path)
 )
 @click.option(
     '--survivors',

@@ -12,10 +12,11 @@ import click
 from muster.cli.arguments.options import dashboard_option
 from muster.cli.arguments.quantities import Duration
 from muster.cli.terminal.output import json_option
+from muster.runtime.files.path_option import UserPath
 
 
 @click.command()
-@click.argument('recording', type=click.Path(exists=True, path_type=Path))
+@click.argument('recording', type=UserPath(exists=True, path_type=Path))
 @click.option(
     '--speed',
     type=click.FloatRange(min=0.1, max=100),

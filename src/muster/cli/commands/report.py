@@ -10,13 +10,14 @@ from pathlib import Path
 import click
 
 from muster.cli.terminal.output import echo, json_option
+from muster.runtime.files.path_option import UserPath
 
 
 @click.command()
-@click.argument('run', type=click.Path(exists=True, path_type=Path))
+@click.argument('run', type=UserPath(exists=True, path_type=Path))
 @click.option(
     '--out',
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     metavar='FILE',
     help='The file to write; by default report.html beside the recording.',
 )

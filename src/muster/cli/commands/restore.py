@@ -15,17 +15,18 @@ import click
 
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.client.errors import RefusedError
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from muster.cli.backup.restoring import Restoration
 
 
 @click.command()
-@click.argument('file', type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.argument('file', type=UserPath(exists=True, dir_okay=False, path_type=Path))
 @click.option('--team', required=True, help='The team file, or the name of one in config/teams.')
 @click.option(
     '--data',
-    type=click.Path(file_okay=False, path_type=Path),
+    type=UserPath(file_okay=False, path_type=Path),
     help='The folder in which each robot gets its subfolder, as for muster_robot.',
 )
 @click.option('--check', is_flag=True, help='Only check that FILE can be restored.')

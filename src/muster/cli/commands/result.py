@@ -11,6 +11,7 @@ import click
 
 from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.runtime.files.path_option import UserPath
 
 
 @click.command()
@@ -18,7 +19,7 @@ from muster.cli.terminal.output import echo, json_option, print_json
 @click.option(
     '--save',
     'folder',
-    type=click.Path(file_okay=False, path_type=Path),
+    type=UserPath(file_okay=False, path_type=Path),
     help="Write the result's files into this folder, each as TASK.NAME.",
 )
 @url_option

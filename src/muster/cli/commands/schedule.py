@@ -23,6 +23,7 @@ from muster.cli.client.connection import connect, url_option
 from muster.cli.client.order import order, order_options
 from muster.cli.client.submission import refusals_located
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from muster.core.types import Schedule, Stop
@@ -39,7 +40,7 @@ def schedule() -> None:
 @click.argument('stops', type=StopType(), nargs=-1, metavar='[STOP...]')
 @click.option(
     '--mission',
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     metavar='FILE',
     help='Schedule this mission file instead of KIND and STOPs.',
 )

@@ -33,6 +33,7 @@ from muster.cli.terminal.simulation_report import (
     team_summary,
 )
 from muster.client.exits import ExitCode
+from muster.runtime.files.path_option import UserPath
 from muster.runtime.preparation import prepare_kernels
 from muster.runtime.processes.stop_signals import StopSignals
 
@@ -139,17 +140,17 @@ class _Runs:
 )
 @click.option(
     '--save',
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     help='For --group shifts: write a failure to this new file, shrunk and with its situations.',
 )
 @click.option(
     '--replay',
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     help='For --group shifts: play a saved shift instead of seeds.',
 )
 @click.option(
     '--scenario',
-    type=click.Path(file_okay=False, path_type=Path),
+    type=UserPath(file_okay=False, path_type=Path),
     help='For floors, vehicles and shifts: write one seed, or the shift of --replay, into this '
     'new folder as a scenario for `muster rehearse`.',
 )

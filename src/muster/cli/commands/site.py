@@ -14,6 +14,7 @@ import click
 from muster.cli.arguments.options import timeout_option
 from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from muster.client import Client
@@ -44,7 +45,7 @@ def site() -> None:
 
 
 @site.command()
-@click.argument('file', type=click.Path(path_type=Path))
+@click.argument('file', type=UserPath(path_type=Path))
 @click.option(
     '--rename',
     'renames',

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.runtime.files.path_option import UserPath
 
 if TYPE_CHECKING:
     from rich.table import Table
@@ -27,7 +28,7 @@ WORDS = {
 
 
 @click.command()
-@click.argument('model', type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.argument('model', type=UserPath(exists=True, dir_okay=False, path_type=Path))
 @click.option(
     '--robots',
     default=2,
@@ -68,7 +69,7 @@ WORDS = {
 )
 @click.option(
     '--samples',
-    type=click.Path(exists=True, path_type=Path),
+    type=UserPath(exists=True, path_type=Path),
     metavar='DATA',
     help='Time the first of these inputs (.npy, .npz or a folder). Default: dynamic axes of 64.',
 )

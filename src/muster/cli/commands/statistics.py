@@ -10,8 +10,9 @@ from pathlib import Path
 import click
 
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.runtime.files.path_option import UserPath
 
-FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+FILE = UserPath(exists=True, dir_okay=False, path_type=Path)
 
 
 @click.command()
@@ -19,7 +20,7 @@ FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 @click.option(
     '--write',
     required=True,
-    type=click.Path(dir_okay=False, path_type=Path),
+    type=UserPath(dir_okay=False, path_type=Path),
     help='The .npz file to write. Name it as `trained_on` in the ladder file.',
 )
 @json_option

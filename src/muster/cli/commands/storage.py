@@ -14,10 +14,11 @@ import click
 
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import ExitCode, FailedError, RefusedError
+from muster.runtime.files.path_option import UserPath
 
 ACCEPT = '--i-accept-data-loss'
 
-_existing_folder = click.Path(exists=True, file_okay=False, path_type=Path)
+_existing_folder = UserPath(exists=True, file_okay=False, path_type=Path)
 _robot_folder = click.argument('folder', metavar='DIR', type=_existing_folder)
 
 

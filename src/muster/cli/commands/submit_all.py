@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import random
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -16,6 +15,7 @@ from muster.cli.arguments.quantities import Duration
 from muster.cli.client.connection import url_option, uses_ros
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import FailedError, LeftAloneError
+from muster.runtime.files.paths import user_path
 
 if TYPE_CHECKING:
     from muster.core.ledger.task import Task
@@ -85,7 +85,7 @@ def submit_all(
         if faults or wait_for_robots:
             raise click.UsageError('--faults and --wait-for-robots are for scenarios')
         options: dict[str, Any] = {'ignored': ignored, 'as_json': as_json}
-        submit_orders(Path(scenario), batch=request_id, is_dry_run=dry_run, **options)
+        submit_orders(user_path(scenario), batch=request_id, is_dry_run=dry_run, **options)
     elif dry_run or ignored or not uses_ros():
         raise click.UsageError(
             '--dry-run, --ignore-column and --url are for .csv, .xlsx and .jsonl files'

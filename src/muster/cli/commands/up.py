@@ -19,6 +19,7 @@ from muster.cli.arguments.options import (
 )
 from muster.cli.arguments.site_options import site_options
 from muster.cli.terminal.output import json_option
+from muster.runtime.files.path_option import UserPath
 from muster.runtime.simulators import PYBULLET
 
 
@@ -36,7 +37,7 @@ from muster.runtime.simulators import PYBULLET
 @click.option('--quiet', is_flag=True, help='Print only the location of the logs.')
 @click.option(
     '--runs',
-    type=click.Path(file_okay=False, path_type=Path),
+    type=UserPath(file_okay=False, path_type=Path),
     default=Path('runs'),
     show_default=True,
     help='Folder in which this run gets a subfolder.',

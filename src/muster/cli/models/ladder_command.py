@@ -13,8 +13,9 @@ import click
 from muster.cli.arguments.quantities import Duration
 from muster.cli.models.options import max_samples_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.runtime.files.path_option import UserPath
 
-MODEL_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+MODEL_FILE = UserPath(exists=True, dir_okay=False, path_type=Path)
 
 
 def _pairs(ctx: click.Context, param: click.Parameter, given: tuple[str, ...]) -> dict[str, str]:
@@ -25,10 +26,10 @@ def _pairs(ctx: click.Context, param: click.Parameter, given: tuple[str, ...]) -
 
 
 @click.command()
-@click.argument('model', type=click.Path(exists=True, path_type=Path))
+@click.argument('model', type=UserPath(exists=True, path_type=Path))
 @click.option(
     '--samples',
-    type=click.Path(exists=True, path_type=Path),
+    type=UserPath(exists=True, path_type=Path),
     metavar='DATA',
     help='Real inputs: a folder of photographs, a .npy file, a .npz file by input name, or a '
     'folder of those.',
@@ -148,7 +149,7 @@ def _pairs(ctx: click.Context, param: click.Parameter, given: tuple[str, ...]) -
 @click.option(
     '--out',
     'folder',
-    type=click.Path(file_okay=False, path_type=Path),
+    type=UserPath(file_okay=False, path_type=Path),
     help='Folder to write. Default: NAME_ladder.',
 )
 @click.option('--force', 'may_overwrite', is_flag=True, help='Replace files in that folder.')

@@ -19,13 +19,14 @@ from muster.cli.client.order import order_options
 from muster.cli.models.options import max_samples_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.core.model_versions import Gates
+from muster.runtime.files.path_option import UserPath
 from muster.runtime.preparation import prepare_at_first_use
 
 if TYPE_CHECKING:
     from muster.core.rollout.agent import LadderStatus
 
 _COUNT, _AMOUNT = click.IntRange(min=0, max=10**9), click.FloatRange(min=0)
-_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+_FILE = UserPath(exists=True, dir_okay=False, path_type=Path)
 GATE_OPTIONS = {
     'min_calls': (_COUNT, 'Requests that the new version must serve in a stage.'),
     'max_slowdown': (
@@ -91,7 +92,7 @@ def _gate_options(command: Callable[..., Any]) -> Callable[..., Any]:
 )
 @click.option(
     '--samples',
-    type=click.Path(exists=True, path_type=Path),
+    type=UserPath(exists=True, path_type=Path),
     metavar='FOLDER',
     help='With --labels: photographs on which the recall of each rung is measured first.',
 )

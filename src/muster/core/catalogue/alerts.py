@@ -323,11 +323,21 @@ MEMBER_ALERTS = {
         'Stop other programs that write to that disk, or replace it. The team [works '
         'on](docs/consensus.md#slow-disks)',
     ),
+    'stop_restored': AlertKind(
+        'A member has started with a stored [stop](docs/stops.md) that you may believe to have '
+        'ended, such as one from before a rollback',
+        'If all is safe, run `muster estop --all --release`',
+    ),
     'storage_failed': AlertKind(
         'A write failed; the robot takes no part',
         'Free space, and it returns by itself; or replace the disk, and restart it. '
         'Nothing acknowledged was lost',
         level='critical',
+    ),
+    'stray_data': AlertKind(
+        'An earlier release has stored data of the robot in a [folder named '
+        '`~`](docs/deploying.md#the-data-folder)',
+        'Move that folder away, and restart the robot',
     ),
     'team_recovered': AlertKind(
         "The leader's team file still lists robots that `muster recover` removed",

@@ -9,6 +9,8 @@ from pathlib import Path
 
 import click
 
+from muster.runtime.files.paths import user_path
+
 OPERATORS = 'operators.json'
 WEBHOOKS = 'webhooks.json'
 DEEDS = 'deeds.jsonl'
@@ -17,4 +19,4 @@ REFUSALS = 'refusals.jsonl'
 
 def own_folder() -> Path:
     """`~/.config/muster`, or where XDG_CONFIG_HOME has it; it need not exist."""
-    return Path(click.get_app_dir('muster'))
+    return user_path(click.get_app_dir('muster'))

@@ -46,6 +46,7 @@ from muster.models.selection.signature import TensorSpec
 from muster.models.vision.photographs import Photograph, read_photographs
 from muster.models.vision.pictures import open_picture
 from muster.models.vision.pipeline import Pipeline, PipelineSettings
+from muster.runtime.files.paths import user_path
 
 SCALES = 0.75, 0.625, 0.5, 0.375
 """Of the full rung's width and height."""
@@ -239,7 +240,7 @@ def _settings(
         name, (place, _, function) = decoder.name, decoder.name.rpartition(':')
         if place.endswith('.py'):
             files.append('ladder_decoder.py')
-            shutil.copyfile(Path(place).expanduser(), folder / files[1])
+            shutil.copyfile(user_path(place), folder / files[1])
             name = f'{files[1]}:{function}'
         labels = list(decoder.labels)
         settings['decoder'] = {'name': name, 'min_score': decoder.min_score, 'labels': labels}

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from itertools import pairwise
 
 import rclpy
 from rclpy.node import Node
@@ -16,18 +17,20 @@ from muster.core.types import ConfigurationError
 from muster.ros.base.parameters import SETTINGS
 from muster.ros.base.robot_parameters import BY_NODE, HARMLESS
 from muster.ros.base.settings import read_settings, review
+from muster.runtime.files.paths import user_path
 
 
 def own_arguments(command_line: Sequence[str]) -> list[str]:
     """Return the arguments that are not for ROS; ConfigurationError if the others are wrong."""
     try:
-        return list(remove_ros_args(list(command_line))[1:])
+        return list(remove_ros_args(_with_resolved_files(command_line))[1:])
     except RuntimeError as error:  # all that rclpy raises here
         raise ConfigurationError(f'--ros-args: {error}') from error
 
 
 def start_ros(command_line: Sequence[str]) -> None:
     """Initialise rclpy. `declare` then takes its values from this command line."""
+    command_line = _with_resolved_files(command_line)
     SETTINGS[get_default_context()] = read_settings(command_line)
     rclpy.init(args=list(command_line), signal_handler_options=SignalHandlerOptions.NO)
 
@@ -45,3 +48,10 @@ def check_settings(node: Node, others: Collection[str] = ()) -> str:
     for line in (*harmless, *unsafe):
         node.get_logger().warning(line)
     return f'a safety setting is not applied: {"; ".join(unsafe)}, and restart' if unsafe else ''
+
+
+def _with_resolved_files(command_line: Sequence[str]) -> list[str]:
+    return [
+        str(user_path(word)) if before == '--params-file' else word
+        for before, word in pairwise(('', *command_line))
+    ]

@@ -34,6 +34,7 @@ import msgspec
 
 from muster.core.formats import SIGNING, version_of
 from muster.core.types import UNREADABLE, ConfigurationError, RequestId, RobotId
+from muster.runtime.files.paths import user_path
 from muster.runtime.size_limit import read_limited
 
 if TYPE_CHECKING:
@@ -102,7 +103,7 @@ def operation_content(robot: RobotId, request: Any) -> bytes:
 def own_key_path() -> Path:
     """Where this account's key is; it need not exist."""
     given = os.environ.get(KEY_VARIABLE)
-    return Path(given).expanduser() if given else Path(click.get_app_dir('muster'), 'operator.key')
+    return user_path(given or Path(click.get_app_dir('muster'), 'operator.key'))
 
 
 def own_key() -> SigningKey:

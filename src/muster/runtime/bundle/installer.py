@@ -195,7 +195,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('action', choices=('install', 'rollback') if is_bundle else ('rollback',))
     parser.add_argument(
-        '--prefix', type=Path, default='/opt/muster' if is_bundle else own, help='%(default)s'
+        '--prefix',
+        type=lambda text: Path(text).expanduser(),
+        default='/opt/muster' if is_bundle else own,
+        help='%(default)s',
     )
     parser.add_argument('--ros', default='', help="the setup.bash of this computer's ROS, or none")
     parser.add_argument('--no-prepare', action='store_true', help='compile nothing ahead of time')

@@ -10,6 +10,7 @@ import os
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.paths import user_path
 
 
 def share_folder() -> Path:
@@ -47,7 +48,7 @@ def find_config(name: str, kind: str, beside: Path | None = None) -> Path:
     ConfigurationError
         if there is none; the message lists those that ship with muster.
     """
-    candidates = [Path(os.path.expanduser(name))]  # noqa: PTH111 (raises for `~nobody`)
+    candidates = [user_path(name)]
     if beside is not None:
         candidates.insert(0, beside / name)
     shipped = share_folder() / 'config' / kind

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import share_folder
 
 HOME_VARIABLE = 'GAZEBO_HOME'
@@ -58,7 +59,7 @@ def transport_environment(inherited: Mapping[str, str], allows_network: bool) ->
 
 def _folders(environment: Mapping[str, str]) -> Iterator[Path]:
     if home := environment.get(HOME_VARIABLE):
-        yield Path(home).absolute() / 'bin'
+        yield user_path(home).absolute() / 'bin'
         return
     yield share_folder() / 'build' / 'gazebo' / 'bin'
     if program := shutil.which('gz'):

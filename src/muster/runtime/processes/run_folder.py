@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.paths import user_path
 
 
 def run_folder(environment: Mapping[str, str] = os.environ) -> Path:
@@ -22,8 +23,8 @@ def run_folder(environment: Mapping[str, str] = os.environ) -> Path:
         if that folder belongs to somebody else.
     """
     runtime = environment.get('XDG_RUNTIME_DIR', '')
-    if runtime and os.access(runtime, os.W_OK):
-        return Path(runtime) / 'muster'
+    if runtime and os.access(user_path(runtime), os.W_OK):
+        return user_path(runtime) / 'muster'
     folder = Path(tempfile.gettempdir()) / f'muster-{os.getuid()}'
     if folder.exists() and folder.stat().st_uid != os.getuid():
         raise ConfigurationError(

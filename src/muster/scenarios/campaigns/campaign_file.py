@@ -19,6 +19,7 @@ from pydantic import Field, model_validator
 
 from muster import __version__
 from muster.runtime.files.limits import MAX_ITEMS
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config, is_file, share_folder
 from muster.runtime.files.team_file import FINITE, Team, read_team
 from muster.runtime.files.text_file import decode, read_bytes
@@ -418,7 +419,7 @@ def read_campaign(path: Path, search: bool | None = None) -> Plan:
             team = team | {'robots': unplaced}
     orders = campaign.workload.orders
     spelling = Spelling(team.get('skills') or (), world)
-    file = path.parent / Path(orders).expanduser()
+    file = path.parent / user_path(orders)
     arrivals = read_arrivals(file, spelling, world.level_of('')) if orders else ()
     rates = tuple(
         x.model_copy(update=spelling.rate(x.kind, x.places)) for x in campaign.workload.rates
@@ -431,7 +432,7 @@ def read_campaign(path: Path, search: bool | None = None) -> Plan:
     expected = sum(one.per_hour for one in campaign.workload.rates) * campaign.duration_s / 3600
     if expected > MAX_ITEMS['tasks']:
         raise file_error(path, [f'workload.rates: make {expected:.0f} tasks a run; lower them'])
-    file = path.parent / Path(campaign.learned).expanduser()
+    file = path.parent / user_path(campaign.learned)
     learned = read_learned(file, campaign.axes) if campaign.learned else None
     return Plan(campaign, world_text(world), team, health, arrivals, learned=learned)
 

@@ -19,6 +19,7 @@ from numpy.typing import NDArray
 from scipy.spatial.transform import Rotation
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.paths import user_path
 from muster.sites.document import read_document
 
 Array = NDArray[np.float64]
@@ -68,7 +69,7 @@ class SdfWorld:
         parts = urlsplit(uri := uri.strip())
         named = (x for one in PATH_VARIABLES for x in os.environ.get(one, '').split(os.pathsep))
         near = (*near_folders(folder), *near_folders(self._folder))
-        roots = [*map(Path, filter(None, named)), *near, Path.home() / '.gazebo' / 'models']
+        roots = [*map(user_path, filter(None, named)), *near, Path.home() / '.gazebo' / 'models']
         if parts.scheme in ('http', 'https'):
             candidates = _copies_from_fuel(parts.netloc, unquote(parts.path), roots)
         else:
@@ -238,7 +239,7 @@ def _copies_from_fuel(host: str, path: str, roots: list[Path]) -> list[Path]:
     """Gazebo keeps `/1.0/OWNER/models/NAME[/VERSION/files/FILE]` under `owner/models/name/N`.
     A model that was downloaded by hand is the folder NAME in one of the roots."""
     _, owner, _, name, *rest = (*path.strip('/').split('/'), '', '', '')
-    cache = Path(os.environ.get('GZ_FUEL_CACHE_PATH') or Path.home() / '.gz' / 'fuel')
+    cache = user_path(os.environ.get('GZ_FUEL_CACHE_PATH') or '~/.gz/fuel')
     names = dict.fromkeys((name.lower(), name.lower().replace(' ', '%20')))
     versions = [
         version

@@ -15,6 +15,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.paths import user_path
 from muster.runtime.files.robots.xml_file import parse_xml, with_blank_comments
 from muster.runtime.files.text_file import read_bytes
 from muster.runtime.size_limit import MAX_BYTES, TOO_LARGE
@@ -120,4 +121,4 @@ def _xacro_problem(said: str) -> ConfigurationError:
 
 
 def search_path(variable: str) -> list[str]:
-    return [one for one in os.environ.get(variable, '').split(os.pathsep) if one]
+    return [str(user_path(one)) for one in os.environ.get(variable, '').split(os.pathsep) if one]
