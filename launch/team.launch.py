@@ -118,11 +118,12 @@ def processes(context: LaunchContext) -> list[ExecuteProcess]:
     team_file = find_config(given['team'], 'teams')
     team, _ = read_team(team_file)
     is_simulated = given['use_sim_time'] == 'true'
-    if not (given['robot'] or is_simulated):
+    if not (given['robot'] or is_simulated) and len(team.member_names) > 1:
         _refuse_misplaced_name(context, team.member_names)
     # What PushRosNamespace has pushed counts as well, also for processes that are no nodes.
     above = (context.launch_configurations.get('ros_namespace', ''), given['namespace'])
-    require_team_namespace(namespace_of('', *above), team.member_names)
+    of_shell = os.environ.get('MUSTER_NAMESPACE', '')
+    require_team_namespace(namespace_of('', *above), team.member_names, of_shell)
     parameter_file = None
     if given['parameters']:
         parameter_file = user_path(given['parameters']).resolve()

@@ -42,6 +42,9 @@ class Action:
         """The actions that this one expands to."""
         return [self]
 
+    def describe_sub_entities(self):
+        return []
+
 
 class DeclareLaunchArgument(Action):
     def __init__(self, name, *, description, default_value=None, choices=None):

@@ -90,6 +90,24 @@ def test_any_other_setting_that_no_node_takes_is_named(settings, key, line):
     assert line.partition(':')[0] in harmless
 
 
+@pytest.mark.parametrize(
+    ('key', 'line'),
+    [
+        ('ekf_filter_node', 'map_frame: map'),
+        ('/**/slam_toolbox', 'map_frame: slam'),
+        ('arm_coordinator', 'max_speed: 0.1'),
+        ('local_costmap', 'required_sensors: [scan]'),
+        ('/**', 'transform_timeout: 0.2'),
+        ('/**', 'sensor_timeout: 0.1'),
+        ('/**', 'max_obstacle_height: 2.0'),
+        ('/g1_1/*', 'hardware_id: lidar'),
+        ('/**', 'map_frame_id: map'),
+    ],
+)
+def test_a_setting_of_another_package_leaves_the_robot_fit(settings, key, line):
+    assert not review(settings((key, line)), '/g1_1', NODES)[1]
+
+
 def test_settings_of_teammates_and_of_the_robots_other_processes_are_no_mistake(settings):
     given = settings(
         ('/g1_2/skills', 'required_sensor: [scan]'),
@@ -190,3 +208,37 @@ def test_remappings_of_drivers_and_of_a_whole_team_are_accepted(started):
     node = started(*(word for rule in rules for word in ('-r', rule)))
     names.require_usual_names(node, names.SKILLS_NODE)
     assert node.resolve_service_name(names.ESTOP) == '/site_a/g1_1/estop'
+
+
+@pytest.mark.ros
+@pytest.mark.parametrize('rule', ['__node:=mine', '__name:=mine', 'skills:__node:=mine'])
+def test_a_renamed_node_keeps_its_name_and_gets_what_is_given_to_the_new_one(
+    domain, tmp_path, rule
+):
+    file = tmp_path / 'own.yaml'
+    file.write_text('/g1_1/mine:\n  ros__parameters: {rate_hz: 30.0, use_sim_time: true}')
+    words = ['-r', rule, '--params-file', str(file), '-r', 'mine:cmd_vel:=/walk']
+    start_ros(['robot', '--ros-args', *words], [names.SKILLS_NODE], 'g1_1')
+    node = BaseLifecycleNode(names.SKILLS_NODE, namespace='/g1_1')
+    try:
+        declare(node, *BY_NODE[names.SKILLS_NODE])
+        names.require_usual_names(node, names.SKILLS_NODE)
+        assert [node.get_parameter(x).value for x in ('rate_hz', 'use_sim_time')] == [30.0, True]
+        assert node.resolve_topic_name('cmd_vel') == '/walk' and not check_settings(node)
+    finally:
+        node.destroy_node()
+        rclpy.try_shutdown()
+
+
+@pytest.mark.ros
+@pytest.mark.parametrize(
+    ('rules', 'is_reached'),
+    [
+        (['status:=state', 'estop:=halt'], True),
+        (['/team/estop:=/halt'], False),
+        (['/team/estop_responses:=/halted'], False),
+    ],
+)
+def test_a_stop_needs_only_the_teams_topics(started, rules, is_reached):
+    node = started(*(word for rule in rules for word in ('-r', rule)))
+    assert names.hears_stops(node) == is_reached

@@ -158,7 +158,8 @@ class Robot:
         self._address_change = ''
         self._renewal = SocketRenewal(is_local=stays_local(os.environ))
         os.environ.update(robot_environment(os.environ, team_model, robot, lists))
-        start_ros(_with_shipped_parameters(command_line))
+        nodes = (names.COORDINATOR_NODE, names.SKILLS_NODE)
+        start_ros(_with_shipped_parameters(command_line), nodes, robot)
         log = get_logger(robot)
         self._fuse = Fuse(log, folder / 'crash.txt')
         warning = misspelt(
@@ -354,9 +355,14 @@ def _require_findable(node: Node, name: str, robot: str, team: Team) -> None:
     """ConfigurationError if a node is not where its team and `muster estop` look for it."""
     names.require_own_namespace(node, robot)
     namespace = names.team_namespace(node)
-    names.require_team_namespace(namespace, team.member_names)
-    names.require_usual_names(node, name)
     of_shell = os.environ.get('MUSTER_NAMESPACE', '').strip('/')
+    names.require_team_namespace(namespace, team.member_names, of_shell)
+    try:
+        names.require_usual_names(node, name)
+    except ConfigurationError as error:
+        if not names.hears_stops(node):
+            raise
+        node.get_logger().warning(f'{error}. `muster estop` still reaches {robot}')
     if name == names.COORDINATOR_NODE and of_shell and of_shell != namespace.strip('/'):
         node.get_logger().warning(
             f'MUSTER_NAMESPACE is {of_shell}, so `muster estop` in this shell does not find '

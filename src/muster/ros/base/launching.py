@@ -77,24 +77,30 @@ def given_arguments(
     Raises
     ------
     ConfigurationError
-        an undeclared argument resembles one that was left at its default.
+        this file was given an undeclared argument that resembles one left at its default. All
+        files of a launch share their arguments, so any other may be another package's.
     """
     values = context.launch_configurations
     arguments = {one.name: one for name in includes for one in _arguments_of(name)}
     arguments |= {one.name: one for one in declared}
     known = _launches.setdefault(context, _Launch()).known
     known.update(arguments, _declared_by_others(context))
-    for name in sorted(values.keys() - known):
+    strangers = sorted(values.keys() - known)
+    passed = _passed_to(context, declared[0]) if strangers else ()
+    for name in strangers:
         if OF_LAUNCH.fullmatch(name) and name != 'ros_domain_id':
             continue
         meant = HABITS.get(name.lower()) or near_miss(name, arguments, by_word=True)
-        if meant in arguments and _is_left_out(context, arguments[meant]):
+        is_missed = meant in arguments and _is_left_out(context, arguments[meant])
+        if is_missed and name in passed:
             raise ConfigurationError(
                 f'there is no launch argument {name}; write {meant}:={values[name]}, or leave it '
                 'out. `ros2 launch --show-args` lists the arguments'
             )
         known.add(name)
-        print(f'[WARNING] [muster]: no launch file declares {name}: it is unused', file=sys.stderr)
+        if is_missed or name in passed:
+            advice = f'; its own argument is {meant}' * is_missed
+            print(f'[WARNING] [muster]: muster does not use {name}{advice}', file=sys.stderr)
     return {
         one.name: TRUTHS[values[one.name]] if one.choices == BOOLEAN else values[one.name]
         for one in declared
@@ -117,6 +123,22 @@ def _declared_by_others(context: LaunchContext) -> Collection[str]:
         is_included = hasattr(getattr(context, 'locals', None), 'event')
         return context.launch_configurations.keys() if is_included else ()
     return [one.name for one in whole.get_launch_arguments()]
+
+
+def _passed_to(context: LaunchContext, own: DeclareLaunchArgument) -> Collection[str]:
+    """Return the names that the command line or an include has given to the file that declares
+    `own`. What an `OpaqueFunction` includes cannot be seen, so that gives none."""
+    event = getattr(getattr(context, 'locals', None), 'event', None)
+    whole = getattr(event, 'launch_description', None)
+    if whole is None or own in whole.entities:
+        return context.launch_configurations.keys()
+    ahead = list(whole.entities)
+    while ahead:
+        parts = (entity := ahead.pop()).describe_sub_entities()
+        if any(own in getattr(one, 'entities', ()) for one in parts):
+            return [name for name, _ in getattr(entity, 'launch_arguments', ())]
+        ahead += parts
+    return ()
 
 
 def _is_left_out(context: LaunchContext, argument: DeclareLaunchArgument) -> bool:

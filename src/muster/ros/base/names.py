@@ -133,14 +133,20 @@ def require_own_namespace(node: Node, robot: RobotId) -> None:
         )
 
 
-def require_team_namespace(namespace: str, members: Collection[RobotId]) -> None:
+def require_team_namespace(
+    namespace: str, members: Collection[RobotId], of_shell: str = ''
+) -> None:
     """ConfigurationError if a team's namespace is named after a member. Other packages want that,
-    but here it gives each robot a team of its own."""
+    but here it gives each robot a team of its own. It is meant if `MUSTER_NAMESPACE`, which is
+    `of_shell`, tells `muster estop` to look there."""
+    if namespace.strip('/') == of_shell.strip('/'):
+        return
     for robot in set(namespace.split('/')).intersection(members):
         raise ConfigurationError(
             f"{namespace} would be the whole team's namespace, where neither the other robots nor "
             f'`muster estop` look. muster adds /{robot} itself: leave it out of `namespace`, '
-            'PushRosNamespace and `__ns`'
+            f'PushRosNamespace and `__ns`. If you mean it, set MUSTER_NAMESPACE={namespace[1:]} '
+            'here and for every operator'
         )
 
 
@@ -152,14 +158,21 @@ def require_usual_names(node: Node, name: str) -> None:
             "which are found by their names: leave out `-r __node:=` or the Node's `name`"
         )
     of_all = (TEAM_ESTOP, TEAM_ESTOP_RESPONSES, TEAM_STATUS, TASK_REQUESTS, TASK_RESPONSES)
-    topics = (INBOX, STATUS, *(of_team(node, one) for one in of_all))
+    topics = (*(of_team(node, one) for one in of_all), INBOX, STATUS)
     resolvers = [(node.resolve_service_name, ESTOP)]
-    for resolve, one in resolvers + [(node.resolve_topic_name, topic) for topic in topics]:
+    for resolve, one in [(node.resolve_topic_name, topic) for topic in topics] + resolvers:
         if (usual := resolve(one, only_expand=True)) != resolve(one):
             raise ConfigurationError(
-                f'{usual} is remapped to {resolve(one)}, where neither the team nor `muster '
-                'estop` looks: remove that remapping. To move a whole team, give it a namespace'
+                f'{usual} is remapped to {resolve(one)}, where the team and its operators do not '
+                'look: remove that remapping. To move a whole team, give it a namespace'
             )
+
+
+def hears_stops(node: Node) -> bool:
+    """Whether `muster estop` reaches a member. It needs only the team's two topics for that."""
+    topics = (of_team(node, one) for one in (TEAM_ESTOP, TEAM_ESTOP_RESPONSES))
+    resolve = node.resolve_topic_name
+    return all(resolve(one, only_expand=True) == resolve(one) for one in topics)
 
 
 def in_team(node: Node, name: str) -> str:

@@ -25,6 +25,11 @@ SECTION = 'ros__parameters'
 SIM_TIME = 'use_sim_time'
 OF_ROS = re.compile(r'start_type_description_service|qos_overrides\..*')
 """rclpy reads these itself, as it does `SIM_TIME`."""
+COMMON = {
+    *('map_frame', 'transform_timeout_s', 'motion_timeout_s', 'max_speed', 'max_turn_rate'),
+    *('hardware_ids', 'obstacle_min_height_m', 'obstacle_max_height_m'),
+}
+"""Parameters whose like other packages have, such as `transform_timeout` of a localiser."""
 
 
 @dataclass(frozen=True)
@@ -142,20 +147,41 @@ def review(
             if not any(one.is_exactly_for(f'{namespace}/{node}') for node in reached):
                 harmless.append(f'{said}; set it for all nodes, under /**')
             continue
-        # Other packages have similar names, so under their keys only the same name counts.
-        is_ours = reached or near_miss(one.key.rpartition('/')[2], [*nodes, 'muster_robot'])
-        meant = one.name if one.name in owners else ''
-        if is_ours and not meant:
-            meant = near_miss(one.name, owners) or near_miss(one.name.split('.')[-1], owners)
+        is_ours = _names_a_node(one, nodes)
+        meant = _meant(one.name, owners, is_ours, is_shared=bool(reached))
         if not meant:
             strangers.setdefault(f'{one.source}, key {one.key}', []).append(one.name)
             continue
         node = owners[meant]
         own = chosen(settings, f'{namespace}/{node}', meant)
-        is_settled = not is_ours and own is not None and own.position >= one.position
-        is_unsafe = nodes[node][meant] and not is_settled
-        (unsafe if is_unsafe else harmless).append(f'{said}; write {meant} under /**/{node}')
+        is_in_force = own is not None and own.value == one.value
+        is_unsafe = nodes[node][meant] and (is_ours or bool(reached)) and not is_in_force
+        advice = f'if it is meant for muster, write {meant} under /**/{node}'
+        (unsafe if is_unsafe else harmless).append(f'{said}; {advice}')
     for where, names in strangers.items():
         more = f' and {len(names) - 5} more' if len(names) > 5 else ''
         harmless.append(f'{where}: no node of muster takes {", ".join(names[:5])}{more}')
     return harmless, unsafe
+
+
+def _names_a_node(setting: Setting, nodes: Collection[str]) -> bool:
+    """Whether a key names one of muster's nodes, perhaps misspelt. A further word, as in
+    `arm_coordinator`, makes it the name of another node."""
+    name = setting.key.rpartition('/')[2].removesuffix('_node')
+    if name in ('muster', 'muster_robot') or setting.name.partition('.')[0] in nodes:
+        return True
+    return '_' not in name and bool(near_miss(name, nodes))
+
+
+def _meant(name: str, known: Collection[str], is_ours: bool, is_shared: bool) -> str:
+    """Return the parameter of muster that a name stands for; empty if it is another package's.
+
+    Parameters
+    ----------
+    is_ours, is_shared : its key names a node of muster, or reaches other nodes too.
+    """
+    if name in known:
+        return name
+    if is_ours:
+        return near_miss(name, known) or near_miss(name.split('.')[-1], known)
+    return near_miss(name, set(known) - COMMON, cutoff=0.9) if is_shared else ''

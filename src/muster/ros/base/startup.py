@@ -9,14 +9,16 @@ from collections.abc import Collection, Sequence
 from itertools import pairwise
 
 import rclpy
+from rclpy.logging import get_logger
 from rclpy.node import Node
 from rclpy.signals import SignalHandlerOptions
 from rclpy.utilities import get_default_context, remove_ros_args
 
 from muster.core.types import ConfigurationError
 from muster.ros.base.parameters import SETTINGS
+from muster.ros.base.renaming import for_own_names, without_renames
 from muster.ros.base.robot_parameters import BY_NODE, HARMLESS
-from muster.ros.base.settings import read_settings, review
+from muster.ros.base.settings import SIM_TIME, chosen, read_settings, review
 from muster.runtime.files.paths import user_path
 
 
@@ -28,11 +30,29 @@ def own_arguments(command_line: Sequence[str]) -> list[str]:
         raise ConfigurationError(f'--ros-args: {error}') from error
 
 
-def start_ros(command_line: Sequence[str]) -> None:
-    """Initialise rclpy. `declare` then takes its values from this command line."""
-    command_line = _with_resolved_files(command_line)
-    SETTINGS[get_default_context()] = read_settings(command_line)
-    rclpy.init(args=list(command_line), signal_handler_options=SignalHandlerOptions.NO)
+def start_ros(command_line: Sequence[str], nodes: Collection[str] = (), robot: str = '') -> None:
+    """Initialise rclpy. `declare` then takes its values from this command line.
+
+    Parameters
+    ----------
+    nodes : those of `robot` that keep their names, whatever the command line says.
+    """
+    words, aliases = _with_resolved_files(command_line), dict[str, str]()
+    if nodes:
+        words, aliases = without_renames(words, nodes)
+    given = read_settings(words)
+    settings = SETTINGS[get_default_context()] = [for_own_names(one, aliases) for one in given]
+    namespace = next((x.partition('__ns:=')[2] for x in words if '__ns:=' in x), f'/{robot}')
+    for node in nodes:
+        clock = chosen(settings, f'{namespace}/{node}', SIM_TIME)
+        if clock is not None and clock not in given:  # rclpy reads this one itself.
+            words += ['--ros-args', '-p', f'{SIM_TIME}:={clock.value}']
+    rclpy.init(args=words, signal_handler_options=SignalHandlerOptions.NO)
+    if aliases:
+        get_logger(robot).warning(
+            f'the nodes {" and ".join(nodes)} keep their names, by which tools find them. '
+            f'Parameters and remappings for {" and ".join(aliases)} apply to them'
+        )
 
 
 def check_settings(node: Node, others: Collection[str] = ()) -> str:
