@@ -36,10 +36,10 @@ from muster.ros.base.launching import (
     ending_with_launch,
     given_arguments,
 )
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.paths import user_path
 from muster.runtime.processes.gazebo import (
     ADVICE,
     find_python,

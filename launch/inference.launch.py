@@ -10,9 +10,9 @@ from launch.actions import DeclareLaunchArgument, OpaqueFunction
 from launch_ros.actions import Node
 
 from muster.ros.base.launching import BOOLEAN, ending_with_launch, given_arguments, starting_again
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.paths import user_path
 from muster.runtime.processes.process_specs import inference_spec, ladder_files, namespace_of
 
 ARGUMENTS = (

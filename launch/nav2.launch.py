@@ -21,8 +21,8 @@ from launch_ros.actions import Node
 from muster.core.types import ConfigurationError
 from muster.ros.base import names
 from muster.ros.base.launching import BOOLEAN, ending_with_launch, given_arguments
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import share_folder
+from muster.runtime.paths import user_path
 from muster.runtime.processes.process_specs import namespace_of
 
 RELEASES = ['jazzy', 'humble']

@@ -20,9 +20,9 @@ from launch.substitutions import ThisLaunchFileDir
 from launch_ros.actions import Node
 
 from muster.ros.base.launching import BOOLEAN, ending_all, ending_with_launch, given_arguments
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.paths import user_path
 from muster.runtime.processes.process_specs import SimulatorOptions, process_specs
 from muster.scenarios.runs.name_check import require_unused_names
 

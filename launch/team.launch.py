@@ -20,9 +20,9 @@ from launch_ros.substitutions import ExecutableInPackage
 from muster.core.types import ConfigurationError
 from muster.ros.base.launching import BOOLEAN, ending_with_launch, given_arguments, starting_again
 from muster.ros.base.names import require_team_namespace
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.paths import user_path
 from muster.runtime.processes.process_specs import (
     BODIES,
     DASHBOARD_PORT,

@@ -15,7 +15,6 @@ from muster.core.types import ConfigurationError, separation
 from muster.models.serving.ladder_file import LadderFile, camera_ladders
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.gait_file import GaitFile, read_gait
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.robots.battery_traits import (
     BatteryTraits,
     unknown_names,
@@ -26,6 +25,7 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import SHIPPED_MODELS, RobotEntry, Team, read_team
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import file_error, read_yaml
+from muster.runtime.paths import user_path
 from muster.simulation.vehicles.fleet import identity_of, traits_of
 from muster.sites.model_checks import model_mistakes
 from muster.vda5050.layout import Layout

@@ -13,7 +13,7 @@ import pytest
 from muster.cli.main import cli
 from muster.runtime.brake import Brake
 from muster.runtime.files.path_option import UserPath
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 from muster.runtime.stop_file import StopFile
 from muster.runtime.storage.wal_files import SUFFIX
 from muster.runtime.stray_data import Strays, take_strays

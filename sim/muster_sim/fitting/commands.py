@@ -13,7 +13,7 @@ import click
 from muster.cli.terminal.output import echo
 from muster.core.types import ConfigurationError
 from muster.runtime.files.path_option import UserPath
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 FILE = UserPath(exists=True, dir_okay=False, path_type=Path)
 

@@ -23,9 +23,9 @@ import numpy as np
 from muster.core.types import ConfigurationError
 from muster.models.rollout.managed_ladder import ManagedLadder
 from muster.models.selection.governor import Change
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.paths import user_path
 from muster_sim.walking.policy_messages import (
     PACKET_BYTES,
     PolicyReply,

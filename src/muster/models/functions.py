@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 
 def find_function(

@@ -18,7 +18,7 @@ from collections.abc import Sequence
 
 from muster.models.selection.sharing.balance import BALANCES
 from muster.models.selection.sharing.caller import Terms
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -50,10 +50,10 @@ from muster.runtime.crash_mark import CrashMark
 from muster.runtime.cron import Calendar
 from muster.runtime.data_folder import resolve_data
 from muster.runtime.files.health_file import misspelt, read_health
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.text_file import decode, read_bytes
+from muster.runtime.paths import user_path
 from muster.runtime.processes.dds_profile import (
     address_watch,
     local_limits,

@@ -22,7 +22,7 @@ import signal
 import sys
 from collections.abc import Sequence
 
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

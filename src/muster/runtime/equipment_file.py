@@ -20,9 +20,9 @@ from pydantic import AfterValidator, ConfigDict, Field, field_validator, model_v
 
 from muster.core.types import StationState
 from muster.runtime.files.call_entry import PARAMETER, references
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
+from muster.runtime.paths import user_path
 
 REFERENCES = ('$number', '$task', '$step')
 STATES: tuple[StationState, ...] = ('ready', 'empty', 'full', 'faulty')

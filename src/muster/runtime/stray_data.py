@@ -21,7 +21,7 @@ from muster.core.types import StorageError
 from muster.runtime.backup.whole_file import replacing
 from muster.runtime.brake import Brake
 from muster.runtime.data_folder import STOP_FILES, holds_data, layouts_of
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 from muster.runtime.stop_file import FILE_NAME, read_stops
 from muster.runtime.storage.wal_files import SUFFIX
 

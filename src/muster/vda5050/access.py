@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.vehicles.broker import PASSWORD_VARIABLE, USERNAME_VARIABLE, BrokerEntry
+from muster.runtime.paths import user_path
 
 MOST_BYTES = 65535
 """That MQTT allows for a user name or a password."""

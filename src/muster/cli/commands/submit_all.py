@@ -15,7 +15,7 @@ from muster.cli.arguments.quantities import Duration
 from muster.cli.client.connection import url_option, uses_ros
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import FailedError, LeftAloneError
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 if TYPE_CHECKING:
     from muster.core.ledger.task import Task

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 OPERATORS = 'operators.json'
 WEBHOOKS = 'webhooks.json'

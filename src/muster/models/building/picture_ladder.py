@@ -46,7 +46,7 @@ from muster.models.selection.signature import TensorSpec
 from muster.models.vision.photographs import Photograph, read_photographs
 from muster.models.vision.pictures import open_picture
 from muster.models.vision.pipeline import Pipeline, PipelineSettings
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 SCALES = 0.75, 0.625, 0.5, 0.375
 """Of the full rung's width and height."""

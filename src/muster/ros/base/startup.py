@@ -19,7 +19,7 @@ from muster.ros.base.parameters import SETTINGS
 from muster.ros.base.renaming import for_own_names, without_renames
 from muster.ros.base.robot_parameters import BY_NODE, HARMLESS
 from muster.ros.base.settings import SIM_TIME, chosen, read_settings, review
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 
 def own_arguments(command_line: Sequence[str]) -> list[str]:

@@ -34,7 +34,7 @@ import msgspec
 
 from muster.core.formats import SIGNING, version_of
 from muster.core.types import UNREADABLE, ConfigurationError, RequestId, RobotId
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 from muster.runtime.size_limit import read_limited
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import Any
 
 import click
 
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 
 class UserPath(click.Path):

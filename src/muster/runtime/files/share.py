@@ -10,7 +10,7 @@ import os
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 
 def share_folder() -> Path:

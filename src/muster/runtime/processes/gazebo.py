@@ -12,8 +12,8 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import share_folder
+from muster.runtime.paths import user_path
 
 HOME_VARIABLE = 'GAZEBO_HOME'
 PACKAGES = 'gz-sim8 gz-sim8-python gz-math7-python'

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 
 def run_folder(environment: Mapping[str, str] = os.environ) -> Path:

@@ -19,7 +19,6 @@ from pydantic import Field, model_validator
 
 from muster import __version__
 from muster.runtime.files.limits import MAX_ITEMS
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.share import find_config, is_file, share_folder
 from muster.runtime.files.team_file import FINITE, Team, read_team
 from muster.runtime.files.text_file import decode, read_bytes
@@ -27,6 +26,7 @@ from muster.runtime.files.world_file import EVACUATION, WAYPOINT, read_world
 from muster.runtime.files.yaml_document import parse_yaml
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Notes, typed
+from muster.runtime.paths import user_path
 from muster.scenarios.campaigns.arrivals import Spelling, read_arrivals
 from muster.scenarios.campaigns.learned import Learned, read_learned
 from muster.sites import load_site

@@ -19,7 +19,7 @@ from numpy.typing import NDArray
 from scipy.spatial.transform import Rotation
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 from muster.sites.document import read_document
 
 Array = NDArray[np.float64]

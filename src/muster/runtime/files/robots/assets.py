@@ -12,7 +12,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.paths import user_path
+from muster.runtime.paths import user_path
 
 IN_PYTHON_PACKAGE = re.compile(r'([A-Za-z_]\w*):(?!//)(.+)')
 

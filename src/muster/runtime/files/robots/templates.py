@@ -15,9 +15,9 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.paths import user_path
 from muster.runtime.files.robots.xml_file import parse_xml, with_blank_comments
 from muster.runtime.files.text_file import read_bytes
+from muster.runtime.paths import user_path
 from muster.runtime.size_limit import MAX_BYTES, TOO_LARGE
 
 XACRO_S = 60.0
