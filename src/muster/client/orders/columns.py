@@ -16,7 +16,7 @@ from typing import Any
 from muster.core.types import MISSION
 from muster.runtime.files.moments import When
 from muster.runtime.files.stops import PLACE_PREFIX, stop_of
-from muster.runtime.files.table import Row, Table
+from muster.runtime.files.table import Row, Table, is_error
 from muster.runtime.files.units import parse_angle
 
 ALIASES = {
@@ -54,6 +54,8 @@ _YES, _NO = (
     ('false', 'no', 'n', '0', 'falsch', 'nein'),
 )
 _LIST = re.compile(r'[\s,;|]+')
+_SCIENTIFIC = re.compile(r'-?\d(?:[.,]\d+)?e[-+]\d{1,3}', re.IGNORECASE)
+"""As spreadsheets write it. Without the sign, `12E3` is more likely a code."""
 _BETWEEN_STOPS = re.compile(r'\s*(?:->|[;|>\n→])\s*')
 
 
@@ -71,6 +73,22 @@ class LocalTime:
             return str(float(self.at))
         day = datetime(self.at.year, self.at.month, self.at.day)
         return f'{(day if self.is_end_of_day else self.at).timestamp()}Z'
+
+
+@dataclass(frozen=True)
+class Scientific:
+    """A parameter such as `2.5E+00`."""
+
+    text: str
+
+    @property
+    def number(self) -> float:
+        number = float(self.text.replace(',', '.'))
+        return int(number) if number.is_integer() and abs(number) < 1e15 else number
+
+    def __str__(self) -> str:
+        """Part of a row's request id, which must be the same in every release."""
+        return self.text
 
 
 def column_name(heading: str) -> str:
@@ -94,11 +112,13 @@ class Columns:
     ----------
     mistakes : of the header.
     labelled : headings that became labels without saying so.
+    doubts : warnings about the rows that were read, with their lines.
     """
 
     def __init__(self, table: Table, ignored: Collection[str], replays: bool = False) -> None:
         self.mistakes: list[str] = []
         self.labelled: list[str] = []
+        self.doubts: list[tuple[int, str]] = []
         self._table = table
         self._replays, self._is_export = replays, False
         left_out = set(map(column_name, ignored))
@@ -149,6 +169,7 @@ class Columns:
                 )
                 continue
             try:
+                self._check_formula(row, index, text)
                 if group == 'field':
                     field, read = self._readers[name]
                     fields[field] = read(text)
@@ -174,6 +195,16 @@ class Columns:
         if 'pose' in groups:
             fields['stops'].append(groups['pose'])
         return fields, mistakes
+
+    def _check_formula(self, row: Row, index: int, text: str) -> None:
+        """A spreadsheet's error is refused where it would steer a robot, and else kept as text."""
+        if not is_error(text):
+            return
+        meaning = self._meanings[index]
+        if meaning is None or not (meaning[0] == 'label' or meaning == ('field', 'id')):
+            raise ValueError("that is a spreadsheet's error; correct the cell's formula or width")
+        heading = self._table.header.cells[index]
+        self.doubts.append((row.line, f"{heading}: {text} is a spreadsheet's error, kept as text"))
 
     def _meaning(self, heading: str) -> tuple[str, str]:
         name = column_name(heading)
@@ -203,7 +234,8 @@ class Columns:
         if group == 'stop':
             return self._stops(text, is_one=name != 'stops')
         if group == 'parameter':
-            return self._parameter(text)
+            is_scientific = name != 'parcel' and _SCIENTIFIC.fullmatch(text)
+            return Scientific(str(text)) if is_scientific else self._parameter(text)
         if (group, name) == ('pose', 'yaw') and re.search('deg|rad|°', text, re.IGNORECASE):
             return parse_angle(text.replace(',', '.'))[0]
         return self._table.number(text)

@@ -29,7 +29,7 @@ import msgspec
 
 from muster.client.errors import InvalidRequestError
 from muster.client.models import MissionModel, TaskModel, parse_work
-from muster.client.orders.columns import Columns, LocalTime, is_header
+from muster.client.orders.columns import Columns, LocalTime, Scientific, is_header
 from muster.core.ledger.receipts import task_number
 from muster.core.types import ConfigurationError, TaskSpec
 from muster.runtime.files.limits import MAX_ITEMS, MAX_MISTAKES
@@ -133,6 +133,8 @@ def _table_lines(path: Path, table: Table, columns: Columns) -> Iterator[_Line]:
         warn(f'{path.name}: these columns become labels: {", ".join(columns.labelled)}')
     for row in table.rows:
         yield row.line, *columns.fields(row)
+    if columns.doubts:
+        warn(in_words(path, columns.doubts))
 
 
 def _json_lines(text: str, most: int) -> Iterator[_Line]:
@@ -212,6 +214,8 @@ def _order(
             fields |= {'deadline_is_soft': True} if name == 'soft_deadline' else {}
     if given_id and isinstance(fields.get('labels', {}), dict):
         fields['labels'] = {'id': given_id, **fields.get('labels', {})}
+    if isinstance(parameters := fields.get('parameters'), dict):
+        parameters |= {k: x.number for k, x in parameters.items() if isinstance(x, Scientific)}
     work = parse_work(fields)
     for name in times.keys() & work.times.keys():
         plain = name.removesuffix('_s')

@@ -22,6 +22,11 @@ DAY_NUMBERS = (45_000, 73_000)
 """How spreadsheets store the dates from 2023 to 2099."""
 FORMULA_STARTS = ('=', '+', '-', '@', '\t', '\r', '\n')
 """A spreadsheet runs a cell that begins with one of these, unless an apostrophe precedes it."""
+_ERROR = re.compile(
+    r'#[¡¿]?(?:DIV/0|VALUE|REF|NAME|NUM|NULL|SPILL|CALC|ERROR|FIELD|BLOCKED|CONNECT|BUSY|UNKNOWN'
+    r'|WERT|BEZUG|ZAHL|ÜBERLAUF|VALEUR|NOM|NOMBRE|NUL|VALOR|VALORE|RIF|NOME|WAARDE|VERW|NAAM'
+    r'|GETAL|DEEL/0)[!?]|#N/[ABD]|#NV|#GETTING_DATA|Err:\d{3}|#{4,}'
+)
 _GROUPED = re.compile(r'[-+]?[1-9]\d{0,2}([.,])\d{3}')
 _GROUPS = re.compile(r"[-+]?[1-9]\d{0,2}([., '\u00a0\u202f])\d{3}(?:\1\d{3})*(?!\1)([.,]\d+)?")
 _DECIMAL = re.compile(r'[-+]?(?:\d+([.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?', re.IGNORECASE)
@@ -86,6 +91,8 @@ class Table:
         """Without the header and its repetitions, and without comments."""
         for row in rows:
             is_comment = len(row.cells) == 1 and row.cells[0].startswith('#')
+            if is_comment and row.cells[0].strip('#'):
+                is_comment = not is_error(row.cells[0])
             if row.line > self.header.line and row.cells != self.header.cells and not is_comment:
                 yield row
 
@@ -148,6 +155,11 @@ class Table:
     def _day_is_first(self) -> set[bool]:
         """What the dates say in which a number is too large for a month."""
         return {one for one in map(day_comes_first, self._cells()) if one is not None}
+
+
+def is_error(cell: str) -> bool:
+    """Whether a cell is what a spreadsheet shows for a failed formula or a too narrow column."""
+    return _ERROR.fullmatch(cell) is not None
 
 
 def as_text(cell: str) -> str:
