@@ -94,8 +94,14 @@ LEAST_VOTERS = NewDefault(
     before=5,
     after=7,
 )
+BARE_KEYS_REFUSED = Change(
+    edition=2,
+    scope=Scope.ROBOT,
+    effect='A team file is refused if one of its keys has no value',
+    reason='Such a key switches its section or limit off, with only a warning',
+)
 
-CHANGES: tuple[Change, ...] = (LEAVE_KEEPS_FLOOR, LEAST_VOTERS)
+CHANGES: tuple[Change, ...] = (LEAVE_KEEPS_FLOOR, LEAST_VOTERS, BARE_KEYS_REFUSED)
 """Rows are appended. Once an edition is released, its rows never change."""
 NEW_DEFAULTS = tuple(row for row in CHANGES if isinstance(row, NewDefault))
 

@@ -47,6 +47,8 @@ class Notes:
 
     mistakes: dict[Location, str] = field(default_factory=dict)
     warnings: dict[Location, str] = field(default_factory=dict)
+    bare_keys: dict[Location, str] = field(default_factory=dict)
+    """The fields that have no value, each with the remedy."""
 
 
 Converter = Callable[[Any, Location, Notes], Any]
@@ -59,6 +61,7 @@ def typed(value: Any, model: type[BaseModel], notes: Notes) -> Any:
 
 @functools.cache
 def _for_model(model: type[BaseModel]) -> Converter:
+    model.model_rebuild()  # Until then, a field that names a later class has no type.
     fields = {
         name: _converter(info.rebuild_annotation(), 'duration' if name.endswith('_s') else '')
         for name, info in model.model_fields.items()
@@ -67,11 +70,28 @@ def _for_model(model: type[BaseModel]) -> Converter:
     def convert(value: Any, at: Location, notes: Notes) -> Any:
         if type(value) is not dict:
             return _text(value, at, notes)
+        if '' in value.values():
+            for key, one in value.items():
+                if key in fields and type(one) is str and not one:
+                    location = (*at, key)
+                    notes.bare_keys[location] = _remedy(model.model_fields[key].annotation)
         return {
             str(key): fields.get(key, _text)(one, (*at, key), notes) for key, one in value.items()
         }
 
     return convert
+
+
+def _remedy(annotation: Any) -> str:
+    """Say how to mend a key without a value."""
+    sections = [one for one in get_args(annotation) if _is_model(one)]
+    if sections and not any(one.is_required() for one in sections[0].model_fields.values()):
+        return 'write `{}` for its defaults, or `null` for none'
+    return 'give it a value, or write `null` for none'
+
+
+def _is_model(annotation: Any) -> bool:
+    return isinstance(annotation, type) and issubclass(annotation, BaseModel)
 
 
 ONE_OR_MORE = 'one or more'
@@ -98,25 +118,30 @@ def _converter(annotation: Any, unit: str) -> Converter:
         return _truth
     if annotation in (int, float):
         return _for_number(unit, is_whole=annotation is int)
-    if isinstance(annotation, type) and issubclass(annotation, BaseModel):
+    if _is_model(annotation):
         return lambda *given: _for_model(annotation)(*given)  # Models may contain themselves.
     return _anything if annotation is Any else _text
 
 
 def _for_union(members: list[Any], unit: str) -> Converter:
-    """A list is read as the longest tuple among the members, a mapping as the first model that has
-    all its fields, and anything else as the first member that is no tuple."""
+    """A list is read as the longest tuple among the members, a mapping as the model that has most
+    of its keys or else as a dictionary, and anything else as the first member that is no tuple."""
+    if all(kind in members for kind in (bool, float, str)):
+        return _any_scalar
     lists = [one for one in members if get_origin(one) is tuple] or members
     others = [one for one in members if get_origin(one) is not tuple] or members
     for_list = _converter(max(lists, key=lambda one: len(get_args(one))), unit)
     for_other = _converter(others[0], unit)
     bare = (get_args(one)[0] if get_origin(one) is Annotated else one for one in members)
-    models = [one for one in bare if isinstance(one, type) and issubclass(one, BaseModel)]
+    models = list(filter(_is_model, bare))
+    mappings = [_converter(one, unit) for one in members if get_origin(one) is dict]
 
     def convert(value: Any, at: Location, notes: Notes) -> Any:
-        for model in models if type(value) is dict else ():
-            if value.keys() <= model.model_fields.keys():
-                return _for_model(model)(value, at, notes)
+        if models and type(value) is dict:
+            model = max(models, key=lambda one: len(value.keys() & one.model_fields.keys()))
+            return _for_model(model)(value, at, notes)
+        if mappings and type(value) is dict:
+            return mappings[0](value, at, notes)
         return (for_list if type(value) is list else for_other)(value, at, notes)
 
     return convert
@@ -169,7 +194,7 @@ def _for_number(unit: str, is_whole: bool) -> Converter:
             return _text(value, at, notes)
         try:
             if unit != 'angle':
-                return int(value) if is_whole and _INTEGER.fullmatch(value) else parse(value)
+                return _whole(value, parse) if is_whole else parse(value)
             angle, warning = parse_angle(value)
         except ValueError as error:
             notes.mistakes[at] = f'is {value[:40]!r}, but {error}'
@@ -179,6 +204,12 @@ def _for_number(unit: str, is_whole: bool) -> Converter:
         return angle
 
     return convert
+
+
+def _whole(text: str, parse: Callable[[str], Any]) -> Any:
+    """An integer also for `200.0` or `2E+02`, which a strict model would refuse as a float."""
+    number = int(text) if _INTEGER.fullmatch(text) else parse(text)
+    return int(number) if isinstance(number, float) and number.is_integer() else number
 
 
 def _number_or_text(text: str) -> float | str:
@@ -199,6 +230,11 @@ def _truth(value: Any, at: Location, notes: Notes) -> Any:
     words = {'true': True, 'false': False, **_OLD_BOOLEANS}
     is_word = isinstance(value, str) and value.lower() in words
     return words[value.lower()] if is_word else _text(value, at, notes)
+
+
+def _any_scalar(value: Any, at: Location, notes: Notes) -> Any:
+    truth = _truth(value, at, notes)
+    return truth if isinstance(truth, bool) else _anything(value, at, notes)
 
 
 def _anything(value: Any, at: Location, notes: Notes) -> Any:
