@@ -23,10 +23,10 @@ unexport AMENT_PREFIX_PATH CMAKE_PREFIX_PATH COLCON_PREFIX_PATH LD_LIBRARY_PATH
 unexport PYTHONHOME PYTHONPATH RMW_IMPLEMENTATION _ROS_WHEELS_BOOTSTRAP_COMPLETE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup ready demo sim gazebo harmonic test test-slow soak release-check scenarios coverage mutants mutants-drawn fuzz lint fmt type bench docs lock clean distclean
+.PHONY: help setup ready demo sim gazebo harmonic test test-slow durations soak release-check scenarios coverage coverage-floors mutants mutants-drawn fuzz lint fmt type bench docs lock clean distclean
 
 help: ## List what can be made
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' Makefile
 
 setup: ready ## Make .venv with everything in it
 	@echo 'Ready. `source .venv/bin/activate` opens the environment; `make demo` shows a team at work.'
@@ -56,11 +56,14 @@ harmonic: ## Only install Gazebo Harmonic, in build/gazebo or GAZEBO_HOME
 	if test -d "$$home/conda-meta"; then how=install; else how=create; fi; \
 	micromamba $$how -y -q -p "$$home" --override-channels -c conda-forge $(GAZEBO)
 
-test: ready ## The quick tests: logic, coverage of the safety code, one real team (TEST_ARGS)
+test: ready ## The quick tests: logic and one real team (TEST_ARGS)
 	@tools/run_tests quick $(TEST_ARGS)
 
 test-slow: ready ## The slow tests: simulations, physics, ROS, the browser, whole teams (TEST_ARGS)
 	@tools/run_tests slow $(TEST_ARGS)
+
+durations: ready ## Measure the tests of all turns, for tests/durations.tsv (TEST_ARGS)
+	@tools/run_tests all --record-durations $(TEST_ARGS)
 
 soak: ready ## What CI has no time for: all seeds, benchmarks, Jazzy, Gazebo, all scenarios, mutants (TEST_ARGS)
 	@$(MAKE) --no-print-directory harmonic || \
@@ -85,6 +88,9 @@ coverage: ready ## Lines and branches of the safety code that its own tests do n
 		-m pytest -W 'ignore:Module already imported:pytest.PytestAssertRewriteWarning' -m 'not slow and not soak' \
 		$(patsubst %,tests/core/%,ledger membership raft trust floor progress vehicles test_queues.py) \
 		tests/execution tests/runtime/backup $(TEST_ARGS)
+
+coverage-floors: ready ## Judge the coverage that `make test` and `make test-slow` have measured
+	@$(BIN)/python tools/coverage_floors.py build/coverage/quick.json build/coverage/lengthy.json
 
 mutants: ready ## Plant known bugs in the safety code; the tests of every commit must notice each (MUTANT_ARGS)
 	@cd tools && ../$(BIN)/python -m mutants $(MUTANT_ARGS)

@@ -11,14 +11,19 @@ import socket
 
 import pytest
 from hypothesis import HealthCheck, settings
-from tests import rotation
 
 from muster.core import kernel
 from muster.runtime.processes.dds_profile import robot_environment
 from muster.runtime.processes.isolation import simulation_environment
 
 pytest.register_assert_rewrite('tests.inputs')
-pytest_plugins = ['tests.tiers', 'tests.sweeps', 'tests.outside_tools', 'tests.resuming']
+pytest_plugins = [
+    'tests.durations',
+    'tests.tiers',
+    'tests.sweeps',
+    'tests.outside_tools',
+    'tests.resuming',
+]
 
 # `muster up` takes free domains from 1 upwards, `muster doctor` from 101 downwards.
 TEST_DOMAINS = range(30, 80)
@@ -100,7 +105,7 @@ def _is_for_soak(item):
     return bool(
         item.get_closest_marker('soak')
         or item.get_closest_marker('sweep')
-        or (item.get_closest_marker('slow') and rotation.is_listed(item.nodeid))
+        or item.get_closest_marker('rotates')
         or 'breadth' in item.fixturenames
         or getattr(item.obj, 'is_hypothesis_test', False)
     )

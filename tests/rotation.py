@@ -1,115 +1,65 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The slow tests that take turns in `make test-slow`; `tests/sweeps.py` marks them as sweeps.
+"""Says which tests take turns. `tests/sweeps.py` runs one case of each group.
 
-Tests are named by the beginning of their id below `tests/`. Quick tests never rotate this way.
+The long tests of a file are sorted by duration and cut into groups of six, so every turn takes
+about equally long, and runs something of every file. A test that has not been measured yet does
+not rotate. The two tables below name tests by the beginning of their id below `tests/`.
 """
 
-from collections import Counter
+from collections import defaultdict
 
-ONE_IN = {
-    # Generated faults and planted bugs, which the same referees judge.
-    'simulation/test_checkers.py': 2,
-    'simulation/test_referee.py': 4,
-    'simulation/test_runs.py': 5,
-    'inputs/test_input_table.py': 6,
-    'inputs/test_doubt.py': 3,
-    'fuzzing/test_targets.py::test_damage_is_refused': 6,
-    # Variations of one situation in virtual time.
-    'campaigns/test_bottlenecks.py': 6,
-    'campaigns/test_fallbacks.py': 4,
-    'campaigns/test_heartbeats.py': 4,
-    'campaigns/test_search.py': 6,
-    'cli/test_building_faults.py': 6,
-    'cli/test_rehearsed_': 4,
-    'core/allocation/search/test_plans.py': 4,
-    'dispatch/': 4,
-    'jobs/': 4,
-    'loads/': 4,
-    'radio/': 4,
-    'runtime/test_action_chunks.py': 4,
-    'simulation/test_adoption.py': 6,
-    'simulation/test_alert_subjects.py': 6,
-    'simulation/test_errands.py': 6,
-    'simulation/test_evacuation.py': 6,
-    'simulation/test_floor': 6,
-    'simulation/test_group_r': 6,
-    'simulation/test_help.py': 6,
-    'simulation/test_hold_ups.py': 6,
-    'simulation/test_jobs.py': 6,
-    'simulation/test_learning.py': 6,
-    'simulation/test_leaving_squads.py': 6,
-    'simulation/test_loads.py': 6,
-    'simulation/test_progress.py': 6,
-    'simulation/test_queue_order.py': 6,
-    'simulation/test_rules.py': 6,
-    'simulation/test_site_changes.py': 6,
-    'simulation/test_sizes.py': 6,
-    'simulation/test_slow_simulator.py': 6,
-    'simulation/test_squads.py': 6,
-    'simulation/test_traffic.py': 6,
-    'simulation/test_wrong_clocks.py': 6,
-    'simulation/vehicles/': 6,
-    'traffic/': 6,
-    'bench/test_interruptions.py::test_a_': 4,
-    # Variations in physics.
-    'sim/test_carry_together.py': 6,
-    'sim/test_failures.py': 6,
-    'sim/test_on_ros.py': 5,
-    'sim/test_own_gait.py': 6,
-    'sim/test_physics_link.py': 6,
-    'sim/test_policy_process.py': 4,
-    'sim/test_robot_models.py': 6,
-    'sim/test_simulated_world.py': 6,
-    'sim/test_traffic.py': 6,
-    'sim/test_walking_ladder.py': 6,
-    'sim/test_world.py': 6,
-    'sim/test_zones.py': 6,
-    # Real processes, of which some cross each boundary on every commit.
-    'bench/test_programs.py::test_a_benchmark_starts': 3,
-    'cli/test_interruption.py': 8,
-    'cli/test_running_team.py': 6,
-    'cli/test_whole_team.py::test_a_': 3,
-    'dashboard/test_page.py': 2,
-    'dashboard/test_site_page.py': 3,
-    'equipment/test_opc_ua.py': 2,
-    'installation/test_first_run.py': 3,
-    'network/test_crashes.py': 5,
-    'ros/test_action_skills.py': 4,
-    'ros/test_doctor_robot.py': 3,
-    'ros/test_drivers.py': 2,
-    'ros/test_faults.py': 2,
-    'ros/test_inference.py': 3,
-    'ros/test_lab_bodies.py': 4,
-    'ros/test_nav2.py': 2,
-    'ros/test_shared_inference.py': 3,
-    'ros/test_two_teams.py': 3,
-    'runtime/inference/': 6,
-    'runtime/rollout/': 4,
-    'setup/test_tiers.py::test_a_': 3,
-}
-"""Of so many neighbouring tests, one runs. The first beginning that fits counts."""
+from tests.durations import seconds_of
+
+TURNS = 6
+"""No group has more cases, apart from further seeds of one test."""
+SHORTEST_S = 1.0
+"""No shorter test rotates, apart from further seeds."""
+
+EVERY_TURN = (
+    # Faults that have happened once.
+    'simulation/test_shifts.py::test_a_shift_that_once_failed_now_passes',
+    'releases/',
+    # What a new user tries first.
+    'cli/test_rehearse.py::test_scenarios_that_ship_end_well',
+    'docs/',
+    # The rules of the safety code, on which the coverage floors and the mutants rely.
+    'architecture/',
+    'cli/test_summary.py',
+    'core/coordinator/',
+    'core/raft/',
+    'execution/',
+    'radio/',
+)
+"""Tests that do not rotate, however long they take, unless they are marked `sweep`."""
 
 ONE_OF = {
-    'real links': (
+    'real links': ('network/test_catching_up.py', 'network/test_links.py'),
+    'real discovery': (
         'network/test_absent.py',
-        'network/test_catching_up.py',
-        'network/test_links.py',
+        'network/test_lab.py::test_cyclone',
+        'network/test_lab.py::test_the_team_is_found',
+        'ros/test_two_teams.py',
     ),
-    'real Wi-Fi': ('network/test_lab.py', 'network/test_radio.py'),
+    'real Wi-Fi': ('network/test_lab.py::test_doctor', 'network/test_radio.py'),
+    'real crashes': ('network/test_crashes.py', 'ros/test_scenario_faults.py'),
     'real operators': (
-        'api/test_generated_clients.py',
         'api/test_real_help.py',
         'operations/test_every_operation.py::test_on_real_processes',
         'ros/test_operators.py',
     ),
+    'real clients': (
+        'api/test_generated_clients.py',
+        'cli/test_interruption.py::test_up_is_meant',
+        'cli/test_whole_team.py::test_a_',
+    ),
+    'real interruptions': ('cli/test_interruption.py',),
     'real mishaps': (
         'ros/test_adoption.py',
         'ros/test_busy_coordinators.py',
         'ros/test_flood.py::test_a_flood',
         'ros/test_namesakes.py',
-        'ros/test_scenario_faults.py',
         'ros/test_told_tasks.py::test_no_task_is_missing',
     ),
     'real command lines': (
@@ -143,19 +93,47 @@ ONE_OF = {
         'simulation/test_workers.py::test_a_dask_workers_memory',
     ),
 }
-"""Groups over several files, of which one test runs."""
+"""Groups over several files; the first that fits counts. A real team rotates only in such a group
+or as a sweep, because it is a choice which boundaries every commit crosses."""
 
 
-def is_listed(test_id):
-    return any(groups_of([test_id]))
+def is_seed(item):
+    """Whether a test is one case of a sweep of seeds."""
+    parameters = item.callspec.params if hasattr(item, 'callspec') else ()
+    return 'seed' in parameters and item.get_closest_marker('sweep') is not None
 
 
-def groups_of(test_ids):
-    """Yield each test's group, or '' if the test runs on every commit."""
-    seen = Counter()
-    for name in (one.removeprefix('tests/') for one in test_ids):
-        if prefix := next(filter(name.startswith, ONE_IN), ''):
-            yield f'{prefix} {seen[prefix] // ONE_IN[prefix]}'
-            seen[prefix] += 1
-        else:
-            yield next((group for group, starts in ONE_OF.items() if name.startswith(starts)), '')
+def family_of(item):
+    """The name of the tests with which one takes turns, or '' if it runs in every turn."""
+    name, sweep = item.nodeid.removeprefix('tests/'), item.get_closest_marker('sweep')
+    is_team = item.get_closest_marker('team') is not None
+    if item.get_closest_marker('soak'):
+        return ''
+    if is_seed(item):
+        return sweep.args[0] if sweep.args else name.partition('[')[0]
+    if not is_team and seconds_of(name) < SHORTEST_S:
+        return ''
+    if sweep and sweep.args:
+        return sweep.args[0]
+    if listed := next((group for group, starts in ONE_OF.items() if name.startswith(starts)), ''):
+        return listed
+    if sweep:
+        return name.partition('[')[0]
+    return '' if is_team or name.startswith(EVERY_TURN) else name.partition('::')[0]
+
+
+def groups_of(items):
+    """Return the groups among the tests of one part, each in the order of its turns."""
+    families, groups = defaultdict(list), []
+    for item in items:
+        if family := family_of(item):
+            families[family].append(item)
+    for cases in families.values():
+        if all(map(is_seed, cases)):
+            groups.append(cases)
+            continue
+        longest = sorted(cases, key=lambda item: -seconds_of(item.nodeid))
+        for first in range(0, len(cases), TURNS):
+            # In the order of their file, or the first turn would get the longest of each group.
+            groups.append(sorted(longest[first : first + TURNS], key=cases.index))
+    return groups

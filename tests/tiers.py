@@ -9,6 +9,8 @@ import re
 from pathlib import Path
 
 import pytest
+from tests.durations import QUICK_S, TIMED_MARKS, seconds_of
+from tests.rotation import family_of
 
 TESTS = Path(__file__).parent
 BACKGROUND = (
@@ -39,36 +41,8 @@ BACKGROUND = (
     'vda5050/',
 )
 """Tests whose paths begin so wait for no clock, unless they have one of the `TIMED_MARKS`."""
-SLOW = (
-    'api/test_webhooks',
-    'bench/',
-    'campaigns/',
-    'cli/test_building_faults',
-    'cli/test_campaign',
-    'cli/test_rehearse',
-    'cli/test_trained_rungs',
-    'core/allocation/oracles/',
-    'core/rollout/test_pictures',
-    'dashboard/test_outlook',
-    'dashboard/test_spool',
-    'dispatch/',
-    'docs/test_own_cost',
-    'docs/test_shell',
-    'docs/test_site.py',
-    'fuzzing/',
-    'installation/',
-    'runtime/inference/',
-    'runtime/rollout/',
-    'runtime/test_action_chunks',
-    'setup/test_interruption',
-    'sim/',
-    'simulation/',
-    'loads/',
-    'traffic/',
-)
-"""Tests whose paths begin so are left to the slow tier, as are those with the `SLOW_MARKS`."""
-SLOW_MARKS = {'ros', 'team', 'browser', 'physics'}
-TIMED_MARKS = {'ros', 'team', 'browser', 'real_time'}
+SLOW_MARKS = {'slow', 'ros', 'team', 'browser', 'physics'}
+"""Tests with one of these marks are left to the slow tier, however short they are."""
 QUICK = 'not slow and not soak'
 """The `-m` with which `tools/run_tests` selects the quick tier."""
 IDLE_TIMEOUT_S = 1800
@@ -92,8 +66,21 @@ def marks_in(text):
     return set(re.findall(r'\bmark\.(\w+)', text))
 
 
-def is_slow(path, marks):
-    return 'smoke' not in marks and bool(marks & SLOW_MARKS or name_of(path).startswith(SLOW))
+def marks_of(item):
+    return {mark.name for mark in item.iter_markers()}
+
+
+def derived_marks(item):
+    """The marks that follow from a test's own marks and its measured duration."""
+    marks = marks_of(item)
+    if 'smoke' in marks:
+        return
+    if marks & SLOW_MARKS:
+        yield 'slow'
+    elif seconds_of(item.nodeid) >= QUICK_S:
+        yield from ('slow', 'lengthy')
+    if family_of(item):
+        yield 'rotates'
 
 
 def part_of(path, marks):
@@ -101,6 +88,10 @@ def part_of(path, marks):
         return 'smoke' if 'smoke' in marks else 'team'
     is_background = 'background' in marks or name_of(path).startswith(BACKGROUND)
     return 'background' if is_background and not marks & TIMED_MARKS else 'timed'
+
+
+def part_of_test(item):
+    return part_of(item.path, marks_of(item))
 
 
 @functools.cache
@@ -111,11 +102,11 @@ def possible_parts(path):
 
 
 def may_have_quick_tests(path):
-    """Judge by the file's folder and the marks that it gives to all of its tests."""
+    """Judge by the marks that the file gives to all of its tests."""
     text = path.read_text(encoding='utf-8')
     statement = re.search(r'^pytestmark = (\[[^]]*]|.*)', text, re.MULTILINE)
     marks = marks_in(statement[1]) if statement else set()
-    return 'smoke' in marks_in(text) or not ('slow' in marks or is_slow(path, marks))
+    return 'smoke' in marks_in(text) or not marks & SLOW_MARKS
 
 
 def pytest_ignore_collect(collection_path, config):
@@ -133,14 +124,13 @@ def pytest_collection_modifyitems(config, items):
     is_idle = os.sched_getscheduler(0) == os.SCHED_IDLE
     parts, selected, others = config.getoption('part'), [], []
     for item in items:
-        marks = {mark.name for mark in item.iter_markers()}
-        part = part_of(item.path, marks)
+        part = part_of_test(item)
         if part not in possible_parts(item.path):
             raise pytest.UsageError(
                 f'{item.nodeid} would never run: write its marks as pytest.mark.NAME in its file'
             )
-        if is_slow(item.path, marks):
-            item.add_marker(pytest.mark.slow)
+        for name in derived_marks(item):
+            item.add_marker(name)
         if is_idle:
             item.add_marker(pytest.mark.timeout(IDLE_TIMEOUT_S), append=False)
         (selected if not parts or part in parts else others).append(item)

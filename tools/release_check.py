@@ -70,6 +70,7 @@ def stages_of(root: Path, commit: str) -> dict[str, str]:
     return {
         'lint': 'make lint docs',
         'quick': 'tools/run_tests quick --no-rotation',
+        'coverage': 'tools/run_tests lengthy; make coverage-floors',
         **{
             f'shifts-{n}': f'{muster} simulate --group shifts --seeds {n}:{n + SHIFTS_PER_STAGE}'
             for n in range(first, first + SHIFTS, SHIFTS_PER_STAGE)

@@ -14,7 +14,7 @@ import interruptions_activities as activities
 import interruptions_kinds as kinds
 import pytest
 from interruptions_plant import Plant
-from tests.sweeps import slice_key
+from tests.sweeps import turn
 
 from muster.core.operations.table import OPERATIONS
 from muster.runtime.faults.failures import FAILURES
@@ -24,7 +24,7 @@ KINDS = [one.name for one in kinds.interruptions()]
 
 
 def drawn(names):
-    return ' '.join(random.Random(slice_key()).sample(names, 4))
+    return ' '.join(random.Random(turn()).sample(names, 4))
 
 
 def test_every_row_of_the_products_tables_is_accounted_for():

@@ -22,7 +22,7 @@ small = { percent = 90, paths = ["ab"] }
 def test_a_well_covered_area_does_not_make_up_for_another(tmp_path, lines, branches, status):
     def file(covered, missing):
         return {
-            'executed_lines': [1] * covered,
+            'executed_lines': list(range(covered)),
             'executed_branches': [],
             'missing_lines': [],
             'missing_branches': [[1, 2]] * missing,
@@ -37,3 +37,15 @@ def test_a_well_covered_area_does_not_make_up_for_another(tmp_path, lines, branc
         capture_output=True,
     )
     assert (done.returncode, done.stderr) == (status, b'')
+
+
+@pytest.mark.parametrize(('reports', 'status'), [('a', 1), ('a a', 1), ('a b', 0), ('b gone', 1)])
+def test_a_line_counts_once_if_any_tier_has_run_it(tmp_path, reports, status):
+    for name, ran, missed in (('a', [1, 2], [3]), ('b', [2, 3], [1])):
+        file = {'executed_lines': ran, 'missing_lines': missed}
+        file |= {'executed_branches': [], 'missing_branches': []}
+        files = {'src/muster/a/x.py': file, 'src/muster/ab/x.py': file}
+        (tmp_path / name).write_text(json.dumps({'files': files}))
+    (tmp_path / 'pyproject.toml').write_text(FLOORS)
+    command = [sys.executable, ROOT / 'tools/coverage_floors.py', *reports.split()]
+    assert subprocess.run(command, cwd=tmp_path, capture_output=True).returncode == status

@@ -10,6 +10,8 @@ import sys
 from pathlib import Path
 
 import pytest
+from tests.durations import seconds_of
+from tests.rotation import EVERY_TURN, SHORTEST_S
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = ROOT / 'docs' / 'reference' / 'mutants.md'
@@ -32,6 +34,13 @@ def test_names_tell_mutants_apart() -> None:
 
 def test_the_page_tells_of_each() -> None:
     assert list(rows_in(PAGE.read_text(encoding='utf-8'))) == [mutant.name for mutant in MUTANTS]
+
+
+def test_no_test_that_catches_a_mutant_takes_turns() -> None:
+    names = (one.removeprefix('tests/') for one in killers_in(PAGE.read_text('utf-8')).values())
+    long = [one for one in names if seconds_of(one) >= SHORTEST_S]
+    assert long
+    assert [one for one in long if not one.startswith(EVERY_TURN)] == []
 
 
 def test_writing_one_row_keeps_the_rest_of_the_page(tmp_path: Path) -> None:

@@ -81,6 +81,14 @@ def test_tests_in_rotation_do_not_count(monkeypatch):
     assert items == [always]
 
 
+def test_a_lengthy_test_counts_unless_it_rotates(monkeypatch):
+    monkeypatch.delenv('MUTANT_TESTS', raising=False)
+    marks = pytest.mark.slow, pytest.mark.lengthy
+    items = [item(*marks, pytest.mark.rotates), always := item(*marks)]
+    selection.pytest_collection_modifyitems(items)
+    assert items == [always]
+
+
 def test_of_the_slow_tests_only_stored_shifts_count(monkeypatch):
     monkeypatch.delenv('MUTANT_TESTS', raising=False)
     stored = item(pytest.mark.slow, name=f'{STORED_SHIFT}[any]')

@@ -31,6 +31,7 @@ RELEASES = {
     '0.3.0': ('e9dfdb56', 'muster.skills.go_to:GoTo'),
     '0.4.0': ('6bd86fe2', 'muster.skills.go_to:GoTo'),
     '0.5.0': ('6677e5e0', 'muster.skills.go_to:GoTo'),
+    '0.6.0': ('e9b8783c', 'muster.skills.go_to:GoTo'),
 }
 """The commit of each, and where it has the skill `go_to`."""
 ROOT = Path(__file__).parents[2]
@@ -224,7 +225,8 @@ class Shuttle:
     [
         pytest.param('0.3.0', 'kept_waits', marks=pytest.mark.soak),
         pytest.param('0.4.0', '', marks=pytest.mark.soak),
-        ('0.5.0', 'stops'),
+        pytest.param('0.5.0', 'stops', marks=pytest.mark.soak),
+        ('0.6.0', 'editions'),
     ],
     indirect=['old'],
 )

@@ -11,7 +11,7 @@ import textwrap
 from xml.etree import ElementTree
 
 import pytest
-from tests import rotation
+from tests import durations
 from tests.conftest import pytest_plugins
 
 pytestmark = pytest.mark.slow
@@ -63,6 +63,20 @@ MARKED_SAMPLE = """
     @mark.parametrize('number', range({count}))
     def test_marked(number): note(f'marked_{{number}}')
 """
+MEASURED_SAMPLE = """
+    import time
+    import pytest
+
+    @pytest.fixture(scope='module')
+    def costly():
+        end = time.process_time() + 0.3
+        while time.process_time() < end: pass
+
+    @pytest.mark.parametrize('number', range(2))
+    def test_shares(costly, number): pass
+    def test_short(): pass
+    def test_skipped(): pytest.skip('launch_ros is not installed')
+"""
 FEW_PLUGINS = {
     'PYTEST_DISABLE_PLUGIN_AUTOLOAD': '1',
     'PYTEST_ADDOPTS': '-p xdist -p timeout -p rerunfailures -p hypothesispytest',
@@ -76,7 +90,7 @@ PLUGINS = ('tests/conftest.py', *(f'{one.replace(".", "/")}.py' for one in pytes
 @pytest.fixture
 def run_tier(repository, tmp_path):
     """Runs a tier of the sample tests; returns the exit status and the tests that ran."""
-    for name in ('tools/run_tests', 'pyproject.toml', 'tests/rotation.py', *PLUGINS):
+    for name in ('tools/run_tests', 'pyproject.toml', 'tests/rotation.py', 'tests/turn', *PLUGINS):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         shutil.copy(repository / name, tmp_path / name)
     (tmp_path / '.venv').symlink_to(sys.prefix)
@@ -85,9 +99,9 @@ def run_tier(repository, tmp_path):
     (tmp_path / 'tests/core/test_background.py').write_text(textwrap.dedent(BACKGROUND_SAMPLE))
     (tmp_path / 'ran').touch()
 
-    def run(tier, *arguments, failing='', **variables):
+    def run(tier, *arguments, failing='', is_whole=False, **variables):
         finished = subprocess.run(
-            ['tools/run_tests', tier, '-n0', *arguments],
+            ['tools/run_tests', tier, *([] if is_whole else ['-n0', *arguments])],
             cwd=tmp_path,
             env={'PATH': '/usr/bin:/bin', 'FAILING': failing, **FEW_PLUGINS, **variables},
             capture_output=True,
@@ -180,7 +194,6 @@ def test_a_test_that_its_part_would_overlook_is_refused(run_tier, tmp_path):
 @pytest.mark.parametrize(
     ('name', 'marks'),
     [
-        ('traffic/test_unused.py', '[]'),
         ('test_unused.py', 'pytest.mark.slow'),
         ('test_unused.py', '[\n    pytest.mark.timeout(9),\n    pytest.mark.physics,\n]'),
     ],
@@ -193,38 +206,65 @@ def test_the_quick_tier_imports_no_file_of_slow_tests(run_tier, tmp_path, name, 
     assert run_tier('quick') == (0, QUICK)
 
 
-def test_a_smoke_test_runs_in_the_quick_tier_although_its_folder_is_slow(run_tier, tmp_path):
-    (tmp_path / 'tests/traffic').mkdir()
-    text = textwrap.dedent(MARKED_SAMPLE).format(mark='smoke', count=1)
-    (tmp_path / 'tests/traffic/test_marked.py').write_text(text)
-    assert run_tier('quick') == (0, sorted([*QUICK, 'marked_0']))
+def write_durations(folder, seconds):
+    rows = (f'{one}\ttest_marked.py::test_marked[{n}]\n' for n, one in enumerate(seconds))
+    (folder / 'tests/durations.tsv').write_text(''.join(rows))
 
 
-def test_listed_slow_tests_take_turns_unless_they_are_asked_for(run_tier, tmp_path):
-    def count(*arguments):
+@pytest.fixture
+def marked(run_tier, tmp_path):
+    """Runs a tier; returns the numbers of the marked tests that ran."""
+
+    def run(*arguments, turn=0):
         (tmp_path / 'ran').write_text('')
-        return sum(one.startswith('marked') for one in run_tier(*arguments)[1])
+        status, ran = run_tier(*arguments, MUSTER_TURN=str(turn))
+        assert status == 0, run_tier.output
+        return sorted(int(one[7:]) for one in ran if one.startswith('marked_'))
 
-    add_marked_tests(tmp_path, 'slow', 12)
-    with (tmp_path / 'tests/rotation.py').open('a') as file:
-        file.write("ONE_IN['test_marked.py'] = 4\n")
-    assert (count('slow'), count('slow', '-k', 'marked')) == (3, 12)
-    assert count('soak') == count('slow', '--no-rotation') == 12
+    return run
 
 
-def test_the_rotation_names_tests_that_exist(repository):
-    for prefix in (*rotation.ONE_IN, *(one for each in rotation.ONE_OF.values() for one in each)):
-        path, _, test = prefix.partition('[')[0].partition('::')
-        files = (one for one in (repository / 'tests').glob(f'{path}*') if one.suffix == '.py')
-        assert any(f'def {test}' in one.read_text() for one in files), prefix
+@pytest.mark.parametrize(('mark', 'quick'), [('background', [0, 3]), ('smoke', [0, 1, 2, 3])])
+def test_the_measured_duration_decides_the_tier(marked, tmp_path, mark, quick):
+    add_marked_tests(tmp_path, mark, 4)
+    write_durations(tmp_path, [0.1, 0.2, 0.9])
+    assert marked('quick') == quick
+    assert marked('slow') == sorted({0, 1, 2, 3} - {*quick})
 
 
-def test_a_sweep_runs_one_case_for_each_commit_and_all_in_the_soak_tier(run_tier, tmp_path):
-    def cases(tier, commit):
-        (tmp_path / 'ran').write_text('')
-        return run_tier(tier, '-k', 'marked', MUSTER_SLICE=commit)[1]
+@pytest.mark.parametrize('failing', ['marked_0', 'idle_True'])
+def test_both_runs_of_the_background_part_count(run_tier, tmp_path, failing):
+    add_marked_tests(tmp_path, 'background', 1)
+    write_durations(tmp_path, [0.5])
+    for folder in re.findall(r'"(src/muster/.+)",', (tmp_path / 'pyproject.toml').read_text()):
+        (tmp_path / folder).mkdir(parents=True, exist_ok=True)
+    assert run_tier('slow', failing=failing, is_whole=True) == (1, sorted([*SLOW, 'marked_0']))
+    assert (tmp_path / 'build/coverage/lengthy.json').exists()
 
+
+def test_long_tests_take_turns_unless_they_are_asked_for(marked, tmp_path):
+    add_marked_tests(tmp_path, 'background', 13)
+    write_durations(tmp_path, [*[9, 1] * 6, 0.9])
+    assert marked('slow', turn=1) == marked('slow', turn=7) == [2, 3, 12]
+    assert marked('slow', '-k', 'marked') == marked('slow', '--no-rotation') == list(range(13))
+    assert marked('soak', '-k', 'marked') == list(range(12))
+
+
+def test_a_sweep_of_seeds_runs_one_in_each_turn_and_all_in_the_soak_tier(marked, tmp_path):
     add_marked_tests(tmp_path, 'sweep', 50)
-    (first,), (again,), (other,) = (cases('quick', commit) for commit in 'aab')
-    assert first == again != other
-    assert len(cases('soak', 'a')) == 50
+    file = tmp_path / 'tests/test_marked.py'
+    file.write_text(file.read_text().replace('number', 'seed'))
+    assert [marked('quick', '-k', 'marked', turn=one) for one in (7, 58)] == [[7], [8]]
+    assert marked('soak', '-k', 'marked') == list(range(50))
+
+
+def test_a_measured_test_gets_a_row_with_its_shared_fixture(run_tier, tmp_path):
+    (tmp_path / 'tests/test_measured.py').write_text(textwrap.dedent(MEASURED_SAMPLE))
+    table = tmp_path / 'tests/durations.tsv'
+    rows = ('test_measured.py::test_short', 'test_measured.py::test_skipped', 'test_gone.py::test')
+    table.write_text(''.join(f'7.0\t{name}\n' for name in rows))
+    assert run_tier('all', '--record-durations', 'tests/test_measured.py')[0] == 0
+    found = durations.parse(table.read_text())
+    assert found.pop(rows[1]) == 7.0
+    assert list(found) == ['test_measured.py::test_shares[0]', 'test_measured.py::test_shares[1]']
+    assert min(found.values()) >= 0.3

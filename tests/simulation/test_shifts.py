@@ -34,7 +34,7 @@ def command(*arguments):
 
 
 def test_a_slice_of_the_seeds_keeps_every_invariant(breadth):
-    seeds = breadth([choose(range(4), 'shifts')], soak=range(sweep.FULL_SWEEP))
+    seeds = breadth([choose(range(4))], soak=range(sweep.FULL_SWEEP))
     result = sweep.run_shifts(seeds, None, 15.0)
     assert result.failure is None, (result.failure.seed, result.failure.violation)
     assert not result.missed

@@ -3,9 +3,9 @@
 
 """A pytest plugin that keeps only the tests that may take the credit for catching a mutant.
 
-Those are the quick tests and the stored shifts. A test in rotation does not count, because most
-commits do not run its case. Neither does a real team, which a busy computer could fail.
-`MUTANT_TESTS` may name a file that lists tests to run.
+Those are the quick and the lengthy tests, and the stored shifts. A test in rotation does not
+count, because most commits do not run its case. Neither does a real team, which a busy computer
+could fail. `MUTANT_TESTS` may name a file that lists tests to run.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 def _counts(item: pytest.Item) -> bool:
     marks = {mark.name for mark in item.iter_markers()}
-    if item.nodeid.startswith(STORED_SHIFT):
+    if 'lengthy' in marks or item.nodeid.startswith(STORED_SHIFT):
         marks.discard('slow')
     is_sweep = 'sweep' in marks or 'sweep' in getattr(item, 'fixturenames', ())
-    return not is_sweep and marks.isdisjoint({'slow', 'soak', 'team'})
+    return not is_sweep and marks.isdisjoint({'slow', 'soak', 'team', 'rotates'})
