@@ -9,17 +9,13 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import partial
 
 from muster.core.allocation.config import MotionProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.hierarchy.base.plan import UpperGroup
-from muster.core.ledger.commands import Command
-from muster.core.ledger.ledger import Ledger
 from muster.core.loads import capacity_of
-from muster.core.raft.timing import Timing
-from muster.core.types import WITNESS_REPORT, GroupId, Pose2D, RobotId, RobotProfile, TaskId
+from muster.core.types import WITNESS_REPORT, Pose2D, RobotId
 from muster.execution.skills import SkillFactory, SkillStep
 from muster.runtime.files.robots.handling import Handling, Mishaps
 from muster.runtime.files.vehicles.section import Vda5050Entry
@@ -35,15 +31,12 @@ from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import NODE_TIME_S, draw_clock
 from muster.simulation.faults import Fault
 from muster.simulation.no_body import NoBody
-from muster.simulation.referees.checker import bodies_of
 from muster.simulation.referees.checks import Checks
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.fairness import FairnessReferee
-from muster.simulation.referees.jobs import JobReferee
-from muster.simulation.run import TeamRun
+from muster.simulation.simulated_run import SimulatedRun
 from muster.simulation.sites import world_of
 from muster.simulation.vehicles.fleet import Fleet, VehicleSetup
-from muster.simulation.vehicles.referee import VehicleReferee
 
 SLOWNESS = (1.0, 1.0, 2.0, 4.0)
 
@@ -86,88 +79,45 @@ class GivenTeam:
     handling: Handling = field(default_factory=Handling)
 
 
-class GivenTeamRun(TeamRun):
+class GivenTeamRun(SimulatedRun):
     """Its run; the seed draws clocks, latencies, and the spread of durations.
 
     It ends at `seconds`, which the caller may move, or as soon as `is_over` says so.
     """
 
+    is_given = True
+
     def __init__(
         self, team: GivenTeam, seed: int, seconds: float, faults: Sequence[Fault] = ()
     ) -> None:
         self._team = team
-        self.fleet: Fleet | None = None
-        """Of a team with vehicles."""
         self.on_ended: Callable[[StartTask, SkillStep], None] = lambda start, last: None
         """Called with the last step of every attempt."""
         self.on_located: Callable[[RobotId], None] = lambda robot: None
-        self.worlds: dict[str, World] = {}
-        """The versions of the site that robots have read, by the hash of their file."""
         self.has_crew = False
         """People carry bodies off the floor, so none vanishes when its robot leaves the team."""
         self.is_over: Callable[[], bool] = lambda: False
         first = next(iter(team.configs.values()))
-        super().__init__(
-            seed,
-            len(team.configs),
-            seconds,
-            faults=faults,
-            squads=len({one.squad for one in first.founders.values()}),
-            has_operators=False,
-            has_zones=bool(first.zones),
-        )
+        self.squads = len({one.squad for one in first.founders.values()})
+        self.has_clients, self.pose_error_m = team.has_clients, team.pose_error_m
+        super().__init__(seed, seconds, first.founders, faults, bool(first.zones))
         self.injector.fleet = self.fleet
         self.radios, self.stop_vehicle = self.injector.radios, self.injector.stop_vehicle
         self._bounds_s = [referee.bound_s for referee in self.progress]
         self._limits_waits = not team.has_clients
         self.follow_calm(False)
-        self._mission_referee = JobReferee(self.shared, first.vehicles)
-        self.fairness = FairnessReferee(self.shared)
-        self.pose_error_m = team.pose_error_m
         self.checks = Checks(self)
+        self.fairness = self.checks.judge(FairnessReferee)
         if self.traffic.crowd is not None:
             people, crowd = self.checks.people, self.traffic.crowd
             people.encounters.exemptions = crowd.exemptions
             crowd.is_behind_person = lambda way: people.holds_up(way, self.terrain.people.values())
-        if team.has_clients:
-            self.checks.unchecked['I4 and I10'] = 'while a fault or an order may block the work'
-            self.shared.referee.on_stall = partial(self.checks.report, 'I4', '')
-            if self.traffic.crowd is not None:
-                self.traffic.crowd.on_stall = partial(self.checks.report, 'I10', '')
-        self.referee.on_began = self._began
-        self._check_commit, self.referee.on_committed = self.referee.on_committed, self._committed
-
-    def _committed(self, group: GroupId, command: Command | None, ledger: Ledger) -> None:
-        self._check_commit(group, command, ledger)
-        if group == self._top and self.fleet is not None:
-            self._vehicle_referee.committed(command, ledger)
-        self._mission_referee.committed(command, ledger)
-        if group == self._top:
-            self.checks.committed(ledger)
-
-    def proper_spot(self, robot: RobotId, task_id: TaskId, index: int) -> Pose2D:
-        """Return where a robot's step without a stop belongs."""
-        return self.checks.places.proper_spot(bodies_of(self)[robot], task_id, index)
-
-    def _began(self, robot: RobotId, start: StartTask) -> None:
-        self._mission_referee.began(robot, start)
-        self.fairness.began(robot, start)
-
-    @property
-    def node_time(self) -> float:
-        """[s] the team's time."""
-        return self.operators.team_now
 
     @property
     def leader(self) -> RobotId:
         """Of the whole team; empty when nobody leads."""
         up = (one for one in self.robots.values() if one.takes_part and one.has_radio)
         return next((one.name for one in up if one.host is not None and one.host.leads_team), '')
-
-    @property
-    def ledger(self) -> Ledger:
-        """The newest of the whole team."""
-        return self._newest()
 
     def limit_waits(self, is_on: bool) -> None:
         """Have I4 and I10 checked all the time, or only while the run is calm."""
@@ -193,9 +143,6 @@ class GivenTeamRun(TeamRun):
         for robot in self.robots.values():
             robot.slowness = rng.choice(SLOWNESS)
 
-    def _omissions(self) -> tuple[str, ...]:
-        return self.checks.omissions
-
     def _is_there(self, name: RobotId) -> bool:
         if self.has_crew or name not in self.robots:
             return True
@@ -210,14 +157,9 @@ class GivenTeamRun(TeamRun):
     def check_ledger(self) -> None:
         """Check that no task and no step of a mission has been lost so far."""
         if self.leader:  # without one, the robots that are up may all be behind
-            self.referee.check_at_end(self._newest(), may_be_open=True)
-            self._mission_referee.check_missions()
-            self.checks.deliveries.check()
+            self.checks.review(is_final=False)
 
-    def _choose_founders(self, robots: int) -> Mapping[RobotId, RobotProfile]:
-        return next(iter(self._team.configs.values())).founders
-
-    def _build(self, names: tuple[RobotId, ...], timing: Timing) -> None:
+    def _build(self, names: tuple[RobotId, ...]) -> None:
         rng = self._stream('team')
         self.groups = self._team.groups
         team, first = self._team, self._team.configs[names[0]]
@@ -271,7 +213,6 @@ class GivenTeamRun(TeamRun):
         assert section is not None and crowd is not None, 'vehicles need their section and a world'
         self.fleet = Fleet(self.shared, config, section, self._team.vehicles, self.terrain, crowd)
         self.fleet.has_leader = lambda: bool(self.leader)
-        self._vehicle_referee = VehicleReferee(self.shared, config, self.fleet)
 
 
 def _thriftier(stated: MotionProfile, truth: MotionProfile) -> MotionProfile:

@@ -36,8 +36,7 @@ class ProgressChecker(Checker):
         self.found: Counter[str] = Counter()
         self.notes: list[str] = []
         self.truth, checks = truth, truth.run.checks
-        checks.attach(self)
-        del checks.unchecked['I15'], checks.unchecked['I16']
+        checks.attach(self, 'I15', 'I16')
         if has_own_times:
             truth.omit('I15 and I16', 'because the team file changes the times of recovery')
         causes = Causes(truth)

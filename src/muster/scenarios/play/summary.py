@@ -40,10 +40,11 @@ from muster.invariants.separation import check_separation
 from muster.runtime.files.scenario_file import Sensors
 from muster.runtime.files.team_file import Coordination
 from muster.scenarios.play.requests import RequestLine, cancelled_by
+from muster.simulation.referees import table
 from muster.simulation.vehicles.vehicle import TOUCHED
 
 T = TypeVar('T')
-INVARIANTS = tuple(f'I{number}' for number in range(1, 23))
+INVARIANTS = tuple(row.name for row in table.INVARIANTS)
 SENSORS = Sensors(pose_error_m=0.01)
 """Those of the physics simulation."""
 NEWS_S = 1.0

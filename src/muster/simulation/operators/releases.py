@@ -26,6 +26,7 @@ from muster.core.rollout.plans import version_of
 from muster.core.rollout.stages import SILENCE_S
 from muster.core.types import Request, RobotId, StartRollout, SteerRollout
 from muster.simulation.operators.workload import Operators
+from muster.simulation.referees.judge import Judge
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 LADDER = 'grasp'
@@ -35,7 +36,7 @@ FAILS_IN = (None, None, 'shadow', 'act')
 """The mode in which a version fails; drawn for each."""
 
 
-class ReleaseManager:
+class ReleaseManager(Judge):
     """Starts one roll-out after the other, as long as the operators ask for work."""
 
     def __init__(self, shared: Surroundings, operators: Operators) -> None:
@@ -57,8 +58,8 @@ class ReleaseManager:
         members = (one for one in self._models.values() if one.robot.takes_part)
         return rollout.stage.is_final and all(one.version == wanted for one in members)
 
-    def check_at_end(self) -> None:
-        if not self.is_finished:
+    def review(self, ledger: Ledger, is_final: bool) -> None:
+        if is_final and not self.is_finished:
             runs = {name: one.version for name, one in self._models.items()}
             text = f'the robots run {runs} after {self._shared.newest().rollouts}'
             self._shared.referee.fail('I13', text)

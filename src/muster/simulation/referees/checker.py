@@ -1,23 +1,26 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The facts that a run gives to each checker of `muster.simulation.referees.checks`."""
+"""The parts of a run that a judge may look at, and the base of those that watch bodies."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from typing import Protocol
 
-from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Pose2D, Request, RobotId, Stop, TaskId
+from muster.core.types import GroupId, Pose2D, RobotId, Stop, TaskId
 from muster.execution.skills import SkillStep
 from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.referees.judge import Judge
 from muster.simulation.referees.links import TrueLinks
+from muster.simulation.referees.referee import Referee
+from muster.simulation.referees.traffic import TrafficReferee
 from muster.simulation.robot import SimulatedRobot, Surroundings
+from muster.simulation.vehicles.fleet import Fleet
 
 Report = Callable[[str, str], None]
 """Takes the robot, task or station that a violation concerns, and its description."""
@@ -33,6 +36,19 @@ class Run(Protocol):
     links: TrueLinks
     pose_error_m: float
     worlds: dict[str, World]
+    referee: Referee
+    traffic: TrafficReferee
+    top: GroupId
+    """The group that has the ledger of the whole team."""
+    is_given: bool
+    has_clients: bool
+    has_zones: bool
+    schedule_s: float | None
+    fleet: Fleet | None
+
+    @property
+    def releases(self) -> Judge | None:
+        """The operator who starts roll-outs in a drawn run, and judges them."""
 
     @property
     def node_time(self) -> float:
@@ -46,27 +62,12 @@ class Run(Protocol):
         """Return where a robot's step without a stop belongs."""
 
 
-class Checker:
-    """Checks one invariant. A subclass overrides the methods for the facts that it needs."""
+class Checker(Judge):
+    """A judge that reads the true state of the bodies, and reports what it finds."""
 
     def __init__(self, run: Run, report: Report) -> None:
         self._run, self._report = run, report
         self._bodies = bodies_of(run)
-
-    def skill_stepped(self, body: KinematicBody, work: StartTask, step: SkillStep) -> None:
-        """A skill has run for one period, and has returned this step."""
-
-    def work_ended(self, body: KinematicBody, work: StartTask, last: SkillStep) -> None:
-        """A body has ended a task, a step of a mission, or an errand."""
-
-    def committed(self, ledger: Ledger) -> None:
-        """The ledger of the whole team has taken a decision."""
-
-    def requested(self, request: Request) -> None:
-        """A person or a program has sent a request, perhaps not for the first time."""
-
-    def stop_sent(self, robots: Sequence[RobotId], is_stopped: bool) -> None:
-        """An operator has sent an emergency stop or its release. Naming no robot means all."""
 
 
 def bodies_of(run: Run) -> dict[RobotId, KinematicBody]:

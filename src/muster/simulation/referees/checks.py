@@ -1,77 +1,92 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The table of checkers that every run of a configured team gets.
+"""Builds the judges of one run from the table of invariants, and passes the facts to them.
 
-These checkers are newer than some users' tests and scenarios. A violation therefore ends only a
-strict run. Any other run goes on, and keeps it as a warning.
-
-A run leaves out these invariants.
-
-- I7, I12, I13: Always.
-- I4, I10: In a run with a client, until 120 s after the last fault or order. A client may close
-  the only lane, so give each wait a timeout.
-- I15: With a custom cost or another allocator, which may hold tasks back.
-- I16: For the progress and the waits of your own skills, the stock of stations, and some alerts,
-  such as `cost_failed`.
-- I15, I16: For waiting tasks behind the oldest 16, and if the team file sets `progress`, except in
-  a shift.
-- I22: Unless the team file has `people`. The separation of an area, once the site has changed.
+Some judges are newer than users' tests and scenarios. What they find through `report` therefore
+ends only a strict run. Any other run goes on, and keeps it as a warning.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Sequence
 from functools import partial
+from typing import TypeVar
 
+from muster.core.coordinator.base.effects import StartTask
+from muster.core.ledger.commands import Command
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Request, RobotId
+from muster.core.types import GroupId, Request, RobotId
 from muster.execution.skills import SkillStep
 from muster.simulation.bodies.kinematic import KinematicBody
-from muster.simulation.referees.checker import Checker, Report, Run, bodies_of
+from muster.simulation.referees.checker import Run, bodies_of
 from muster.simulation.referees.deliveries import DeliveryChecker
-from muster.simulation.referees.machines import MachineChecker
+from muster.simulation.referees.judge import Judge
 from muster.simulation.referees.people import PeopleChecker
 from muster.simulation.referees.places import PlaceChecker
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.referees.rules import RuleChecker
-from muster.simulation.referees.stops import StopChecker
+from muster.simulation.referees.table import FURTHER_RULES, INVARIANTS, Build, Invariant
 
 STRICT_VARIABLE = 'MUSTER_STRICT'
 """With the value 1, this environment variable makes runs strict."""
-CHECKERS: Mapping[str, Callable[[Run, Report], Checker]] = {
-    'I17': DeliveryChecker,
-    'I19': StopChecker,
-    'I20': PlaceChecker,
-    'I21': MachineChecker,
-    'I22': PeopleChecker,
-    'rules': RuleChecker,
-}
+
+Kind = TypeVar('Kind', bound=Judge)
 
 
 class Checks:
-    """Passes the facts of one run to its checkers, and collects what they find."""
+    """Passes the facts of one run to its judges, and collects what they find."""
 
     def __init__(self, run: Run) -> None:
         self.is_strict = os.environ.get(STRICT_VARIABLE) == '1'
-        self.unchecked = dict.fromkeys(('I7', 'I12', 'I13', 'I15', 'I16'), '')
-        """By invariant, the part that is not checked. Whoever attaches a checker corrects it."""
+        self.unchecked = {
+            row.name: part for row in INVARIANTS if (part := _left_out(row, run)) is not None
+        }
+        """By invariant, the part that is not checked; empty for all of it."""
         self._run = run
         self._found: dict[tuple[str, str], str] = {}
-        self._checkers = [
-            build(run, partial(self.report, name)) for name, build in CHECKERS.items()
-        ]
-        self.deliveries = next(x for x in self._checkers if isinstance(x, DeliveryChecker))
-        self.places = next(one for one in self._checkers if isinstance(one, PlaceChecker))
-        self.rules = next(one for one in self._checkers if isinstance(one, RuleChecker))
-        self.people = next(one for one in self._checkers if isinstance(one, PeopleChecker))
-        if self.people.config is None:
-            self.unchecked['I22'] = ''
+        self._judges: list[Judge] = []
+        self._step_judges: list[Judge] = []
+        """The few judges that need every step of a skill, which is the most frequent fact."""
+        built: set[Build] = set()
+        for row in (*INVARIANTS, *FURTHER_RULES):
+            if row.judge is not None and row.judge not in built and _concerns(row, run):
+                built.add(row.judge)
+                if judge := row.judge(run, partial(self.report, row.name)):
+                    self.attach(judge)
+        self._subscribe(run)
+
+    def _subscribe(self, run: Run) -> None:
+        run.referee.on_began, run.referee.on_committed = self._began, self._agreed
         run.shared.on_request = self._requested
         for body in bodies_of(run).values():
             body.watch.on_step = partial(self._skill_stepped, body)
             body.watch.on_end = partial(self._work_ended, body)
+        if run.has_clients:  # A client's order may be the cause, so a stall only warns.
+            run.referee.on_stall = partial(self.report, 'I4', '')
+            if run.traffic.crowd is not None:
+                run.traffic.crowd.on_stall = partial(self.report, 'I10', '')
+
+    def judge(self, kind: type[Kind]) -> Kind:
+        """Return the run's judge of a class."""
+        return next(one for one in self._judges if isinstance(one, kind))
+
+    @property
+    def deliveries(self) -> DeliveryChecker:
+        return self.judge(DeliveryChecker)
+
+    @property
+    def places(self) -> PlaceChecker:
+        return self.judge(PlaceChecker)
+
+    @property
+    def rules(self) -> RuleChecker:
+        return self.judge(RuleChecker)
+
+    @property
+    def people(self) -> PeopleChecker:
+        return self.judge(PeopleChecker)
 
     @property
     def warnings(self) -> tuple[str, ...]:
@@ -80,12 +95,21 @@ class Checks:
 
     @property
     def omissions(self) -> tuple[str, ...]:
-        """What this run does not check, in words."""
-        return tuple(f'{name} {part}'.strip() for name, part in self.unchecked.items())
+        """What this run does not check, in words. Invariants with the same gap share an entry."""
+        names: dict[str, list[str]] = {}
+        for name, part in self.unchecked.items():
+            if part:
+                names.setdefault(part, []).append(name)
+        whole = (name for name, part in self.unchecked.items() if not part)
+        return *whole, *(f'{" and ".join(some)} {part}' for part, some in names.items())
 
-    def attach(self, checker: Checker) -> None:
-        """Add a checker that needs more than the run has, such as the view of a client."""
-        self._checkers.append(checker)
+    def attach(self, judge: Judge, *invariants: str) -> None:
+        """Add a judge, and name the rows of the table that have none without it."""
+        self._judges.append(judge)
+        if type(judge).skill_stepped is not Judge.skill_stepped:
+            self._step_judges.append(judge)
+        for name in invariants:
+            del self.unchecked[name]
 
     def report(self, invariant: str, subject: str, text: str) -> None:
         """Raise a violation if the run is strict, or else keep it."""
@@ -96,24 +120,43 @@ class Checks:
             self._found[invariant, subject] = str(error)
             self._run.shared.note(f'warning: {error}')
 
-    def committed(self, ledger: Ledger) -> None:
-        for checker in self._checkers:
-            checker.committed(ledger)
+    def review(self, is_final: bool) -> None:
+        """Judge the newest ledger. Unless the run has come to its end, tasks may be open."""
+        for judge in self._judges:
+            judge.review(self._run.ledger, is_final)
 
     def stop_sent(self, robots: Sequence[RobotId], is_stopped: bool) -> None:
-        for checker in self._checkers:
-            checker.stop_sent(robots, is_stopped)
+        for judge in self._judges:
+            judge.stop_sent(robots, is_stopped)
+
+    def _began(self, robot: RobotId, start: StartTask) -> None:
+        for judge in self._judges:
+            judge.began(robot, start)
+
+    def _agreed(self, group: GroupId, command: Command | None, ledger: Ledger) -> None:
+        for judge in self._judges:
+            judge.agreed(group, command, ledger)
+            if group == self._run.top:
+                judge.decided(command, ledger)
 
     def _requested(self, request: Request) -> None:
-        for checker in self._checkers:
-            checker.requested(request)
+        for judge in self._judges:
+            judge.requested(request)
 
     def _skill_stepped(self, body: KinematicBody, step: SkillStep) -> None:
         if (work := body.work) is not None:
-            for checker in self._checkers:
-                checker.skill_stepped(body, work, step)
+            for judge in self._step_judges:
+                judge.skill_stepped(body, work, step)
 
     def _work_ended(self, body: KinematicBody, last: SkillStep) -> None:
         if (work := body.work) is not None:
-            for checker in self._checkers:
-                checker.work_ended(body, work, last)
+            for judge in self._judges:
+                judge.work_ended(body, work, last)
+
+
+def _concerns(row: Invariant, run: Run) -> bool:
+    return run.is_given or not row.needs_given_team
+
+
+def _left_out(row: Invariant, run: Run) -> str | None:
+    return row.left_out(run) if row.judge is not None and _concerns(row, run) else ''

@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import StartTask
+from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.loads import CARRY, DROP, HANDLING, LIES_AT_M, PICK, delivered_by
 from muster.core.missions import CLEANUP_OF
@@ -86,6 +87,9 @@ class DeliveryChecker(Checker):
         if spec.kind != PICK:
             faults = self._faults(task, spec.first_step, stops[-1])
             seen.faults[spec.first_step] = '; '.join(faults)
+
+    def review(self, ledger: Ledger, is_final: bool) -> None:
+        self.check()
 
     def check(self) -> None:
         """Judge the tasks that have ended."""

@@ -21,11 +21,12 @@ from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.task import Task
 from muster.core.queues import PROMOTED
 from muster.core.types import RobotId, TaskId, TaskSpec
+from muster.simulation.referees.judge import Judge
 from muster.simulation.referees.progress import has_ample_charge, has_route, is_equipped
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 
-class FairnessReferee:
+class FairnessReferee(Judge):
     """Counts how often each robot passes each old task."""
 
     def __init__(self, shared: Surroundings) -> None:

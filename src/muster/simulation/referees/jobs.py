@@ -15,14 +15,19 @@ from muster.core.ledger.commands import Command, ConfirmTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.schedules import OCCURRENCE
 from muster.core.missions import GO_TO, restart_point
-from muster.core.types import RobotId, Step, TaskId, TaskState
+from muster.core.types import GroupId, RobotId, Step, TaskId, TaskState
+from muster.simulation.referees.judge import Judge
 from muster.simulation.robot import Surroundings
 
 
-class JobReferee:
+class JobReferee(Judge):
     """Judges by what bodies begin, not by what the ledger says of it."""
 
-    def __init__(self, shared: Surroundings, vehicles: Container[RobotId] = ()) -> None:
+    def __init__(
+        self, shared: Surroundings, vehicles: Container[RobotId] = (), every_s: float | None = None
+    ) -> None:
+        self._every_s = every_s
+        """The interval of the team's only schedule, if that is known."""
         self._vehicles = vehicles
         """Their steps are judged by the referee of vehicles."""
         self._newest, self._bites, self._fail = shared.newest, shared.bites, shared.referee.fail
@@ -31,7 +36,7 @@ class JobReferee:
         self._once: set[tuple[TaskId, int]] = set()
         """The `once` steps that a body has begun, and that nobody has asked to have repeated."""
 
-    def committed(self, command: Command | None, ledger: Ledger) -> None:
+    def agreed(self, group: GroupId, command: Command | None, ledger: Ledger) -> None:
         """Take note of a person's decision that a step is to run again, unless it is refused."""
         if isinstance(command, ConfirmTask) and command.outcome == 'repeat':
             answer = ledger.requests.get(command.request_id)
@@ -89,9 +94,12 @@ class JobReferee:
                 if any(one.is_skill and not one.status for one in steps[last + 1 :]):
                     self._fail('I11', f'{task.id} is done after step {last} of {len(steps)}')
 
-    def check_at_end(self, every_s: float) -> None:
-        """Judge the missions that are done, and the tasks of a schedule with this interval."""
+    def review(self, ledger: Ledger, is_final: bool) -> None:
         self.check_missions()
+        if self._every_s is not None:
+            self._check_occurrences(self._every_s)
+
+    def _check_occurrences(self, every_s: float) -> None:
         tasks = self._newest().tasks.values()
         made = [task for task in tasks if OCCURRENCE in task.spec.labels]
         self._bites['occurrences'] += len(made)

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from muster.core.coordinator.base.effects import StartTask
+from muster.core.ledger.commands import Command
 from muster.core.ledger.ledger import Ledger
 from muster.core.loads import HANDLING
 from muster.core.stations import StationCommand
@@ -33,7 +34,10 @@ class MachineChecker(Checker):
         self._running: set[str] = set()
         """The stations whose command has reached the machine, with no word of its end."""
 
-    def committed(self, ledger: Ledger) -> None:
+    def decided(self, command: Command | None, ledger: Ledger) -> None:
+        self._follow_commands(ledger)
+
+    def _follow_commands(self, ledger: Ledger) -> None:
         for name, station in ledger.stations.items():
             if (command := station.command) is None:
                 continue

@@ -33,6 +33,7 @@ from muster.invariants.nothing_lost import loss_of
 from muster.invariants.single_execution import Execution, SingleExecution
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.agreement import Agreement
+from muster.simulation.referees.judge import Judge
 
 DIGEST_EVERY, LONG_LOG = 16, 4096
 """Ledgers are compared whenever this many more entries have been applied. That interval grows
@@ -66,7 +67,7 @@ class _Group:
     """Each robot's state in Raft then: while that stays, there is nothing new to judge."""
 
 
-class Referee:
+class Referee(Judge):
     """Judges one run."""
 
     def __init__(self, agenda: Agenda) -> None:
@@ -197,6 +198,9 @@ class Referee:
     def acknowledged(self) -> list[Response]:
         """Answers that promise a task."""
         return [one for one in self._intake.answers.values() if one.accepted and one.task_id]
+
+    def review(self, ledger: Ledger, is_final: bool) -> None:
+        self.check_at_end(ledger, may_be_open=not is_final)
 
     def check_at_end(self, ledger: Ledger, may_be_open: bool = False) -> None:
         """I2: every task that was ever acknowledged is there, and has come to an end, unless a

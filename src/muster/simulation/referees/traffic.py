@@ -23,6 +23,7 @@ from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, TaskSpec
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.crowd import Crowd
+from muster.simulation.referees.judge import Judge
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.referees.route_referee import RouteReferee
 
@@ -35,7 +36,7 @@ TOOLED = {
 """What kinds of tasks take in runs with zones."""
 
 
-class TrafficReferee:
+class TrafficReferee(Judge):
     """Judges one run. Robots that stand in a zone without having it are told apart from those that
     walk in it: they were started there, or have lost it.
 
@@ -129,7 +130,7 @@ class TrafficReferee:
 
     # Called by the run
 
-    def committed(self, group: GroupId, command: Command | None, ledger: Ledger) -> None:
+    def agreed(self, group: GroupId, command: Command | None, ledger: Ledger) -> None:
         """An entry has been agreed on."""
         for robot, hold in command.holds.items() if isinstance(command, SetFloor) else ():
             self._recorded[robot] = max(hold.number, self._recorded.get(robot, 0))

@@ -38,6 +38,7 @@ from muster.core.vehicles.messages import (
 )
 from muster.core.vehicles.work import CARRY
 from muster.invariants.separation import TOUCH_M
+from muster.simulation.referees.judge import Judge
 from muster.simulation.robot import Surroundings
 from muster.simulation.vehicles.fleet import Fleet
 
@@ -64,7 +65,7 @@ class _Seen:
     """The task of its last pick, unless that has been done."""
 
 
-class VehicleReferee:
+class VehicleReferee(Judge):
     """Judges by what vehicles truly do, and by what the ledger has committed."""
 
     def __init__(self, shared: Surroundings, config: CoordinatorConfig, fleet: Fleet) -> None:
@@ -78,7 +79,7 @@ class VehicleReferee:
         fleet.links.on_published = self._published
         fleet.on_order, fleet.on_action = self._ordered, self._acted
 
-    def committed(self, command: Command | None, ledger: Ledger) -> None:
+    def decided(self, command: Command | None, ledger: Ledger) -> None:
         """The team has agreed on an entry."""
         if isinstance(command, ClearFloor) and command.robot in self._seen:
             self._forget_attempt(command.robot, ledger)
