@@ -4,9 +4,9 @@
 """muster: coordination for teams of humanoid robots, with no server and no single point of
 failure.
 
-Imports point one way: cli | testing > scenarios | doctor | rmf_adapter > dashboard > api >
-client > ros | simulation > skills | sites > execution | models > runtime > invariants | open_rmf >
-core. Nothing here imports `muster_sim`.
+Imports point one way: cli | testing > scenarios | doctor | rmf_adapter | equipment > dashboard >
+api > client > ros | simulation > skills | sites > vda5050 > execution | models > runtime >
+invariants | open_rmf > core. Nothing here imports `muster_sim`.
 """
 
 import os
