@@ -15,7 +15,9 @@ MAP = SAMPLES / 'rooms.yaml'
 ROUTE_GRAPH = SAMPLES / 'rooms.geojson'
 LIF = SAMPLES / 'plant.lif.json'
 PLANT_MODEL = SAMPLES / 'plant.xml'
-EVERY_FORMAT = (BUILDING, NAV_GRAPH, MAP, ROUTE_GRAPH, LIF, PLANT_MODEL)
+SITE_FILE = SAMPLES / 'clinic.site.json'
+LIF_2 = SAMPLES / 'plant_2.lif.json'
+EVERY_FORMAT = (BUILDING, NAV_GRAPH, MAP, ROUTE_GRAPH, LIF, PLANT_MODEL, SITE_FILE, LIF_2)
 
 
 def edited(sample: Path, folder: Path, *replacements: tuple[str, str]) -> Path:

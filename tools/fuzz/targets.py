@@ -386,9 +386,11 @@ TARGETS = (
     Target('world_file', file(world, 'one.yaml'), (MusterError,), shipped('worlds'), YAML),
     site('rmf_building', 'tower.building.yaml', YAML),
     site('rmf_graph', 'tower_graph.yaml', YAML),
+    site('rmf_site', 'clinic.site.json', JSON),
     site('nav2_map', 'rooms.yaml', YAML),
     site('nav2_route', 'rooms.geojson', JSON),
     site('lif', 'plant.lif.json', JSON),
+    site('lif_2', 'plant_2.lif.json', JSON),
     site('opentcs', 'plant.xml', None),
     Target(
         'map_image',

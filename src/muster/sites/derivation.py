@@ -56,6 +56,17 @@ ALONGSIDE = 1.05
 """Two lanes run alongside a third when together they are at most so many times as long."""
 
 
+class CutOffError(ConfigurationError):
+    """No way leads to some places from the others."""
+
+    def __init__(self, places: list[str], cause: str) -> None:
+        super().__init__(f'places {listed(places)}: {cause}')
+        self.places, self.cause = places, cause
+
+    def __reduce__(self) -> tuple[object, ...]:
+        return type(self), (self.places, self.cause)
+
+
 def derive_roadmap(world: World, left_out: list[str] | None = None) -> World:
     """The world with lanes between its places, and with waypoints spread over the free space.
 
@@ -182,9 +193,7 @@ def _main_area(
     if lost := [name for name, area in zip(given, areas, strict=False) if area != main]:
         first = given[int((areas == main).argmax())]
         remedy = '; '.join(_too_narrow(space)[:3]) or f'make an opening of {DOORWAY_M:.2f} m'
-        raise ConfigurationError(
-            f'places {listed(lost)}: no way leads there from {first}; {remedy}'
-        )
+        raise CutOffError(lost, f'no way leads there from {first}; {remedy}')
     others = np.delete(sizes, main) * (BLOCK * FINE_M) ** 2
     if (others >= 1.0).any():
         left_out.append(

@@ -136,6 +136,11 @@ def read_document(path: Path) -> Element | XmlElement:
     if text.lstrip().startswith('<'):
         expanded = _expanded(data, path)
         return _xml(text.lstrip() if expanded is data else expanded)
+    if re.match(r'\s*\(\s*format_version\s*:', text):
+        raise ConfigurationError(
+            "is in the RON format of early versions of RMF's site editor; have that editor save "
+            'it as a .site.json file, or export a navigation graph'
+        )
     is_named_json = path.suffix.lower() in ('.json', '.geojson')
     if text.strip() and (is_named_json or text.lstrip().startswith(('{', '['))):
         try:

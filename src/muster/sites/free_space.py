@@ -35,6 +35,18 @@ TILE = 240
 """Measured points along each side of the tiles that are measured at once."""
 
 
+def require_derivable(bounds: tuple[float, float, float, float]) -> Array:
+    """Return the extent [m] of the grid over a floor; ConfigurationError if it is too large."""
+    corner = np.floor(np.array(bounds[:2]) / FINE_M) * FINE_M
+    extent = np.maximum(np.array(bounds[2:]) - corner, 1.0)
+    if not extent.prod() <= MAX_AREA_M2:
+        raise ConfigurationError(
+            f'bounds: the floor is {extent[0]:.0f} m by {extent[1]:.0f} m, but a roadmap is '
+            f'derived for at most {MAX_AREA_M2:,.0f} square metres; check its scale'
+        )
+    return np.asarray(extent)
+
+
 class FreeSpace:
     """Nodes with room for a robot, and edges between neighbours that see each other.
 
@@ -47,12 +59,7 @@ class FreeSpace:
     ) -> None:
         self._floor = floor
         self._corner = np.floor(np.array(bounds[:2]) / FINE_M) * FINE_M
-        extent = np.maximum(np.array(bounds[2:]) - self._corner, 1.0)
-        if not extent.prod() <= MAX_AREA_M2:
-            raise ConfigurationError(
-                f'bounds: the floor is {extent[0]:.0f} m by {extent[1]:.0f} m, but a roadmap is '
-                f'derived for at most {MAX_AREA_M2:,.0f} square metres; check its scale'
-            )
+        extent = require_derivable(bounds)
         self._fine = self._measure(np.ceil(extent / FINE_M / BLOCK).astype(int) * BLOCK)
         cells, room = _roomiest(self._fine)
         is_node = room >= LEAST_M

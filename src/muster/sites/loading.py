@@ -23,6 +23,7 @@ from muster.sites.formats import (
     opentcs,
     rmf_building,
     rmf_graph,
+    rmf_site,
     sdf_world,
 )
 from muster.sites.formats.nav2_masks import read_masks
@@ -40,6 +41,7 @@ FLAGS = {
     'speed_filter': '--speed-filter',
     'inside': '--inside',
     'skip_missing': '--skip-missing',
+    'doorways': '--doorway',
 }
 """The command line's name for each import option."""
 MASKS = ('keepout_mask', 'speed_mask', 'speed_filter')
@@ -108,19 +110,21 @@ def _importer_for(document: Element | XmlElement) -> Importer:
     elif isinstance(fields := document.value, dict):
         if fields.keys() & {'places', 'bounds'}:
             return Importer(WORLD_FORMAT, None)
+        if rmf_site.is_site_file(document):
+            return Importer(rmf_site.FORMAT, rmf_site.read_site_file, ('graph',))
         if 'levels' in fields and rmf_graph.is_graph(document):
             return Importer(rmf_graph.FORMAT, rmf_graph.read_graph, ('keep_offset',))
         if 'levels' in fields:
             options = ('graph', 'keep_offset')
             return Importer(rmf_building.FORMAT, rmf_building.read_building, options)
         if fields.keys() & {'image', 'resolution'}:
-            return Importer(nav2_map.FORMAT, _read_map, MASKS)
+            return Importer(nav2_map.FORMAT, _read_map, ('doorways', *MASKS))
         if 'features' in fields:
-            return Importer(nav2_route.FORMAT, _read_route_graph, ('map_file', *MASKS))
-        if fields.keys() & {'layouts', 'metaInformation'}:
+            return Importer(nav2_route.FORMAT, _read_route_graph, ('map_file', 'doorways', *MASKS))
+        if fields.keys() & {'layouts', 'origins', 'metaInformation'}:
             return Importer(lif.FORMAT, lif.read_lif, ('vehicle_type', 'restrict_types'))
     raise ConfigurationError(
-        'is in no known format; give an Open-RMF building map or navigation graph, a Nav2 map '
-        'YAML or route graph, a LIF layout, an openTCS plant model, an SDF world, or a muster '
-        'world'
+        'is in no known format; give an Open-RMF building map, site file or navigation graph, a '
+        'Nav2 map YAML or route graph, a LIF layout, an openTCS plant model, an SDF world, or a '
+        'muster world'
     )

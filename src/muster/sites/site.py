@@ -17,7 +17,7 @@ class ImportOptions:
     """Choices that a file leaves open. Each applies to some formats only."""
 
     graph: int | None = None
-    """RMF building map: the navigation graph. By default, all graphs that are connected."""
+    """RMF building map or site file: the navigation graph. By default, they are merged."""
     keep_offset: bool = False
     """Georeferenced RMF files: keep projected coordinates instead of subtracting the offset."""
     map_file: Path | None = None
@@ -36,6 +36,8 @@ class ImportOptions:
     """SDF world: [m] a point of the area that gets the roadmap."""
     skip_missing: bool = False
     """SDF world: leave out models and meshes that are not found, and list them."""
+    doorways: tuple[tuple[float, float, float], ...] = ()
+    """Nav2 map or route graph: [m] x, y and true width of doorways that the map narrows."""
 
 
 @dataclass(frozen=True)

@@ -139,6 +139,7 @@ def _lanes(world: World, floor: Floor) -> Iterator[Finding]:
         (a, b) for a, b in world.lanes if world.level_of(world.places[a].level) == floor.level
     ]
     lines = [(_point(world, a), _point(world, b)) for a, b in lanes]
+    stated = ', state its true width with `muster import --doorway`' if world.maps else ''
     for index, tight in bottlenecks(floor, lines):
         lane = f'lane {lanes[index][0]} - {lanes[index][1]}:'
         if tight.obstacle == EDGE and tight.room_m >= 0:
@@ -153,7 +154,7 @@ def _lanes(world: World, floor: Floor) -> Iterator[Finding]:
                 Severity.ERROR,
                 'narrow_opening',
                 f'{lane} the opening at ({x:.2f}, {y:.2f}) is {width:.2f} m wide, but a robot '
-                f'needs {2 * BODY_M:g} m; widen it, or remove the lane',
+                f'needs {2 * BODY_M:g} m; widen it{stated}, or remove the lane',
             )
         else:
             yield Finding(Severity.WARNING, 'lane_cramped', f'{lane} it {tight}; move the lane')

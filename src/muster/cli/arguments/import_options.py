@@ -20,7 +20,7 @@ OPTIONS = (
         '--graph',
         type=click.IntRange(0),
         metavar='INDEX',
-        help='RMF building map: the navigation graph.  [default: all that are connected]',
+        help='RMF building map or site file: the navigation graph.  [default: all, merged]',
     ),
     click.option(
         '--keep-offset',
@@ -59,6 +59,14 @@ OPTIONS = (
         type=(int, float, float),
         metavar='TYPE BASE MULTIPLIER',
         help='The parameters of that filter, such as 1 100 -1. Type 1 is percent, 2 is m/s.',
+    ),
+    click.option(
+        '--doorway',
+        'doorways',
+        type=(float, float, float),
+        multiple=True,
+        metavar='X Y WIDTH',
+        help='Nav2 map or route graph: the true width [m] of a doorway that the map narrows.',
     ),
     click.option(
         '--inside',

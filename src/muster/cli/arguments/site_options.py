@@ -20,7 +20,7 @@ from muster.runtime.files.path_option import UserPath
 
 IMPORT_OPTIONS = (
     *('graph', 'keep_offset', 'map_file', 'vehicle_type', 'restrict_types'),
-    *('keepout_mask', 'speed_mask', 'speed_filter', 'inside', 'skip_missing'),
+    *('keepout_mask', 'speed_mask', 'speed_filter', 'inside', 'skip_missing', 'doorways'),
 )
 OPTIONS = (
     click.option(

@@ -32,8 +32,8 @@ def import_(
 ) -> None:
     """Turn a site map into a world file.
 
-    FILE is an Open-RMF building map or navigation graph, a Nav2 map YAML or route graph, a LIF
-    layout, an openTCS plant model or an SDF world; the format is detected.
+    FILE is an Open-RMF building map, site file or navigation graph, a Nav2 map YAML or route
+    graph, a LIF layout, an openTCS plant model or an SDF world; the format is detected.
     Coordinates stay in the frame that
     the robots localise in. The command prints what it found and what it left out, and writes
     nothing if the file cannot be imported.

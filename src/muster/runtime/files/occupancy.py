@@ -63,7 +63,11 @@ def decode_map(grid: OccupancyMap) -> Cells:
         cells = image.width * image.height
         if cells <= MAX_CELLS:
             return np.asarray(image.convert('L'))[::-1]
-    except (OSError, ValueError, SyntaxError, Image.DecompressionBombError) as error:
+    except Image.DecompressionBombError:  # Pillow's own limit is above ours.
+        raise ConfigurationError(
+            f'{where} has more than the limit of {MAX_CELLS:,} cells; use a coarser resolution'
+        ) from None
+    except (OSError, ValueError, SyntaxError) as error:
         raise ConfigurationError(
             f'{where} is not a complete PNG image in base64; import the map again'
         ) from error

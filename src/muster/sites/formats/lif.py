@@ -6,6 +6,9 @@
 Nodes keep their ids as names. Edges are directed; a curved one is followed through waypoints, and
 edges between levels become lifts. The world's `layout` keeps the ids that vehicles know.
 
+Versions 1 and 2 are read, and the drafts between them, so a field may have any of its names.
+Version 2 names a type by its manufacturer and series, which are joined by a dot here.
+
 With `--restrict-types`, a lane that is only for the type `walker` requires the capability
 `walker`, and one for two of several types requires `truck_or_walker`. The report lists these
 capabilities.
@@ -37,20 +40,28 @@ CURVE_TOLERANCE_M = 0.1
 """[m] by which lanes may deviate from a trajectory."""
 CURVE_SAMPLES = 129
 MAX_DEGREE = 20
-NODE_TYPES, EDGE_TYPES = 'vehicleTypeNodeProperties', 'vehicleTypeEdgeProperties'
+NODE_TYPES = ('mobileRobotTypeNodeProperties', 'vehicleTypeNodeProperties')
+EDGE_TYPES = ('mobileRobotTypeEdgeProperties', 'vehicleTypeEdgeProperties')
+SPEED = ('maximumSpeed', 'maxSpeed')
+ACTIONS = ('requiredActions', 'feasibleActions', 'actions')
+HEIGHTS = ('minimumLoadHandlingDeviceHeight', 'maximumMobileRobotHeight', 'minHeight', 'maxHeight')
+ORIENTATIONS = ('mobileRobotOrientations', 'vehicleOrientations', 'vehicleOrientation')
 
 
 def read_lif(document: Element, path: Path, options: ImportOptions) -> Site:
     """The site of all layouts in a file."""
-    draft = Draft(document['metaInformation']['projectIdentification'].text(path.stem))
-    layouts = document['layouts'].entries()
+    about = document['metaInformation']
+    draft = Draft(_field(about, ('projectIdentification', 'lifId')).text(path.stem))
+    origins = document['origins'].entries() or [document]
+    layouts = [layout for origin in origins for layout in origin['layouts'].entries()]
+    _check_version(draft, about['lifVersion'], has_layouts=bool(layouts))
     nodes = [(layout, node) for layout in layouts for node in layout['nodes'].entries()]
     edges = [edge for layout in layouts for edge in layout['edges'].entries()]
     wanted = options.vehicle_type
     if wanted or not options.restrict_types:
         _report_types(draft, edges, wanted)
     restricted = _restrictions(draft, edges) if options.restrict_types and not wanted else {}
-    levels = _levels(nodes)
+    levels = _apart_by_origin(draft, origins, _levels(nodes))
     add_levels(draft, filter(None, levels))
     for (_, node), level in zip(nodes, levels, strict=True):
         _add_node(draft, node, level, wanted)
@@ -59,22 +70,74 @@ def read_lif(document: Element, path: Path, options: ImportOptions) -> Site:
         for station in layout['stations'].entries():
             _add_station(draft, station)
     lifts_from_arcs(draft)
-    of_edges = [one for edge in edges for one in _properties(edge[EDGE_TYPES], wanted)]
-    of_nodes = [one for _, node in nodes for one in _properties(node[NODE_TYPES], wanted)]
+    of_edges = [one for edge in edges for one in _properties(_field(edge, EDGE_TYPES), wanted)]
+    of_nodes = [one for _, node in nodes for one in _properties(_field(node, NODE_TYPES), wanted)]
     actions = [
         name for one in (*of_nodes, *of_edges) for name in _actions(one) if name != CHARGING
     ]
     draft.skip(len(actions), f'actions: {listed(dict.fromkeys(actions))}')
     for what, fields in (
         ('load restrictions of edges', ('loadRestriction',)),
-        ('height limits of edges', ('minHeight', 'maxHeight')),
-        ('vehicle orientations on edges', ('vehicleOrientation',)),
+        ('height limits of edges', HEIGHTS),
+        ('vehicle orientations on edges', ORIENTATIONS),
+        ('corridors of edges', ('corridor',)),
+        ('line guidance on edges', ('physicalLineGuidedProperty',)),
     ):
-        draft.skip(sum(any(one[field] for field in fields) for one in of_edges), what)
+        draft.skip(sum(bool(_field(one, fields)) for one in of_edges), what)
+    for what, names in (
+        ('load restrictions of nodes', ('loadRestriction',)),
+        ('allowed deviations at nodes', ('allowedDeviationXY', 'maximumAllowedDeviation')),
+    ):
+        draft.skip(sum(bool(_field(one, names)) for one in of_nodes), what)
+    forbidding = sum(bool(one['forbiddenActionTypes']) for one in (*of_nodes, *of_edges))
+    draft.skip(forbidding, 'forbidden actions')
     site = assemble(draft, FORMAT)
     maps = {node['nodeId'].text(): node['mapId'].text('') for _, node in nodes}
     known = _layout(draft, zip(edges, paths, strict=True), maps)
     return replace(site, world=site.world.model_copy(update={'layout': tuple(known)}))
+
+
+def _field(element: Element, names: tuple[str, ...]) -> Element:
+    """The field that has one of several names."""
+    return next(filter(None, (element[name] for name in names)), element[names[0]])
+
+
+def _check_version(draft: Draft, version: Element, has_layouts: bool) -> None:
+    major = str(version.value).partition('.')[0]
+    if not (major.isdecimal() and len(major) < 9 and int(major) > 2):
+        return
+    if not has_layouts:
+        version.fail(f'is {version.text()}, but muster reads LIF 1 and 2; export one of those')
+    draft.notes.append(f'LIF {version.text()} is read as version 2; check its speed limits')
+
+
+def _apart_by_origin(draft: Draft, origins: list[Element], levels: list[str]) -> list[str]:
+    """The coordinates of two origins are unrelated, so their nodes never share a level."""
+    owners = [
+        origin['originId'].text(str(number))
+        for number, origin in enumerate(origins, start=1)
+        for layout in origin['layouts'].entries()
+        for _ in layout['nodes'].entries()
+    ]
+    if len(set(zip(owners, levels, strict=True))) == len(set(levels)):
+        return levels
+    draft.notes.append(
+        f'the origins {listed(dict.fromkeys(owners))} have unrelated coordinates, so each has its '
+        'own levels'
+    )
+    return ['_'.join(filter(None, pair)) for pair in zip(owners, levels, strict=True)]
+
+
+def _types(properties: Element, default: str | None = None) -> list[str]:
+    """The vehicle types to which some properties apply."""
+    if series := properties['mobileRobotTypes'].entries():
+        return [f'{one["manufacturer"].text()}.{one["seriesName"].text()}' for one in series]
+    names = _field(properties, ('mobileRobotTypeIds', 'vehicleTypeIds')).entries()
+    return [one.text(default) for one in names or [properties['vehicleTypeId']]]
+
+
+def _types_on(edge: Element) -> set[str]:
+    return {name for one in _field(edge, EDGE_TYPES).entries() for name in _types(one)}
 
 
 def _layout(
@@ -95,7 +158,7 @@ def _layout(
 
 
 def _report_types(draft: Draft, edges: list[Element], wanted: str) -> None:
-    types = {one['vehicleTypeId'].text() for edge in edges for one in edge[EDGE_TYPES].entries()}
+    types = {name for edge in edges for name in _types_on(edge)}
     if wanted and wanted not in types:
         raise ConfigurationError(
             f'no edge is for the vehicle type {wanted!r}; choose one of {listed(sorted(types))}'
@@ -115,8 +178,7 @@ def _restrictions(draft: Draft, edges: list[Element]) -> dict[frozenset[str], st
     """The name of the restriction of each lane that some type may use in neither direction."""
     types: dict[frozenset[str], set[str]] = {}
     for edge in edges:
-        own = (one['vehicleTypeId'].text() for one in edge[EDGE_TYPES].entries())
-        types.setdefault(_ends(edge), set()).update(own)
+        types.setdefault(_ends(edge), set()).update(_types_on(edge))
     every, names = set[str]().union(*types.values()), {}
     for ends, admitted in types.items():
         if admitted and admitted != every:
@@ -141,11 +203,11 @@ def _levels(nodes: list[tuple[Element, Element]]) -> list[str]:
 
 
 def _properties(by_type: Element, wanted: str) -> list[Element]:
-    return [one for one in by_type.entries() if wanted in ('', one['vehicleTypeId'].text(''))]
+    return [one for one in by_type.entries() if not wanted or wanted in _types(one, default='')]
 
 
 def _actions(properties: Element) -> list[str]:
-    return [action['actionType'].text() for action in properties['actions'].entries()]
+    return [one['actionType'].text() for name in ACTIONS for one in properties[name].entries()]
 
 
 def _add_node(draft: Draft, node: Element, level: str, wanted: str) -> None:
@@ -153,7 +215,7 @@ def _add_node(draft: Draft, node: Element, level: str, wanted: str) -> None:
     if name in draft.reserved:
         node['nodeId'].fail(f'is {name!r}, like that of an earlier node; rename one')
     draft.reserved.add(name)
-    properties = _properties(node[NODE_TYPES], wanted)
+    properties = _properties(_field(node, NODE_TYPES), wanted)
     if wanted and not properties:
         draft.left_out.append(f'node {name} and its edges: it is not for {wanted}')
         return
@@ -172,13 +234,14 @@ def _node_named(draft: Draft, reference: Element) -> str:
 def _add_edge(draft: Draft, edge: Element, wanted: str, restriction: str) -> tuple[str, ...]:
     """Returns the places along the edge; none if it is left out."""
     a, b = (_node_named(draft, edge[end]) for end in ('startNodeId', 'endNodeId'))
-    properties = _properties(edge[EDGE_TYPES], wanted)
+    properties = _properties(_field(edge, EDGE_TYPES), wanted)
     if a not in draft.places or b not in draft.places:
         return ()
     if wanted and not properties:
         draft.left_out.append(f'edge {edge["edgeId"].text(f"{a} - {b}")}: it is not for {wanted}')
         return ()
-    speed = min((one['maxSpeed'].positive() for one in properties if one['maxSpeed']), default=0.0)
+    limits = filter(None, (_field(one, SPEED) for one in properties))
+    speed = min((limit.positive() for limit in limits), default=0.0)
     curve = next((one['trajectory'] for one in properties if one['trajectory']), None)
     bends = []
     if curve and draft.places[a].level == draft.places[b].level:

@@ -31,6 +31,7 @@ from muster.sites.derivation import derive_roadmap
 from muster.sites.document import Element
 from muster.sites.draft import Draft
 from muster.sites.site import ImportOptions, Site
+from muster.sites.stated_doorways import advice, with_doorways
 
 FORMAT = 'Nav2 map'
 MODES = ('trinary', 'scale', 'raw')
@@ -46,7 +47,9 @@ def read_map(
 ) -> Site:
     """The site of a map, with a roadmap through its largest free area, around some areas."""
     grid, explored = read_grid(document, path)
-    draft = Draft(path.stem, maps=[explored or grid])
+    draft = Draft(path.stem)
+    grid = with_doorways(grid, options.doorways, draft.notes)
+    draft.maps = [with_doorways(explored, options.doorways, []) if explored else grid]
     if explored:
         draft.notes.append(
             f'free_thresh makes grey {SAVED_UNKNOWN} free, but map_saver writes unknown cells in '
@@ -63,6 +66,7 @@ def read_map(
             'has no free area in which a robot can walk; check resolution, negate and free_thresh'
         )
     draft.notes.append('the roadmap is derived from the free space; rename places as needed')
+    draft.notes += advice(draft.left_out)
     world = world.model_copy(update={'maps': (grid,), 'walls': ()})
     return Site(
         world, FORMAT, tuple(draft.left_out), tuple(draft.notes), (image_of(document, path),)
@@ -138,6 +142,7 @@ def _share(threshold: Element) -> float:
 
 def _pixels(name: Element, path: Path) -> tuple[NDArray[np.uint8], Mask]:
     """The mean of the colours and the opacity of each pixel, bottom row first."""
+    too_large = f'{path} has more than {MAX_CELLS:,} cells; use a coarser resolution'
     try:
         if not path.is_file():
             name.fail(f'{path} does not exist; the name is relative to the YAML file')
@@ -146,7 +151,7 @@ def _pixels(name: Element, path: Path) -> tuple[NDArray[np.uint8], Mask]:
             image = Image.open(path, formats=IMAGE_FORMATS)
         with image:
             if image.width * image.height > MAX_CELLS:
-                name.fail(f'{path} has more than {MAX_CELLS:,} cells; use a coarser resolution')
+                name.fail(too_large)
             is_opaque = np.broadcast_to(True, (image.height, image.width))
             if image.mode.startswith('I'):
                 grey = np.rint(np.asarray(image) / 257)
@@ -156,6 +161,8 @@ def _pixels(name: Element, path: Path) -> tuple[NDArray[np.uint8], Mask]:
                 colours = np.asarray(image.convert('RGBA'))
                 grey = (colours[..., :3].sum(axis=2, dtype=np.uint16) + 1) // 3
                 is_opaque = colours[..., 3] == 255
-    except (OSError, ValueError, SyntaxError, Image.DecompressionBombError) as error:
+    except Image.DecompressionBombError:  # Pillow's own limit is above ours.
+        name.fail(too_large)
+    except (OSError, ValueError, SyntaxError) as error:
         name.fail(f'{path} cannot be read as a PGM or PNG image ({error}); save the map again')
     return grey.astype(np.uint8)[::-1], is_opaque[::-1]

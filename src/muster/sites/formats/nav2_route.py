@@ -24,6 +24,7 @@ from muster.sites.document import Element, read_document
 from muster.sites.draft import STATION, Draft
 from muster.sites.formats.nav2_map import image_of, read_grid
 from muster.sites.site import ImportOptions, Site, listed
+from muster.sites.stated_doorways import advice, with_doorways
 
 FORMAT = 'Nav2 route graph'
 FULL_SPEED: float = World.model_fields['planning_speed'].default
@@ -57,11 +58,15 @@ def read_route_graph(graph: Element, path: Path, options: ImportOptions) -> Site
         'costs and penalties: routes are chosen by travel time',
     )
     if options.map_file is None:
+        if options.doorways:
+            raise ConfigurationError('--doorway corrects an occupancy map; name it with --map')
         draft.notes.append('a route graph has no obstacles; pass --map to add its Nav2 map')
         return assemble(draft, FORMAT)
     grid, image = _map(Path(options.map_file))
-    draft.maps.append(grid)
-    return replace(assemble(draft, FORMAT), sources=(Path(options.map_file), image))
+    draft.maps.append(with_doorways(grid, options.doorways, draft.notes))
+    site = assemble(draft, FORMAT)
+    notes = (*site.notes, *advice(site.left_out))
+    return replace(site, notes=notes, sources=(Path(options.map_file), image))
 
 
 def _add_nodes(draft: Draft, nodes: list[Element]) -> dict[int, str]:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Iterable
 from functools import partial
 from pathlib import Path
 
@@ -17,6 +17,7 @@ from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Door, Place
 from muster.sites.assembly import assemble
 from muster.sites.document import Element
 from muster.sites.draft import DIGITS, STATION, Draft, unused
+from muster.sites.floor_plan import FloorPlan, derive_lanes
 from muster.sites.formats.rmf_frames import (
     Frame,
     level_frames,
@@ -24,7 +25,7 @@ from muster.sites.formats.rmf_frames import (
     reference_level,
     vertex_at,
 )
-from muster.sites.formats.rmf_lifts import Cabin, add_lift
+from muster.sites.formats.rmf_lifts import Cabin, add_lift, add_stops
 from muster.sites.site import ImportOptions, Site, listed
 
 FORMAT = 'Open-RMF building map'
@@ -52,10 +53,13 @@ def read_building(building: Element, path: Path, options: ImportOptions) -> Site
     }
     lanes = _chosen_lanes(building, frames, options.graph, draft)
     used = {end for level, lane in lanes for end in _ends(levels, level, lane)}
+    if not lanes:
+        used = _named_vertices(levels)
     names: dict[Vertex, str] = {}
+    plans = {}
     for name in draft.levels:
         names |= _add_places(draft, name, levels[name], frames[name], used)
-        _add_structure(draft, name, levels[name], frames[name])
+        plans[name] = _add_structure(draft, name, levels[name], frames[name])
     for level, lane in lanes:
         a, b = (names[end] for end in _ends(levels, level, lane))
         speed = parameter(lane[2], 'speed_limit').number(0.0)
@@ -66,8 +70,11 @@ def read_building(building: Element, path: Path, options: ImportOptions) -> Site
     for (level, index), place in names.items():
         vertex = levels[level]['vertices'][index]
         draft.add_to_zone(place, parameter(vertex[4], 'mutex').text(''))
+    lifts = {}
     for name, lift in building['lifts'].fields().items():
-        _add_lift(draft, name, lift, _cabin(building, lift, frames))
+        cabin = _cabin(building, lift, frames)
+        lifts[name] = cabin, _add_cabin(draft, lift, cabin)
+    finish_roadmap(draft, lifts, None if lanes else plans)
     oriented = sum(bool(parameter(lane[2], 'orientation')) for _, lane in lanes)
     draft.skip(oriented, 'orientation constraints of lanes')
     for field, what in (
@@ -77,6 +84,20 @@ def read_building(building: Element, path: Path, options: ImportOptions) -> Site
     ):
         draft.skip(sum(len(level[field].entries()) for level in levels.values()), what)
     return assemble(draft, FORMAT)
+
+
+def finish_roadmap(
+    draft: Draft,
+    lifts: dict[str, tuple[Cabin, tuple[str, ...]]],
+    plans: dict[str, FloorPlan] | None,
+) -> None:
+    """Add the lifts, each with the levels that it serves. With `plans`, derive the lanes first."""
+    if plans is not None:
+        for name, (cabin, served) in lifts.items():
+            add_stops(draft, name, cabin, served, plans)
+        derive_lanes(draft, plans)
+    for name, (cabin, served) in lifts.items():
+        add_lift(draft, name, cabin.places_inside(draft, served), cabin)
 
 
 def vertex_kind(name: str, value_of: Callable[[str], Element]) -> str:
@@ -101,6 +122,26 @@ def add_door(draft: Draft, name: str, posts: tuple[Point, Point], level: str) ->
     draft.doors.append(Door(name=free, posts=posts, level=level, automatic=True))
 
 
+def add_walls(
+    draft: Draft, walls: Iterable[tuple[Point, Point]], door_posts: Collection[Point], level: str
+) -> None:
+    """Add walls between pairs of points."""
+    for a, b in walls:
+        start, end = (_short_of(p, q) if p in door_posts else p for p, q in ((a, b), (b, a)))
+        draft.walls.append(
+            Wall(start=start, end=end, height=WALL_HEIGHT_M, thickness=WALL_M, level=level)
+        )
+
+
+def _named_vertices(levels: dict[str, Element]) -> set[Vertex]:
+    return {
+        (name, index)
+        for name, level in levels.items()
+        for index, vertex in enumerate(level['vertices'].entries())
+        if vertex[3].text('')
+    }
+
+
 def _ends(levels: dict[str, Element], level: str, edge: Element) -> tuple[Vertex, Vertex]:
     for end in (0, 1):
         vertex_at(levels[level]['vertices'], edge[end])
@@ -117,7 +158,7 @@ def _chosen_lanes(
         for lane in level['lanes'].entries():
             graphs.setdefault(parameter(lane[2], 'graph_idx').integer(0), []).append((name, lane))
     if not graphs:
-        building['levels'].fail('no level has lanes; draw some in the traffic editor')
+        return []
     if wanted is not None and wanted not in graphs:
         building['levels'].fail(
             f'no lane is in graph {wanted}; choose one of {listed(map(str, sorted(graphs)))}'
@@ -171,7 +212,7 @@ def _add_places(
     return names
 
 
-def _add_structure(draft: Draft, name: str, level: Element, frame: Frame) -> None:
+def _add_structure(draft: Draft, name: str, level: Element, frame: Frame) -> FloorPlan:
     def point(index: Element) -> Point:
         vertex = vertex_at(level['vertices'], index)
         return frame.point(vertex[0], vertex[1])
@@ -181,14 +222,15 @@ def _add_structure(draft: Draft, name: str, level: Element, frame: Frame) -> Non
         posts = (point(door[0]), point(door[1]))
         add_door(draft, parameter(door[2], 'name').text(''), posts, name)
         door_posts.update(posts)
-    for wall in level['walls'].entries():
-        a, b = point(wall[0]), point(wall[1])
-        start, end = (_short_of(p, q) if p in door_posts else p for p, q in ((a, b), (b, a)))
-        draft.walls.append(
-            Wall(start=start, end=end, height=WALL_HEIGHT_M, thickness=WALL_M, level=name)
-        )
-    for floor in level['floors'].entries():
-        draft.outline += map(point, floor['vertices'].entries())
+    walls = ((point(wall[0]), point(wall[1])) for wall in level['walls'].entries())
+    add_walls(draft, walls, door_posts, name)
+
+    def polygons(field: str) -> list[list[Point]]:
+        return [list(map(point, one['vertices'].entries())) for one in level[field].entries()]
+
+    floors = polygons('floors')
+    draft.outline += (corner for floor in floors for corner in floor)
+    return FloorPlan(floors, [] if level['lanes'] else polygons('holes'))
 
 
 def _short_of(post: Point, other: Point) -> Point:
@@ -208,7 +250,8 @@ def _cabin(building: Element, lift: Element, frames: dict[str, Frame]) -> Cabin:
     )
 
 
-def _add_lift(draft: Draft, name: str, lift: Element, cabin: Cabin) -> None:
+def _add_cabin(draft: Draft, lift: Element, cabin: Cabin) -> tuple[str, ...]:
+    """Add the walls of a lift, and return the levels that it serves."""
     doors, served = lift['doors'].fields(), lift['level_doors'].fields()
     for level, entry in served.items():
         if level not in draft.levels:
@@ -220,18 +263,13 @@ def _add_lift(draft: Draft, name: str, lift: Element, cabin: Cabin) -> None:
             (lift['highest_floor'].text(''), math.inf),
         )
     )
-    stops_at = set()
+    stops_at = []
     for level, entry in served.items():
         opening = [entry] if entry and isinstance(entry.value, str) else entry.entries()
         for door in opening:
             if door.text() not in doors:
                 door.fail(f'is {door.text()!r}, which is not in the doors of this lift; add it')
         if opening and lowest <= draft.levels[level].elevation <= highest:
-            stops_at.add(level)
+            stops_at.append(level)
             draft.walls += cabin.walls((doors[door.text()] for door in opening), level)
-    inside = [
-        place
-        for place, at in draft.places.items()
-        if at.level in stops_at and cabin.contains((at.x, at.y))
-    ]
-    add_lift(draft, name, inside, cabin)
+    return tuple(stops_at)

@@ -7,17 +7,20 @@ from __future__ import annotations
 
 import cmath
 import math
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from muster.runtime.files.site_entries import Lift
-from muster.runtime.files.world_file import WAYPOINT, Point, Wall
+from muster.runtime.files.world_file import WAYPOINT, Place, Point, Wall
 from muster.sites.document import Element
 from muster.sites.draft import DIGITS, Draft
+from muster.sites.floor_plan import FloorPlan
 
 WALL_M = 0.05
 """[m] thickness of a cabin's walls, as RMF simulates them."""
 CABIN_HEIGHT_M = 2.5
+SILL_M = 0.3
+"""[m] around a cabin that count as floor, because a drawn floor ends before the shaft."""
 
 
 @dataclass(frozen=True)
@@ -34,6 +37,11 @@ class Cabin:
         at = (complex(*point) - complex(*self.centre)) * cmath.rect(1, -self.yaw)
         return abs(at.real) <= self.width / 2 + WALL_M and abs(at.imag) <= self.depth / 2 + WALL_M
 
+    def places_inside(self, draft: Draft, levels: Collection[str]) -> list[str]:
+        """The places in the shaft, on some levels."""
+        places = draft.places.items()
+        return [name for name, at in places if at.level in levels and self.contains((at.x, at.y))]
+
     def walls(self, doors: Iterable[Element], level: str) -> Iterator[Wall]:
         """The four sides, with an opening for each door in the side nearest to it."""
         half = (self.width / 2, self.depth / 2)
@@ -49,7 +57,7 @@ class Cabin:
             for low, high in [*sorted(openings.get((axis, sign), [])), (end, end)]:
                 if start < min(low, end):
                     a, b = (
-                        self._to_world(complex(along, across) if axis else complex(across, along))
+                        self.to_world(complex(along, across) if axis else complex(across, along))
                         for along in (start, min(low, end))
                     )
                     yield Wall(
@@ -57,9 +65,23 @@ class Cabin:
                     )
                 start = max(start, high)
 
-    def _to_world(self, local: complex) -> Point:
+    def to_world(self, local: complex) -> Point:
+        """The position of a point that is given relative to the cabin's middle."""
         at = local * cmath.rect(1, self.yaw) + complex(*self.centre)
         return round(at.real, DIGITS), round(at.imag, DIGITS)
+
+
+def add_stops(
+    draft: Draft, name: str, cabin: Cabin, levels: Iterable[str], plans: Mapping[str, FloorPlan]
+) -> None:
+    """Prepare a lift for a derived roadmap: give it a place and a floor on each level."""
+    half = complex(cabin.width / 2 + SILL_M, cabin.depth / 2 + SILL_M)
+    floor = [cabin.to_world(at) for at in (half, half.conjugate(), -half, -half.conjugate())]
+    for level in levels:
+        plans[level].cabins.append(floor)
+        if not cabin.places_inside(draft, [level]):
+            x, y = cabin.centre
+            draft.add_place('', Place(x=x, y=y, level=level), f'{name}_{level}')
 
 
 def add_lift(draft: Draft, name: str, inside: Sequence[str], cabin: Cabin | None) -> None:
