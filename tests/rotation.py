@@ -3,14 +3,16 @@
 
 """Says which tests take turns. `tests/sweeps.py` runs one case of each group.
 
-The long tests of a file are sorted by duration and cut into groups of six, so every turn takes
-about equally long, and runs something of every file. A test that has not been measured yet does
-not rotate. The two tables below name tests by the beginning of their id below `tests/`.
+The long tests of a folder are sorted by duration and cut into groups of six, so every turn takes
+about equally long. Tests with ROS, a browser or a real clock are grouped by file, so every turn
+crosses each such boundary. A test that has not been measured yet does not rotate.
+
+The two tables below name tests by the beginning of their id below `tests/`.
 """
 
 from collections import defaultdict
 
-from tests.durations import seconds_of
+from tests.durations import TIMED_MARKS, seconds_of
 
 TURNS = 6
 """No group has more cases, apart from further seeds of one test."""
@@ -27,9 +29,12 @@ EVERY_TURN = (
     # The rules of the safety code, on which the coverage floors and the mutants rely.
     'architecture/',
     'cli/test_summary.py',
-    'core/coordinator/',
-    'core/raft/',
+    'core/',
     'execution/',
+    'formats/',
+    'inputs/test_blind_gaps.py',
+    'jobs/test_stations.py',
+    'jobs/test_step_rules.py',
     'radio/',
 )
 """Tests that do not rotate, however long they take, unless they are marked `sweep`."""
@@ -119,7 +124,10 @@ def family_of(item):
         return listed
     if sweep:
         return name.partition('[')[0]
-    return '' if is_team or name.startswith(EVERY_TURN) else name.partition('::')[0]
+    if is_team or name.startswith(EVERY_TURN):
+        return ''
+    is_timed = any(mark.name in TIMED_MARKS for mark in item.iter_markers())
+    return str(item.path if is_timed else item.path.parent)
 
 
 def groups_of(items):
@@ -134,6 +142,6 @@ def groups_of(items):
             continue
         longest = sorted(cases, key=lambda item: -seconds_of(item.nodeid))
         for first in range(0, len(cases), TURNS):
-            # In the order of their file, or the first turn would get the longest of each group.
+            # In the order of collection, or the first turn would get the longest of each group.
             groups.append(sorted(longest[first : first + TURNS], key=cases.index))
     return groups
