@@ -164,6 +164,7 @@ MOVES = {
     ('muster.ros.skills', 'muster.execution'): (
         'execution gate fencing speed_limit motion_monitor'
     ),
+    ('muster.ros.skills', 'muster.execution.senses'): 'battery detector_watch',
     ('muster.ros.base', 'muster.execution'): ('authority'),
     ('muster.simulation', 'muster.simulation.bodies'): ('body feet battery terrain'),
     ('muster.simulation.walking', 'muster.simulation.bodies'): ('aisle_feet legs'),

@@ -20,8 +20,8 @@ from std_msgs.msg import Bool
 
 from muster.client.ros.ros_session import RosSession
 from muster.doctor.findings import Finding
+from muster.execution.senses.battery import SILENCE_S, BatteryGauge
 from muster.ros.base import names, qos
-from muster.ros.skills.battery import SILENCE_S, BatteryGauge
 from muster.ros.skills.localisation import Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import TransformError
 from muster.ros.skills.velocity_output import find_receivers, other_commanders

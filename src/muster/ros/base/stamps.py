@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Recognises a driver that goes on publishing its last measurement after its sensor has hung."""
+"""Reads the times of a message and of a node as seconds."""
 
 from __future__ import annotations
 
@@ -11,23 +11,6 @@ from typing import Any
 
 from builtin_interfaces.msg import Time
 from rclpy.node import Node
-
-
-class Stamps:
-    """Follows one topic. Stamps are compared only with each other, since clocks may differ."""
-
-    def __init__(self) -> None:
-        self._stamp: tuple[int, int] | None = None
-        self._content: object = None
-        self._have_advanced = False
-
-    def repeats(self, stamp: Time, content: object) -> bool:
-        """Whether a message equals the last. That says nothing if the driver never stamps."""
-        new = stamp.sec, stamp.nanosec
-        is_same = (new, content) == (self._stamp, self._content)
-        self._have_advanced |= self._stamp not in (None, new)
-        self._stamp, self._content = new, content
-        return is_same and self._have_advanced and any(new)
 
 
 def seconds(stamp: Time) -> float:

@@ -76,14 +76,14 @@ class Drive:
         if steady_now() >= deadline:
             command = Twist2D()
         self._output.send(command, body.base_frame)
-        is_sensed = body.sensed_age() < FRESH_S
+        is_sensed = body.odometry.age_s() < FRESH_S
         if body.is_localised:
             can_follow = is_sensed and body.is_upright and not self._output.problem
             expected = command if can_follow else Twist2D()
             self._monitor.update(expected, body.pose, body.time(), self._timeout_s())
         # A body that is absent altogether shows as one without odometry.
         unheard = self._output.problem if is_sensed else ''
-        self._report(body.frame_problem or unheard or self._monitor.problem)
+        self._report(body.odometry.problem or unheard or self._monitor.problem)
 
     def stand(self) -> None:
         """Repeat the command to stand."""

@@ -207,7 +207,7 @@ class OperationServer:
             return self._get_up(by)
         if request.operation != 'confirm':
             raise CommandRefusedError(f'it knows no operation {request.operation[:32]!r}')
-        if self._body.sensed_age() > ANSWER_S:
+        if self._body.odometry.age_s() > ANSWER_S:
             raise CommandRefusedError('it has no pose to confirm: say where it stands')
         done = self._trust(by)
         return _Operation(lambda: done)
@@ -224,7 +224,7 @@ class OperationServer:
         asked_at = body.time()
 
         def look() -> str:
-            is_fresh = body.time() - body.sensed_age() > asked_at
+            is_fresh = body.time() - body.odometry.age_s() > asked_at
             return self._trust(by) if is_fresh and body.is_at(pose) else ''
 
         return _Operation(look, f'its localiser has not taken the pose within {ANSWER_S:g} s')

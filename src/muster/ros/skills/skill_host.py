@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Mapping
-from dataclasses import replace
 from typing import Protocol
 
 from muster_msgs.action import ExecuteTask
@@ -41,7 +40,6 @@ from muster.ros.skills.body import Body
 from muster.ros.skills.building_link import BuildingLink
 from muster.ros.skills.drive import Drive
 from muster.ros.skills.level_change import LevelChange
-from muster.ros.skills.range_sensors import RangeSensors
 from muster.ros.skills.skill_server import SkillServer
 from muster.ros.skills.switch import Gripper, Switch
 from muster.runtime.files.world_file import World
@@ -76,7 +74,6 @@ class SkillHost:
     piloting : how skills walk on a robot that has a pilot.
     floor : the bounds on the body, for the floor that it holds.
     max_speed : [m/s] that no command exceeds.
-    sensors : the range sensors that the body stops by.
     policies : those that skills may play.
     people : None for a team that does not tell people from other obstacles.
     """
@@ -96,7 +93,6 @@ class SkillHost:
         piloting: Piloting | None = None,
         floor: FloorConfig | None = None,
         max_speed: float | None = None,
-        sensors: RangeSensors | None = None,
         policies: Policies | None = None,
         people: PeopleConfig | None = None,
     ) -> None:
@@ -116,7 +112,6 @@ class SkillHost:
         """Gives the camera's newest picture, or nothing."""
         self._node = node
         self._body = body
-        self._sensors = sensors
         self._policies = policies
         self._wake = WakeTimer(node, fuse.guard(self.step))
         self._level_change = LevelChange(node, body, world)
@@ -198,13 +193,11 @@ class SkillHost:
         self.stepped_at = steady_now()
         node_time, body = self._node_time(), self._body
         self._level_change.step()
-        view, sensors = body.view(node_time), self._sensors
-        if sensors is not None:
-            view = replace(view, ranges=sensors.ranges(), fault=view.fault or sensors.problem)
+        attempt = self.executor.execution
+        body.picture = self.take_picture() if attempt and attempt.last.takes_picture else b''
         if self._policies is not None:
-            view = replace(view, policies=self._policies.links)
-        if (attempt := self.executor.execution) is not None and attempt.last.takes_picture:
-            view = replace(view, picture=self.take_picture())
+            body.policies = self._policies.links
+        view = body.view(node_time)
         self.executor.keeps_place = self._is_open and not self._is_frozen
         self.executor.handicap = body.handicap()
         self.executor.pose_check.is_lost = bool(body.lost)
@@ -263,7 +256,7 @@ class SkillHost:
 
     def _watch_drift(self, here: Pose2D) -> None:
         if self._stopped_at is None:
-            self._stopped_at = None if self._body.motion() else (here, here)
+            self._stopped_at = None if self._body.odometry.motion() else (here, here)
             return
         rest, told = self._stopped_at
         if separation(told, here) > DRIFTED_M and here.level == rest.level:

@@ -125,7 +125,7 @@ class SkillsNode(PollingNode):
             roster,
             verifier,
             archive,
-            lambda: self._body.motion(),
+            lambda: self._body.odometry.motion(),
             self._why_stop_is_unsure,
             stops,
         )
@@ -185,9 +185,7 @@ class SkillsNode(PollingNode):
 
     def expect_inputs(self, team: Team, team_file: Path, robot: str, *nodes: Node) -> None:
         """Require the sensors and ladders of the team file, and watch other nodes' inputs too."""
-        sensors = team.robot(robot).sensors
-        self._sensors.require(sensors)
-        self._body.require(sensors)
+        self._inputs.require(team.robot(robot).sensors)
         are_own = any(one.ros and one.ros.manages_loads for one in team.skills.values())
         self._body.describe_hands(capacity_of(team.robot(robot).quantities), are_own)
         self._inputs.expect_ladders(team.ladders_of(robot), team_file.parent)
@@ -195,7 +193,7 @@ class SkillsNode(PollingNode):
 
     def keep_unfit(self, reason: str) -> None:
         """Take no work until the process is restarted, and raise an alert."""
-        self._inputs.flaw = reason
+        self._body.setting_problem = reason
         self._event_log.warn(Warn('setting_ignored', True, reason))
 
     def use_nav2(
@@ -226,8 +224,7 @@ class SkillsNode(PollingNode):
         flaw = self._body.flaw(
             number(self, parameters.SENSING_TIMEOUT), number(self, parameters.LEAST_BATTERY)
         )
-        flaw = flaw or host.executor.pose_check.problem or self._sensors.problem
-        return self._body.report(flaw or self._inputs.flaw or host.drive.flaw)
+        return self._body.report(flaw or host.executor.pose_check.problem or host.drive.flaw)
 
     def sense(self) -> BodySensed:
         """The same, and where the body is among the zones. Any thread."""
@@ -251,15 +248,15 @@ class SkillsNode(PollingNode):
             self._inputs.expect_people(self._people, self._world)
             if self._piloting is not None:
                 self._piloting.world = self._world
-        if self._body.odometry in self.polled:
+        if self._body.odometry_subscription in self.polled:
             if self._host.stand_on():
                 return
-            deliver_newest(self._body.odometry)
+            deliver_newest(self._body.odometry_subscription)
         self._operations.step()
         self._host.step()
         # Work and the proof of a stop need each pose at the time of its arrival.
         is_idle = self._host.executor.execution is None and not self._brake.is_pulled
-        self.set_polled(self._body.odometry, is_idle)
+        self.set_polled(self._body.odometry_subscription, is_idle)
 
     def _look(self) -> None:
         self._health.look(lambda: self.report().unfit_reason)
@@ -268,7 +265,7 @@ class SkillsNode(PollingNode):
     def _why_stop_is_unsure(self) -> str:
         if self._host is not None and self._host.drive.rival:
             return self._host.drive.rival
-        if self._body.is_localised and self._body.sensed_age() > number(
+        if self._body.is_localised and self._body.odometry.age_s() > number(
             self, parameters.SENSING_TIMEOUT
         ):
             return 'its odometry is silent, so nothing shows that the body stands: look at it'
@@ -301,7 +298,6 @@ class SkillsNode(PollingNode):
             self._piloting,
             self._floor,
             self._max_speed,
-            self._sensors,
             self._policies,
             self._people,
         )
@@ -326,7 +322,7 @@ class SkillsNode(PollingNode):
     def on_deactivate(self, state: LifecycleState) -> TransitionCallbackReturn:
         for timer in self._clockwork:
             self.destroy_timer(timer)
-        self.set_polled(self._body.odometry, False)
+        self.set_polled(self._body.odometry_subscription, False)
         self.halt('the skill server was deactivated')
         return super().on_deactivate(state)
 

@@ -30,10 +30,8 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
-from builtin_interfaces.msg import Time
-
 from muster.core.health.stamp_age import AHEAD_S, BEHIND_S, StampAge
-from muster.ros.base.stamps import Stamps, seconds
+from muster.execution.senses.inputs import Stamps
 
 REPEATS_S, PERIOD_S = 2.0, 0.6
 """[s] for which a periodic driver repeats an empty reading, and at most between two of those."""
@@ -66,16 +64,16 @@ class DetectorWatch:
         self,
         reading: object,
         now: float,
-        stamp: Time | None = None,
+        stamp_s: float | None = None,
         clocks: Sequence[float] = (),
         sent_s: float = 0.0,
     ) -> None:
         """Note a valid message. A reading is false if nothing is detected. `clocks` and `sent_s`
         are as for `StampAge`."""
-        if stamp is not None:
-            if self._stamps.repeats(stamp, reading):
+        if stamp_s is not None:
+            if self._stamps.repeats(stamp_s, reading):
                 return
-            age_s = self.age.age_s(seconds(stamp), now, *clocks, sent_s=sent_s)
+            age_s = self.age.age_s(stamp_s, now, *clocks, sent_s=sent_s)
             if age_s > self.age_s:
                 self._grows_since, self._growths = min(self._grows_since, now), self._growths + 1
             else:

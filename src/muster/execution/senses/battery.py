@@ -10,12 +10,21 @@ The message defines `percentage` from 0 to 1, but some drivers send 0 to 100. Ma
 from __future__ import annotations
 
 import math
-from typing import Any
+from typing import NamedTuple
 
 OVERSHOOT = 1.05
 """A full battery may read this much of its scale."""
 SILENCE_S = 60.0
 """[s] without a reading after which the charge is unknown."""
+
+
+class BatteryReading(NamedTuple):
+    """The fields of that message which tell the charge. The message itself can stand for it."""
+
+    percentage: float
+    present: bool = True
+    charge: float = math.nan
+    capacity: float = math.nan
 
 
 class BatteryGauge:
@@ -34,7 +43,7 @@ class BatteryGauge:
         """The newest message held a valid reading, and is recent."""
         return now - self._read_at <= SILENCE_S
 
-    def read(self, message: Any, now: float, scale: float = 0.0) -> None:
+    def read(self, message: BatteryReading, now: float, scale: float = 0.0) -> None:
         """Take a message; `scale` is the `percentage` of a full battery, or 0 to detect it."""
         told = float(message.percentage)
         ratio = message.charge / message.capacity if message.capacity > 0.0 else math.nan

@@ -1,0 +1,53 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The names of a body's inputs, and what all of them need from their driver."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+ODOMETRY, BATTERY, IS_HOLDING = 'odom', 'battery', 'is_holding'
+NEIGHBOURS, PEOPLE, OBJECTS, SIGHTINGS = 'neighbours', 'people', 'objects', 'sightings'
+SCAN, POINTS = 'scan', 'points'
+"""Each input has the name of its topic, as in a team file's `sensors`."""
+
+
+@dataclass(frozen=True)
+class Setup:
+    """A driver's clocks and settings. Any thread may call these functions."""
+
+    time: Callable[[], float]
+    """[s] on a clock that never jumps, and passes as fast as the site's time."""
+    work_time: Callable[[], float]
+    """[s] on the steady clock, except that it keeps pace with a slow simulator."""
+    node_time: Callable[[], float]
+    """[s] on the clock by which the robot's own drivers stamp their readings."""
+    timeout_s: Callable[[], float] = lambda: 1.0
+    """[s] of silence or delay after which an input has failed."""
+    topic_of: Callable[[str], str] = str
+    """Names an input for a person who is to repair it."""
+    has_source: Callable[[str], bool] = lambda name: True
+    """Whether the robot has a driver for an input, even if that is silent."""
+
+
+class Stamps:
+    """Recognises a driver that goes on publishing its last measurement after its sensor has hung.
+
+    It follows one input. Stamps are compared only with each other, since clocks may differ.
+    """
+
+    def __init__(self) -> None:
+        self._stamp_s: float | None = None
+        self._content: object = None
+        self._have_advanced = False
+
+    def repeats(self, stamp_s: float, content: object) -> bool:
+        """Whether a reading equals the last. That says nothing if the driver never stamps."""
+        before_s, before = self._stamp_s, self._content
+        self._stamp_s, self._content = stamp_s, content
+        if stamp_s != before_s:
+            self._have_advanced |= before_s is not None
+            return False
+        return self._have_advanced and bool(stamp_s) and content == before

@@ -1,0 +1,204 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""All inputs of one body together: what its skills see, and whether it is fit for work."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Mapping
+
+from muster.core.health.handicaps import Handicap, Handicaps
+from muster.core.types import Pose2D, RobotReport
+from muster.execution.policy_link import PolicyLink
+from muster.execution.senses.battery import BatteryGauge
+from muster.execution.senses.detections import CAMERA_GRACE_S, Detections
+from muster.execution.senses.inputs import BATTERY, IS_HOLDING, OBJECTS, Setup
+from muster.execution.senses.odometry import OdometryTrack
+from muster.execution.senses.posture import Posture
+from muster.execution.senses.ranges import RangeInputs
+from muster.execution.skills import TOP_SPEED, BodyView
+
+NEIGHBOURS_S = 2.0
+"""[s] for which a reading of `neighbours` shows that the robot senses others."""
+HEALTH = 'health'
+"""The source of the handicap that the robot's fault tree imposes."""
+
+
+class Senses:
+    """One thread passes readings to its parts; any thread may ask for `flaw` and `report`.
+
+    Parameters
+    ----------
+    level : on which the robot is, until its driver names another.
+    levels : of the world.
+    detections : makes that part, for a driver that extends it.
+    """
+
+    def __init__(
+        self,
+        setup: Setup,
+        level: str = '',
+        levels: Collection[str] = (),
+        detections: Callable[[Setup, OdometryTrack], Detections] = Detections,
+    ) -> None:
+        self.setup, self.levels = setup, levels
+        self.odometry = OdometryTrack(setup, level)
+        self.posture = Posture()
+        self.detections = detections(setup, self.odometry)
+        self.ranges: RangeInputs | None = None
+        """None on a robot that cannot have range sensors."""
+        self.battery = BatteryGauge()
+        self.handicaps = Handicaps()
+        self.is_localising = False
+        """It has changed level, and is not localised there yet."""
+        self.lost = ''
+        """Why that has failed."""
+        self.defect = ''
+        """What the driver itself knows to keep the body from working."""
+        self.setting_problem = ''
+        """Why the robot cannot work with its files."""
+        self.output_problem = ''
+        """Why no driver hears the robot's commands."""
+        self.obstacles: tuple[Pose2D, ...] = ()
+        """Those that its skills have met recently."""
+        self.picture = b''
+        """The camera's newest JPEG, while a skill asks for one."""
+        self.policies: Mapping[str, PolicyLink] = {}
+        self.top_speed = TOP_SPEED
+        self._needs_battery = False
+        self._unknown_level = ''
+        self._most_loads, self._has_own_hands = 1, False
+        self._allowed_at: dict[str, float] = {}
+        """By the source of limits that `wait_for` names: when it last let the body move."""
+
+    def require(self, names: Collection[str]) -> None:
+        """Work only with current readings of the battery and the detectors that are named."""
+        self._needs_battery = BATTERY in names
+        self.detections.require(names)
+
+    def wait_for(self, source: str) -> None:
+        """Stay fit while this camera ladder makes the body stand for a short time."""
+        self._allowed_at[source] = -math.inf
+
+    def describe_hands(self, most_loads: int, are_own: bool) -> None:
+        """Set how many loads the robot can hold, and whether the user's actions handle them."""
+        self._most_loads, self._has_own_hands = most_loads, are_own
+
+    def hear_holding(self, is_holding: bool) -> None:
+        self.posture.is_holding = is_holding
+        self.detections.watches[IS_HOLDING].hear(is_holding, self.setup.time())
+
+    def hear_level(self, level: str) -> None:
+        """A level that the world lacks makes the robot unfit."""
+        self._unknown_level = '' if level in self.levels else level
+        if level in self.levels:
+            self.change_level(level)
+
+    def change_level(self, level: str) -> None:
+        """The robot is on another level of the world now."""
+        self.odometry.change_level(level)
+
+    def note(self, source: str, handicap: Handicap) -> None:
+        """Take what a source says keeps the body below its best. It has to repeat that."""
+        now = self.setup.work_time()
+        self.handicaps.note(source, handicap, now)
+        if handicap.speed_factor and source in self._allowed_at:
+            self._allowed_at[source] = now
+
+    def handicap(self) -> Handicap:
+        """What keeps the body below its best at present."""
+        return self.handicaps.together(self.setup.work_time())
+
+    def look(self, looks: bool) -> None:
+        """Set whether a skill wants the camera's sightings."""
+        self.detections.look(looks)
+
+    def view(self, now_s: float) -> BodyView:
+        """What a skill sees; `now_s` is node time."""
+        setup, odometry, posture, seen = self.setup, self.odometry, self.posture, self.detections
+        # What the fault tree says is lost counts for later work: a limping robot ends its task.
+        bodily = self.handicaps.together(setup.work_time(), without=HEALTH)
+        silent, ranges, now = seen.failed(), self.ranges, setup.time()
+        fault = self.lost or (seen.problem if silent else '') or self._range_problem
+        return BodyView(
+            now_s=now_s,
+            pose=odometry.pose,
+            velocity=odometry.velocity,
+            battery=self.battery.charge,
+            is_fallen=posture.is_fallen,
+            neighbours=seen.neighbours(silent),
+            objects={} if OBJECTS in silent else seen.objects,
+            sight=seen.sight,
+            is_holding=posture.is_holding,
+            held=seen.held,
+            most_loads=self._most_loads,
+            has_own_hands=self._has_own_hands,
+            recognises_loads=setup.has_source(OBJECTS),
+            senses_holding=posture.is_holding or setup.has_source(IS_HOLDING),
+            is_sitting=posture.is_sitting,
+            sensed_age_s=now - odometry.heard_at,
+            lost_capabilities=bodily.lost_capabilities,
+            top_speed=self.top_speed,
+            senses_others=now - seen.neighbours_at < NEIGHBOURS_S,
+            ranges=ranges.ranges() if ranges is not None else None,
+            pose_sigma_m=odometry.sigma_m,
+            pose_time_s=odometry.measured_s,
+            fault=fault,
+            silent_input=', '.join(silent),
+            is_localising=self.is_localising,
+            policies=self.policies,
+            picture=self.picture,
+            people=seen.people(silent),
+        )
+
+    def report(self, flaw: str) -> RobotReport:
+        """What the coordinator is told of a body that `flaw` keeps from working, if any."""
+        handicap = self.handicap()
+        return RobotReport(
+            pose=self.odometry.pose,
+            battery=self.battery.charge,
+            is_fit=not flaw,
+            unfit_reason=flaw,
+            has_fallen=self.posture.is_fallen,
+            lost_capabilities=tuple(sorted(handicap.lost_capabilities)),
+            speed_factor=handicap.speed_factor or 1.0,
+            obstacles=self.obstacles,
+            is_limping=handicap.is_limping,
+            is_battery_known=self.battery.is_known(self.setup.time()),
+        )
+
+    def flaw(self, sensing_timeout_s: float, least_battery: float) -> str:
+        """Why the body is not up to any work; empty when it is."""
+        return (
+            self.defect
+            or self.odometry.flaw(sensing_timeout_s)
+            or self._posture_problem()
+            or self.lost
+            or self.detections.problem
+            or self._battery_problem(least_battery)
+            or self._order_to_stand()
+            or self._range_problem
+            or self.setting_problem
+        )
+
+    @property
+    def _range_problem(self) -> str:
+        return self.ranges.problem if self.ranges is not None else ''
+
+    def _posture_problem(self) -> str:
+        if self._unknown_level:
+            known = ', '.join(self.levels)
+            return f'its driver reports the level {self._unknown_level!r}; the world has {known}'
+        return 'fallen' if self.posture.is_fallen else ''
+
+    def _battery_problem(self, least: float) -> str:
+        if self._needs_battery and not self.battery.is_known(self.setup.time()):
+            return f'its charge is unknown: check the driver of {BATTERY}'
+        return f'battery below {least:.0%}' if self.battery.charge < least else ''
+
+    def _order_to_stand(self) -> str:
+        now = self.setup.work_time()
+        awaited = [name for name, at in self._allowed_at.items() if now - at <= CAMERA_GRACE_S]
+        handicap = self.handicaps.together(now, without=awaited)
+        return '' if handicap.speed_factor else handicap.reason or 'it must stand'
