@@ -4,7 +4,6 @@
 """A user's own pick and drop, which are slow and always report success, get the same checks."""
 
 import json
-from dataclasses import replace
 
 import pytest
 from tests.loads.plant import carried_past, done, ended, move, places, plant, write_team
@@ -13,7 +12,7 @@ from muster.core.types import ConfigurationError, Outcome, TaskSpec, TaskState
 from muster.execution.skills import SkillStep
 from muster.runtime.files.team_file import read_team
 from muster.simulation.bodies.hands import Hands
-from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.bodies.sensors import Sensors
 from muster.sites.checking import check_file
 from muster.skills.go_to import GoTo
 from muster.skills.handling.own_hands import with_load_checks
@@ -106,8 +105,7 @@ def test_an_interrupted_load_is_set_down_and_fetched_again(is_mission, recognise
 def test_without_a_sensor_in_the_hands_a_load_that_stays_behind_is_fetched(
     arms, tmp_path, monkeypatch
 ):
-    view, numb = KinematicBody._view, {'is_holding': False, 'senses_holding': False}
-    monkeypatch.setattr(KinematicBody, '_view', lambda body: replace(view(body), **numb))
+    monkeypatch.setattr(Sensors, 'senses_holding', False)
     arms.catches = [None]
     with arms.start(tmp_path, {'a': 'conveyor'}) as team:
         done(team, move(team, 'conveyor', 'press'))

@@ -90,7 +90,7 @@ def decisions(folder: Path, rate: float, **scenario: object) -> list[tuple[str, 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(Clock, 'read', read_as_on_ros)
         patch.setattr(
-            SkillExecutor, 'step', lambda one, view, now: step(one, view, now, view.now_s)
+            SkillExecutor, 'step', lambda one, view, now, _: step(one, view, now, view.now_s)
         )
         patch.setattr(Outbox, 'report', note_event)
         patch.setattr(Outbox, 'warn', note_alert)

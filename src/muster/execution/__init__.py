@@ -1,9 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Takes a skill, the view of its body and the authority of its robot to a command, without I/O.
+"""Takes a skill, the readings of its body and the authority of its robot to commands.
 
-The ROS skills node, the deterministic simulation and the benchmarks all drive this code.
+The ROS skills node, the deterministic simulation and the benchmarks all drive this code, which
+does no I/O.
 
 May import `runtime` and `core`.
 """

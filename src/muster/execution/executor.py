@@ -5,13 +5,7 @@
 
 Each step updates what the safeguards know, has `muster.execution.steering` choose a command, and
 passes that through the table in `muster.execution.limits`.
-
-A driver has these duties:
-
-1. Renew the `Authority` from the coordinator, and pass on its clearances and route conditions.
-2. Call `admit` and then `begin` for each attempt.
-3. Call `step` at a fixed rate, also while there is no attempt, and carry out the `Output`.
-4. Report `obstacles` and what is `sensed` to the coordinator.
+The body controller (`muster.execution.controller`) steps it.
 """
 
 from __future__ import annotations
@@ -134,9 +128,9 @@ class SkillExecutor:
         self.waits_unseeing = False
         """Only an obstacle that has left the field of view stops the body."""
         self.keeps_place = True
-        """The driver clears this while nothing may be commanded, as in an emergency stop."""
+        """The controller clears this while nothing may be commanded, as in an emergency stop."""
         self.handicap = Handicap()
-        """What keeps the body below its best. The driver renews it."""
+        """What keeps the body below its best. The controller renews it."""
         self._parts = parts = Safeguards(world, authority, zones, spots, floor, max_speed, people)
         self.pose_check = parts.pose_check
         """While it has a problem, the robot is unfit."""

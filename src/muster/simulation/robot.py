@@ -286,7 +286,9 @@ class SimulatedRobot:
         self._perform(self.host.start())
         life = self.lives
         link = ProcessLink(
-            lambda: self.clock.steady(self.shared.agenda.now), self._lease_remaining_s
+            lambda: self.clock.steady(self.shared.agenda.now),
+            self._lease_remaining_s,
+            self._publish,
         )
         self.body.process_started(partial(self._in_life, life), link)
         if self.shared.broker is not None:

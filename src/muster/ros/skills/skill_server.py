@@ -3,8 +3,8 @@
 
 """The `execute_task` action, reduced to what a robot has: one body, at one attempt at a time.
 
-It decides which goals are taken (fencing) and tells their clients what becomes of them. Stepping
-the attempt is the business of the node, which answers with `tell`.
+It takes the goals that the controller admits, and tells their clients what becomes of them.
+Stepping the attempt is the business of the node, which answers with `tell`.
 """
 
 from __future__ import annotations
@@ -19,8 +19,9 @@ from rclpy.lifecycle import LifecycleNode
 from rclpy.timer import Timer
 
 from muster.core.types import ConfigurationError, Outcome
+from muster.execution.controller import BodyController
 from muster.execution.execution import Execution
-from muster.execution.executor import NotHereError, SkillExecutor, refusal
+from muster.execution.executor import NotHereError, refusal
 from muster.execution.skills import SkillStep
 from muster.ros.base import names
 from muster.ros.base.fuse import Fuse
@@ -46,16 +47,14 @@ class SkillServer:
         self,
         node: LifecycleNode,
         fuse: Fuse,
-        executor: SkillExecutor,
+        controller: BodyController,
         begin: Callable[[ExecuteTask.Goal], None],
     ) -> None:
-        self.is_open = False
-        """Whether goals are taken."""
         self._node = node
         self._fuse = fuse
         self._stopping: Timer | None = None
         self._begin = begin
-        self._executor = executor
+        self._controller = controller
         self._goal: ServerGoalHandle | None = None
         self._is_taken = False
         self._last_step = SkillStep()
@@ -91,19 +90,20 @@ class SkillServer:
             self._goal.publish_feedback(feedback)
 
     def _judge(self, goal: ExecuteTask.Goal) -> GoalResponse:
-        if not self.is_open or self._is_taken:
+        if self._is_taken:
             return GoalResponse.REJECT
         try:
             extras = split_extras(goal.spec.parameters)[1]
         except ValueError:
             return GoalResponse.REJECT
-        if not self._executor.admit(goal.task_id, goal.attempt, extras.first_step, extras.repeat):
+        token = goal.task_id, goal.attempt, extras.first_step, extras.repeat
+        if not self._controller.admit(*token):
             return GoalResponse.REJECT
         self._is_taken = True
         return GoalResponse.ACCEPT
 
     def _cancel(self, goal: ServerGoalHandle) -> CancelResponse:
-        self._executor.stop('stopped by the coordinator')
+        self._controller.executor.stop('stopped by the coordinator')
         return CancelResponse.ACCEPT
 
     def _take_up(self, goal: ServerGoalHandle) -> None:

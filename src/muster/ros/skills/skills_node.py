@@ -28,7 +28,9 @@ from muster.core.loads import capacity_of
 from muster.core.site.zones import Zones
 from muster.core.types import RobotId, RobotReport
 from muster.execution.authority import Authority
+from muster.execution.controller import BodyController, Settings
 from muster.execution.execution import Limits
+from muster.execution.executor import SkillExecutor
 from muster.execution.piloted import Piloting, piloted_skills
 from muster.execution.skills import SkillFactory
 from muster.ros.base import names
@@ -221,10 +223,7 @@ class SkillsNode(PollingNode):
         host = self._host
         if host is None or steady_now() - host.stepped_at > STALL_S:
             return self._body.report('the skill server is not active')
-        flaw = self._body.flaw(
-            number(self, parameters.SENSING_TIMEOUT), number(self, parameters.LEAST_BATTERY)
-        )
-        return self._body.report(flaw or host.executor.pose_check.problem or host.drive.flaw)
+        return self._body.report(host.controller.flaw())
 
     def sense(self) -> BodySensed:
         """The same, and where the body is among the zones. Any thread."""
@@ -237,7 +236,8 @@ class SkillsNode(PollingNode):
     def halt(self, reason: str) -> None:
         """Stop what is under way and hold still, at once."""
         if self._host is not None:
-            self._host.close(reason)
+            self._host.controller.close(reason)
+            self._host.step()
 
     def _step(self) -> None:
         assert self._host is not None
@@ -275,35 +275,38 @@ class SkillsNode(PollingNode):
         if self._host is None:
             return
         if self._brake.is_pulled:
-            self._host.freeze(STOPPED)
+            self._host.controller.freeze(STOPPED)
         else:
-            self._host.thaw()
+            self._host.controller.thaw()
+        self._host.step()
 
     @guarded_transition
     def on_configure(self, state: LifecycleState) -> TransitionCallbackReturn:
-        self._host = SkillHost(
-            self,
-            self._body,
+        executor = SkillExecutor(
             self._world,
             self._skills,
             self._authority,
+            self._zones,
+            self._piloting,
+            floor=self._floor,
+            max_speed=self._max_speed,
+            people=self._people,
+        )
+        settings = Settings(
             lambda: Limits(
                 number(self, parameters.SENSING_TIMEOUT),
                 number(self, parameters.COORDINATOR_TIMEOUT),
             ),
-            self._event_log,
-            self.fuse,
-            self._zones,
+            lambda: number(self, parameters.LEAST_BATTERY),
             lambda: number(self, parameters.MOTION_TIMEOUT),
-            self._piloting,
-            self._floor,
-            self._max_speed,
-            self._policies,
-            self._people,
         )
-        self._host.take_picture = self._operations.camera.fresh_picture
+        controller = BodyController(self._event_log.robot, executor, self._body, settings)
+        take_picture = self._operations.camera.fresh_picture
+        self._host = SkillHost(
+            self, controller, self._body, self._event_log, self.fuse, take_picture, self._policies
+        )
         if self._brake.is_pulled:
-            self._host.freeze(STOPPED)
+            self._follow_brake()
         return TransitionCallbackReturn.SUCCESS
 
     @guarded_transition
@@ -315,7 +318,7 @@ class SkillsNode(PollingNode):
             steady_timer(self, 1.0 / number(self, parameters.RATE), step),
             steady_timer(self, PERIOD_S, look),
         )
-        self._host.open()
+        self._host.controller.open()
         return super().on_activate(state)
 
     @guarded_transition

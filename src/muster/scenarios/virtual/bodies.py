@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import io
 import math
 import secrets
 from collections.abc import Callable, Sequence
@@ -27,6 +26,7 @@ from muster.execution.values import Twist2D
 from muster.runtime.brake import stop_records
 from muster.scenarios.virtual.link import VirtualLink
 from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.bodies.sensors import grey_picture
 
 BRAKE_S = GET_UP_S = 2.0
 """[s] within which a robot answers a stop, and in which it gets up."""
@@ -149,12 +149,9 @@ def drive(link: VirtualLink, robot: RobotId, command: DriveCommand, by: str) -> 
 
 def picture(link: VirtualLink, robot: RobotId) -> Job[CameraPicture]:
     """A grey picture, because these bodies have no camera."""
-    from PIL import Image
-
     if not (yield from _asks_for_help(link, robot)):
         raise NotFoundError(no_request_for_help(robot))
-    Image.new('L', (64, 48), 128).save(jpeg := io.BytesIO(), 'JPEG')
-    return CameraPicture('image/jpeg', jpeg.getvalue(), 0.0)
+    return CameraPicture('image/jpeg', grey_picture(), 0.0)
 
 
 def _asks_for_help(link: VirtualLink, robot: RobotId) -> Job[bool]:

@@ -20,6 +20,7 @@ from muster.core.coordinator.base.effects import (
     StartTask,
     StopTask,
     SwitchSite,
+    Warn,
 )
 from muster.core.coordinator.base.events import Event
 from muster.core.coordinator.execution.right_of_way import way_out_of
@@ -40,10 +41,11 @@ SENSE_S = 0.4
 
 @dataclass(frozen=True)
 class ProcessLink:
-    """Lets the executor read the clock and the lease of the process that it runs in."""
+    """Gives the controller the clock, the lease and the alerts of the process that it runs in."""
 
     steady: Callable[[], float] = lambda: 0.0
     lease_remaining_s: Callable[[float], float] = lambda now: 0.0
+    warn: Callable[[Warn], None] = lambda alert: None
 
 
 class SimulatedBody(abc.ABC):
@@ -74,6 +76,10 @@ class SimulatedBody(abc.ABC):
     @property
     def unfit_reason(self) -> str:
         """Why it cannot work; empty when it can."""
+        return self._defect()
+
+    def _defect(self) -> str:
+        """What truly keeps the body from moving."""
         if self.has_fallen:
             return 'it has fallen'
         return self.defects[0] if self.defects else ''
@@ -170,19 +176,16 @@ class SimulatedBody(abc.ABC):
     def _report(self) -> None:
         """Tell the process the state of the body."""
 
-    def _sensed_pose(self) -> Pose2D:
-        return self.pose
-
-    def _state(self, obstacles: tuple[Pose2D, ...] = ()) -> RobotReport:
+    def _state(self) -> RobotReport:
+        """The true state, for a body without a controller."""
         reason = self.unfit_reason
         return RobotReport(
-            pose=self._sensed_pose(),
+            pose=self.pose,
             battery=self.battery.reading,
             is_fit=not reason,
             unfit_reason=reason,
             has_fallen=self.has_fallen,
             lost_capabilities=tuple(sorted(set(self.lost_capabilities))),
-            obstacles=obstacles,
         )
 
 

@@ -1,11 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Drives the real skill executor in virtual time, as the ROS skills node does on a robot.
+"""Drives the real body controller in virtual time, as the ROS skills node does on a robot.
 
-This module holds no rule about zones, aisles, doors or lifts. It passes the coordinator's effects
-to the executor and the executor's commands to the body, and tells the invariant checkers what the
-body does. Subclasses say which skills there are, and how a command moves the body.
+This module decides nothing about the body. It passes the coordinator's effects and the sensors'
+readings to the controller and its commands to the body, and tells the invariant checkers what the
+body does. Subclasses say which skills and sensors there are, and how a command moves the body.
 """
 
 from __future__ import annotations
@@ -14,8 +14,9 @@ import abc
 import math
 from collections import deque
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
+from typing import Any
 
 from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
 from muster.core.coordinator.base.effects import (
@@ -25,23 +26,23 @@ from muster.core.coordinator.base.effects import (
     StartTask,
     StopTask,
     SwitchSite,
+    Warn,
 )
-from muster.core.coordinator.base.events import (
-    BodySensed,
-    Event,
-    FloorRequested,
-    SkillEnded,
-    SkillProgressed,
-    Whereabouts,
-)
+from muster.core.coordinator.base.events import Event, FloorRequested, SkillEnded, SkillProgressed
 from muster.core.coordinator.execution.unloading import LET_GO
+from muster.core.health.handicaps import Handicap
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskId, TaskSpec
 from muster.execution.authority import Authority
+from muster.execution.controller import BodyController, Settings
 from muster.execution.execution import Execution, Limits
 from muster.execution.executor import IDLE, NotHereError, SkillExecutor, refusal
 from muster.execution.results import MOST_FILES
-from muster.execution.skills import BodyView, SkillFactory, SkillStep, Trouble
+from muster.execution.senses.alerts import InputAlerts
+from muster.execution.senses.battery import BatteryReading
+from muster.execution.senses.inputs import BATTERY, ODOMETRY, Setup
+from muster.execution.senses.senses import Senses
+from muster.execution.skills import SkillFactory, SkillStep, Trouble, Twist2D
 from muster.execution.values import HELP_CAUSES
 from muster.runtime.brake import STOPPED
 from muster.simulation.agenda import Agenda
@@ -53,6 +54,7 @@ from muster.simulation.bodies.base import (
     is_errand,
 )
 from muster.simulation.bodies.battery import Battery
+from muster.simulation.bodies.inputs import Input
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.bodies.watched_skill import SkillWatch
 from muster.simulation.referees.energy import EnergyReferee
@@ -61,6 +63,10 @@ from muster.simulation.referees.traffic import TrafficReferee
 
 LIMITS = Limits(sensing_timeout_s=1.0, coordinator_timeout_s=1.0)
 """The defaults of the skills node."""
+SETTINGS = Settings(lambda: LIMITS, least_battery=lambda: 0.0, motion_timeout_s=lambda: math.inf)
+"""These bodies work until their battery is empty, and their drivers always follow commands."""
+ALERTS_S = 1.0
+"""[s] between two checks for alerts about the inputs."""
 PERIOD_S = 0.1
 """[s] between two steps of the executor."""
 STEADY_PERIOD_S, SLOW_SENSE_S = 0.3, 1.0
@@ -88,22 +94,27 @@ class Setting:
 
 
 class ExecutorBody(SimulatedBody):
-    """A body that does what its robot's `SkillExecutor` commands."""
+    """A body that does what its robot's `BodyController` commands."""
 
     def __init__(
         self, config: CoordinatorConfig, pose: Pose2D, battery: Battery, setting: Setting
     ) -> None:
         pose = config.roadmap.on_level(pose)
         super().__init__(config.me, pose, setting.agenda, setting.referee, setting.energy, battery)
+        self.controller: BodyController | None = None
         self.executor: SkillExecutor | None = None
-        """None while the process is dead."""
+        """Both are None while the process is dead."""
+        self._odometry, self._gauge = Input[tuple[Pose2D, Twist2D]](), Input[float]()
+        self.inputs: dict[str, Input[Any]] = {ODOMETRY: self._odometry, BATTERY: self._gauge}
+        """By name, for faults to be added to."""
         self.last = IDLE
         """The step that the body is carrying out."""
         self.is_stopped = False
         """By an operator's emergency stop, which outlives the process."""
         self.result_files: deque[tuple[str, bytes]] = deque(maxlen=4 * MOST_FILES)
         """The names and contents of the newest files that its skills have made."""
-        self._owed_grip: bool | None = None
+        self._alerts_due = 0.0
+        self._has_lost_capabilities = False
         self._config = config
         self._is_slowed = config.poll_scale > 1.0
         self._setting = setting
@@ -127,6 +138,13 @@ class ExecutorBody(SimulatedBody):
         self._terrain.bodies[self.robot] = self
 
     @property
+    def unfit_reason(self) -> str:
+        """As the robot judges it. Without a process, only the truth is left."""
+        if self.controller is not None:
+            return self.controller.flaw()
+        return STOPPED if self.is_stopped else self._defect()
+
+    @property
     def doing(self) -> tuple[TaskId, float]:
         return ('', 0.0) if self.work is None else (self.work.task_id, self.last.progress)
 
@@ -148,12 +166,13 @@ class ExecutorBody(SimulatedBody):
         if self._due == math.inf:
             self._step()
         self._report()
+        self._check_inputs()
         if (work := self.work) is not None:
             last = self.last
             self.tell(SkillProgressed(work.task_id, work.attempt, last.progress, last.activity))
 
     def start(self, effect: StartTask) -> None:
-        self._agenda.after(0.0, partial(self._begin, self.executor, effect))
+        self._agenda.after(0.0, partial(self._begin, self.controller, effect))
 
     def stop(self, effect: StopTask) -> None:
         def stop() -> None:
@@ -188,10 +207,15 @@ class ExecutorBody(SimulatedBody):
     def set_stopped(self, is_stopped: bool) -> None:
         """Press or release the emergency stop. A stopped body moves neither legs nor hands."""
         self.is_stopped = is_stopped
-        if is_stopped and self.executor is not None:
-            self.executor.stop(STOPPED)
+        self._follow_brake()
         self._step()
         self._report()
+
+    def _follow_brake(self) -> None:
+        if self.controller is not None and self.is_stopped:
+            self.controller.freeze(STOPPED)
+        elif self.controller is not None:
+            self.controller.thaw()
 
     def carried_to(self, pose: Pose2D) -> None:
         """A lift has taken the body to another level."""
@@ -216,13 +240,18 @@ class ExecutorBody(SimulatedBody):
             max_speed=config.max_speed,
             people=config.people,
         )
+        self._senses = self._new_senses()
+        self._alerts = InputAlerts(self.robot, self._senses)
+        self.controller = BodyController(self.robot, self.executor, self._senses, SETTINGS)
+        self.controller.open()
+        self._follow_brake()
         self._silent_since = None
         self._step()
         super().process_started(tell, link)
 
     def process_died(self) -> None:
         super().process_died()
-        self.executor = self.work = self._ending = None
+        self.controller = self.executor = self.work = self._ending = None
         self._authority = Authority()
         self._terrain.building.lose(self.robot)
         self._traffic.told(self.robot, RouteConditions())
@@ -238,8 +267,15 @@ class ExecutorBody(SimulatedBody):
         """The skills of a new process, by task kind."""
 
     @abc.abstractmethod
-    def _view(self) -> BodyView:
-        """The readings of the body's sensors."""
+    def _motion(self) -> tuple[Pose2D, Twist2D]:
+        """The pose and the velocity that the body's odometry measures."""
+
+    def _new_senses(self) -> Senses:
+        """Return the senses of a new process."""
+        return Senses(self._setup(), self.pose.level)
+
+    def _read_surroundings(self, controller: BodyController) -> None:
+        """Send the readings that only a step needs."""
 
     @abc.abstractmethod
     def _carry_out(self, step: SkillStep) -> float:
@@ -252,7 +288,43 @@ class ExecutorBody(SimulatedBody):
         """Get ready for an attempt, and return what its skill is given."""
         return start.spec
 
-    # The executor's loop
+    # The readings
+
+    def _setup(self, has_source: Callable[[str], bool] = lambda name: True) -> Setup:
+        agenda = self._agenda
+
+        def now() -> float:
+            return agenda.now
+
+        return Setup(now, now, now, has_source=has_source)
+
+    def _read_body(self) -> None:
+        """Send what the body tells of itself."""
+        senses, now = self._senses, self._agenda.now
+        senses.defect, senses.posture.is_fallen = self._defect(), self.has_fallen
+        if senses.odometry.pose.level != self.pose.level:
+            senses.change_level(self.pose.level)
+        self._odometry.send(self._hear_odometry, self._motion(), now, now)
+        self._gauge.send(self._hear_battery, self.battery.reading, now, now)
+        if self.lost_capabilities or self._has_lost_capabilities:
+            self._has_lost_capabilities = bool(self.lost_capabilities)
+            senses.note('body', Handicap(lost_capabilities=frozenset(self.lost_capabilities)))
+
+    def _hear_odometry(self, motion: tuple[Pose2D, Twist2D], stamp_s: float) -> None:
+        self._senses.odometry.hear(*motion, stamp_s)
+
+    def _hear_battery(self, charge: float, stamp_s: float) -> None:
+        """A robot does not read the stamp of this message."""
+        self._senses.battery.read(BatteryReading(charge), self._agenda.now, scale=1.0)
+
+    def _check_inputs(self) -> None:
+        executor, now = self.executor, self._agenda.now
+        if executor is not None and self._silent_since is None and now >= self._alerts_due:
+            self._alerts_due = now + ALERTS_S
+            for alert in self._alerts.check(executor.waits_unseeing):
+                self._link.warn(alert)
+
+    # The controller's loop
 
     def _wake(self, after_s: float) -> None:
         def ring(due: float) -> None:
@@ -267,28 +339,29 @@ class ExecutorBody(SimulatedBody):
     def _step(self) -> None:
         self._due = math.inf
         self._catch_up()
-        executor = self.executor
-        if executor is None or self._silent_since is not None:
+        if (controller := self.controller) is not None:  # Drivers go on while a process stalls.
+            self._read_body()
+            self._read_surroundings(controller)
+        if controller is None or self._silent_since is not None:
             self._obey(self.last)
             return
+        executor = controller.executor
         now, whereabouts = self._link.steady(), executor.whereabouts
         request = executor.floor_request
         self._authority.renew(now, self._link.lease_remaining_s(now))
         if (status := executor.building) is not None:
             self._terrain.building.show(status, now)
-        executor.keeps_place = not self.is_stopped
-        output = executor.step(self._view(), now)
+        commands = controller.step(now, now)
+        output = commands.output
         self._terrain.building.ask(self.robot, output.needs)
         step, self._is_keeping_place = output.step, output.is_keeping_place
-        if output.execution is not None and self.work is not None:
-            if not self._is_at_work(self.work, step):
-                self._vacate()
-            elif self._occupying is None:
-                self._occupy(self.work)  # the attempt has outlived a stall or a suspension
-        if output.execution is not None and step.outcome is not None:
-            output.execution.cancel()
-            self._ending = (output.execution, step)
+        if output.execution is not None:
+            self._follow_work(output.execution, step)
         self._obey(step)
+        # Its events are not published, because the checkers judge what the body truly does.
+        for alert in commands.after:
+            if isinstance(alert, Warn):
+                self._link.warn(alert)
         if self._ending is not None and not self._ending[0].running:
             self._end(self._ending[1])
         elif executor.whereabouts != whereabouts:
@@ -299,11 +372,16 @@ class ExecutorBody(SimulatedBody):
             else:
                 self._report()
 
+    def _follow_work(self, execution: Execution, step: SkillStep) -> None:
+        if self.work is not None and not self._is_at_work(self.work, step):
+            self._vacate()
+        elif self.work is not None and self._occupying is None:
+            self._occupy(self.work)  # the attempt has outlived a stall or a suspension
+        if step.outcome is not None:
+            execution.cancel()
+            self._ending = (execution, step)
+
     def _obey(self, step: SkillStep) -> None:
-        if self.is_stopped or self._owed_grip is not None:
-            grip = self._owed_grip if step.grip is None else step.grip
-            self._owed_grip, grip = (grip, None) if self.is_stopped else (None, grip)
-            step = replace(step, grip=grip)
         before, self.last = self.last, step
         period_s = self._carry_out(step)
         self._watch_zone()
@@ -318,21 +396,18 @@ class ExecutorBody(SimulatedBody):
         self._vacate()
         self._obey(SkillStep(progress=self.last.progress))
 
-    def _begin(self, executor: SkillExecutor | None, start: StartTask) -> None:
-        if executor is None or executor is not self.executor:
+    def _begin(self, controller: BodyController | None, start: StartTask) -> None:
+        if controller is None or controller is not self.controller:
             return  # the process has died meanwhile
         token = start.task_id, start.attempt
-        if (
-            self.work is not None
-            or self.is_stopped
-            or not executor.admit(*token, start.spec.first_step, start.repeat)
-        ):
+        place = start.spec.first_step, start.repeat
+        if self.work is not None or not controller.admit(*token, *place):
             self.tell(SkillEnded(*token, Outcome.ROBOT_FAILED, 'refused'))
             return
         self.work, self.last, is_driven = start, IDLE, start.spec.kind == DRIVE
         self.watch.begin()
         try:
-            executor.begin(*token, start.spec if is_driven else self._prepare(start), LIMITS)
+            controller.begin(*token, start.spec if is_driven else self._prepare(start))
         except (ConfigurationError, NotHereError) as error:
             self._end(refusal(error))
             return
@@ -360,12 +435,11 @@ class ExecutorBody(SimulatedBody):
         )
 
     def _report(self) -> None:
-        executor = self.executor
-        if executor is None:
-            self.tell(BodySensed(self._state(), Whereabouts()))
+        if self.executor is None:
+            self._motion()  # Odometry that lags has to follow the body without a process too.
             return
-        state = self._state(executor.obstacles)
-        self.tell(executor.sensed(state))
+        self._read_body()
+        self.tell(self.executor.sensed(self._senses.report(self.unfit_reason)))
 
     # What the checkers are told
 

@@ -1,11 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A body that runs the real skills: it integrates their commands, and has hands and a battery.
-
-Its sensors are those of the PyBullet simulator: odometry, the bodies and obstacles
-within range, the parcels in sight, and all shut doors and fallen robots.
-"""
+"""A body that runs the real skills: it integrates their commands, and has hands and a battery."""
 
 from __future__ import annotations
 
@@ -24,10 +20,11 @@ from muster.core.floor.config import FloorConfig
 from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.loads import CARRY, DROP, LAST_SEEN, PARCEL, PICK, capacity_of
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
+from muster.execution.controller import BodyController
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.pose_check import Shift
-from muster.execution.skills import BodyView, Skill, SkillFactory, SkillStep
-from muster.runtime.brake import STOPPED
+from muster.execution.senses.senses import Senses
+from muster.execution.skills import Skill, SkillFactory, SkillStep, Twist2D
 from muster.runtime.files.world_file import DOCK, SEAT, World
 from muster.simulation.bodies.base import is_charge, is_errand
 from muster.simulation.bodies.battery import Battery
@@ -38,6 +35,7 @@ from muster.simulation.bodies.legs import KinematicLegs, Legs
 from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.bodies.pacing import Pacing
 from muster.simulation.bodies.physique import Physique
+from muster.simulation.bodies.sensors import Sensors, grey_picture
 from muster.simulation.bodies.stand_in import VisitStops
 from muster.simulation.bodies.true_outline import TrueOutline
 from muster.skills.carry_parcel import CarryParcel
@@ -108,17 +106,13 @@ class KinematicBody(ExecutorBody):
         self._outline = TrueOutline(self.robot, config.body or FloorConfig(), setting)
         if isinstance(self.legs, KinematicLegs):
             self.legs.radius_m = self._outline.radius_m
+        radius_m = (config.body or FloorConfig()).radius_m
+        self.sensors = Sensors(self.robot, setting.terrain, radius_m, self._most_loads)
+        self.inputs |= self.sensors.inputs
         self._traffic.appears(self.robot, self.pose)
 
-    @property
-    def unfit_reason(self) -> str:
-        if self.is_stopped:
-            return STOPPED
-        if reason := super().unfit_reason or (
-            '' if self.battery.level else 'its battery is empty'
-        ):
-            return reason
-        return self.executor.pose_check.problem if self.executor is not None else ''
+    def _defect(self) -> str:
+        return super()._defect() or ('' if self.battery.level else 'its battery is empty')
 
     @property
     def bumped_at(self) -> float:
@@ -226,51 +220,32 @@ class KinematicBody(ExecutorBody):
         odometry = self.odometry
         return self.pose if odometry is None else odometry.read(self.pose, self._agenda.now)
 
-    def _view(self) -> BodyView:
-        terrain, here = self._terrain, self._sensed_pose()
-        is_holding = bool(terrain.parcels.held_by(self.robot))
-        sigma_m = self.odometry.sigma_m if self.odometry is not None else 0.0
-        people = terrain.people_near(self.robot)
-        if self.work is None and not (is_holding or self.has_scanner):
-            # An idle executor reads no more than this.
-            state = self._agenda.now, here, self.legs.velocity, 1.0, self.has_fallen
-            return BodyView(
-                *state,
-                neighbours=terrain.neighbours(self.robot) if people and people.poses else (),
-                people=people,
-                is_sitting=self._is_sitting,
-                top_speed=self.top_speed,
-                senses_others=terrain.shows_neighbours,
-                pose_sigma_m=sigma_m,
-            )
-        can_see = CAMERA not in self.lost_capabilities
-        recognises_loads = terrain.parcels.mishaps.handling.recognises_loads
-        names_held = recognises_loads and self._most_loads > 1
-        return BodyView(
+    def _motion(self) -> tuple[Pose2D, Twist2D]:
+        return self._sensed_pose(), self.legs.velocity
+
+    def _new_senses(self) -> Senses:
+        senses = Senses(self._setup(self.sensors.has_source), self.pose.level)
+        senses.describe_hands(self._most_loads, self._has_own_hands)
+        self.sensors.connect(senses)
+        return senses
+
+    def _read_surroundings(self, controller: BodyController) -> None:
+        senses, now, can_see = (
+            controller.senses,
             self._agenda.now,
-            here,
-            self.legs.velocity,
-            self.battery.reading,
-            self.has_fallen,
-            neighbours=terrain.neighbours(self.robot),
-            objects=terrain.objects(self.robot) if can_see else {},
-            sight=terrain.sight(self.robot) if can_see and self.last.looks else None,
-            is_holding=is_holding,
-            held=terrain.parcels.all_held_by(self.robot) if names_held else (),
-            has_own_hands=self._has_own_hands,
-            most_loads=self._most_loads,
-            recognises_loads=recognises_loads,
-            is_sitting=self._is_sitting,
-            lost_capabilities=frozenset(self.lost_capabilities),
-            top_speed=self.top_speed,
-            senses_others=terrain.shows_neighbours,
-            people=people,
-            ranges=terrain.scan(self.robot) if self.has_scanner else None,
-            pose_sigma_m=sigma_m,
+            CAMERA not in self.lost_capabilities,
         )
+        senses.top_speed, senses.posture.is_sitting = self.top_speed, self._is_sitting
+        senses.odometry.sigma_m = self.odometry.sigma_m if self.odometry is not None else 0.0
+        self.sensors.detect(now, self.work is not None or self.has_scanner, can_see)
+        self.sensors.look(now, can_see)
+        if self.has_scanner:
+            self.sensors.scan(now)
+        if can_see and controller.wants_picture:
+            senses.picture = grey_picture()
 
     def _carry_out(self, step: SkillStep) -> float:
-        is_able = not super().unfit_reason and bool(self.battery.level)
+        is_able = not self._defect()
         command = step.command if is_able else STANDING
         self.legs.command(command)
         grip = None if step.grip and not is_able else step.grip

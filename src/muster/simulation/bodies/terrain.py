@@ -118,6 +118,11 @@ class Terrain:
 
     def neighbours(self, robot: RobotId) -> tuple[Pose2D, ...]:
         """The robots, people and obstacles that a robot senses."""
+        people = self.people_near(robot)
+        return (*self.others(robot), *(people.poses if people is not None else ()))
+
+    def others(self, robot: RobotId) -> tuple[Pose2D, ...]:
+        """The same, without the people whom it senses as such."""
         if not self.shows_neighbours:
             return ()
         here = self.bodies[robot].pose
@@ -132,7 +137,9 @@ class Terrain:
         ]
         if self.obstacles:
             near += (at for at in self._outlines() if separation(here, at) <= SENSING_M)
-        return (*near, *self._people_for(robot, SENSING_M))
+        if self.people and self.people_sensor is None:
+            near += self._people_for(robot, SENSING_M)
+        return tuple(near)
 
     def people_near(self, robot: RobotId) -> SensedPeople | None:
         """The people whom a robot senses; None if it cannot tell them from other things."""

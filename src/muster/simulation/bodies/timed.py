@@ -22,6 +22,7 @@ from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.pilot import STANDING
+from muster.execution.senses.senses import Senses
 from muster.execution.skills import BodyView, Skill, SkillFactory, SkillStep, Trouble, Twist2D
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.base import is_charge, is_errand
@@ -118,7 +119,7 @@ class TimedBody(ExecutorBody):
         super().__init__(config, pose, battery, setting)
         self._rng = rng
         self._is_random = is_random
-        self._motion = config.own_motion
+        self._profile = config.own_motion
         self._roadmap = config.roadmap.copy()
         self._pace = 1.0
         """How many times faster than its configured speed the body goes in this attempt."""
@@ -144,7 +145,7 @@ class TimedBody(ExecutorBody):
         if not self._is_random:
             work_s = rng.gauss(energy.work_s(spec), spec.duration_spread_s) if has_work else 0.0
             self._work_s = max(0.0, work_s)
-            self._walking_w = self._motion.walking_w
+            self._walking_w = self._profile.walking_w
             self._working_w = energy.working_w(self.robot, spec)
             return spec
         lasts_s = rng.uniform(*(APPROACH_S if is_charge(start) else ANY_S))
@@ -157,15 +158,13 @@ class TimedBody(ExecutorBody):
         self._walking_w = self._working_w = joules / lasts_s if math.isfinite(joules) else 0.0
         return spec
 
-    def _view(self) -> BodyView:
-        return BodyView(
-            self._agenda.now,
-            self.pose,
-            STANDING,
-            self.battery.level,
-            self.has_fallen,
-            top_speed=self._motion.speed,
-        )
+    def _new_senses(self) -> Senses:
+        senses = super()._new_senses()
+        senses.top_speed = self._profile.speed
+        return senses
+
+    def _motion(self) -> tuple[Pose2D, Twist2D]:
+        return self.pose, STANDING
 
     def _carry_out(self, step: SkillStep) -> float:
         """The body is moved to the end of its stride at once, and then waits for it to pass."""
@@ -174,7 +173,7 @@ class TimedBody(ExecutorBody):
             self.battery.rest()
             return math.inf
         speed = math.hypot(command.vx, command.vy)
-        if not speed or self.unfit_reason:
+        if not speed or self._defect():
             self._stand(work, is_waiting=bool(step.path))
             return LONGEST_STEP_S if step.path or is_charge(work) else LONGEST_STEP_S / 2
         to = step.path[0]
@@ -189,4 +188,4 @@ class TimedBody(ExecutorBody):
         if is_waiting:
             self.battery.rest()
         else:
-            self.battery.draw(-self._motion.charge_w if is_charge(work) else self._working_w)
+            self.battery.draw(-self._profile.charge_w if is_charge(work) else self._working_w)

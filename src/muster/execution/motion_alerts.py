@@ -1,0 +1,90 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Notices a body that does not move as it is told, or that moves while it is stopped."""
+
+from __future__ import annotations
+
+import math
+
+from muster.core.coordinator.base.effects import Warn
+from muster.core.remedies import Remedy
+from muster.core.types import Pose2D, RobotId, separation
+from muster.execution.motion_monitor import MotionMonitor
+from muster.execution.pilot import STANDING
+from muster.execution.senses.senses import Senses
+from muster.execution.values import Twist2D
+
+ALERT_AFTER_S = 3.0
+"""[s] that a problem lasts before the alert: drivers and localisers take time to be discovered."""
+FRESH_S = 0.5
+"""[s] age of the odometry up to which it shows whether the body moves."""
+DRIFTED_M = 0.25
+"""[m] of drift under an emergency stop after which the robot says where it is, each time."""
+DRIVER_FAULT, DRIFTED = 'driver_fault', 'drifted'
+
+
+class MotionAlerts:
+    """Serves one robot. Its methods return the alerts that begin, change or end."""
+
+    def __init__(self, robot: RobotId, senses: Senses) -> None:
+        self._robot, self._senses = robot, senses
+        self._monitor = MotionMonitor()
+        self._problem_since = math.inf
+        self._told_problem = ''
+        self._rest: Pose2D | None = None
+        """Where the body came to rest under an emergency stop."""
+        self._told_pose: Pose2D | None = None
+
+    @property
+    def flaw(self) -> str:
+        """Why the robot can take no work; empty if it can. Any thread."""
+        stall = self._monitor.problem if self._monitor.is_stalled else ''
+        return self._senses.output_problem or stall
+
+    def retry(self) -> None:
+        """Give a body that did not move another try."""
+        self._monitor.retry()
+
+    def commanded(self, command: Twist2D, timeout_s: float, now: float) -> list[Warn]:
+        """Compare one period's command with the odometry. `now` is steady time."""
+        senses, odometry = self._senses, self._senses.odometry
+        is_sensed = odometry.age_s() < FRESH_S
+        if odometry.was_heard:
+            can_follow = is_sensed and senses.posture.is_upright and not senses.output_problem
+            expected = command if can_follow else STANDING
+            self._monitor.update(expected, odometry.pose, senses.setup.time(), timeout_s)
+        # A body that is absent altogether shows as one without odometry.
+        unheard = senses.output_problem if is_sensed else ''
+        return self._tell(odometry.problem or unheard or self._monitor.problem, now)
+
+    def _tell(self, problem: str, now: float) -> list[Warn]:
+        self._problem_since = min(self._problem_since, now) if problem else math.inf
+        is_due = self._monitor.is_stalled or now - self._problem_since > ALERT_AFTER_S
+        if problem == self._told_problem or (problem and not is_due):
+            return []
+        self._told_problem = problem
+        return [Warn(DRIVER_FAULT, bool(problem), problem or 'the driver works again')]
+
+    def stopped(self) -> list[Warn]:
+        """Follow the body for one period of an emergency stop."""
+        odometry, rest = self._senses.odometry, self._rest
+        here = odometry.pose
+        if rest is None:  # The way that it takes to brake is no drift.
+            self._rest = here if odometry.was_heard and not odometry.motion() else None
+            return []
+        if here.level != rest.level or separation(self._told_pose or rest, here) <= DRIFTED_M:
+            return []
+        self._told_pose = here
+        text = (
+            f'it is stopped, but has moved {separation(rest, here):.1f} m, to '
+            f'({here.x:.1f}, {here.y:.1f}): secure it, or release it to keep its place'
+        )
+        release = Remedy('Release the stop', 'release_estop', {'robot': self._robot})
+        return [Warn(DRIFTED, True, text, remedies=(release,))]
+
+    def released(self) -> list[Warn]:
+        """The emergency stop has ended."""
+        told, self._rest, self._told_pose = self._told_pose, None, None
+        self.retry()
+        return [] if told is None else [Warn(DRIFTED, False, 'the robot was released')]

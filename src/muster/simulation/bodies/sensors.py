@@ -1,0 +1,153 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Turns the truth around a kinematic body into stamped readings for its robot's senses.
+
+The sensors are those of the PyBullet simulator: the bodies and obstacles within range, the parcels
+in sight, and all shut doors and fallen robots. They count as named in the team file, so the
+silence of each is a failure.
+"""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Mapping
+from functools import cache
+
+import numpy as np
+
+from muster.core.types import Pose2D, RobotId
+from muster.execution.safeguards.range_memory import Cloud, Mask
+from muster.execution.senses.detections import Detections
+from muster.execution.senses.inputs import (
+    IS_HOLDING,
+    NEIGHBOURS,
+    OBJECTS,
+    PEOPLE,
+    SCAN,
+    SIGHTINGS,
+)
+from muster.execution.senses.ranges import RangeInputs, RangeReading, RangeSettings
+from muster.execution.senses.senses import Senses
+from muster.simulation.bodies.inputs import Input
+from muster.simulation.bodies.terrain import Terrain
+
+Poses = tuple[Pose2D, ...]
+Things = tuple[tuple[str, Pose2D], ...]
+Objects = tuple[Mapping[str, Pose2D], tuple[str, ...]]
+
+
+class Sensors:
+    """The detectors, the camera and the scanner of one body."""
+
+    senses_holding = True
+    """False for hands that do not tell whether they hold something."""
+
+    def __init__(self, robot: RobotId, terrain: Terrain, radius_m: float, most_loads: int) -> None:
+        self._robot, self._terrain = robot, terrain
+        self._radius_m, self._most_loads = radius_m, most_loads
+        self._neighbours, self._people = Input[Poses](), Input[Poses]()
+        self._objects, self._sightings = Input[Objects](), Input[Things]()
+        self._holding, self._scan = Input[bool](), Input[RangeReading]()
+        self.inputs = {
+            NEIGHBOURS: self._neighbours,
+            PEOPLE: self._people,
+            OBJECTS: self._objects,
+            SIGHTINGS: self._sightings,
+            IS_HOLDING: self._holding,
+            SCAN: self._scan,
+        }
+        self._sources = False, False
+        """Whether the robot senses neighbours, and people."""
+        self._pictured_s: float | None = None
+
+    def connect(self, senses: Senses) -> None:
+        """Feed the senses of a new process from now on."""
+        self._senses, self._pictured_s = senses, None
+        self._declare(self._sources)
+
+    def has_source(self, name: str) -> bool:
+        if name == OBJECTS:
+            return self._terrain.parcels.mishaps.handling.recognises_loads
+        return self.senses_holding
+
+    def _declare(self, sources: tuple[bool, bool]) -> None:
+        """Begin anew with the detectors that the robot has, which a test may change."""
+        senses, self._sources = self._senses, sources
+        senses.detections = Detections(senses.setup, senses.odometry)
+        named = zip((NEIGHBOURS, PEOPLE, IS_HOLDING), (*sources, self.senses_holding), strict=True)
+        senses.detections.require([OBJECTS, *(name for name, is_there in named if is_there)])
+        senses.detections.expect_people(sources[1], False)
+
+    def detect(self, now: float, is_needed: bool, can_see: bool) -> None:
+        """Send a reading of each detector. Unless they are needed, they report only people and
+        whoever is near those, because an idle executor reads no more."""
+        terrain, robot = self._terrain, self._robot
+        people = terrain.people_near(robot)
+        if (sources := (terrain.shows_neighbours, people is not None)) != self._sources:
+            self._declare(sources)
+        held = terrain.parcels.all_held_by(robot)
+        is_needed = is_needed or bool(held)
+        if people is not None:
+            self._people.send(self._hear_people, people.poses, now - people.age_s, now)
+        if terrain.shows_neighbours:
+            others = terrain.others(robot) if is_needed or (people and people.poses) else ()
+            self._neighbours.send(self._hear_neighbours, others, now, now)
+        objects = terrain.objects(robot) if is_needed and can_see else {}
+        names_held = self._most_loads > 1 and self.has_source(OBJECTS)
+        self._objects.send(self._hear_objects, (objects, held if names_held else ()), now, now)
+        if self.senses_holding:
+            self._holding.send(self._hear_holding, bool(held), now, now)
+
+    def look(self, now: float, can_see: bool) -> None:
+        """Send the sightings in each new picture, while a skill looks."""
+        detections = self._senses.detections
+        if not (detections.is_looking and can_see):
+            detections.sight = self._pictured_s = None
+            return
+        sight = self._terrain.sight(self._robot)
+        if sight.taken_s != self._pictured_s:
+            self._pictured_s = sight.taken_s
+            self._sightings.send(detections.hear_sightings, sight.things, sight.taken_s, now)
+
+    def scan(self, now: float) -> None:
+        """Send a reading of a laser scanner that sees all round."""
+        senses = self._senses
+        if senses.ranges is None:
+            settings = RangeSettings(self._radius_m)
+            senses.ranges = RangeInputs(senses.setup, senses.odometry, senses.posture, settings)
+            senses.ranges.require([SCAN])
+        hits = self._terrain.scan(self._robot).points
+        points = np.column_stack((hits.real, hits.imag, np.zeros(len(hits))))
+        reading = RangeReading(points, np.zeros(len(hits), np.bool_), np.eye(4), _covers_all)
+        self._scan.send(self._hear_scan, reading, now, now)
+
+    def _hear_neighbours(self, poses: Poses, stamp_s: float) -> None:
+        self._senses.detections.hear_bodies(NEIGHBOURS, poses, stamp_s)
+
+    def _hear_people(self, poses: Poses, stamp_s: float) -> None:
+        self._senses.detections.hear_bodies(PEOPLE, poses, stamp_s)
+
+    def _hear_objects(self, objects: Objects, stamp_s: float) -> None:
+        self._senses.detections.hear_objects(*objects, stamp_s)
+
+    def _hear_holding(self, is_holding: bool, stamp_s: float) -> None:
+        """Its message has no stamp."""
+        self._senses.hear_holding(is_holding)
+
+    def _hear_scan(self, reading: RangeReading, stamp_s: float) -> None:
+        assert self._senses.ranges is not None
+        self._senses.ranges.hear(SCAN, reading, stamp_s)
+
+
+def _covers_all(points: Cloud) -> Mask:
+    return np.ones(len(points), np.bool_)
+
+
+@cache
+def grey_picture() -> bytes:
+    """A JPEG that stands in for every picture, because nothing is rendered in virtual time."""
+    from PIL import Image  # slow to import, and few runs need it
+
+    Image.new('L', (64, 48), 128).save(jpeg := io.BytesIO(), 'JPEG')
+    return jpeg.getvalue()
