@@ -19,12 +19,19 @@ from muster.client import NoTeamError, RefusedError
 from muster.core.missions import as_asked
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import Step, Stop, TaskSpec
-from muster.runtime.faults.failures import FAILURES, MEND
+from muster.runtime.faults.failures import FAILURES, INPUT_FAILURES, MEND
 from muster.scenarios.checks.orders import ENDS
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.simulation.referees.referee import InvariantViolationError
 
 LASTS_S, GAP_S, PATIENCE_S = 6.0, 8.0, 120.0
+INPUTS = {
+    'input_silent': 'odometry',
+    'input_late': 'objects',
+    'input_frozen': 'objects',
+    'input_other_clock': 'objects',
+}
+"""The input that each of these failures strikes."""
 REFUSALS = (
     'would lose its floor',
     'cannot hear of that',
@@ -203,6 +210,12 @@ def any_failure(plant: Plant, name: str) -> None:
     plant.inject(MEND, ROBOT)
 
 
+def fail_input(plant: Plant, name: str, sensor: str) -> None:
+    plant.inject(name, ROBOT, sensor=sensor, duration_s=LASTS_S)
+    require(plant.body.input_faults, f'the robot has no input {sensor}')
+    plant.run(LASTS_S)
+
+
 def any_operation(plant: Plant, name: str) -> None:
     """Aim a request at the robot and its task, and then send the one that ends it."""
     spec = TaskSpec(kind='go_to', stops=(Stop(place='slot'),))
@@ -239,6 +252,7 @@ NAMED = (
     Interruption('power_cut', '', lambda plant: cut_power(plant, *plant.simulation.robots)),
     Interruption('fall', 'push', fall),
     Interruption('low_battery', 'battery_fault', run_low),
+    *(Interruption(x, x, partial(fail_input, name=x, sensor=INPUTS[x])) for x in INPUT_FAILURES),
 )
 LEFT_OUT = {
     'it ends an interruption, or answers an alert': (

@@ -374,7 +374,8 @@ class World:
         now_s = self.time_s
         self._people.tick(now_s, self.robots.position[:, :2])
         for robot in self.hands.holders + self.beams.holders:
-            if now_s - self._attended_s[robot] > UNATTENDED_S:
+            is_unattended = now_s - self._attended_s[robot] > UNATTENDED_S
+            if is_unattended and not self.setup.handling.holds_on:
                 self._happen(robot, 'sets_down', self._set_down(robot, is_told=False))
         is_told = now_s - self._commanded_s <= self.command_timeout_s
         asked = self._shaper.limited(self._commands, self.locomotion.speed_factor())

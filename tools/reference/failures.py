@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from muster.cli.commands.inject import option_of
-from muster.runtime.faults.failures import KINDS, FailureKind, Lasts
+from muster.runtime.faults.failures import INPUT_KINDS, KINDS, FailureKind, Lasts
 
 LASTS = {
     Lasts.AN_INSTANT: 'instant',
@@ -18,7 +18,7 @@ LASTS = {
 def describe_failures() -> str:
     """A table: each failure, how bad it is, how long it lasts, and what else it takes."""
     lines = ['| failure | what happens | severity | lasts | options |', '|---|---|---|---|---|']
-    for kind in KINDS:
+    for kind in (*KINDS, *INPUT_KINDS):
         takes = ', '.join(f'`{option_of(field)}`' for field in sorted(kind.takes))
         lines.append(
             f'| `{kind.name}` | {kind.what} | {_severity(kind)} | {LASTS[kind.lasts]} | {takes} |'

@@ -63,6 +63,8 @@ class GivenTeam:
     """Parcels of the world that appear where a task needs one."""
     has_neighbours: bool = True
     """Bodies in a world sense each other."""
+    has_scanner: bool = field(default=False, kw_only=True)
+    """They have a laser scanner."""
     pose_error_m: float = 0.0
     pose_lag_s: float = 0.0
     legs: Mapping[RobotId, Legs] = field(default_factory=dict)
@@ -199,6 +201,7 @@ class GivenTeamRun(SimulatedRun):
                 flaws = team.pose_error_m, team.pose_lag_s
                 odometry = Odometry(self._stream(f'pose {name}'), *flaws) if any(flaws) else None
                 body = KinematicBody(*parts, team.skills, truth, team.legs.get(name), odometry)
+                body.has_scanner = team.has_scanner
             # Wall clocks are set, as on one computer: a jump of the team's time after a restart
             # would count as missed deadlines.
             clock = replace(

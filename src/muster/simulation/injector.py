@@ -5,7 +5,7 @@
 
 Drawn schedules, scenarios, shifts and tests all use it. A `Failure` of a scenario is converted to
 the fault of `muster.simulation.faults` that means the same, if there is one. Failures that need
-physics or sensors are replaced by their worst outcome, whatever their severity.
+physics or the sensors of PyBullet are replaced by their worst outcome, whatever their severity.
 """
 
 from __future__ import annotations
@@ -19,8 +19,11 @@ from typing import TypeAlias, TypeVar
 
 from muster.core.site.rules import Lane, lane
 from muster.core.types import Pose2D, RobotId, separation
-from muster.runtime.faults.failures import MEND, Failure, severity_of
+from muster.execution.senses.inputs import ODOMETRY
+from muster.runtime.faults.failures import INPUT_FAILURES, INPUTS, MEND, Failure, severity_of
 from muster.simulation import faults
+from muster.simulation.bodies.inputs import InputFault
+from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.coverage import Outage
 from muster.simulation.operators.clock_setter import ClockSetter
@@ -175,6 +178,8 @@ class FaultInjector:
                 self.foreman.give(fault)
             case Failure(failure='blocked_aisle' | 'jammed_door'):
                 return self._block(fault)
+            case Failure(failure=kind) if kind in INPUT_FAILURES:
+                return self._fail_input(robots[fault.robot], fault)
             case Failure():
                 return self._hit(robots[fault.robot], fault)
             case _:
@@ -223,6 +228,22 @@ class FaultInjector:
             case _:
                 raise AssertionError(f'the table of faults has no row for {name}')
         return None
+
+    def _fail_input(self, robot: SimulatedRobot, failure: Failure) -> Repair | None:
+        sensor, kind, amount = failure.sensor or INPUTS[0], failure.failure, severity_of(failure)
+        fault = InputFault(
+            is_silent=kind == 'input_silent',
+            is_frozen=kind == 'input_frozen',
+            delay_s=amount if kind == 'input_late' else 0.0,
+            clock_behind_s=amount if kind == 'input_other_clock' else 0.0,
+        )
+        name, body = ODOMETRY if sensor == INPUTS[0] else sensor, robot.body
+        repair = body.fail_input(name, fault) if isinstance(body, KinematicBody) else None
+        if repair is None:
+            self.shared.note(f'{kind} has no effect: {robot.name} has no input {sensor}')
+        else:
+            self.shared.bites[f'inputs failed: {kind}'] += 1
+        return repair
 
     def _keep(self, fault: AnyFault, repair: Repair) -> None:
         self._active[key := object()] = fault, repair

@@ -250,8 +250,9 @@ class VirtualTeam:
     def inject(self, failure: str, robot: RobotId = LEADER, **options: Any) -> RobotId:
         """Begin a failure of `muster inject`, and return the robot that it hits.
 
-        Options are `severity`, `duration_s`, `companions`, `lane`, `center` and `period_s`. The
-        failure `mend` ends a robot's failures.
+        The failures of inputs, such as `input_late`, work too. Options are `severity`, `sensor`,
+        `duration_s`, `companions`, `lane`, `center` and `period_s`. The failure `mend` ends
+        a robot's failures.
         """
         self._admit_fault(f'{failure} is injected')
         wanted = Failure(self._robot(robot).name, failure, **options)

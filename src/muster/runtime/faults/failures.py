@@ -67,7 +67,7 @@ class Failure:
     companions: tuple[RobotId, ...] = ()
     """Who shares the robot's fate."""
     sensor: str = ''
-    """One of `SENSORS`."""
+    """One of `SENSORS`, or of `INPUTS` for a failure of an input."""
     lane: tuple[str, ...] = ()
     """Two neighbouring places of the roadmap."""
     patience_s: float = 0.0
@@ -235,6 +235,36 @@ KINDS = (
 )
 FAILURES: Mapping[str, FailureKind] = {kind.name: kind for kind in KINDS}
 """By name, in the order in which they are shown."""
+INPUTS = (
+    'odometry',
+    'battery',
+    'neighbours',
+    'people',
+    'objects',
+    'sightings',
+    'is_holding',
+    'scan',
+)
+"""The inputs of a body that can fail in virtual time; the first is the usual one."""
+INPUT_KINDS = (
+    FailureKind('input_silent', 'An input sends nothing', takes=SENSOR),
+    FailureKind(
+        'input_late',
+        "An input's readings arrive late, with their true stamps",
+        severity=Severity('delay', 's', usual=2.0, most=600.0),
+        takes=SENSOR,
+    ),
+    FailureKind('input_frozen', 'An input repeats its last reading and stamp', takes=SENSOR),
+    FailureKind(
+        'input_other_clock',
+        "An input is stamped by a clock that is behind the robot's",
+        severity=Severity('offset', 's', usual=600.0, most=1e9),
+        takes=SENSOR,
+    ),
+)
+"""These exist only in virtual time."""
+INPUT_FAILURES: Mapping[str, FailureKind] = {kind.name: kind for kind in INPUT_KINDS}
+ALL_FAILURES = {**FAILURES, **INPUT_FAILURES}
 NEED_WALKING = frozenset(
     {'torque_loss', 'locked_joint', 'slippery_floor', 'brown_out', 'thermal_throttle'}
     | {'poisoned_weights', 'model_kill', 'memory_pressure', 'cpu_starvation', 'sensor_freeze'}
@@ -252,7 +282,7 @@ PARAMETERS = {'with': 'companions'} | {
 
 def severity_of(wanted: Failure) -> float:
     """The severity that is asked for, or else the usual one; 0 where there is none to choose."""
-    severity = FAILURES[wanted.failure].severity
+    severity = ALL_FAILURES[wanted.failure].severity
     return wanted.severity or (severity.usual if severity else 0.0)
 
 
@@ -290,9 +320,9 @@ def read_parameters(text: str) -> dict[str, Any]:
 def offences(wanted: Failure) -> Iterator[tuple[str, str]]:
     """What is wrong with a request: the field, and in words that follow its name why it cannot be
     and what could."""
-    kind = FAILURES.get(wanted.failure)
+    kind = ALL_FAILURES.get(wanted.failure)
     if kind is None:
-        yield 'failure', f'is {wanted.failure!r}, but failures are {", ".join(FAILURES)}'
+        yield 'failure', f'is {wanted.failure!r}, but failures are {", ".join(ALL_FAILURES)}'
         return
     yield from _severity_offences(kind, wanted.severity)
     yield from _duration_offences(kind, wanted.duration_s)
@@ -305,8 +335,9 @@ def offences(wanted: Failure) -> Iterator[tuple[str, str]]:
         yield 'patience_s', f'is {wanted.patience_s:g}, but must be 0 to {MOST_PATIENCE_S:g} s'
     if len(wanted.lane) not in (0, 2):
         yield 'lane', f'is {", ".join(wanted.lane)}, but must be two neighbouring places'
-    if wanted.sensor not in ('', *SENSORS):
-        yield 'sensor', f'is {wanted.sensor!r}, but sensors are {", ".join(SENSORS)}'
+    sensors = INPUTS if kind.name in INPUT_FAILURES else SENSORS
+    if wanted.sensor not in ('', *sensors):
+        yield 'sensor', f'is {wanted.sensor!r}, but sensors are {", ".join(sensors)}'
     yield from _outage_offences(wanted)
 
 

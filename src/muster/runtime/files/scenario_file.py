@@ -56,7 +56,7 @@ from muster.core.types import (
     Stop,
     TaskSpec,
 )
-from muster.runtime.faults.failures import Failure, offences
+from muster.runtime.faults.failures import INPUT_FAILURES, Failure, offences
 from muster.runtime.files.jobs.step_rules import StepRules
 from muster.runtime.files.moments import UNIX_TIMES
 from muster.runtime.files.robots.battery_traits import (
@@ -354,6 +354,8 @@ class Sensors(Strict):
     """[m] Bound within which the error of a pose wanders as the robot walks."""
     pose_lag_s: float = Field(default=0.0, ge=0, le=10)
     """[s] By which each pose is late."""
+    scanner: bool = False
+    """The robots have a laser scanner that sees all round, and stop before what it shows."""
 
     def describe(self) -> str:
         """A sentence for a run's summary."""
@@ -445,10 +447,12 @@ class Stage:
     def for_processes(self) -> Scenario:
         """The scenario, for robots in real time. ConfigurationError if it needs a rehearsal."""
         usual = Scenario.model_construct(title='', team='', time_limit_s=0.0)
+        fields = 'sensors', 'switched_off', 'moves', 'date', 'shift'
+        virtual = [x for x in fields if getattr(self.scenario, x) != getattr(usual, x)]
+        virtual += sorted({one.failure for one in self.scenario.faults} & INPUT_FAILURES.keys())
         if mistakes := [
             f'{name} works only in virtual time: use `muster rehearse`, or leave it out'
-            for name in ('sensors', 'switched_off', 'moves', 'date', 'shift')
-            if getattr(self.scenario, name) != getattr(usual, name)
+            for name in virtual
         ]:
             raise file_error(self.scenario_file, mistakes)
         return self.scenario

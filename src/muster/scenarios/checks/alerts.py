@@ -41,6 +41,10 @@ SLOW_DISK_S = 30.0
 """[s] for which that alert outlasts the last slow write."""
 ABOUT_THE_SUBJECT = {
     'pose_doubted': (Fact.DISPLACED,),
+    'drifted': (Fact.STOPPED,),
+    'sensor_failed': (Fact.INPUT_FAILED,),
+    'input_unstamped': (Fact.INPUT_FAILED,),
+    'battery_unknown': (Fact.INPUT_FAILED,),
     'member_unheard': (Fact.SILENT, Fact.CUT_OFF),
     'vehicle_unfit': (*IMMOBILE, Fact.STALLED, Fact.UNTRIED),
     'vehicle_not_stopped': IMMOBILE,

@@ -118,7 +118,7 @@ class Causes:
             case WaitKind.RADIO:
                 return self._no_crossing(robot, wait)
             case WaitKind.INPUT:
-                is_faulty = truth.held(robot, Fact.DEFECTIVE, Fact.DISPLACED)
+                is_faulty = truth.held(robot, Fact.DEFECTIVE, Fact.INPUT_FAILED, Fact.DISPLACED)
                 is_faulty |= by == 'people' and truth.run.terrain.people_near(robot) is None
                 return only_if(is_faulty, robot) | only_if(is_cut_off, LEADER)
             case WaitKind.SKILL:

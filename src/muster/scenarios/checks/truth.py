@@ -58,6 +58,8 @@ class Fact(enum.Enum):
     FALLEN = enum.auto()
     STOPPED = enum.auto()
     DEFECTIVE = enum.auto()
+    INPUT_FAILED = enum.auto()
+    """An input has a fault. The robot is also `DEFECTIVE` once that has made it unfit."""
     DISPLACED = enum.auto()
     """It was moved by hand, or has restarted at an origin. Nobody has told it where it is."""
     UNTRIED = enum.auto()
@@ -279,6 +281,8 @@ class Truth:
         check = body.executor.pose_check if body.executor else None
         # A body that was carried off but doubts nothing has no excuse.
         is_carried_off = name in self.orders.taken_from and (not check or bool(check.problem))
+        # Many faults of an input leave a robot able to work. The checker of I7 judges which.
+        is_impaired = any(x.withholds_news for x in body.input_faults) and bool(body.unfit_reason)
         return {
             Fact.SILENT: not robot.is_up or robot.is_stalled,
             Fact.NO_RADIO: not robot.has_radio,
@@ -286,7 +290,8 @@ class Truth:
             Fact.SLOW_DISK: bool(robot.disks[''].sync_s),
             Fact.FALLEN: body.has_fallen,
             Fact.STOPPED: body.is_stopped,
-            Fact.DEFECTIVE: bool(body.defects) or not body.battery.level,
+            Fact.DEFECTIVE: bool(body.defects) or not body.battery.level or is_impaired,
+            Fact.INPUT_FAILED: bool(body.input_faults),
             Fact.DISPLACED: self._has_restarted_at_an_origin(name) or is_carried_off,
             Fact.OFF_THE_FLOOR: name in self.orders.in_workshop,
             Fact.AT_WORK: work is not None,

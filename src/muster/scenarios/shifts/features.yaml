@@ -270,6 +270,28 @@ kills: {shows: [crashes, stalls], events: [{failure: {any: [process_kill, proces
 defects:
   shows: [robots made unfit, cameras lost]
   events: [{failure: {any: [sensor_dropout, camera_blackout]}, robot: $robot, duration_s: {any: [0, 4]}, when: $moment}]
+inputs:
+  shows: [inputs failed]
+  events:
+    - failure: {any: [input_silent, input_late, input_frozen, input_other_clock]}
+      sensor: {any: [odometry, odometry, objects, objects, is_holding, battery]}
+      robot: $robot
+      duration_s: {any: [2, 6, 15]}
+      when: $moment
+detectors:
+  needs: [neighbours, people]
+  shows: [inputs failed]
+  events:
+    - failure: {any: [input_silent, input_late, input_frozen, input_other_clock]}
+      sensor: {any: [neighbours, people]}
+      robot: $robot
+      duration_s: {any: [2, 6, 15]}
+      when: $moment
+kill with a load:
+  needs: [parcels]
+  shows: [crashes]
+  shift: {handling: {holds_on: true}}
+  events: [{failure: process_kill, robot: $robot, when: carries}]
 network:
   shows: [messages cut, messages lost]
   events: [{failure: {any: [partition, message_loss]}, robot: $robot, duration_s: {any: [4, 15]}, when: $moment}]

@@ -16,7 +16,7 @@ import yaml
 
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import ConfigurationError, TaskSpec
-from muster.runtime.faults.failures import DEAD_SPOT, FAILURES, ROAMING, Failure
+from muster.runtime.faults.failures import ALL_FAILURES, DEAD_SPOT, ROAMING, Failure
 from muster.runtime.files.scenario_file import Scenario, Stage, site_offences
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.text_file import decode, read_bytes
@@ -118,7 +118,7 @@ def _check(event: Event, world: World, team: Team) -> None:
         case Happening.REQUEST:
             _require(event.operation, (*OPERATIONS, 'estop', 'release_estop'))
         case Happening.FAILURE:
-            _require(Failure(**given).failure, FAILURES)
+            _require(Failure(**given).failure, ALL_FAILURES)
             if given['failure'] in (DEAD_SPOT, ROAMING):
                 for field, why in site_offences(Failure(**given), world):
                     raise ConfigurationError(f'{field} {why}')

@@ -113,6 +113,8 @@ class ExecutorBody(SimulatedBody):
         """By an operator's emergency stop, which outlives the process."""
         self.result_files: deque[tuple[str, bytes]] = deque(maxlen=4 * MOST_FILES)
         """The names and contents of the newest files that its skills have made."""
+        self.started_at = 0.0
+        """When its newest process started."""
         self._alerts_due = 0.0
         self._has_lost_capabilities = False
         self._config = config
@@ -154,7 +156,7 @@ class ExecutorBody(SimulatedBody):
             return False
         cleared = self._authority.cleared(self._link.steady()).zone
         at = self.executor.whereabouts
-        is_waiting = self.executor.wait_at is not None or not self._is_commanded_to_walk()
+        is_waiting = self.executor.wait_at is not None or not self.is_commanded_to_walk()
         return at.zone in ('', cleared) or not is_waiting
 
     @property
@@ -193,7 +195,7 @@ class ExecutorBody(SimulatedBody):
             self._traffic.granted(self.robot, effect.grant.number)
             if self._due == math.inf:
                 self._wake(REACTION_S)
-            elif self._is_slowed and not self._is_commanded_to_walk():
+            elif self._is_slowed and not self.is_commanded_to_walk():
                 self._wake(PERIOD_S / 2)  # the mean wait at the usual period
 
     def reroute(self, effect: Reroute) -> None:
@@ -240,7 +242,7 @@ class ExecutorBody(SimulatedBody):
             max_speed=config.max_speed,
             people=config.people,
         )
-        self._senses = self._new_senses()
+        self._senses, self.started_at = self._new_senses(), self._agenda.now
         self._alerts = InputAlerts(self.robot, self._senses)
         self.controller = BodyController(self.robot, self.executor, self._senses, SETTINGS)
         self.controller.open()
@@ -475,12 +477,13 @@ class ExecutorBody(SimulatedBody):
         self._traffic.stands(self.robot)
         guard = self.executor.guard if self.executor is not None else None
         is_towed = guard is not None and guard.load.is_towed  # Its leader has the zone for both.
-        if zone and self._is_commanded_to_walk() and not is_towed:
+        if zone and self.is_commanded_to_walk() and not is_towed:
             is_retreating = bool(self._config.radio.retreat_m) and self._occupying is None
             self._traffic.walks(self.robot, zone, is_retreating)
         self._traffic.comes_to(self.robot, zone)
 
-    def _is_commanded_to_walk(self) -> bool:
+    def is_commanded_to_walk(self) -> bool:
+        """A correction of its drift is no walk."""
         return bool(self.last.command.vx or self.last.command.vy) and not self._is_keeping_place
 
 

@@ -22,6 +22,11 @@ class InputFault:
     """The driver repeats its last reading, with the stamp of that."""
     delay_s: float = 0.0
     clock_behind_s: float = 0.0
+    """By which the clock of its stamps is behind that of the robot."""
+
+    @property
+    def withholds_news(self) -> bool:
+        return self.is_silent or self.is_frozen or self.delay_s > 0.0
 
 
 class Input(Generic[Reading]):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import math
 import random
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import partial
 
 from msgspec.structs import replace
@@ -23,6 +23,7 @@ from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.controller import BodyController
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.pose_check import Shift
+from muster.execution.senses.inputs import SCAN
 from muster.execution.senses.senses import Senses
 from muster.execution.skills import Skill, SkillFactory, SkillStep, Twist2D
 from muster.runtime.files.world_file import DOCK, SEAT, World
@@ -31,6 +32,7 @@ from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.charger import AT_DOCK_M, Charger
 from muster.simulation.bodies.executor_body import PERIOD_S, ExecutorBody, Setting
 from muster.simulation.bodies.hands import Hands
+from muster.simulation.bodies.inputs import InputFault
 from muster.simulation.bodies.legs import KinematicLegs, Legs
 from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.bodies.pacing import Pacing
@@ -109,6 +111,8 @@ class KinematicBody(ExecutorBody):
         radius_m = (config.body or FloorConfig()).radius_m
         self.sensors = Sensors(self.robot, setting.terrain, radius_m, self._most_loads)
         self.inputs |= self.sensors.inputs
+        self.input_faults: dict[InputFault, tuple[str, float]] = {}
+        """The name of the input that each concerns, and when it began."""
         self._traffic.appears(self.robot, self.pose)
 
     def _defect(self) -> str:
@@ -141,6 +145,20 @@ class KinematicBody(ExecutorBody):
             self.executor.pose_check.accept()
         return self._sensed_pose()
 
+    def fail_input(self, name: str, fault: InputFault) -> Callable[[], None] | None:
+        """Add a fault to an input, and return what ends it; None if the body lacks the input."""
+        if not (self.has_scanner if name == SCAN else self.sensors.has_input(name)):
+            return None
+        self.inputs[name].faults.append(fault)
+        self.input_faults[fault] = name, self._agenda.now
+        self._wake(self.period_s)
+
+        def repair() -> None:
+            self.inputs[name].faults.remove(fault)
+            del self.input_faults[fault]
+
+        return repair
+
     def carried_to(self, pose: Pose2D) -> None:
         super().carried_to(pose)
         self._terrain.parcels.follow(self.robot, pose)
@@ -154,7 +172,8 @@ class KinematicBody(ExecutorBody):
 
     def process_stalled(self) -> None:
         super().process_stalled()
-        self._if_still_silent(SETS_DOWN_S, self._hands.let_go)
+        if not self._terrain.parcels.mishaps.handling.holds_on:
+            self._if_still_silent(SETS_DOWN_S, self._hands.let_go)
 
     def _skills(self) -> Mapping[str, SkillFactory]:
         skills = {**dict.fromkeys(self._config.skills, self._stand_in), **self._installed}
@@ -205,7 +224,7 @@ class KinematicBody(ExecutorBody):
         super()._watch_zone()
         permit = self._authority.floor if self._silent_since is None else None
         answered_s = -math.inf if permit is None else permit.until - self._link.steady()
-        self._outline.update(self.pose, self.has_fallen, answered_s, self._is_commanded_to_walk())
+        self._outline.update(self.pose, self.has_fallen, answered_s, self.is_commanded_to_walk())
 
     def _catch_up(self) -> None:
         now = self._agenda.now
@@ -237,7 +256,8 @@ class KinematicBody(ExecutorBody):
         )
         senses.top_speed, senses.posture.is_sitting = self.top_speed, self._is_sitting
         senses.odometry.sigma_m = self.odometry.sigma_m if self.odometry is not None else 0.0
-        self.sensors.detect(now, self.work is not None or self.has_scanner, can_see)
+        is_needed = self.work is not None or self.has_scanner or bool(self.input_faults)
+        self.sensors.detect(now, is_needed, can_see)
         self.sensors.look(now, can_see)
         if self.has_scanner:
             self.sensors.scan(now)
@@ -262,7 +282,9 @@ class KinematicBody(ExecutorBody):
         if (crowd := self._traffic.crowd) is not None:
             path = step.path if is_at_work and is_able and self._waits_for_bodies() else ()
             crowd.strives(self.robot, self.pose, path, is_working=is_at_work and not step.path)
-        return math.inf if command == self.legs.velocity == STANDING else self.period_s
+        # A body at rest is read too seldom for a fault of an input to have its true timing.
+        is_at_rest = command == self.legs.velocity == STANDING and not self.input_faults
+        return math.inf if is_at_rest else self.period_s
 
     def _waits_for_bodies(self) -> bool:
         """Whether only other robots can be what keeps the body standing: I4 covers waits for a

@@ -66,7 +66,14 @@ class Sensors:
         self._senses, self._pictured_s = senses, None
         self._declare(self._sources)
 
+    def has_input(self, name: str) -> bool:
+        """False for a detector that the robot lacks."""
+        if name == PEOPLE:
+            return self._terrain.people_near(self._robot) is not None
+        return self._terrain.shows_neighbours or name != NEIGHBOURS
+
     def has_source(self, name: str) -> bool:
+        """Whether skills can rely on `objects` for loads, or on `is_holding`."""
         if name == OBJECTS:
             return self._terrain.parcels.mishaps.handling.recognises_loads
         return self.senses_holding

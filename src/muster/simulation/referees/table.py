@@ -25,6 +25,7 @@ from dataclasses import dataclass
 from muster.simulation.referees.checker import Report, Run
 from muster.simulation.referees.deliveries import DeliveryChecker
 from muster.simulation.referees.fairness import FairnessReferee
+from muster.simulation.referees.inputs import InputChecker
 from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.referees.judge import Judge
 from muster.simulation.referees.machines import MachineChecker
@@ -104,7 +105,13 @@ INVARIANTS = (
     Invariant('I4', 'Pending work is awarded in time', _referee, left_out=_while_disturbed),
     Invariant('I5', "Raft's safety properties hold", _referee),
     Invariant('I6', 'Work stops before another robot is awarded it', _referee),
-    Invariant('I7', 'A fault degrades a robot, and is reported', None),
+    Invariant(
+        'I7',
+        'A fault degrades a robot, and is reported',
+        InputChecker,
+        needs_given_team=True,
+        left_out=lambda run: '',  # Its judge knows only failed inputs, so no run claims it.
+    ),
     Invariant('I8', 'No robot floods the network', _referee),
     Invariant('I9', 'Teammates do not touch', _traffic, left_out=_without_room),
     Invariant(

@@ -50,6 +50,9 @@ class Handling(Strict):
     containers: list[str] = Field(default=[])
     """The loads that hold others, by name or as in `box_*`. A load that is set down within 0.8 m
     of one goes into it, moves with it, and is grasped only by name."""
+    holds_on: bool = False
+    """Hands keep their load when the robot's process is killed or frozen. Otherwise they set it
+    down after 3 s without commands."""
 
     def container_for(self, load: str, at: Pose2D, lying: Mapping[str, Pose2D]) -> str:
         """Return the one of some loads into which another goes when it is set down, or ''."""

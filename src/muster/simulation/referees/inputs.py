@@ -1,0 +1,65 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Checks I7 for a body's inputs: one that has failed stops its robot, which says why.
+
+It judges the inputs that a robot needs in order to walk, while they are silent or frozen. The
+times are those of the guarantees' table of inputs, with the default timeouts.
+"""
+
+from __future__ import annotations
+
+from muster.core.types import RobotId
+from muster.execution.senses.inputs import IS_HOLDING, NEIGHBOURS, OBJECTS, ODOMETRY, PEOPLE, SCAN
+from muster.simulation.bodies.inputs import InputFault
+from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.referees.checker import Checker, Report, Run
+
+PERIOD_S = 0.5
+STOPS_S, UNFIT_S = 1.5, 3.5
+"""[s] after a failure from which the body stands, and is unfit. Both allow for one slow step."""
+STAMPED = (ODOMETRY, NEIGHBOURS, PEOPLE, OBJECTS, SCAN)
+"""A reading without a stamp may rightly stay the same, so only these can be seen to freeze."""
+
+
+class InputChecker(Checker):
+    """Compares the injected faults with the commands and the fitness of each robot."""
+
+    def __init__(self, run: Run, report: Report) -> None:
+        super().__init__(run, report)
+        run.agenda.after(PERIOD_S, self._check)
+
+    def _check(self) -> None:
+        self._run.agenda.after(PERIOD_S, self._check)
+        for name, body in self._bodies.items():
+            for fault, (source, since) in body.input_faults.items():
+                if self._must_be_noticed(name, fault, source, since):
+                    self._judge(
+                        body, source, self._run.agenda.now - since - _delay_s(body, source)
+                    )
+
+    def _must_be_noticed(
+        self, name: RobotId, fault: InputFault, source: str, since: float
+    ) -> bool:
+        robot = self._run.robots[name]
+        if not robot.is_up or robot.is_stalled:
+            return False
+        if fault.is_silent:
+            return source in (*STAMPED, IS_HOLDING)
+        # A process that has never seen a stamp advance takes the driver for one without stamps.
+        has_seen_stamps = self._bodies[name].started_at < since - STOPS_S
+        return fault.is_frozen and source in STAMPED and has_seen_stamps
+
+    def _judge(self, body: KinematicBody, source: str, failed_s: float) -> None:
+        if failed_s > STOPS_S and body.is_commanded_to_walk():
+            text = f'{body.robot} walks {failed_s:.1f} s after its input {source} has failed'
+            self._report(body.robot, text)
+        if failed_s > UNFIT_S and not body.unfit_reason:
+            self._report(
+                body.robot, f'{body.robot} is fit, although its input {source} has failed'
+            )
+
+
+def _delay_s(body: KinematicBody, source: str) -> float:
+    """Readings that were under way still arrive."""
+    return sum(one.delay_s for one in body.inputs[source].faults)
