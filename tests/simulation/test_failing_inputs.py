@@ -18,6 +18,8 @@ from muster.simulation.bodies.inputs import Input, InputFault
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.testing import VirtualTeam
 
+pytestmark = pytest.mark.slow
+
 STAMPED = ('odometry', 'neighbours', 'people', 'objects', 'scan')
 SKILLS = {'go_to': {}, 'snap': {'stops': [0, 1]}, 'carry_parcel': {'stops': [2, 2]}}
 

@@ -10,7 +10,7 @@ The message defines `percentage` from 0 to 1, but some drivers send 0 to 100. Ma
 from __future__ import annotations
 
 import math
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 OVERSHOOT = 1.05
 """A full battery may read this much of its scale."""
@@ -19,7 +19,7 @@ SILENCE_S = 60.0
 
 
 class BatteryReading(NamedTuple):
-    """The fields of that message which tell the charge. The message itself can stand for it."""
+    """The fields of that message which tell the charge. `BatteryGauge` reads either."""
 
     percentage: float
     present: bool = True
@@ -43,7 +43,7 @@ class BatteryGauge:
         """The newest message held a valid reading, and is recent."""
         return now - self._read_at <= SILENCE_S
 
-    def read(self, message: BatteryReading, now: float, scale: float = 0.0) -> None:
+    def read(self, message: Any, now: float, scale: float = 0.0) -> None:
         """Take a message; `scale` is the `percentage` of a full battery, or 0 to detect it."""
         told = float(message.percentage)
         ratio = message.charge / message.capacity if message.capacity > 0.0 else math.nan

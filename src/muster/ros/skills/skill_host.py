@@ -104,6 +104,21 @@ class SkillHost:
         self.drive.destroy()
         self._event_log.end([DRIVER_FAULT, DRIFTED], 'the skill server has ended')
 
+    def close(self, reason: str) -> None:
+        """Take no more goals, and hold still at once."""
+        self.controller.close(reason)
+        self.step()
+
+    def freeze(self, reason: str) -> None:
+        """Begin an emergency stop at once."""
+        self.controller.freeze(reason)
+        self.step()
+
+    def thaw(self) -> None:
+        """End it. The step tells the hands what they owe before a new goal can come."""
+        self.controller.thaw()
+        self.step()
+
     def stand_on(self) -> bool:
         """In place of a step, only repeat the command of an idle body that has just been sensed.
         Returns False if a step is needed."""

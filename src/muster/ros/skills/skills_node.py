@@ -236,8 +236,7 @@ class SkillsNode(PollingNode):
     def halt(self, reason: str) -> None:
         """Stop what is under way and hold still, at once."""
         if self._host is not None:
-            self._host.controller.close(reason)
-            self._host.step()
+            self._host.close(reason)
 
     def _step(self) -> None:
         assert self._host is not None
@@ -275,10 +274,9 @@ class SkillsNode(PollingNode):
         if self._host is None:
             return
         if self._brake.is_pulled:
-            self._host.controller.freeze(STOPPED)
+            self._host.freeze(STOPPED)
         else:
-            self._host.controller.thaw()
-        self._host.step()
+            self._host.thaw()
 
     @guarded_transition
     def on_configure(self, state: LifecycleState) -> TransitionCallbackReturn:
@@ -306,7 +304,7 @@ class SkillsNode(PollingNode):
             self, controller, self._body, self._event_log, self.fuse, take_picture, self._policies
         )
         if self._brake.is_pulled:
-            self._follow_brake()
+            self._host.freeze(STOPPED)
         return TransitionCallbackReturn.SUCCESS
 
     @guarded_transition

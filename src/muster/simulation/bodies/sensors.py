@@ -13,6 +13,7 @@ from __future__ import annotations
 import io
 from collections.abc import Mapping
 from functools import cache
+from typing import Any
 
 import numpy as np
 
@@ -49,7 +50,7 @@ class Sensors:
         self._neighbours, self._people = Input[Poses](), Input[Poses]()
         self._objects, self._sightings = Input[Objects](), Input[Things]()
         self._holding, self._scan = Input[bool](), Input[RangeReading]()
-        self.inputs = {
+        self.inputs: dict[str, Input[Any]] = {
             NEIGHBOURS: self._neighbours,
             PEOPLE: self._people,
             OBJECTS: self._objects,
