@@ -55,9 +55,9 @@ class Anchors:
             self._known[number] = Anchor(cabin.to_world(at) if cabin else _point(at), levels)
 
     def __getitem__(self, reference: Element) -> Anchor:
-        if reference.text() not in self._known:
-            reference.fail(f'names anchor {reference.text()}, which does not exist; redraw it')
-        return self._known[reference.text()]
+        if _number(reference) not in self._known:
+            reference.fail(f'names anchor {_number(reference)}, which does not exist; redraw it')
+        return self._known[_number(reference)]
 
     def ends(self, edge: Element) -> tuple[Point, Point]:
         """The two points of a wall, a door or a lift's front."""
@@ -102,6 +102,11 @@ def _position(anchor: Element) -> complex:
     if not (at := at or anchor['Pose3D']['trans']):
         anchor.fail('must be a Translate2D, a CategorizedTranslate2D or a Pose3D')
     return complex(at[0].number(), at[1].number())
+
+
+def _number(reference: Element, default: int | None = None) -> str:
+    """The key of the element that a reference names."""
+    return str(reference.integer(default))
 
 
 def _name(element: Element) -> str:
@@ -167,10 +172,10 @@ def _add_cabin(
             continue
         at = outward * complex((width if outward.imag else depth) / 2, door['shifted'].number(0.0))
         opening = Element({'x': at.real, 'y': at.imag, 'width': door['width'].positive()})
-        for level in lift['cabin_doors'][door['door'].text()]['visits'].entries():
-            if level.text() not in levels:
-                level.fail(f'names level {level.text()}, which does not exist; remove it')
-            doors.setdefault(levels[level.text()], []).append(opening)
+        for level in lift['cabin_doors'][_number(door['door'])]['visits'].entries():
+            if _number(level) not in levels:
+                level.fail(f'names level {_number(level)}, which does not exist; remove it')
+            doors.setdefault(levels[_number(level)], []).append(opening)
     for name, openings in doors.items():
         draft.walls += cabin.walls(openings, name)
     anchors.add(lift['cabin_anchors'], tuple(doors), cabin)
@@ -184,18 +189,18 @@ def _add_roadmap(draft: Draft, guided: Element, anchors: Anchors, wanted: int | 
     draft.skip(len(every) - len(lanes), 'lanes that are in no imported graph')
     locations = guided['locations'].fields().values()
     draft.reserved = set(map(_name, locations))
-    at_anchor = {one['anchor'].text(): one for one in locations if _is_in(one['graphs'], graphs)}
+    at_anchor = {_number(one['anchor']): one for one in locations if _is_in(one['graphs'], graphs)}
     names: dict[tuple[str, str], str] = {}
 
     def place(anchor: Element, level: str) -> str:
-        if (key := (anchor.text(), level)) not in names:
+        if (key := (_number(anchor), level)) not in names:
             location, (x, y) = at_anchor.get(key[0], Element(None)), anchors[anchor].point
             entry = Place(x=x, y=y, kind=_kind(location), level=level)
             names[key] = draft.add_place(_name(location), entry, f'{level}_{key[0]}')
         return names[key]
 
     def zone(owner: Element) -> str:
-        return guided['mutex_groups'][owner['mutex'].text('')]['name'].text('')
+        return guided['mutex_groups'][_number(owner['mutex'], -1)]['name'].text('')
 
     for lane in lanes:
         a, b = lane['anchors'][0], lane['anchors'][1]
@@ -236,7 +241,7 @@ def _is_in(association: Element, graphs: set[str]) -> bool:
     if not isinstance(association.value, dict):
         return True
     kind = 'Only' if 'Only' in association.value else 'AllExcept'
-    named = {one.text() for one in association[kind].entries()}
+    named = {_number(one) for one in association[kind].entries()}
     return bool(graphs & named if kind == 'Only' else graphs - named)
 
 
