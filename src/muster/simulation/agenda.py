@@ -13,6 +13,7 @@ import msgspec
 
 from muster.core import kernel
 from muster.runtime.kernel_cache import copy_prepared_kernels
+from muster.simulation import huge_pages
 
 
 class Span(msgspec.Struct, frozen=True):
@@ -50,5 +51,7 @@ class Agenda:
             while entries and entries[0][0] <= until:
                 self.now, _, action = heapq.heappop(entries)
                 self.count += 1
+                if not self.count % huge_pages.EVERY:
+                    huge_pages.note_events()
                 action()
         self.now = until
