@@ -78,6 +78,17 @@ def test_odometry_whose_stamp_never_changes_is_not_taken_for_frozen(stamp_s):
     assert not robot.flaw
 
 
+@pytest.mark.parametrize('edition', [1, 2])
+@pytest.mark.parametrize('behind_s', [0.0, 3.0, 90.0])
+def test_odometry_that_becomes_late_stops_the_robot_from_edition_2(edition, behind_s):
+    robot = Robot(edition=lambda: edition)
+    for late_s in (0.0, 0.9, 1.1, 0.0):
+        robot.drivers['odom'] = lambda late_s=late_s: robot.odometry(behind_s + late_s)
+        is_noticed = edition == 2 and late_s > 1
+        assert robot.walks() != is_noticed and ('late' in robot.flaw) == is_noticed
+        assert robot.view.sensed_age_s == approx(late_s * (edition == 2), abs=0.01)
+
+
 def test_poses_that_arrive_together_keep_the_times_of_their_stamps():
     robot = Robot()
     for n in range(5):
@@ -303,9 +314,11 @@ def test_a_battery_is_read_as_drivers_report_it(readings, charge):
     assert (gauge.charge if gauge.is_known(1.0) else None) == approx(charge)
 
 
-def ranging(things, name='scan', stamp=lambda now: now, sees=lambda points: True, **settings):
+def ranging(
+    things, name='scan', stamp=lambda now: now, sees=lambda points: True, edition=1, **settings
+):
     """`things` are points of the map, each a complex number and a height."""
-    robot = Robot()
+    robot = Robot(edition=lambda: edition)
     senses = robot.senses
     senses.ranges = RangeInputs(
         senses.setup, senses.odometry, senses.posture, RangeSettings(**settings)
@@ -335,6 +348,15 @@ def test_a_range_sensor_stops_the_body_before_a_thing_and_when_it_is_silent(name
     del robot.drivers[name]
     assert robot.stops() and f'/r1/{name} is silent' in robot.flaw == robot.view.fault
     assert robot.flaw in robot.alerts['sensor_failed'].text
+
+
+@pytest.mark.parametrize('edition', [1, 2])
+def test_a_range_sensor_that_becomes_late_stops_the_robot_from_edition_2(edition):
+    robot = ranging(
+        [], stamp=lambda now: now - 0.6 * (now > 101) - 0.6 * (now > 102), edition=edition
+    )
+    assert robot.walks() and robot.view.ranges.age_s == approx(0.6 * (edition == 2))
+    assert robot.stops(0) == ('scan is late' in robot.flaw) == (edition == 2)
 
 
 def test_a_frozen_range_sensor_counts_as_silent():

@@ -100,8 +100,14 @@ BARE_KEYS_REFUSED = Change(
     effect='A team file is refused if one of its keys has no value',
     reason='Such a key switches its section or limit off, with only a warning',
 )
+DELAY_COUNTS = Change(
+    edition=2,
+    scope=Scope.ROBOT,
+    effect='A robot stops when its odometry or a range sensor becomes late by `sensing_timeout_s`',
+    reason='Otherwise it walks by a pose or by obstacles that are seconds old',
+)
 
-CHANGES: tuple[Change, ...] = (LEAVE_KEEPS_FLOOR, LEAST_VOTERS, BARE_KEYS_REFUSED)
+CHANGES: tuple[Change, ...] = (LEAVE_KEEPS_FLOOR, LEAST_VOTERS, BARE_KEYS_REFUSED, DELAY_COUNTS)
 """Rows are appended. Once an edition is released, its rows never change."""
 NEW_DEFAULTS = tuple(row for row in CHANGES if isinstance(row, NewDefault))
 

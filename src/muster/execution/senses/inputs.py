@@ -8,6 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from muster.core.editions import DELAY_COUNTS, FIRST
+from muster.core.health.stamp_age import StampAge
+
 ODOMETRY, BATTERY, IS_HOLDING = 'odom', 'battery', 'is_holding'
 NEIGHBOURS, PEOPLE, OBJECTS, SIGHTINGS = 'neighbours', 'people', 'objects', 'sightings'
 SCAN, POINTS = 'scan', 'points'
@@ -30,6 +33,8 @@ class Setup:
     """Names an input for a person who is to repair it."""
     has_source: Callable[[str], bool] = lambda name: True
     """Whether the robot has a driver for an input, even if that is silent."""
+    edition: Callable[[], int] = lambda: FIRST
+    """Of the team file."""
 
 
 class Stamps:
@@ -51,3 +56,21 @@ class Stamps:
             self._have_advanced |= before_s is not None
             return False
         return self._have_advanced and bool(stamp_s) and content == before
+
+
+class Delay:
+    """Tells how late the readings of the odometry or of a range sensor are.
+
+    A delay that has always been there cannot be told from a clock that is behind, so only the
+    growth beyond the quickest reading counts.
+    """
+
+    def __init__(self, setup: Setup) -> None:
+        self._setup, self._age = setup, StampAge()
+
+    def of(self, stamp_s: float, now: float) -> float:
+        """Take a reading, and return by how much it is late [s]."""
+        if not DELAY_COUNTS.applies_in(self._setup.edition()):
+            return 0.0
+        age_s = self._age.age_s(stamp_s, now, self._setup.node_time())
+        return max(age_s - self._age.least_s, 0.0)

@@ -16,7 +16,7 @@ from operator import itemgetter
 
 from muster.core.health.stamp_age import AHEAD_S
 from muster.core.types import Pose2D
-from muster.execution.senses.inputs import Setup, Stamps
+from muster.execution.senses.inputs import Delay, Setup, Stamps
 from muster.execution.values import Twist2D
 
 MOTION_S = 0.25
@@ -36,11 +36,12 @@ class OdometryTrack:
         """[m] standard deviation of the position; 0 if nobody states one."""
         self.problem = ''
         """Why the driver could not place its newest reading in the map."""
-        self.heard_at = -math.inf
+        self._heard_at = -math.inf
         self.measured_s: float | None = None
         """When the pose was measured, on a clock that is at least as fast as the stamps."""
         self._setup = setup
-        self._stamps = Stamps()
+        self._stamps, self._delay = Stamps(), Delay(setup)
+        self._late_s = 0.0
         self._stamp_s = 0.0
         self._past: deque[tuple[float, float, Pose2D]] = deque(maxlen=PAST_POSES)
         """When each pose arrived, and when it was measured."""
@@ -57,10 +58,10 @@ class OdometryTrack:
         now, measured_s = self._setup.time(), 0.0
         if self.measured_s is not None:
             # Readings that were held up arrive together, so their stamps count too.
-            measured_s = self.measured_s + max(now - self.heard_at, stamp_s - self._stamp_s)
+            measured_s = self.measured_s + max(now - self._heard_at, stamp_s - self._stamp_s)
         self._past.append((now, measured_s, pose))
         self.pose, self.velocity, self.measured_s = pose, velocity, measured_s
-        self._stamp_s, self.heard_at = stamp_s, now
+        self._stamp_s, self._heard_at, self._late_s = stamp_s, now, self._delay.of(stamp_s, now)
 
     def change_level(self, level: str) -> None:
         self.pose = Pose2D(self.pose.x, self.pose.y, self.pose.yaw, level)
@@ -71,8 +72,8 @@ class OdometryTrack:
         return self.measured_s is not None
 
     def age_s(self) -> float:
-        """[s] since the newest reading; infinite before the first."""
-        return self._setup.time() - self.heard_at
+        """[s] since the newest reading should have arrived; infinite before the first."""
+        return self._setup.time() - self._heard_at + self._late_s
 
     def flaw(self, timeout_s: float) -> str:
         """Why the body cannot work with this odometry; empty if it can."""
@@ -81,6 +82,8 @@ class OdometryTrack:
             return ''
         if math.isinf(age_s):
             return self.problem or 'no odometry yet'
+        if age_s - self._late_s <= timeout_s:
+            return 'its odometry arrives late: check its driver, and synchronise its clock'
         return self.problem or f'no odometry for more than {timeout_s:.1f} s'
 
     def motion(self) -> str:
@@ -112,5 +115,5 @@ class OdometryTrack:
         own = self._setup.node_time()
         if not self._stamp_s:
             return (own,)
-        other = self._stamp_s + now - self.heard_at
+        other = self._stamp_s + now - self._heard_at
         return (own,) if abs(other - own) <= AHEAD_S else (own, other)

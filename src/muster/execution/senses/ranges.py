@@ -26,7 +26,7 @@ from muster.execution.safeguards.range_memory import (
     RangeMemory,
     flat,
 )
-from muster.execution.senses.inputs import POINTS, SCAN, Setup, Stamps
+from muster.execution.senses.inputs import POINTS, SCAN, Delay, Setup, Stamps
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.posture import Posture
 from muster.execution.skills import Ranges
@@ -68,8 +68,11 @@ class RangeSensor:
     """What is known of one sensor."""
 
     topic: str
+    delay: Delay
     is_used: bool = False
     heard_at: float = -math.inf
+    """When its newest reading should have arrived."""
+    is_late: bool = False
     problem: str = ''
     """What is wrong with its newest reading. The driver sets it for one that it cannot read."""
     points: NDArray[np.complex128] = field(default_factory=lambda: np.empty(0, complex))
@@ -84,7 +87,9 @@ class RangeInputs:
     def __init__(
         self, setup: Setup, odometry: OdometryTrack, posture: Posture, settings: RangeSettings
     ) -> None:
-        self.sensors = {name: RangeSensor(setup.topic_of(name)) for name in (SCAN, POINTS)}
+        self.sensors = {
+            name: RangeSensor(setup.topic_of(name), Delay(setup)) for name in (SCAN, POINTS)
+        }
         self._setup, self._odometry, self._posture = setup, odometry, posture
         self._settings = settings
         self._cloud_view = CloudView()
@@ -94,7 +99,8 @@ class RangeInputs:
         """Why the robot cannot rely on its sensors; empty if it can. Any thread."""
         for one in self.sensors.values():
             if one.is_used and self._setup.time() - one.heard_at > self._setup.timeout_s():
-                return one.problem or f'{one.topic} is silent: check the sensor and its driver'
+                how = 'late' if one.is_late else 'silent'
+                return one.problem or f'{one.topic} is {how}: check the sensor and its driver'
         return ''
 
     @property
@@ -141,6 +147,10 @@ class RangeInputs:
             is_covered, (lowest_m, highest_m) = self._cloud_view.covers(old), settings.heights_m()
             counts &= (seen[:, 2] >= lowest_m) & (seen[:, 2] <= highest_m)
         self._take(sensor, seen[counts], reading.is_near[counts], is_covered)
+        now = self._setup.time()
+        late_s = sensor.delay.of(stamp_s, now)
+        sensor.heard_at, sensor.is_late = now - late_s, late_s > self._setup.timeout_s() / 2
+        sensor.problem, sensor.is_used = '', True
 
     def _take(self, sensor: RangeSensor, seen: Cloud, is_near: Mask, is_covered: Mask) -> None:
         """Keep the points that are neither the body nor its load."""
@@ -153,7 +163,6 @@ class RangeInputs:
         if sensor.load.is_lifting or posture.is_fallen:  # A falling sensor takes floor for things.
             sensor.memory.forget(pose, math.inf if posture.is_fallen else reach_m)
         sensor.points = _outside(flat(seen[counts]), self._settings.radius_m)
-        sensor.heard_at, sensor.problem, sensor.is_used = now, '', True
 
 
 def _outside(points: Points, radius_m: float) -> Points:

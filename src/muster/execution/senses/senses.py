@@ -137,7 +137,7 @@ class Senses:
             recognises_loads=setup.has_source(OBJECTS),
             senses_holding=posture.is_holding or setup.has_source(IS_HOLDING),
             is_sitting=posture.is_sitting,
-            sensed_age_s=now - odometry.heard_at,
+            sensed_age_s=odometry.age_s(),
             lost_capabilities=bodily.lost_capabilities,
             top_speed=self.top_speed,
             senses_others=now - seen.neighbours_at < NEIGHBOURS_S,

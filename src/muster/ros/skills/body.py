@@ -17,6 +17,7 @@ from rclpy.lifecycle import LifecycleNode
 from sensor_msgs.msg import BatteryState, Temperature
 from std_msgs.msg import Bool, String
 
+from muster.core.editions import FIRST
 from muster.core.health.handicaps import Handicap
 from muster.core.types import Pose2D, separation
 from muster.execution.senses.inputs import Setup
@@ -73,6 +74,8 @@ class Body(Senses):
             node, node.get_namespace(), self.time, map_frame, transform_timeout_s, fuse.guard
         )
         self.locator = Locator(node, self.localisation, self.time, fuse.guard, fix_file)
+        self.edition = FIRST
+        """Of the team file, once that is known."""
         setup = Setup(
             self.time,
             WorkTime(node).now,
@@ -80,6 +83,7 @@ class Body(Senses):
             sensing_timeout_s,
             node.resolve_topic_name,
             self._has_source,
+            lambda: self.edition,
         )
         topics = partial(DetectorTopics, node, self.localisation, levels, fuse.guard)
         super().__init__(setup, level, levels, topics)

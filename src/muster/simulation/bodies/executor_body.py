@@ -293,12 +293,12 @@ class ExecutorBody(SimulatedBody):
     # The readings
 
     def _setup(self, has_source: Callable[[str], bool] = lambda name: True) -> Setup:
-        agenda = self._agenda
+        agenda, edition = self._agenda, self._config.edition.number
 
         def now() -> float:
             return agenda.now
 
-        return Setup(now, now, now, has_source=has_source)
+        return Setup(now, now, now, has_source=has_source, edition=lambda: edition)
 
     def _read_body(self) -> None:
         """Send what the body tells of itself."""
