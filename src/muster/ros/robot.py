@@ -297,6 +297,9 @@ class Robot:
                 )
             self._renewal.stop()
             self._coordinator.trigger_shutdown()
+        self._coordinator.release()
+        if 'skills' in self._threads:
+            self._skills.release()
         rclpy.shutdown()
         status = self._exit_status()
         if status == os.EX_OK:

@@ -77,6 +77,11 @@ class BaseLifecycleNode(LifecycleNode, BaseNode):
             return TransitionCallbackReturn.SUCCESS
         return super().trigger_shutdown()
 
+    def release(self) -> None:
+        """Call this last, after `destroy_node`. rclpy's state machine keeps the node alive, and
+        DDS removes its shared memory only with the last node."""
+        self._state_machine.destroy_when_not_in_use()
+
     def _change_state_if_valid(self, request: Any, response: Any) -> Any:
         wanted = request.transition.label or request.transition.id
         valid = [one[:2] for one in self._state_machine.available_transitions]
