@@ -77,3 +77,18 @@ def test_requests_beyond_the_limit_raise_an_alert_until_the_rest_are_read(monkey
         ('too_many_requests', False),
     ]
     assert '2,000' in alerts[0].text
+
+
+def test_a_follower_answers_a_request_without_an_id(monkeypatch, tmp_path):
+    later, told, subscribed = [], [], []
+    monkeypatch.setattr(request_desk.names, 'of_team', lambda node, topic: topic)
+    node = SimpleNamespace(
+        executor=SimpleNamespace(create_task=later.append),
+        create_publisher=lambda *_: SimpleNamespace(publish=told.append),
+        create_subscription=lambda *args, **_: subscribed.append(args[2]),
+    )
+    fuse = Fuse(SimpleNamespace(fatal=pytest.fail), tmp_path / 'crash.txt')
+    request_desk.RequestDesk(node, 'r2', fuse, pytest.fail, lambda: False)
+    subscribed[0](serialize_message(TaskRequest()))
+    later.pop()()
+    assert (told[-1].accepted, told[-1].answered_by) == (False, 'r2')

@@ -37,6 +37,7 @@ NO_OPERATORS = (
     "a team with keys takes roll-outs only with an operator's signature: name an `operators` file "
     'in the team file; see `muster operators keygen --help`'
 )
+NO_ID = 'request_id is empty: give each request a text of its own, such as "order-1"'
 
 
 def is_check(serialized: bytes) -> bool:
@@ -149,6 +150,9 @@ class RequestDesk:
                 return  # nobody forwards a check, so it need not be decoded
             message: TaskRequest = deserialize_message(content, TaskRequest)
         except (RuntimeError, UnicodeDecodeError):  # these bytes are no request
+            return
+        if not message.request_id:  # It cannot be forwarded, so each robot that hears it answers.
+            self.reply(Reply(Response('', False, reason=NO_ID, code=refusals.INVALID)))
             return
         request = request_from_msg(message)
         code = refusals.INVALID
