@@ -57,3 +57,16 @@ def test_only_one_run_can_be_traced() -> None:
     result = rehearse('steps', '--trace')
     assert result.exit_code == ExitCode.USAGE
     assert 'give a single seed' in result.stderr
+
+
+def test_a_schedule_that_was_never_due_is_named(tmp_path: Path) -> None:
+    schedule = {
+        'name': 'rounds',
+        'every_s': 3600,
+        'task': {'kind': 'go_to', 'stops': ['north_mid']},
+    }
+    request = {'at': 1, 'operation': 'set_schedule', 'arguments': schedule}
+    scenario = {'title': 'night', 'team': 'trio', 'time_limit_s': 20, 'requests': [request]}
+    (file := tmp_path / 'night.yaml').write_text(json.dumps(scenario))
+    result = rehearse(str(file), '--seeds', '0', '--json')
+    assert json.loads(result.stdout)['idle_schedules'] == {'rounds': 1}, result.output

@@ -105,8 +105,11 @@ def rehearse(
     fallbacks: Counter[str] = Counter()
     warned: dict[int, tuple[str, ...]] = {}
 
+    idle: Counter[str] = Counter()
+
     def note(run: RehearsalResult) -> RehearsalResult:
         missed.update(run.missed_deadlines)
+        idle.update(run.idle_schedules)
         requests.update(list(dict.fromkeys(map(str, run.requests))))
         fallbacks.update(one.cause for one in run.fallbacks)
         if run.warnings:
@@ -123,11 +126,12 @@ def rehearse(
 
         told = {'ok': failure is None, 'scenario': scenario, 'took_s': round(took_s, 2)}
         told |= {'sensed': sensed, 'requests': requests, 'missed_deadlines': missed}
-        told |= {'fallbacks': fallbacks, 'warnings': warned}
+        told |= {'fallbacks': fallbacks, 'warnings': warned, 'idle_schedules': idle}
         echo(json.dumps(msgspec.to_builtins(result) | told | {'ignored': ignored}))
     else:
-        held = 'but see the WARNINGS' if warned else 'all invariants held'
-        verdict = f'every task done, {held}' if failure is None else 'one FAILED'
+        held = 'but see the WARNINGS' if warned else 'all checked invariants held'
+        done = 'a schedule made NO task, every other task done' if idle else 'every task done'
+        verdict = f'{done}, {held}' if failure is None else 'one FAILED'
         runs = '1 run' if result.runs == 1 else f'{result.runs} runs'
         echo(f'{scenario}: {runs} in {took_s:.1f} s: {verdict}')
         echo(f'{team_summary(result)}\n  {sensed}')
@@ -135,6 +139,8 @@ def rehearse(
             echo(f'  {line} ({count} of {runs})')
         for name, count in missed.items():
             echo(f'  {name} MISSED its hard deadline ({count} of {runs})')
+        for name, count in idle.items():
+            echo(f'  The schedule {name} was never due, so it was not tried ({count} of {runs})')
         for cause, count in fallbacks.items():
             echo(f'  Fallback in {count} of {runs}: {cause}')
         for seed, texts in warned.items():

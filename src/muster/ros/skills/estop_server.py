@@ -41,6 +41,7 @@ class EstopServer:
     motion : says how the body moves; nothing if it stands.
     rival : says why the body may move all the same, such as who else commands it; or nothing.
     stops : those that the process knows. The brake follows them.
+    time : [s] the body's clock, by which it must come to rest. A simulator's may be slow.
     """
 
     def __init__(
@@ -56,7 +57,9 @@ class EstopServer:
         motion: Callable[[], str] = str,
         rival: Callable[[], str] = str,
         stops: StopFile | None = None,
+        time: Callable[[], float] = steady_now,
     ) -> None:
+        self._time = time
         self._motion = motion
         self._rival = rival
         self._robot = robot
@@ -117,12 +120,12 @@ class EstopServer:
             response.message = response.message or flaw
             response.success = not response.message
             return response
-        asked_at = self._asked_at.setdefault(request.request_id[:ID_LENGTH], steady_now())
+        asked_at = self._asked_at.setdefault(request.request_id[:ID_LENGTH], self._time())
         if len(self._asked_at) > REMEMBERED:
             del self._asked_at[next(iter(self._asked_at))]
         response.message = self._warning()
         if motion := self._motion():
-            if request.request_id and steady_now() - asked_at < BRAKING_S:
+            if request.request_id and self._time() - asked_at < BRAKING_S:
                 return None  # The request is repeated until it is answered.
             moves = f'muster has stopped, but the body still moves at {motion}'
             parts = (f'{moves}: use its own emergency stop', response.message)

@@ -130,6 +130,7 @@ class SkillsNode(PollingNode):
             lambda: self._body.odometry.motion(),
             self._why_stop_is_unsure,
             stops,
+            self.site_time,
         )
         self._body = Body(
             self,

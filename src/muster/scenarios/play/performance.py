@@ -137,10 +137,8 @@ def _play_once(performance: Performance, stage: Stage) -> tuple[Path, RunSummary
 
 
 def _footer(run: TeamRun, plan: RunPlan) -> str:
-    port = plan.dashboard_port
-    page = [shown_address(port, sys.stdout)] if port is not None else []
     domain = f'ROS_DOMAIN_ID={run.live.domain_id}'
-    return '   '.join([*page, str(plan.folder), domain, 'Ctrl-C stops everything'])
+    return '   '.join([str(plan.folder), domain, 'Ctrl-C stops everything'])
 
 
 def _play(run: TeamRun, board: Board, view: View, director: Director) -> None:
@@ -153,6 +151,8 @@ def _play(run: TeamRun, board: Board, view: View, director: Director) -> None:
     player, cameras = Player(run, director), CameraRecorder(run)
     try:
         run.wait_until_ready(show)
+        if (port := run.plan.dashboard_port) is not None:
+            board.footer = f'{shown_address(port, sys.stdout)}   {board.footer}'
         team = run.observer.team
         board.started_at = run.now
         run.recorder.note(RUN_READY, subject=team.leader if team else '')

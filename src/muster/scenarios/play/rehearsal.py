@@ -66,6 +66,8 @@ class RehearsalResult(RunResult, frozen=True, kw_only=True):
     fallbacks: tuple[Fallback, ...] = ()
     warnings: tuple[str, ...] = ()
     """The violations that would have failed a strict run."""
+    idle_schedules: tuple[str, ...] = ()
+    """The schedules and standing orders that have made no task."""
 
 
 class Rehearsal:
@@ -251,6 +253,7 @@ class Rehearsal:
             missed_deadlines=tuple(missed.values()),
             fallbacks=self.fallbacks,
             warnings=run.checks.warnings,
+            idle_schedules=tuple(k for k, x in run.ledger.schedules.items() if not x.tasks_made),
         )
 
     @property

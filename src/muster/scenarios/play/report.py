@@ -48,7 +48,7 @@ def report(summary: RunSummary) -> Iterable[RenderableType]:
         asked = sum(one.state == 'DONE' and not one.is_own for one in summary.tasks)
         yield Text(
             f'PASSED: {asked} of {asked} tasks done in {summary.lasted_s:.0f} s, '
-            'every invariant held',
+            'every checked invariant held',
             style='bold green',
         )
         return

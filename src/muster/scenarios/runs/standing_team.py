@@ -97,8 +97,6 @@ def _run(
     team, folder = plan.team, plan.folder
     with TeamRun(plan, stop) as run:
         where = f'logs in {folder}, ROS_DOMAIN_ID={run.live.domain_id}'
-        if plan.dashboard_port is not None:
-            where = f'{shown_address(plan.dashboard_port, sys.stderr)}   {where}'
         echo(f'team {team.team}: starting, {where}', err=True)
         board = Board(f'team {team.team}', run.observer, footer=f'{where}   Ctrl-C stops the team')
         with view_of(board, is_wanted=not is_quiet) as view:
@@ -113,6 +111,11 @@ def _run(
             if player is not None:
                 player.begin()
             board.started_at = run.now
+            if plan.dashboard_port is not None:
+                link = shown_address(plan.dashboard_port, sys.stderr)
+                board.footer = f'{link}   {board.footer}'
+                if is_quiet or not sys.stdout.isatty():
+                    echo(f'team {team.team}: dashboard at {link}', err=True)
             if is_quiet:
                 echo(f'team {team.team}: ready', err=True)
             if as_json:

@@ -24,6 +24,7 @@ from muster.core.allocation.mission_profile import skill_of
 from muster.core.types import RobotId, TaskSpec
 from muster.dashboard.recorder import Recorder
 from muster.dashboard.resources import ResourceObserver
+from muster.dashboard.server.port import is_listening
 from muster.invariants.record import PROCESS_EXITED, PROCESS_GIVEN_UP, PROCESS_STARTED
 from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.team_file import Team
@@ -245,7 +246,7 @@ class TeamRun:
             show()
 
     def _what_is_missing(self) -> str:
-        team = self.observer.team
+        team, port = self.observer.team, self.plan.dashboard_port
         if not self.now:
             return 'the simulator does not tell the time'
         if team is None or not team.has_quorum:
@@ -254,6 +255,8 @@ class TeamRun:
         unfit = {one.robot: one.unfit_reason or 'silent' for one in robots if not one.is_fit}
         missing = {*self.plan.team.member_names} - self.alive
         unfit.update(dict.fromkeys(missing, 'not heard by the leader'))
+        if not unfit and port is not None and not is_listening(port):
+            return 'the dashboard has not opened its port'
         return ', '.join(f'{robot}: {reason}' for robot, reason in sorted(unfit.items()))
 
     def kill(self, robot: RobotId) -> int:
