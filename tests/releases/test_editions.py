@@ -93,7 +93,7 @@ def test_a_new_project_has_the_newest_edition(tmp_path, job):
 
 def test_check_names_what_the_newest_edition_would_change_for_this_file(tmp_path):
     def named(**fields):
-        notes = check_file(write_team(tmp_path, 3, **fields)).notes
+        notes = check_file(write_team(tmp_path, 3, **fields)).edition_changes
         return [row for row in CHANGES if any(row.reason in note for note in notes)]
 
     assert named() == list(CHANGES)

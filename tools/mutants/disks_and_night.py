@@ -109,8 +109,8 @@ DISKS_AND_NIGHT = (
     Mutant(
         "takes the evening's restart for the morning",
         'core/ledger/controls.py',
-        ' if at - when < SETTLE_S',
-        '',
+        'restarted.items() if at - when < SETTLE_S',
+        'restarted.items()',
         (f'{NIGHT}::test_a_robot_that_restarted_in_the_evening_does_not_begin_the_morning',),
     ),
     Mutant(

@@ -61,7 +61,6 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from muster.core.editions import LEAVE_KEEPS_FLOOR
 from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError
 from muster.runtime.configure import coordinator_config
@@ -124,6 +123,8 @@ class FileReport:
     """Risks of valid settings, which fail no check."""
     survives: tuple[str, ...] = ()
     """Which losses a team survives, for each of its groups."""
+    edition_changes: tuple[str, ...] = ()
+    """What the newest edition would change for a team."""
 
     def count(self, severity: Severity) -> int:
         """The number of findings of one severity."""
@@ -149,11 +150,12 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
     findings: list[Finding] = []
     notes: list[str] = []
     survives: list[str] = []
+    changes: list[str] = []
     try:
         if kind == 'scenario':
             _check_scenario(path, findings)
         elif kind == 'team':
-            _check_team(path, findings, notes, survives)
+            _check_team(path, findings, notes, survives, changes)
         elif kind == 'robot model':
             findings += _check_model(path)
         elif kind == 'gait':
@@ -171,7 +173,8 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
     except ConfigurationError as error:
         findings += findings_of(path, error)
     ordered = sorted(dict.fromkeys(findings), key=lambda one: one.severity is Severity.WARNING)
-    return FileReport(str(path), kind, tuple(ordered), tuple(notes), tuple(survives))
+    remarks = tuple(notes), tuple(survives), tuple(changes)
+    return FileReport(str(path), kind, tuple(ordered), *remarks)
 
 
 def require_runnable(world: World, name: str) -> list[str]:
@@ -215,7 +218,7 @@ def _fields_of(path: Path) -> set[str]:
 def _check_scenario(path: Path, findings: list[Finding]) -> None:
     team_file = find_config(read_yaml(path, Scenario).team, 'teams', beside=path.parent)
     try:
-        _check_team(team_file, findings, [], [])
+        _check_team(team_file, findings, [], [], [])
     except ConfigurationError as error:
         findings += findings_of(team_file, error)
     if any(finding.rule == BAD_NUMBER for finding in findings):
@@ -228,7 +231,7 @@ def _check_scenario(path: Path, findings: list[Finding]) -> None:
 
 
 def _check_team(
-    path: Path, findings: list[Finding], notes: list[str], survives: list[str]
+    path: Path, findings: list[Finding], notes: list[str], survives: list[str], changes: list[str]
 ) -> None:
     team = read_yaml(path, Team)
     for name in sorted({one.model for one in team.robots} - set(SHIPPED_MODELS)):
@@ -250,9 +253,8 @@ def _check_team(
     findings += _in(path, check_team(team, world))
     findings += _in(path, check_people(team, world, path.parent))
     notes += radio_notes(team, world)
-    notes += edition_notes(team)
-    is_stated = LEAVE_KEEPS_FLOOR.setting not in team.file_edition.unstated  # else it has a note
-    if len(team.robots) > 1 and is_stated and not team.coordination.leave_keeps_floor:
+    changes += edition_notes(team)
+    if len(team.robots) > 1 and not team.coordination.leave_keeps_floor:
         notes.append(
             'after `muster leave`, teammates walk where that robot stands; take it off the floor '
             'first, or set `coordination: {leave_keeps_floor: true}`'

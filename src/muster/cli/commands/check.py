@@ -59,7 +59,7 @@ def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) 
                     name = click.format_filename(finding.file)
                     echo(f'{name}: {finding.severity.value}: {finding.message}')
             shown.update((Path(one.file).resolve(), one.message) for one in report.findings)
-            for note in (*report.notes, *report.survives):
+            for note in (*report.notes, *report.survives, *report.edition_changes):
                 click.echo(f'{click.format_filename(report.file)}: note: {note}', err=True)
             counts = (
                 f'{count} {severity.value}{"s" * (count != 1)}'
