@@ -22,9 +22,11 @@ from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute,
 from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
 from muster.core.waits import Wait
+from muster.execution.quick_init import quick_init
 from muster.execution.results import ResultBox
 
 
+@quick_init
 @dataclass(frozen=True)
 class Word:
     """One renewal, on the steady clock [s]."""

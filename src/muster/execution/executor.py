@@ -50,6 +50,7 @@ from muster.execution.floor_guard import FloorGuard
 from muster.execution.limits import Cause, permit
 from muster.execution.people.keeper import PERSON
 from muster.execution.pilot import STANDING
+from muster.execution.quick_init import quick_init
 from muster.execution.safeguards.dead_man import DeadMan
 from muster.execution.safeguards.drive_bounds import DriveBounds
 from muster.execution.safeguards.obstacle_stop import OBSTACLE
@@ -73,6 +74,7 @@ class NotHereError(MusterError):
         self.trouble = trouble
 
 
+@quick_init
 @dataclass(frozen=True)
 class Output:
     """The result of one step."""

@@ -15,6 +15,7 @@ from muster.core.floor import geometry
 from muster.core.floor.messages import Strip
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D
+from muster.execution.quick_init import quick_init
 from muster.execution.skills import SkillStep
 
 THERE_M = 0.3
@@ -26,6 +27,7 @@ LOOK_S = 1.0
 """[s] for which the next zone on a path is taken to stay the same."""
 
 
+@quick_init
 @dataclass(frozen=True)
 class Itinerary:
     """The part of a skill's path that lies before the next lift ride or foreign zone."""

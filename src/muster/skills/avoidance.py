@@ -163,6 +163,8 @@ class Avoidance:
         ahead = here + candidates[:, np.newaxis] * LOOK_AHEAD_S[:, np.newaxis]
         clearance = self._floor.clearance(ahead.reshape(-1, 2)).reshape(len(candidates), -1)
         least = clearance.min(axis=1) - self.excess_m
+        if least.min() >= max(comfort_m, SOLID_M):
+            return np.zeros(len(candidates))
         # A doorway has no more room to offer, however long a body hesitates before it.
         if self.excess_m:  # The executor centres a large body there.
             least += np.clip(BODY_M - least[ONWARDS].max(), 0.0, WALL_GAP_M)

@@ -30,6 +30,9 @@ class Handicap:
     """The robot finishes its current task and takes no other."""
 
 
+_NO_HANDICAP = Handicap()
+
+
 class Handicaps:
     """Of one robot. Any thread."""
 
@@ -68,7 +71,7 @@ class Handicaps:
         ]
         present += self.silent(now, without)
         if not present:
-            return Handicap()
+            return _NO_HANDICAP
         return Handicap(
             speed_factor=min(one.speed_factor for one in present),
             lost_capabilities=frozenset().union(*(one.lost_capabilities for one in present)),

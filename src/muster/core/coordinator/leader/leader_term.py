@@ -94,6 +94,7 @@ class LeaderTerm(abc.ABC):
         self._is_top = is_top
         self.timekeeper = Timekeeper(replica, outbox, time, is_top)
         self.alerts: tuple[Warn, ...] = ()
+        self._editions_seen: tuple[Editions, int] | None = None
         """The team's alerts that the last housekeeping has found."""
         self._has_caught_up = False
         self._spelling = Spelling(config)
@@ -201,7 +202,8 @@ class LeaderTerm(abc.ABC):
             self._replica.propose('features', EnableFeatures(added, now.node))
         editions = self.editions(now)
         follow_files(self._replica, editions, now.node)
-        self.alerts = (disagreement(editions, self._ledger.duty.edition),)
+        if (basis := (editions, self._ledger.duty.edition)) != self._editions_seen:
+            self._editions_seen, self.alerts = basis, (disagreement(*basis),)
         if self._ledger.duty.shutdown is not None:
             self._follow_start_up(self._ledger.duty.shutdown, now)
         if self._rescue is not None:
