@@ -101,8 +101,9 @@ class DetectorWatch:
         """[s] for which it has been silent or late beyond a timeout; not positive if it works."""
         if self.max_age_s:
             return self.silent_s(now) + self.age_s - self.max_age_s
-        if not self.is_expected and self._heard_at == -math.inf:
-            return -timeout_s  # The robot does not have this detector.
+        if self.age_s <= timeout_s:  # Nearly every step ends here.
+            self._late_since = math.inf
+            return self.silent_s(now) - timeout_s
         allowed_s = AHEAD_S if self._senses_people or self._has_queue else BEHIND_S
         is_late = self._age_s(now) > max(timeout_s, self.age.least_s + allowed_s)
         self._late_since = min(self._late_since, self._heard_at) if is_late else math.inf

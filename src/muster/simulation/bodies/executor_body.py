@@ -116,6 +116,7 @@ class ExecutorBody(SimulatedBody):
         self.started_at = 0.0
         """When its newest process started."""
         self._alerts_due = 0.0
+        self._last_read = -math.inf, pose
         self._has_lost_capabilities = False
         self._config = config
         self._is_slowed = config.poll_scale > 1.0
@@ -300,14 +301,17 @@ class ExecutorBody(SimulatedBody):
 
         return Setup(now, now, now, has_source=has_source, edition=lambda: edition)
 
-    def _read_body(self) -> None:
-        """Send what the body tells of itself."""
+    def _read_body(self, is_new: bool = True) -> None:
+        """Send what the body tells of itself. Most reports follow a step at the same moment, when
+        the pose and the charge are not new."""
         senses, now = self._senses, self._agenda.now
         senses.defect, senses.posture.is_fallen = self._defect(), self.has_fallen
         if senses.odometry.pose.level != self.pose.level:
             senses.change_level(self.pose.level)
-        self._odometry.send(self._hear_odometry, self._motion(), now, now)
-        self._gauge.send(self._hear_battery, self.battery.reading, now, now)
+        if is_new:
+            self._last_read = now, self.pose
+            self._odometry.send(self._hear_odometry, self._motion(), now, now)
+            self._gauge.send(self._hear_battery, self.battery.reading, now, now)
         if self.lost_capabilities or self._has_lost_capabilities:
             self._has_lost_capabilities = bool(self.lost_capabilities)
             senses.note('body', Handicap(lost_capabilities=frozenset(self.lost_capabilities)))
@@ -440,7 +444,7 @@ class ExecutorBody(SimulatedBody):
         if self.executor is None:
             self._motion()  # Odometry that lags has to follow the body without a process too.
             return
-        self._read_body()
+        self._read_body(is_new=(self._agenda.now, self.pose) != self._last_read)
         self.tell(self.executor.sensed(self._senses.report(self.unfit_reason)))
 
     # What the checkers are told
