@@ -21,7 +21,7 @@ from muster.core.health.fault_tree import FaultTree, Mode
 from muster.core.health.faults import Combination
 from muster.core.health.monitor import Condition, Health
 from muster.core.types import RobotId, Severity
-from muster.execution.senses.senses import HEALTH
+from muster.execution.senses import senses
 from muster.ros.base import names, qos
 from muster.ros.base.diagnostics import Level
 from muster.ros.base.event_log import EventLog
@@ -77,7 +77,7 @@ class HealthWatch:
         for fact, value in {**dict(computer.computer_facts()), **dict(self._body_facts())}.items():
             self._health.note(fact, value, now)
         condition = self._health.judge(now)
-        self._body.note(HEALTH, condition.handicap)
+        self._body.note(senses.HEALTH, condition.handicap)
         if condition.mode is not self._mode:
             self._tell_change(condition)
         self._publish(condition, unfit_reason())
