@@ -21,7 +21,7 @@ FRESH_S = 0.5
 """[s] age of the odometry up to which it shows whether the body moves."""
 DRIFTED_M = 0.25
 """[m] of drift under an emergency stop after which the robot says where it is, each time."""
-DRIVER_FAULT, DRIFTED = 'driver_fault', 'drifted'
+CODES = 'driver_fault', 'drifted'
 
 
 class MotionAlerts:
@@ -64,7 +64,7 @@ class MotionAlerts:
         if problem == self._told_problem or (problem and not is_due):
             return []
         self._told_problem = problem
-        return [Warn(DRIVER_FAULT, bool(problem), problem or 'the driver works again')]
+        return [Warn('driver_fault', bool(problem), problem or 'the driver works again')]
 
     def stopped(self) -> list[Warn]:
         """Follow the body for one period of an emergency stop."""
@@ -81,10 +81,10 @@ class MotionAlerts:
             f'({here.x:.1f}, {here.y:.1f}): secure it, or release it to keep its place'
         )
         release = Remedy('Release the stop', 'release_estop', {'robot': self._robot})
-        return [Warn(DRIFTED, True, text, remedies=(release,))]
+        return [Warn('drifted', True, text, remedies=(release,))]
 
     def released(self) -> list[Warn]:
         """The emergency stop has ended."""
         told, self._rest, self._told_pose = self._told_pose, None, None
         self.retry()
-        return [] if told is None else [Warn(DRIFTED, False, 'the robot was released')]
+        return [] if told is None else [Warn('drifted', False, 'the robot was released')]

@@ -13,8 +13,8 @@ from muster_msgs.action import ExecuteTask
 from rclpy.lifecycle import LifecycleNode
 
 from muster.core.coordinator.base.effects import Report, Warn
+from muster.execution import motion_alerts
 from muster.execution.controller import BodyController, Commands
-from muster.execution.motion_alerts import DRIFTED, DRIVER_FAULT
 from muster.execution.pilot import STANDING
 from muster.execution.policy_link import JointCommand, PolicyLink
 from muster.ros.base import names
@@ -102,7 +102,7 @@ class SkillHost:
         if self._building is not None:
             self._building.destroy()
         self.drive.destroy()
-        self._event_log.end([DRIVER_FAULT, DRIFTED], 'the skill server has ended')
+        self._event_log.end(motion_alerts.CODES, 'the skill server has ended')
 
     def close(self, reason: str) -> None:
         """Take no more goals, and hold still at once."""
