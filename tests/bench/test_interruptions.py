@@ -45,6 +45,7 @@ def test_a_new_operation_is_played_and_a_new_step_rule_is_missed(monkeypatch):
     [
         '-m early -s 1 -a grasping steps_without_radio -i stop_of_all_unheard cancel short_gap',
         '-m early -s 1 -a carrying_as_pair hand_over -i long_gap hold_unheard',
+        '-m late -s 1 -a sitting_down -i input_silent input_late input_frozen input_other_clock',
         '-m early -s 2 -a queueing making_way -i leave leave_unheard',
         # The committed source chooses these, so later commits try other pairs.
         pytest.param(

@@ -39,6 +39,7 @@ class LastStop:
         self._walks = 0
         self._stopped_at = 0.0
         self._tried: set[Stop] = set()
+        self._was_fit = True
         self._here = Pose2D(0.0, 0.0)
         self._anchor = Pose2D(0.0, 0.0)
         """Where the robot decided to stop. The spots beside the lanes are those near there."""
@@ -46,6 +47,9 @@ class LastStop:
     def update(self, report: RobotReport, will_charge: bool) -> None:
         """Decide by the battery, and by whether a dock is about to charge it."""
         level, self._here = self._config.own_motion.sit_below, report.pose
+        if report.is_fit and not self._was_fit:
+            self._tried.clear()  # A walk may have failed through the robot, and not its place.
+        self._was_fit = report.is_fit
         if self.is_wanted:
             if report.battery >= max(self._stopped_at, level) + RECOVERY:
                 self.is_wanted = self.has_arrived = False
