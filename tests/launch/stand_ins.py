@@ -72,7 +72,7 @@ class IncludeLaunchDescription(Action):
 
     def visit(self, context):
         """Like the real action, it sets its arguments in the context of the including file."""
-        return expand(self.path, self.arguments, context)
+        return _expand(self.path, self.arguments, context)
 
 
 class ExecuteProcess(Action):
@@ -156,10 +156,10 @@ def installed(monkeypatch):
 
 def processes(name, /, **arguments):
     """The processes that `ros2 launch muster NAME.launch.py` describes, with included files."""
-    return expand(FOLDER / f'{name}.launch.py', arguments, LaunchContext())
+    return _expand(FOLDER / f'{name}.launch.py', arguments, LaunchContext())
 
 
-def expand(path, arguments, context):
+def _expand(path, arguments, context):
     """The processes that any launch file describes."""
     description = runpy.run_path(str(path))['generate_launch_description']()
     vars(context.locals).setdefault('event', SimpleNamespace(launch_description=description))
@@ -172,7 +172,7 @@ class Launch:
 
     def __init__(self, name, /, **arguments):
         self.context = LaunchContext()
-        self.running = expand(FOLDER / f'{name}.launch.py', arguments, self.context)
+        self.running = _expand(FOLDER / f'{name}.launch.py', arguments, self.context)
         self._has_raised = False
 
     @property

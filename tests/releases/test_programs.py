@@ -96,7 +96,7 @@ def described_robot(monkeypatch):
     """The robot's process in a bring-up file, and the arguments that launch_ros would give it."""
     monkeypatch.setattr(name_check, 'require_not_running', lambda *_: None, raising=False)
     with stand_ins.installed(monkeypatch):
-        (robot,) = stand_ins.expand('bringup.launch.py', {}, stand_ins.LaunchContext())
+        (robot,) = stand_ins._expand('bringup.launch.py', {}, stand_ins.LaunchContext())
     rules = {'__node': robot.name, '__ns': robot.namespace, **robot.remappings}
     words = [x for old, new in rules.items() if new for x in ('-r', f'{old}:={new}')]
     words += [x for file in robot.parameter_files for x in ('--params-file', file)]
