@@ -17,6 +17,7 @@ from muster.core.editions import CHANGES, FIRST, NEW_DEFAULTS, NEWEST, RELEASES
 from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.types import ConfigurationError
 from muster.runtime.configure import coordinator_config
+from muster.runtime.equipment_file import read_equipment
 from muster.runtime.files.team_file import Team, read_team
 from muster.scenarios.shifts.generator import draw_shift
 from muster.sites.checking import check_file
@@ -99,6 +100,24 @@ def test_check_names_what_the_newest_edition_would_change_for_this_file(tmp_path
     assert named() == list(CHANGES)
     assert named(coordination={'leave_keeps_floor': True}) == list(CHANGES[1:])
     assert named(edition=NEWEST) == []
+
+
+@pytest.mark.parametrize(
+    ('edition', 'stated', 'expected'),
+    [(1, {}, False), (2, {}, True), (2, {'senses_every_drop': False}, False)],
+)
+def test_the_edition_decides_whether_a_drop_stays_counted(tmp_path, edition, stated, expected):
+    team, _ = read_team(
+        write_team(tmp_path, 3, edition=edition, stations={'a': {'reported': True}})
+    )
+    mapping = {'server': 'plc', 'count': 'ns=1;s=Count', **stated}
+    fields = {
+        'servers': {'plc': {'url': 'opc.tcp://localhost:4840', 'security': 'none'}},
+        'stations': {'a': mapping},
+    }
+    (tmp_path / 'equipment.yaml').write_text(json.dumps(fields))
+    equipment = read_equipment(tmp_path / 'equipment.yaml', team)
+    assert equipment.stations['a'].senses_every_drop == expected
 
 
 def test_shifts_draw_every_edition():

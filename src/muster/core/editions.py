@@ -106,8 +106,20 @@ DELAY_COUNTS = Change(
     effect='A robot stops when its odometry or a range sensor becomes late by `sensing_timeout_s`',
     reason='Otherwise it walks by a pose or by obstacles that are seconds old',
 )
+DROPS_STAY_COUNTED = Change(
+    edition=2,
+    scope=Scope.ROBOT,
+    effect='In the equipment file, `senses_every_drop` is on unless a mapping states it',
+    reason='Otherwise robots can overfill a station whose controller has halted unnoticed',
+)
 
-CHANGES: tuple[Change, ...] = (LEAVE_KEEPS_FLOOR, LEAST_VOTERS, BARE_KEYS_REFUSED, DELAY_COUNTS)
+CHANGES: tuple[Change, ...] = (
+    LEAVE_KEEPS_FLOOR,
+    LEAST_VOTERS,
+    BARE_KEYS_REFUSED,
+    DELAY_COUNTS,
+    DROPS_STAY_COUNTED,
+)
 """Rows are appended. Once an edition is released, its rows never change."""
 NEW_DEFAULTS = tuple(row for row in CHANGES if isinstance(row, NewDefault))
 

@@ -18,6 +18,7 @@ from urllib.parse import urlsplit
 
 from pydantic import AfterValidator, ConfigDict, Field, field_validator, model_validator
 
+from muster.core.editions import DROPS_STAY_COUNTED
 from muster.core.types import StationState
 from muster.runtime.files.call_entry import PARAMETER, references
 from muster.runtime.files.team_file import Team
@@ -248,7 +249,8 @@ class MappingEntry(Strict):
     """The station is `unknown` when that node has stood still for so long."""
     senses_every_drop: bool = False
     """Without `life`, a dropped load stays counted until `count` or `loads` changes, so that a
-    halted controller gets no second one. Leave it off if a load can leave unseen."""
+    halted controller gets no second one. Turn it off if a load can leave unseen. The default is
+    `true` from edition 2 on."""
     count: NodeId | None = None
     """A node with the number of loads, or a presence sensor."""
     loads: NodeId | None = None
@@ -319,7 +321,15 @@ def read_equipment(path: Path, team: Team | None = None) -> EquipmentFile:
     equipment = read_yaml(path, EquipmentFile)
     if mistakes := list(_mistakes(equipment, team)):
         raise file_error(path, mistakes)
+    if team is not None and DROPS_STAY_COUNTED.applies_in(team.edition):
+        stations = {name: _sensing_every_drop(one) for name, one in equipment.stations.items()}
+        return equipment.model_copy(update={'stations': stations})
     return equipment
+
+
+def _sensing_every_drop(entry: MappingEntry) -> MappingEntry:
+    is_open = entry.server and 'senses_every_drop' not in entry.model_fields_set
+    return entry.model_copy(update={'senses_every_drop': True}) if is_open else entry
 
 
 def unguarded_commands(equipment: EquipmentFile) -> Iterator[str]:
