@@ -35,7 +35,7 @@ from muster.scenarios.shifts.crew import renamed
 from muster.scenarios.shifts.run import ShiftRun, run_shift
 from muster.scenarios.shifts.shift import Event, Happening
 from muster.scenarios.shifts.shift_file import read_shift
-from muster.simulation.bodies.base import SimulatedBody
+from muster.simulation.bodies.executor_body import ExecutorBody
 from muster.simulation.referees.exemptions import Exemption
 from muster.skills.go_to import GoTo
 
@@ -151,15 +151,9 @@ def test_an_alert_about_something_else_excuses_no_silence(monkeypatch):
 
 
 def test_a_healthy_robot_that_calls_itself_unfit_is_not_believed(monkeypatch):
-    state = SimulatedBody._state
-
-    def unfit(body, *more):
-        report = state(body, *more)
-        return (
-            replace(report, is_fit=False, unfit_reason='tired') if body.robot == 'r1' else report
-        )
-
-    monkeypatch.setattr(SimulatedBody, '_state', unfit)
+    reason = ExecutorBody.unfit_reason.fget
+    unfit = property(lambda body: 'tired' if body.robot == 'r1' else reason(body))
+    monkeypatch.setattr(ExecutorBody, 'unfit_reason', unfit)
     assert findings(in_the_rooms(order(1.0, 'west', 'r2', 'hold', duration_s=60.0))) == {
         finding.FALSE_ALERT
     }
