@@ -26,7 +26,7 @@ HONOURED = {
     'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '
     'sensors switched_off date handling loads machines strict shift',
     'Handling': 'containers sight_m recognises_loads grasp_s release_s failed_grasps wrong_grasps '
-    'slips_per_m',
+    'slips_per_m holds_on',
     'MachineEntry': 'cycle_s values',
     'LoadMove': 'at name to',
     'RequestEntry': 'at operation arguments',

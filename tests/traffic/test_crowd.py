@@ -84,7 +84,7 @@ def test_bodies_get_past_each_other_outside_aisles(tmp_path, ends):
 
 
 def test_the_referee_finds_bodies_that_overlap_on_open_floor(tmp_path, monkeypatch):
-    monkeypatch.setattr(Terrain, 'neighbours', lambda self, robot: ())
+    monkeypatch.setattr(Terrain, 'others', lambda self, robot: ())
     for module in ('controller', 'reservations'):
         monkeypatch.setattr(f'muster.core.floor.{module}.kept_apart', lambda *given: iter(()))
     with pytest.raises(InvariantViolationError, match='I9'):
