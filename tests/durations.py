@@ -18,7 +18,7 @@ import pytest
 
 TABLE = Path(__file__).with_name('durations.tsv')
 HEADER = '# Seconds of each test that is too long for `make test`. `make durations` writes this.\n'
-QUICK_S = 0.2
+QUICK_S = 0.1
 """A test that takes at least this long is left to the slow tier. The table lists no other."""
 TIMED_MARKS = {'ros', 'team', 'browser', 'real_time'}
 
@@ -48,7 +48,7 @@ def update(measured):
         file.write(HEADER)
         for name, seconds in sorted(rows.items()):
             if seconds >= QUICK_S and exists(name):
-                file.write(f'{seconds:.1f}\t{name}\n')
+                file.write(f'{seconds:.2f}\t{name}\n')
 
 
 def exists(name):

@@ -227,7 +227,7 @@ def marked(run_tier, tmp_path):
 @pytest.mark.parametrize(('mark', 'quick'), [('background', [0, 3]), ('smoke', [0, 1, 2, 3])])
 def test_the_measured_duration_decides_the_tier(marked, tmp_path, mark, quick):
     add_marked_tests(tmp_path, mark, 4)
-    write_durations(tmp_path, [0.1, 0.2, 0.9])
+    write_durations(tmp_path, [0.05, 0.1, 0.9])
     assert marked('quick') == quick
     assert marked('slow') == sorted({0, 1, 2, 3} - {*quick})
 
