@@ -31,7 +31,7 @@ HONOURED = {
     'LoadMove': 'at name to',
     'RequestEntry': 'at operation arguments',
     'Move': 'at robot to',
-    'Sensors': 'only_odometry pose_error_m pose_lag_s',
+    'Sensors': 'only_odometry pose_error_m pose_lag_s scanner',
     'BodyEntry': 'speed battery_j idle_w walking_w charge_w gauge_step taper_above dead_docks',
     'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
     'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
