@@ -13,6 +13,7 @@ import numpy as np
 import onnx
 import pytest
 from onnx import TensorProto, helper, numpy_helper
+from tests.waiting import wait_until
 from tiny_models import write_onnx
 
 from muster.core.model_versions import LADDER_FILE, Phase, Stage
@@ -302,6 +303,8 @@ def test_requests_that_no_model_served_have_no_latency(tmp_path):
     with Fleet(tmp_path, ladder(tmp_path / 'own'), {'a': 'x'}) as fleet:
         robot = fleet.robots['a']
         assert robot.ask(np.full((1, 4), np.nan)).is_safe
+        # The ladder's own thread stores its first status now, and must not write at the same time.
+        wait_until(lambda: robot.folder.read_status('walk'), 'the first status')
         robot.ladder._versions._store(np.inf)
         assert robot.folder.read_status('walk').status.latency_s == 0.0
         work(robot)
