@@ -179,7 +179,7 @@ def test_the_command_keeps_addresses_and_secrets_in_a_private_file(tmp_path, mon
 def warn(site, is_active=True, robot='r1'):
     remedy = Remedy('I have carried r2 away', 'clear_floor', {'robot': 'r2'})
     with site.team.transport()._link.lock:
-        alert = Warn('drifted', is_active, 'r2 is in the way', remedies=(remedy,))
+        alert = Warn('stray_data', is_active, 'r2 is in the way', remedies=(remedy,))
         site.team.simulation.shared.on_published(robot, alert)
 
 
