@@ -4,6 +4,7 @@
 """What a robot does about inputs that are silent, late, frozen or stamped by another clock."""
 
 import math
+from types import SimpleNamespace
 
 import numpy as np
 import pytest
@@ -13,6 +14,7 @@ from tests.plane import pose
 from muster.core.health.handicaps import Handicap
 from muster.core.waits import Wait, WaitKind
 from muster.execution.senses.battery import BatteryGauge, BatteryReading
+from muster.execution.senses.inputs import Delay, Setup
 from muster.execution.senses.ranges import RangeInputs, RangeReading, RangeSettings
 from muster.execution.skills import CAMERA, SkillStep, Twist2D
 
@@ -80,13 +82,24 @@ def test_odometry_whose_stamp_never_changes_is_not_taken_for_frozen(stamp_s):
 
 @pytest.mark.parametrize('edition', [1, 2])
 @pytest.mark.parametrize('behind_s', [0.0, 3.0, 90.0])
-def test_odometry_that_becomes_late_stops_the_robot_from_edition_2(edition, behind_s):
+def test_odometry_that_becomes_late_stops_the_robot(edition, behind_s):
     robot = Robot(edition=lambda: edition)
     for late_s in (0.0, 0.9, 1.1, 0.0):
         robot.drivers['odom'] = lambda late_s=late_s: robot.odometry(behind_s + late_s)
-        is_noticed = edition == 2 and late_s > 1
+        counts = edition == 2 or not behind_s
+        is_noticed = counts and late_s > 1
         assert robot.walks() != is_noticed and ('late' in robot.flaw) == is_noticed
-        assert robot.view.sensed_age_s == approx(late_s * (edition == 2), abs=0.01)
+        assert robot.view.sensed_age_s == approx(late_s * counts, abs=0.01)
+
+
+@pytest.mark.parametrize(('ahead_s', 'late_s'), [(5.0, 0.0), (3600.0, 0.0), (0.0, 0.4)])
+def test_in_edition_1_neither_jitter_nor_a_step_of_the_clock_is_a_delay(ahead_s, late_s):
+    clock = SimpleNamespace(now=100.0, ahead_s=0.0)
+    setup = Setup(lambda: clock.now, lambda: clock.now, lambda: clock.now + clock.ahead_s)
+    delay = Delay(setup)
+    for step in range(40):
+        clock.now, clock.ahead_s = 100.0 + step, ahead_s * (step > 20)
+        assert delay.of(clock.now - late_s * (step > 20), clock.now) == 0.0
 
 
 def test_poses_that_arrive_together_keep_the_times_of_their_stamps():
@@ -351,12 +364,12 @@ def test_a_range_sensor_stops_the_body_before_a_thing_and_when_it_is_silent(name
 
 
 @pytest.mark.parametrize('edition', [1, 2])
-def test_a_range_sensor_that_becomes_late_stops_the_robot_from_edition_2(edition):
+def test_a_range_sensor_that_becomes_late_stops_the_robot(edition):
     robot = ranging(
         [], stamp=lambda now: now - 0.6 * (now > 101) - 0.6 * (now > 102), edition=edition
     )
-    assert robot.walks() and robot.view.ranges.age_s == approx(0.6 * (edition == 2))
-    assert robot.stops(0) == ('scan is late' in robot.flaw) == (edition == 2)
+    assert robot.walks() and robot.view.ranges.age_s == approx(0.6, abs=0.01)
+    assert robot.stops(0) and 'scan is late' in robot.flaw
 
 
 def test_a_frozen_range_sensor_counts_as_silent():

@@ -78,7 +78,7 @@ def alerts(team):
     ],
 )
 def test_a_failed_input_stops_the_robot_until_it_is_mended(tmp_path, failure, sensor):
-    with walking(tmp_path, sensor, edition=2) as team:
+    with walking(tmp_path, sensor) as team:
         team.inject(failure, 'r1', sensor=sensor)
         assert walked(team, 2) > 0.3  # It takes the robot a timeout to notice.
         assert walked(team, 10) == approx(0, abs=0.1)

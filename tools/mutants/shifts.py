@@ -253,4 +253,11 @@ SHIFTS = (
         'if False:',
         _stored('beam_ends_in_a_wall'),
     ),
+    Mutant(
+        'walks by late odometry in the first edition',
+        'execution/senses/inputs.py',
+        'is_own_clock and late_s > AHEAD_S',
+        'False',
+        _stored('robot_walks_by_late_odometry'),
+    ),
 )

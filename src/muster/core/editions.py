@@ -103,8 +103,8 @@ BARE_KEYS_REFUSED = Change(
 DELAY_COUNTS = Change(
     edition=2,
     scope=Scope.ROBOT,
-    effect='A robot stops when its odometry or a range sensor becomes late by `sensing_timeout_s`',
-    reason='Otherwise it walks by a pose or by obstacles that are seconds old',
+    effect='A growing delay of odometry or of a range sensor counts whatever clock stamps it',
+    reason='Otherwise such a robot walks by a pose or by obstacles that are seconds old',
 )
 DROPS_STAY_COUNTED = Change(
     edition=2,
