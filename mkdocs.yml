@@ -49,9 +49,9 @@ hooks:
 nav:
   - Home: index.md
   - Start:
-      - Install: installing.md
-      - Quick start: tutorial.md
-      - Concepts: concepts.md
+      - Install: start/installing.md
+      - Quick start: start/tutorial.md
+      - Concepts: start/concepts.md
       - Limits and failures: guides/limits.md
   - Build:
       - Map a site: guides/site.md
@@ -60,23 +60,23 @@ nav:
       - Write and test a skill: guides/skill.md
       - Connect your software: guides/software.md
       - Simulate and size a team: guides/sizing.md
-      - Bring a robot model: robot-models.md
+      - Bring a robot model: guides/robot-models.md
       - Run models: guides/models.md
       - See people with a camera: guides/camera.md
   - Operate:
       - Connect a robot: guides/robot.md
-      - Two G1s in a lab: lab.md
+      - Two G1s in a lab: guides/lab.md
       - Network and keys: guides/network.md
       - Keep batteries charged: guides/batteries.md
       - Run a shift: guides/shift.md
-      - Troubleshoot: troubleshooting.md
-      - Maintain: maintenance.md
+      - Troubleshoot: guides/troubleshooting.md
+      - Maintain: guides/maintenance.md
   - Reference:
       - reference/index.md
       - Promises:
-          - Guarantees: guarantees.md
-          - What was tried: support.md
-          - Benchmarks: benchmarks.md
+          - Guarantees: reference/guarantees.md
+          - What was tried: reference/support.md
+          - Benchmarks: reference/benchmarks.md
           - Limits of input: reference/limits.md
       - Commands:
           - Command line: reference/cli.md
@@ -91,75 +91,75 @@ nav:
           - Launch files and processes: reference/processes.md
           - Parameters: reference/parameters.md
       - Sites:
-          - Roadmaps and checks: sites.md
-          - Map formats: importing.md
-          - Areas and zones: rules.md
-          - Doors and lifts: doors-and-lifts.md
-          - Changing a site: site-changes.md
+          - Roadmaps and checks: reference/sites.md
+          - Map formats: reference/importing.md
+          - Areas and zones: reference/rules.md
+          - Doors and lifts: reference/doors-and-lifts.md
+          - Changing a site: reference/site-changes.md
       - Work:
-          - Missions and schedules: missions.md
-          - Loads: loads.md
-          - Stations: stations.md
-          - Machines and other equipment: equipment.md
+          - Missions and schedules: reference/missions.md
+          - Loads: reference/loads.md
+          - Stations: reference/stations.md
+          - Machines and other equipment: reference/equipment.md
       - Robots:
-          - Drivers, computers and DDS: deploying.md
-          - Real bodies: bodies.md
-          - Unitree G1 and Booster T1: humanoids.md
-          - People: people.md
-          - Batteries: batteries.md
-          - Gaps in the radio: radio.md
-          - Health: health.md
-          - Wheeled vehicles: vehicles.md
+          - Drivers, computers and DDS: reference/deploying.md
+          - Real bodies: reference/bodies.md
+          - Unitree G1 and Booster T1: reference/humanoids.md
+          - People: reference/people.md
+          - Batteries: reference/batteries.md
+          - Gaps in the radio: reference/radio.md
+          - Health: reference/health.md
+          - Wheeled vehicles: reference/vehicles.md
       - Operation:
-          - Stops, evacuations and help: operations.md
-          - Dashboard: dashboard.md
+          - Stops, evacuations and help: reference/operations.md
+          - Dashboard: reference/dashboard.md
           - Alerts: reference/alerts.md
           - Events: reference/events.md
           - Metrics: reference/metrics.md
-          - Security: security.md
-          - Backup and restore: backup.md
-          - Upgrade: upgrading.md
+          - Security: reference/security.md
+          - Backup and restore: reference/backup.md
+          - Upgrade: reference/upgrading.md
       - Programming:
-          - HTTP API and webhooks: api.md
+          - HTTP API and webhooks: reference/api.md
           - HTTP routes: reference/http.md
           - Python client: reference/client.md
           - Requests: reference/requests.md
-          - Skills and costs: extending.md
+          - Skills and costs: reference/extending.md
           - Skill interface: reference/skills.md
-          - Allocators: allocators.md
-          - VirtualTeam: testing.md
+          - Allocators: reference/allocators.md
+          - VirtualTeam: reference/testing.md
       - ROS:
           - Topics: reference/topics.md
           - Services: reference/services.md
-          - Nav2 and Open-RMF: integrations.md
+          - Nav2 and Open-RMF: reference/integrations.md
       - Simulation:
-          - Simulators and scenarios: simulation.md
-          - Gazebo: gazebo.md
+          - Simulators and scenarios: reference/simulators.md
+          - Gazebo: reference/gazebo.md
           - Shipped skills, failures and scenarios: reference/simulation.md
-          - Campaigns: campaigns.md
+          - Campaigns: reference/campaigns.md
           - Makers' gaits: reference/gaits.md
       - Models:
-          - Inference: inference.md
-          - Cameras and detectors: cameras.md
-          - Building a ladder: ladders.md
-          - Policies as skills: policies.md
-          - Roll-outs: rollouts.md
-          - Learning: learning.md
+          - Inference: reference/inference.md
+          - Cameras and detectors: reference/cameras.md
+          - Building a ladder: reference/ladders.md
+          - Policies as skills: reference/policies.md
+          - Roll-outs: reference/rollouts.md
+          - Learning: reference/learning.md
   - Design:
-      - design.md
-      - Architecture: architecture.md
-      - Consensus: consensus.md
-      - Membership and squads: membership.md
-      - Leases: leases.md
-      - Emergency stops: stops.md
-      - Interrupted work: resuming.md
-      - Robots and machines: machine-access.md
-      - Allocation: allocation.md
-      - Expecting demand: demand.md
-      - Shared resources: resources.md
-      - Traffic: traffic.md
-      - Progress: progress.md
+      - design/index.md
+      - Architecture: design/architecture.md
+      - Consensus: design/consensus.md
+      - Membership and squads: design/membership.md
+      - Leases: design/leases.md
+      - Emergency stops: design/stops.md
+      - Interrupted work: design/resuming.md
+      - Robots and machines: design/machine-access.md
+      - Allocation: design/allocation.md
+      - Expecting demand: design/demand.md
+      - Shared resources: design/resources.md
+      - Traffic: design/traffic.md
+      - Progress: design/progress.md
   - Contribute:
       - contributing/index.md
-      - Simulated shifts: shifts.md
+      - Simulated shifts: contributing/shifts.md
       - Mutants: reference/mutants.md

@@ -40,7 +40,7 @@
   <exec_depend>python3-rich</exec_depend>
   <exec_depend>python3-ruamel.yaml</exec_depend>
   <exec_depend>python3-scipy</exec_depend>
-  <!-- The rest has no rosdep key or is too old in apt: see requirements/run.in and docs/installing.md. -->
+  <!-- The rest has no rosdep key or is too old in apt: see requirements/run.in and docs/start/installing.md. -->
 
   <test_depend>python3-pytest</test_depend>
 

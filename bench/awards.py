@@ -3,7 +3,7 @@
 
 """How fast, and for how many bytes, five real robots award work.
 
-Figures: docs/benchmarks.md. How each is measured: `README.md` in this folder.
+Figures: docs/reference/benchmarks.md. How each is measured: `README.md` in this folder.
 """
 
 from __future__ import annotations

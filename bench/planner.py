@@ -3,7 +3,7 @@
 
 """What traffic planning costs the leader, and what an idle robot costs, beside release 0.3.0.
 
-Figures and methods: docs/benchmarks.md.
+Figures and methods: docs/reference/benchmarks.md.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 
 """How soon a team of five real robots is at work again after one was killed.
 
-Figures: docs/benchmarks.md. How each is measured: `README.md` in this folder.
+Figures: docs/reference/benchmarks.md. How each is measured: `README.md` in this folder.
 """
 
 from __future__ import annotations

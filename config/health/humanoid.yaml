@@ -1,4 +1,4 @@
-# When a humanoid does less than its best: docs/health.md. Facts that nobody tells are no faults.
+# When a humanoid does less than its best: docs/reference/health.md. Facts that nobody tells are no faults.
 faults:
   computer_hot: {fact: computer/temperature, above: 90, clears_at: 80, for_s: 5}
   computer_heating_up: {fact: computer/temperature, above: 100, clears_at: 85, for_s: 2, within_s: 60}

@@ -1,4 +1,4 @@
-# Only g1_2 can do the patrol, so it has to walk through both faults. They are real: see docs/inference.md.
+# Only g1_2 can do the patrol, so it has to walk through both faults. They are real: see docs/reference/inference.md.
 title: A robot walks by a policy in its own process, while its best model is killed and its processor is starved
 team: onboard
 time_limit_s: 240

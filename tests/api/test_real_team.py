@@ -70,7 +70,7 @@ def test_an_operator_does_the_same_over_ros_and_over_http(serve):
         assert (run.stdout.split(), run.stderr) == (['DONE', 'served', 'True'], '')
 
         check_against_the_document(served)
-        manual = (Path(__file__).parents[2] / 'docs/api.md').read_text()
+        manual = (Path(__file__).parents[2] / 'docs/reference/api.md').read_text()
         sample = manual.split('```python')[1].partition('```')[0]
         run = subprocess.run([sys.executable, '-c', sample], capture_output=True, text=True)
         assert (run.stdout, run.stderr) == ('DONE\n', '')

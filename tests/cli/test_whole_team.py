@@ -323,10 +323,10 @@ def test_a_robot_that_dies_under_up_is_started_again(muster, standing):
 
 def test_the_tutorial_goes_as_it_says(muster, standing):
     """Its part with a team, word for word: `...` stands for what differs from run to run."""
-    page = (DOCS / 'tutorial.md').read_text(encoding='utf-8')
+    page = (DOCS / 'start/tutorial.md').read_text(encoding='utf-8')
     ends_at = page[: page.index('## 6. A skill of your own')].count('\n')
     asked = []
-    for block in blocks(DOCS / 'tutorial.md'):
+    for block in blocks(DOCS / 'start/tutorial.md'):
         if block.language != 'console' or block.line > ends_at:
             continue
         for line, shown in conversation(block):

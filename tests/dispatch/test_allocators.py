@@ -131,7 +131,7 @@ def test_an_unknown_allocator_is_refused_with_the_known_ones(tmp_path):
 
 
 def test_the_manual_leads_to_a_comparison_plot(tmp_path, install):
-    files = {block.title: block.code for block in blocks(DOCS / 'allocators.md')}
+    files = {block.title: block.code for block in blocks(DOCS / 'reference/allocators.md')}
     install('fullest', files['fullest/fullest.py'])
     short = {'duration_s': 30, 'seeds': 1, 'axes': {'allocator': ['fullest', 'cbba']}}
     (file := tmp_path / 'compare.yaml').write_text(

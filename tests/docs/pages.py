@@ -15,9 +15,10 @@ DOCS = ROOT / 'docs'
 REFERENCE = DOCS / 'reference'
 FOLLOWED = [
     page
-    for pattern in ('concepts.md', 'troubleshooting.md', 'maintenance.md', 'guides/*.md')
+    for pattern in ('start/concepts.md', 'guides/*.md')
     for page in sorted(DOCS.glob(pattern))
     if '```console' in page.read_text(encoding='utf-8')
+    and page.name != 'robot-models.md'  # test_shell.py runs it, with a maker's files.
 ]
 """Guides whose `console` blocks are run in their order, and compared with the real output."""
 

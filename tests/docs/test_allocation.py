@@ -9,7 +9,7 @@ from muster.core.allocation.costs import Term
 
 from .pages import DOCS, table, unquoted
 
-PAGE = DOCS / 'allocation.md'
+PAGE = DOCS / 'design/allocation.md'
 
 
 def test_every_term_of_a_cost_is_described() -> None:

@@ -25,7 +25,7 @@ def linked_from(page: Path) -> set[Path]:
     return {(page.parent / target.partition('#')[0]).resolve() for target in links(page)}
 
 
-CONTENTS = [DOCS / name for name in ('index.md', 'reference/index.md', 'design.md')]
+CONTENTS = [DOCS / name for name in ('index.md', 'reference/index.md', 'design/index.md')]
 CONTRIBUTING = DOCS / 'contributing/index.md'
 
 
@@ -52,7 +52,10 @@ def test_the_contents_are_in_the_order_of_the_navigation(page: Path) -> None:
 
 def test_each_guide_ends_with_its_limits() -> None:
     rows = re.findall(r'^\| \[.*?\]\((\S+\.md)\)', (DOCS / 'index.md').read_text(), re.M)
-    guides = set(rows) - {'concepts.md', 'guides/limits.md'}  # One has no steps, one only limits.
+    guides = set(rows) - {
+        'start/concepts.md',
+        'guides/limits.md',
+    }  # One has no steps, one only limits.
     assert len(guides) >= 16
     for name in guides:
         last = re.findall(r'^## (.+)', (DOCS / name).read_text(encoding='utf-8'), re.M)[-1]
@@ -60,7 +63,7 @@ def test_each_guide_ends_with_its_limits() -> None:
 
 
 def test_the_api_names_every_kind_of_wait() -> None:
-    rows = table(DOCS / 'api.md', 'Why a robot or task waits')
+    rows = table(DOCS / 'reference/api.md', 'Why a robot or task waits')
     named = {kind for row in rows for kind in unquoted(row['kind']).split(', ')}
     assert named == {kind.value for kind in WaitKind}
 

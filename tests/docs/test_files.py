@@ -39,7 +39,7 @@ def test_a_row_has_the_default_and_the_docstring_of_its_field_even_if_inherited(
     rows = {unquoted(row['field']): row for row in table(PAGE, 'robots')}
     defaults = [unquoted(rows[name]['default']) for name in ('name', 'battery', 'capabilities')]
     assert defaults == ['required', '1.0', 'none']
-    assert '(../deploying.md#name-the-addresses)' in rows['address']['description']
+    assert '(deploying.md#name-the-addresses)' in rows['address']['description']
     assert '(#motion)' in rows['motion']['description']
 
 
@@ -65,5 +65,5 @@ def test_the_wait_before_work_is_given_away_is_the_one_stated() -> None:
         f'{times.lease_s} x {1 + times.clock_drift} / '
         f'{1 - times.clock_drift} + {times.lease_grace_s} = {wait:.1f} s'
     )
-    assert formula in ' '.join((DOCS / 'leases.md').read_text(encoding='utf-8').split())
+    assert formula in ' '.join((DOCS / 'design/leases.md').read_text(encoding='utf-8').split())
     assert f'{wait:.1f} s' in (DOCS / 'guides/limits.md').read_text(encoding='utf-8')

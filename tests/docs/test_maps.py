@@ -26,7 +26,7 @@ def test_every_package_is_on_the_map() -> None:
 
 
 def quoted(heading: str, column: str) -> set[str]:
-    rows = table(DOCS / 'architecture.md', heading)
+    rows = table(DOCS / 'design/architecture.md', heading)
     return {name for row in rows for name in re.findall(r'`([^`]+)`', row[column])}
 
 

@@ -16,7 +16,7 @@ from muster.runtime.files.team_file import Team
 
 from .pages import DOCS, ROOT, blocks
 
-PAGE = DOCS / 'extending.md'
+PAGE = DOCS / 'reference/extending.md'
 FIND = """
 import sys
 from muster.runtime.configure import coordinator_config

@@ -29,21 +29,21 @@ from .pages import DOCS, ROOT, all_blocks, blocks, relative
 
 SAMPLES = {
     'CONTRIBUTING.md': 2,
-    'docs/api.md': 1,  # tests/api/test_real_team.py
-    'docs/architecture.md': 1,
+    'docs/reference/api.md': 1,  # tests/api/test_real_team.py
+    'docs/design/architecture.md': 1,
     'docs/guides/robot.md': 1,  # test_own_robot.py
     'docs/guides/models.md': 3,  # test_guides.py, like the next two
     'docs/guides/skill.md': 2,
     'docs/guides/software.md': 2,
-    'docs/allocators.md': 1,  # dispatch/test_allocators.py
-    'docs/extending.md': 6,  # the last two: test_own_cost.py
-    'docs/cameras.md': 1,
-    'docs/inference.md': 2,
-    'docs/loads.md': 1,
-    'docs/policies.md': 1,
-    'docs/rollouts.md': 1,
-    'docs/simulation.md': 2,
-    'docs/testing.md': 1,
+    'docs/reference/allocators.md': 1,  # dispatch/test_allocators.py
+    'docs/reference/extending.md': 6,  # the last two: test_own_cost.py
+    'docs/reference/cameras.md': 1,
+    'docs/reference/inference.md': 2,
+    'docs/reference/loads.md': 1,
+    'docs/reference/policies.md': 1,
+    'docs/reference/rollouts.md': 1,
+    'docs/reference/simulators.md': 2,
+    'docs/reference/testing.md': 1,
 }
 """How many a page has. Raise it along with a test that runs the new one."""
 
@@ -67,24 +67,26 @@ def test_each_sample_is_run_by_a_test() -> None:
 
 
 def test_a_program_is_tested_against_a_virtual_team(virtual_team: Any) -> None:
-    run(DOCS / 'testing.md', 0)['test_an_order_outlives_its_robot'](virtual_team)
+    run(DOCS / 'reference/testing.md', 0)['test_an_order_outlives_its_robot'](virtual_team)
 
 
 @pytest.mark.slow
 def test_a_load_is_added_and_delivered() -> None:
-    assert run(DOCS / 'loads.md', 0)['team'].locate_load('parcel_1').place == 'pick_north'
+    assert (
+        run(DOCS / 'reference/loads.md', 0)['team'].locate_load('parcel_1').place == 'pick_north'
+    )
 
 
 def test_a_coordinator_takes_events_and_time() -> None:
     team = Team(1)
     team.boot('r1')
     given = {'coordinator': team['r1'].machine, 'now': team.instant}
-    ran = run(DOCS / 'architecture.md', 0, event=BodySensed(RobotReport()), **given)
+    ran = run(DOCS / 'design/architecture.md', 0, event=BodySensed(RobotReport()), **given)
     assert isinstance(ran['effects'], tuple)
 
 
 def test_a_python_skill_plays_a_policy_of_the_team_file() -> None:
-    robot = Robot(skill=run(DOCS / 'policies.md', 0)['FoldSocks'], prompt_input='prompt')
+    robot = Robot(skill=run(DOCS / 'reference/policies.md', 0)['FoldSocks'], prompt_input='prompt')
     assert robot.begin().run().outcome is Outcome.SUCCEEDED
     assert len(robot.sent) == 20 * robot.entry.rate_hz
     assert robot.asked[0].inputs['prompt'].tobytes() == b'fold the socks'
@@ -93,7 +95,7 @@ def test_a_python_skill_plays_a_policy_of_the_team_file() -> None:
 def test_a_skill_can_have_its_way_found_by_a_pilot() -> None:
     pilot = Pilot()
     spec = TaskSpec(kind='listen', stops=(Stop('a'),), duration_s=2.0)
-    skill = run(DOCS / 'extending.md', 0)['Listen'](pilot, spec, WORLD)
+    skill = run(DOCS / 'reference/extending.md', 0)['Listen'](pilot, spec, WORLD)
 
     def step(now: float) -> Any:
         return skill.step(BodyView(now, Pose2D(0.0, 0.0), Twist2D(), 1.0, is_fallen=False))
@@ -104,18 +106,18 @@ def test_a_skill_can_have_its_way_found_by_a_pilot() -> None:
 
 
 def test_a_skill_declares_its_parameters() -> None:
-    wave = run(DOCS / 'extending.md', 1)['Wave']
+    wave = run(DOCS / 'reference/extending.md', 1)['Wave']
     assert [one.name for one in wave.PARAMETERS] == ['times', 'hand']
 
 
 def test_a_skill_asks_for_help() -> None:
-    skill = run(DOCS / 'extending.md', 2)['Weigh']()
+    skill = run(DOCS / 'reference/extending.md', 2)['Weigh']()
     step = skill.step(BodyView(0.0, Pose2D(0.0, 0.0), Twist2D(), 1.0, is_fallen=False))
     assert step.trouble is Trouble.NEEDS_HELP
 
 
 def test_a_skill_gives_a_result() -> None:
-    skill = run(DOCS / 'extending.md', 3)['Photograph']()
+    skill = run(DOCS / 'reference/extending.md', 3)['Photograph']()
     blind = BodyView(0.0, Pose2D(0.0, 0.0), Twist2D(), 0.5, is_fallen=False)
     assert skill.step(blind).takes_picture
     result = skill.step(dataclasses.replace(blind, picture=b'jpeg')).result
@@ -124,16 +126,18 @@ def test_a_skill_gives_a_result() -> None:
 
 def test_the_decoder_of_the_camera_page_gives_rows():
     tensors = {'boxes': [[(1, 2, 3, 4)]], 'scores': [[0.9]]}
-    rows = run(DOCS / 'cameras.md', 0)['read'](ModelOutput(tensors, 8, 8, 1, 0.5))
+    rows = run(DOCS / 'reference/cameras.md', 0)['read'](ModelOutput(tensors, 8, 8, 1, 0.5))
     assert rows == [(1, 2, 3, 4, 0.9, 0)]
 
 
-@pytest.mark.parametrize('page', ['inference.md', 'rollouts.md'])
+@pytest.mark.parametrize('page', ['reference/inference.md', 'reference/rollouts.md'])
 def test_a_program_has_its_questions_answered(
     page: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    (ladder,) = (one for one in blocks(DOCS / 'inference.md') if one.title == 'grasp.yaml')
+    (ladder,) = (
+        one for one in blocks(DOCS / 'reference/inference.md') if one.title == 'grasp.yaml'
+    )
     Path(ladder.title).write_text(ladder.code, encoding='utf-8')
     model = write_model(tmp_path).read_bytes()
     for name in ('fp32', 'int8', 'small'):
@@ -151,15 +155,15 @@ def test_a_program_has_its_questions_answered(
 
 
 def test_a_rung_may_be_a_program() -> None:
-    answer = run(DOCS / 'inference.md', 1)['answer']
+    answer = run(DOCS / 'reference/inference.md', 1)['answer']
     assert answer((np.array([[3.0, 1.0, 2.0]]),))[0].tolist() == [[1]]
 
 
 @pytest.mark.physics
 def test_the_simulator_is_a_python_object(capsys: pytest.CaptureFixture[str]) -> None:
-    known = run(DOCS / 'simulation.md', 0)
+    known = run(DOCS / 'reference/simulators.md', 0)
     before = known['world'].pose(0)
-    run(DOCS / 'simulation.md', 1, **known)
+    run(DOCS / 'reference/simulators.md', 1, **known)
     assert 'has_bitten=True' in capsys.readouterr().out
     assert known['world'].pose(0) != before
 

@@ -35,3 +35,6 @@ def test_the_old_address_of_a_section_opens_its_new_page(site: Path) -> None:
         tab.goto(f'{(site / "deploying.html").as_uri()}#connect-the-body', wait_until='commit')
         new = f'{(site / "guides/robot.html").as_uri()}#2-connect-the-body'
         playwright.expect(tab).to_have_url(new, timeout=PATIENCE_MS)
+        tab.goto(f'{(site / "deploying.html").as_uri()}#name-the-addresses', wait_until='commit')
+        new = f'{(site / "reference/deploying.html").as_uri()}#name-the-addresses'
+        playwright.expect(tab).to_have_url(new, timeout=PATIENCE_MS)

@@ -103,7 +103,7 @@ def test_what_needs_no_robots_runs(line: str, folder: Path) -> None:
 def test_the_guide_to_robot_models_leads_to_a_finished_task(folder: Path) -> None:
     (folder / '.venv').symlink_to(sys.prefix)
     environment = {**os.environ, 'PATH': f'{Path(sys.executable).parent}:{os.environ["PATH"]}'}
-    for block in blocks(DOCS / 'robot-models.md'):
+    for block in blocks(DOCS / 'guides/robot-models.md'):
         if block.title:
             (folder / block.title).write_text(block.code)
         for line, _ in conversation(block) if block.language in ('sh', 'console') else ():

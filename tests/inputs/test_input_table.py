@@ -13,7 +13,7 @@ from tests.inputs.lone_robot import lone_robot
 pytestmark = [pytest.mark.background, pytest.mark.slow]
 
 DOCS = Path(__file__).parents[2] / 'docs'
-PAGE = (DOCS / 'guarantees.md').read_text(encoding='utf-8')
+PAGE = (DOCS / 'reference/guarantees.md').read_text(encoding='utf-8')
 FAILURES = ('never_heard', 'silent', 'stale', 'invalid', 'restarted', 'contradictory')
 _, _, *ROWS = (
     [cell.strip().replace(' ', '_') for cell in line.strip('|').split('|')]
@@ -35,4 +35,4 @@ def test_every_input_from_the_body_has_a_row():
     listed = set(re.findall(r'`/<robot>/(\w+)` .*\| body\b[^|]*\| skills', reference))
     assert 'neighbours' in heard & listed
     missing = (heard | listed) - {x for row in ROWS for x in re.findall(r'`(\w+)`', row[3])}
-    assert not missing, 'add these to the table of inputs in docs/guarantees.md'
+    assert not missing, 'add these to the table of inputs in docs/reference/guarantees.md'

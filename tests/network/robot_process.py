@@ -6,7 +6,7 @@
 python robot_process.py LOCK_FILE ARGUMENTS
 
 A freeze between the last check of the lease and the sending lets one command through, as
-docs/leases.md says. A test that holds the lock freezes the robot outside that gap.
+docs/design/leases.md says. A test that holds the lock freezes the robot outside that gap.
 """
 
 import fcntl

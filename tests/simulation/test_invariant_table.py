@@ -16,7 +16,7 @@ def left_out(run):
 
 
 def test_the_table_has_every_invariant_of_the_guarantees_page(pytestconfig):
-    page = (pytestconfig.rootpath / 'docs/guarantees.md').read_text(encoding='utf-8')
+    page = (pytestconfig.rootpath / 'docs/reference/guarantees.md').read_text(encoding='utf-8')
     assert [row.name for row in INVARIANTS] == re.findall(r'^\| (I\d+) \|', page, re.MULTILINE)
 
 

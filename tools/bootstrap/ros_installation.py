@@ -15,7 +15,7 @@ ANYWAY = 'MUSTER_USE_WHEELS'
 BUILD = """\
 This shell has ROS 2 {distro}, with which muster builds like any package. Nothing was installed.
 
-    cd ros2_ws && colcon build    # docs/installing.md lists what to install first
+    cd ros2_ws && colcon build    # docs/start/installing.md lists what to install first
     source install/setup.bash
     ros2 launch muster team.launch.py
 

@@ -69,7 +69,7 @@ def reservations() -> Figure:
 
 
 def takeover() -> Figure:
-    """The mission of docs/missions.md loses its robot between `pick` and `drop`."""
+    """The mission of docs/reference/missions.md loses its robot between `pick` and `drop`."""
     figure, axes = _canvas((10, 3.3), (-1.2, 10.6), (-0.5, 2.75))
     for y, name in ((2, 'g1_1'), (1, 'ledger'), (0, 'g1_2')):
         axes.text(-0.2, y, name, ha='right', va='center', weight='bold')

@@ -41,5 +41,7 @@ def _targets(name: str) -> dict[str, str]:
 
 
 def _script(targets: dict[str, str]) -> str:
-    find = f'const all = {json.dumps(targets)}, to = all[location.hash] || all[""];'
+    # A page that has moved as a whole keeps its sections.
+    whole = 'all[""] && all[""] + (all[""].includes("#") ? "" : location.hash)'
+    find = f'const all = {json.dumps(targets)}, to = all[location.hash] || {whole};'
     return f'<script>{{ {find} if (to) location.replace(to); }}</script>'

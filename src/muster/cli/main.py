@@ -209,7 +209,7 @@ class Commands(click.Group):
             if DEBUG_VARIABLE in os.environ:
                 raise
             if isinstance(error, ModuleNotFoundError) and '.' not in (error.name or '.'):
-                remedy = REMEDIES.get(error.name or '', 'see docs/installing.md')
+                remedy = REMEDIES.get(error.name or '', 'see docs/start/installing.md')
                 raise CommandFailed(f'{error}: {remedy}', ExitCode.FAILED) from error
             raise CommandFailed(
                 f'internal error: {type(error).__name__}: {error} '

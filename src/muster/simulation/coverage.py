@@ -17,7 +17,7 @@ from muster.runtime.faults.failures import DEAD_SPOT, ROAMING_PERIOD_S, Failure,
 from muster.runtime.files.world_file import World
 
 LIFT_SPEED, BOARDING_S = 0.5, 60.0
-"""[m/s] and [s] that docs/radio.md states for a lift."""
+"""[m/s] and [s] that docs/reference/radio.md states for a lift."""
 APPROACH_M = 6.0
 """[m] from a mark within which a robot may already, or still, be on its crossing."""
 

@@ -5,7 +5,7 @@
 
 A robot without radio hears no teammate, request or stop, but still reaches doors and lifts. With
 physics, its ROS services and its link to an MQTT broker also keep working. A run fails if its body
-exceeds the bounds of docs/radio.md.
+exceeds the bounds of docs/reference/radio.md.
 """
 
 from __future__ import annotations

@@ -179,7 +179,7 @@ class TeamRun(SimulatedRun):
 
     def _give_up_the_hopeless(self) -> None:
         """Cancel tasks whose robots have left for good, and tasks that begin much later because
-        team time has jumped back, as docs/guarantees.md allows."""
+        team time has jumped back, as docs/reference/guarantees.md allows."""
         ledger = self._newest()
         config = self.robots[min(self._founders)].config
         for task in list(ledger.waiting_tasks()):

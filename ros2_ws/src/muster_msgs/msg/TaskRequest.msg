@@ -18,10 +18,10 @@ uint8 UNPIN=13                # the team may move them between squads again
 uint8 CONFIRM=14              # continue the mission task_id, which waits for a confirmation
 uint8 INTERRUPT=15            # robots that have task_id stop, and it waits for RESUME_TASK
 uint8 RESUME_TASK=16          # after INTERRUPT: award task_id again; a mission continues from its step
-uint8 SET_SCHEDULE=17         # spec recurs; task_id names the schedule. See docs/missions.md
+uint8 SET_SCHEDULE=17         # spec recurs; task_id names the schedule. See docs/reference/missions.md
 uint8 REMOVE_SCHEDULE=18      # the schedule that task_id names makes no more tasks
 uint8 CHECK=19                # check spec as a SUBMIT with the request id task_id would, and change nothing
-uint8 ROLLOUT=20              # start or steer the roll-out of the ladder task_id. See docs/rollouts.md
+uint8 ROLLOUT=20              # start or steer the roll-out of the ladder task_id. See docs/reference/rollouts.md
 uint8 LEARNING=21             # freeze, thaw or reset what the team has learned, as task_id says
 uint8 CLEAR_FLOOR=22          # robot has been taken off the floor: others may walk where it was
 uint8 SET_TIME=23             # correct team time to task_id, in seconds since 1970
@@ -31,8 +31,8 @@ uint8 EVACUATE=26             # robots leave their work and go to the marked pla
 uint8 END_EVACUATION=27       # robots work again
 uint8 ACKNOWLEDGE=28          # an operator has seen the alert of robot whose code is task_id
 uint8 NOTE_DELIVERY=29        # for the API's servers: task_id is a webhook's progress, as JSON
-uint8 ANSWER_HELP=30          # answer the request for help of robot. See docs/operations.md
-uint8 APPLY_SITE=31           # switch to the world file that task_id describes, as JSON. See docs/sites.md
+uint8 ANSWER_HELP=30          # answer the request for help of robot. See docs/reference/operations.md
+uint8 APPLY_SITE=31           # switch to the world file that task_id describes, as JSON. See docs/reference/sites.md
 uint8 TAGGED=32               # task_id is any request as JSON, with its tag under "type"
 
 string request_id             # unique per request, chosen by the requester (e.g. a UUID)

@@ -23,8 +23,8 @@ An urgent task gets ahead in these ways.
 Bids count an interruption as 5 s, so an idle robot nearby is preferred.
 
 Rehearsals, campaigns and tests fail with `starvation` if a task is passed against the rules of age
-(docs/allocation.md) more than `schedule_capacity` times: by the robot that holds it, or else by
-every robot that is equipped for it. That check covers tasks for one robot without times or
+(docs/design/allocation.md) more than `schedule_capacity` times: by the robot that holds it, or
+else by every robot that is equipped for it. That check covers tasks for one robot without times or
 predecessors.
 """
 

@@ -7,56 +7,57 @@ from muster.core.catalogue.rows import AlertKind
 
 TEAM_ALERTS = {
     'broker_unreachable': AlertKind(
-        "No member has reached the [vehicles'](docs/vehicles.md) broker for 10 s",
+        "No member has reached the [vehicles'](docs/reference/vehicles.md) broker for 10 s",
         'Start the broker again. Until then vehicles keep their floor and the tasks that they '
         'have begun',
     ),
     'dead_spot': AlertKind(
-        'A robot has [lost its radio](docs/radio.md#dead-spots) at a place that is not marked',
+        'A robot has [lost its radio](docs/reference/radio.md#dead-spots) at a place that is not '
+        'marked',
         'Fetch a robot that still stands there. Add an access point, or [mark the '
-        'area](docs/radio.md#marked-areas-and-lifts). Consider `retreat_m`',
+        'area](docs/reference/radio.md#marked-areas-and-lifts). Consider `retreat_m`',
     ),
     'editions_differ': AlertKind(
         'The team files of the members name different editions, so the team keeps its present one',
-        'Finish the [change of edition](docs/upgrading.md#editions)',
+        'Finish the [change of edition](docs/reference/upgrading.md#editions)',
     ),
     'evacuation_incomplete': AlertKind(
         'Robots do not reach their evacuation places. It names each with the cause',
         'Resume, lift or carry away the robots that it names, or [mark '
-        'places](docs/operations.md#evacuate-the-site) for them',
+        'places](docs/reference/operations.md#evacuate-the-site) for them',
         level='critical',
     ),
     'floor_blocked': AlertKind(
-        'An [obstruction or a barrier](docs/progress.md#blocked-work-goes-back) has blocked a '
-        'robot. The alert lasts until it moves',
+        'An [obstruction or a barrier](docs/design/progress.md#blocked-work-goes-back) has '
+        'blocked a robot. The alert lasts until it moves',
         'Restart, lift, repair or resume the robot that it names. Or switch it off, carry it '
-        'away and [clear its floor](docs/troubleshooting.md#clear-the-floor-of-a-robot)',
+        'away and [clear its floor](docs/guides/troubleshooting.md#clear-the-floor-of-a-robot)',
     ),
     'member_unheard': AlertKind(
         'The robots that it names have never reported a position, and hold their `start`; raised '
         'after 10 s',
         'Start the robot and its driver, or take it away and [clear its '
-        'floor](docs/troubleshooting.md#clear-the-floor-of-a-robot)',
+        'floor](docs/guides/troubleshooting.md#clear-the-floor-of-a-robot)',
     ),
     'outcome_unknown': AlertKind(
         'A `once` step was cut short',
         'Find out whether the step took effect, and [say '
-        'so](docs/missions.md#steps-that-run-once)',
+        'so](docs/reference/missions.md#steps-that-run-once)',
     ),
     'pose_doubted': AlertKind(
         'The position of the robots that it names has jumped, is too uncertain, or disagrees '
         'with the ledger',
-        'See where the robot stands, and [locate it](docs/bodies.md#localisation)',
+        'See where the robot stands, and [locate it](docs/reference/bodies.md#localisation)',
     ),
     'restored_tasks': AlertKind(
-        'Tasks that were open in a [backup](docs/backup.md) wait for an operator',
-        'Check whether each task was done after the [backup](docs/backup.md), then `muster '
-        'interrupt TASK --resume` or `muster cancel TASK`',
+        'Tasks that were open in a [backup](docs/reference/backup.md) wait for an operator',
+        'Check whether each task was done after the [backup](docs/reference/backup.md), then '
+        '`muster interrupt TASK --resume` or `muster cancel TASK`',
     ),
     'robot_down': AlertKind(
         'A robot has been silent, fallen or unfit for 30 s, and has blocked nobody',
         'Restart, lift, repair or resume the robot that it names. Or switch it off, carry it '
-        'away and [clear its floor](docs/troubleshooting.md#clear-the-floor-of-a-robot)',
+        'away and [clear its floor](docs/guides/troubleshooting.md#clear-the-floor-of-a-robot)',
     ),
     'robot_stuck': AlertKind(
         'A robot makes no progress for a cause of its own and needs a person, or is paused or '
@@ -64,16 +65,17 @@ TEAM_ALERTS = {
         "End the wait that it names, or take the robot's task back",
     ),
     'station_blocked': AlertKind(
-        'A [station](docs/stations.md) is out of service or holds tasks up, or a standing order '
-        'keeps failing',
-        'Fill, empty or repair the [station](docs/stations.md#states), and report it. If it is '
-        '`unknown`, check its link',
+        'A [station](docs/reference/stations.md) is out of service or holds tasks up, or a '
+        'standing order keeps failing',
+        'Fill, empty or repair the [station](docs/reference/stations.md#states), and report it. '
+        'If it is `unknown`, check its link',
     ),
     'stray_load': AlertKind(
-        'A [load](docs/loads.md#history-and-stray-loads) was taken from its source, and no robot '
-        'is delivering it',
-        'Submit a delivery that names the [load](docs/loads.md#history-and-stray-loads), or move '
-        'it and run `muster load found` or `muster load removed`',
+        'A [load](docs/reference/loads.md#history-and-stray-loads) was taken from its source, and '
+        'no robot is delivering it',
+        'Submit a delivery that names the '
+        '[load](docs/reference/loads.md#history-and-stray-loads), or move it and run `muster load '
+        'found` or `muster load removed`',
     ),
     'task_keeps_failing': AlertKind(
         'A robot has failed three times on a task in a way that uses no retry. It ends with the '
@@ -82,8 +84,8 @@ TEAM_ALERTS = {
         'cancel the task. It is tried again until then',
     ),
     'task_keeps_restarting': AlertKind(
-        '[Gaps in the radio](docs/radio.md) have restarted a task three times',
-        'Improve the network, or raise `lease_s` above the longest [gap](docs/radio.md)',
+        '[Gaps in the radio](docs/reference/radio.md) have restarted a task three times',
+        'Improve the network, or raise `lease_s` above the longest [gap](docs/reference/radio.md)',
     ),
     'tasks_blocked': AlertKind(
         'For `other.alert_s`, tasks have waited for a closed lane, a keep-out area without an '
@@ -93,33 +95,35 @@ TEAM_ALERTS = {
         'Open the lane, remove the area or resume what it names. Or amend or cancel the tasks',
     ),
     'vehicle_loaded': AlertKind(
-        'A vehicle carries the [load](docs/vehicles.md#loads) of a task that has ended or gone '
-        'to another',
-        'Give the vehicle a `drop`, or [unload it by hand](docs/vehicles.md#loads)',
+        'A vehicle carries the [load](docs/reference/vehicles.md#loads) of a task that has ended '
+        'or gone to another',
+        'Give the vehicle a `drop`, or [unload it by hand](docs/reference/vehicles.md#loads)',
     ),
     'vehicle_not_stopped': AlertKind(
         'A vehicle has not confirmed a pause or an emergency stop within 3 s, and may still move',
         "Use the vehicle's own emergency stop. Afterwards check its "
-        '[dialect](docs/vehicles.md#dialects)',
+        '[dialect](docs/reference/vehicles.md#dialects)',
         level='critical',
     ),
     'vehicle_size_unknown': AlertKind(
         "Neither the team file nor an outline in its factsheet gives a vehicle's "
-        '[size](docs/vehicles.md#size)',
+        '[size](docs/reference/vehicles.md#size)',
         'Set `radius_m` in its entry of the team file',
     ),
     'vehicle_unfit': AlertKind(
         'A vehicle has been silent for 10 s, is stopped, [does not '
-        'obey](docs/vehicles.md#when-a-vehicle-does-not-obey), or needs a person. It names each '
-        'with its reason',
+        'obey](docs/reference/vehicles.md#when-a-vehicle-does-not-obey), or needs a person. It '
+        'names each with its reason',
         'See to the vehicles that it names. [Clear the '
-        'floor](docs/troubleshooting.md#clear-the-floor-of-a-robot) of one that you take away',
+        'floor](docs/guides/troubleshooting.md#clear-the-floor-of-a-robot) of one that you take '
+        'away',
     ),
     'webhook_stalled': AlertKind(
-        'The receiver of a [webhook](docs/api.md#webhooks) has not taken an event for 15 s',
-        'Repair the receiver, or add the [webhook](docs/api.md#webhooks) again with only the '
-        'kinds that it takes. `muster webhook skip NAME` drops what it refuses, and ends the '
-        'alert about a removed webhook',
+        'The receiver of a [webhook](docs/reference/api.md#webhooks) has not taken an event for '
+        '15 s',
+        'Repair the receiver, or add the [webhook](docs/reference/api.md#webhooks) again with '
+        'only the kinds that it takes. `muster webhook skip NAME` drops what it refuses, and ends '
+        'the alert about a removed webhook',
     ),
 }
 """The team's leader raises these, and hands them on to the next leader."""
@@ -135,8 +139,8 @@ MEMBER_ALERTS = {
         'Free space, lower `archive_days`, check the disk, or move the file away',
     ),
     'battery_low': AlertKind(
-        'The robot will [run flat](docs/batteries.md#before-a-battery-is-empty) unless somebody '
-        'helps; the text has the minutes left. It turns critical near the end',
+        'The robot will [run flat](docs/reference/batteries.md#before-a-battery-is-empty) unless '
+        'somebody helps; the text has the minutes left. It turns critical near the end',
         'Remove the cause that it names, such as a dock without power, or swap or charge the '
         'battery by hand',
     ),
@@ -145,7 +149,8 @@ MEMBER_ALERTS = {
         'Check its driver, and watch the charge by other means',
     ),
     'broker_disconnected': AlertKind(
-        "This member has had no connection to the [vehicles'](docs/vehicles.md) broker for 3 s",
+        "This member has had no connection to the [vehicles'](docs/reference/vehicles.md) broker "
+        'for 3 s',
         'Fix the cause that the alert names; `muster doctor --broker` tests the connection. '
         'Robots keep working',
     ),
@@ -153,11 +158,13 @@ MEMBER_ALERTS = {
         'The robot has waited 5 s for a door or a lift whose state is not known, or passes a '
         'door that nobody has reported',
         "Check the controller of the door or lift, and that it uses the world file's names. "
-        'State [`has_controller`](docs/doors-and-lifts.md#doors) for each automatic door',
+        'State [`has_controller`](docs/reference/doors-and-lifts.md#doors) for each automatic '
+        'door',
     ),
     'clock_differs': AlertKind(
         "The robot's wall clock differs from team time by more than 60 s",
-        "Set the robot's clock, or [correct team time](docs/troubleshooting.md#wrong-clocks)",
+        "Set the robot's clock, or [correct team "
+        'time](docs/guides/troubleshooting.md#wrong-clocks)',
     ),
     'closure_unknown': AlertKind(
         "A closed lane is not in the robot's world file, so the closure has no effect",
@@ -170,7 +177,7 @@ MEMBER_ALERTS = {
     'diagnostics_ignored': AlertKind(
         "A fact of the health file comes only from hardware that is not known to be this robot's",
         "Set `hardware_ids`, or remap the driver's "
-        '[diagnostics](docs/health.md#diagnostics-of-drivers)',
+        '[diagnostics](docs/reference/health.md#diagnostics-of-drivers)',
     ),
     'docking_ungated': AlertKind(
         "Nav2's docking server publishes on `cmd_vel`, so it gets no goals",
@@ -179,17 +186,18 @@ MEMBER_ALERTS = {
     'drifted': AlertKind(
         'The body has moved under an emergency stop; the text says where to',
         'Secure the robot, or release it so that it [keeps its '
-        'place](docs/bodies.md#keeping-its-place)',
+        'place](docs/reference/bodies.md#keeping-its-place)',
     ),
     'driver_fault': AlertKind(
         "No driver hears the robot's commands, its body does not follow them, or its odometry "
         'has no transform to the map',
-        'Do as the alert says; see [drivers](docs/deploying.md#what-muster-expects-of-drivers)',
+        'Do as the alert says; see '
+        '[drivers](docs/reference/deploying.md#what-muster-expects-of-drivers)',
     ),
     'files_differ': AlertKind(
         "The robot's skills, tools, docks or costs differ from those of others in its squad; "
         '`text` names them',
-        'Finish the [change of files](docs/maintenance.md#changing-skills-tools-and-docks)',
+        'Finish the [change of files](docs/guides/maintenance.md#changing-skills-tools-and-docks)',
     ),
     'files_unwritable': AlertKind(
         'The robot cannot store the files of sites or results, or has deleted old results to '
@@ -202,7 +210,7 @@ MEMBER_ALERTS = {
         'older; raised after 20 s',
         'Upgrade and start the member that ran the old release, or have it leave. Until then '
         'robots of this release stand. A rolling upgrade [goes through '
-        '0.3.0](docs/upgrading.md#upgrading-from-02)',
+        '0.3.0](docs/reference/upgrading.md#upgrading-from-02)',
     ),
     'input_incompatible': AlertKind(
         "A node publishes one of the robot's inputs with a type or QoS that cannot be heard",
@@ -223,7 +231,7 @@ MEMBER_ALERTS = {
     ),
     'left_team': AlertKind(
         'The robot is not a member, and takes no part',
-        'None if intended; otherwise [add the robot](docs/maintenance.md#add-a-robot)',
+        'None if intended; otherwise [add the robot](docs/guides/maintenance.md#add-a-robot)',
     ),
     'log_replaced': AlertKind(
         "The robot's data folder was emptied or restored from a backup; it has no vote until it "
@@ -231,12 +239,14 @@ MEMBER_ALERTS = {
         'Keep the other robots running; it clears by itself',
     ),
     'model_outdated': AlertKind(
-        'The robot cannot run the version that its team has [rolled out](docs/rollouts.md)',
+        'The robot cannot run the version that its team has [rolled '
+        'out](docs/reference/rollouts.md)',
         'Remove the cause that it names, such as a full disk; the robot then fetches the version '
         'by itself',
     ),
     'camera_failed': AlertKind(
-        'A [camera ladder](docs/cameras.md) cannot use its topic, its pictures or its calibration',
+        'A [camera ladder](docs/reference/cameras.md) cannot use its topic, its pictures or its '
+        'calibration',
         'Mend what it names, in the driver or the ladder file',
     ),
     'input_unstamped': AlertKind(
@@ -257,7 +267,7 @@ MEMBER_ALERTS = {
         'The robot has had no leader for 5 s, or its parent group for 15 s; names the robots to '
         'switch on',
         'Switch on the robots that it names, or repair the network. Votes '
-        '[move](docs/membership.md#fixed-voters) to the robots that run longest',
+        '[move](docs/design/membership.md#fixed-voters) to the robots that run longest',
     ),
     'not_admitted': AlertKind(
         'The robot is waiting to join; `text` says for what', "Fix what the alert's text names"
@@ -271,13 +281,13 @@ MEMBER_ALERTS = {
         "Check the robot's localisation and level, or move it to a lane",
     ),
     'other_constants': AlertKind(
-        "The robot's [safety parameters](docs/leases.md#mismatched-parameters) differ from those "
-        'of most robots; it takes no work',
+        "The robot's [safety parameters](docs/design/leases.md#mismatched-parameters) differ from "
+        'those of most robots; it takes no work',
         'Give the robot the team file of the others and restart it',
     ),
     'other_release': AlertKind(
         'A peer is refused because its release is too old or too new; names it',
-        '[Upgrade](docs/upgrading.md#upgrade) the older robot',
+        '[Upgrade](docs/reference/upgrading.md#upgrade) the older robot',
     ),
     'planner_not_ready': AlertKind(
         "A robot has stood for 10 s while the team's leader compiles its traffic planner",
@@ -286,7 +296,8 @@ MEMBER_ALERTS = {
     ),
     'second_commander': AlertKind(
         "Another node publishes on the robot's `cmd_vel`",
-        'End the node that the alert names, or [remap its output](docs/bodies.md#one-commander)',
+        'End the node that the alert names, or [remap its '
+        'output](docs/reference/bodies.md#one-commander)',
         level='critical',
     ),
     'sensor_failed': AlertKind(
@@ -303,8 +314,9 @@ MEMBER_ALERTS = {
         'Correct the name or key as the alert says, and restart the robot',
     ),
     'shut_down': AlertKind(
-        'In place of `no_leader` after a [shutdown](docs/operations.md#shut-down-for-the-night). '
-        'Webhooks and metrics leave it out',
+        'In place of `no_leader` after a '
+        '[shutdown](docs/reference/operations.md#shut-down-for-the-night). Webhooks and metrics '
+        'leave it out',
         'Nothing at night. In the morning, switch on the robots that it names',
         level='info',
     ),
@@ -321,11 +333,11 @@ MEMBER_ALERTS = {
         'The robot has waited 3 s in a row for writes that take over 0.25 s. It ends when a '
         'write has been quick, and none slow for 30 s',
         'Stop other programs that write to that disk, or replace it. The team [works '
-        'on](docs/consensus.md#slow-disks)',
+        'on](docs/design/consensus.md#slow-disks)',
     ),
     'stop_restored': AlertKind(
-        'A member has started with a stored [stop](docs/stops.md) that you may believe to have '
-        'ended, such as one from before a rollback',
+        'A member has started with a stored [stop](docs/design/stops.md) that you may believe to '
+        'have ended, such as one from before a rollback',
         'If all is safe, run `muster estop --all --release`',
     ),
     'storage_failed': AlertKind(
@@ -336,7 +348,7 @@ MEMBER_ALERTS = {
     ),
     'stray_data': AlertKind(
         'An earlier release has stored data of the robot in a [folder named '
-        '`~`](docs/deploying.md#the-data-folder)',
+        '`~`](docs/reference/deploying.md#the-data-folder)',
         'Move that folder away, and restart the robot',
     ),
     'team_recovered': AlertKind(

@@ -30,8 +30,8 @@ LEDGER_EVENTS = {
     ),
     'task_kept': EventKind(
         'leader',
-        'A lost robot [keeps this task](docs/radio.md#a-gap-suspends-work) for the time in '
-        '`detail`',
+        'A lost robot [keeps this task](docs/reference/radio.md#a-gap-suspends-work) for the time '
+        'in `detail`',
         reach='squad',
     ),
     'task_done': EventKind(
@@ -69,7 +69,8 @@ LEDGER_EVENTS = {
     ),
     'loads_archived': EventKind(
         'leader',
-        'Loads have left the [table](docs/loads.md), and stay in the archive in this event',
+        'Loads have left the [table](docs/reference/loads.md), and stay in the archive in this '
+        'event',
         data='`loads`, each with `name`, `location`, `holder` and `history`',
         severity='debug',
     ),
@@ -134,20 +135,22 @@ LEDGER_EVENTS = {
     ),
     'job_saved': EventKind(
         'leader',
-        'The [job](docs/dashboard.md#saved-jobs) in `detail` was saved or replaced',
+        'The [job](docs/reference/dashboard.md#saved-jobs) in `detail` was saved or replaced',
         reach='squad',
     ),
     'job_removed': EventKind('leader', 'That job was removed', reach='squad'),
     'model_learned': EventKind(
         'leader',
-        'The team took a new version of what it [learns](docs/learning.md)',
+        'The team took a new version of what it [learns](docs/reference/learning.md)',
         data='`version`',
     ),
     'learning_steered': EventKind(
         'leader', 'An operator froze, thawed or reset the learning', data='`action`'
     ),
     'rollout_started': EventKind(
-        'leader', 'A [roll-out](docs/rollouts.md) began', data='`ladder`, `version`, `stage`'
+        'leader',
+        'A [roll-out](docs/reference/rollouts.md) began',
+        data='`ladder`, `version`, `stage`',
     ),
     'rollout_advanced': EventKind(
         'leader', 'A roll-out reached its next stage or wave', data='`ladder`, `version`, `stage`'
@@ -192,7 +195,8 @@ LEDGER_EVENTS = {
     ),
     'vehicle_stopped': EventKind(
         'leader',
-        'The ledger has recorded an emergency stop of the [vehicle](docs/vehicles.md) `subject`',
+        'The ledger has recorded an emergency stop of the [vehicle](docs/reference/vehicles.md) '
+        '`subject`',
         severity='info',
         reach='squad',
     ),
@@ -201,8 +205,8 @@ LEDGER_EVENTS = {
     ),
     'floor_cleared': EventKind(
         'leader',
-        'An operator [cleared the floor](docs/troubleshooting.md#clear-the-floor-of-a-robot) of '
-        '`subject`',
+        'An operator [cleared the '
+        'floor](docs/guides/troubleshooting.md#clear-the-floor-of-a-robot) of `subject`',
         severity='warning',
     ),
     'crossing_granted': EventKind(
@@ -211,7 +215,7 @@ LEDGER_EVENTS = {
     'crossing_ended': EventKind('leader', 'That lease is over'),
     'time_stepped': EventKind(
         'leader',
-        'Team time was [corrected](docs/troubleshooting.md#wrong-clocks)',
+        'Team time was [corrected](docs/guides/troubleshooting.md#wrong-clocks)',
         data='`from`, `to`',
         severity='warning',
     ),
@@ -229,14 +233,16 @@ LEDGER_EVENTS = {
     'team_resumed': EventKind('leader', 'The team resumed', reach='duty'),
     'robot_paused': EventKind(
         'leader',
-        'An operator [paused](docs/operations.md#stop-or-pause) `subject`, which keeps its tasks',
+        'An operator [paused](docs/reference/operations.md#stop-or-pause) `subject`, which keeps '
+        'its tasks',
         severity='warning',
         reach='duty',
     ),
     'robot_resumed': EventKind('leader', '`subject` goes on', reach='duty'),
     'evacuation_started': EventKind(
         'leader',
-        'Somebody, or a fire alarm, started an [evacuation](docs/operations.md#evacuate-the-site)',
+        'Somebody, or a fire alarm, started an '
+        '[evacuation](docs/reference/operations.md#evacuate-the-site)',
         severity='warning',
         reach='duty',
     ),
@@ -249,7 +255,8 @@ LEDGER_EVENTS = {
     ),
     'help_requested': EventKind(
         'leader',
-        '`subject` [asks for a person](docs/operations.md#help-a-robot); `detail` says why',
+        '`subject` [asks for a person](docs/reference/operations.md#help-a-robot); `detail` says '
+        'why',
         data='`id`, `cause`, `step`',
         severity='warning',
         reach='duty',

@@ -39,7 +39,7 @@ MEMBER_EVENTS = {
     ),
     'robot_stopped': EventKind(
         'skills',
-        'An operator [stopped](docs/operations.md#stop-or-pause) `subject`',
+        'An operator [stopped](docs/reference/operations.md#stop-or-pause) `subject`',
         data='`by`, `request_id`, `is_verified`',
         severity='warning',
     ),
@@ -48,13 +48,13 @@ MEMBER_EVENTS = {
     ),
     'robot_located': EventKind(
         'skills',
-        '`subject` was [told where it stands](docs/bodies.md#localisation), or its pose was '
-        'confirmed',
+        '`subject` was [told where it stands](docs/reference/bodies.md#localisation), or its pose '
+        'was confirmed',
         data='`by`, `x`, `y`, `yaw`',
     ),
     'robot_told_to_get_up': EventKind(
         'skills',
-        'An operator had the fallen `subject` [get up](docs/bodies.md#getting-up)',
+        'An operator had the fallen `subject` [get up](docs/reference/bodies.md#getting-up)',
         data='`by`',
     ),
     'charging_began': EventKind(
@@ -139,7 +139,7 @@ MEMBER_EVENTS = {
     'lease_lapsed': EventKind('robot', "The robot's lease expired", severity='warning'),
     'alone': EventKind(
         'robot',
-        'The robot entered [leaderless mode](docs/allocation.md#leaderless-mode)',
+        'The robot entered [leaderless mode](docs/design/allocation.md#leaderless-mode)',
         severity='warning',
     ),
     'task_begun_alone': EventKind('robot', 'The robot started an attempt in leaderless mode'),
@@ -185,43 +185,44 @@ MEMBER_EVENTS = {
     ),
     'mode_changed': EventKind(
         'robot',
-        'The [health mode](docs/health.md) changed; `detail` gives the measurement',
+        'The [health mode](docs/reference/health.md) changed; `detail` gives the measurement',
         data='`mode`',
         severity='info; warning when it is worse',
     ),
     'model_changed': EventKind(
         'inference node, simulator',
-        'A [ladder](docs/inference.md) of `subject` switched rungs, or a rung did not load as '
-        'its file says; `detail` says why',
+        'A [ladder](docs/reference/inference.md) of `subject` switched rungs, or a rung did not '
+        'load as its file says; `detail` says why',
         data='`ladder`, `before`, `after`; `at_load`: `unusable` if the rung is left out, '
         '`degraded` if it lacks a provider or package',
         severity='info; warning when it is worse',
     ),
     'allocator_failed': EventKind(
         'leader',
-        "The team's [allocator](docs/allocators.md#when-it-fails) was slow, crashed or gave an "
-        'invalid answer',
+        "The team's [allocator](docs/reference/allocators.md#when-it-fails) was slow, crashed or "
+        'gave an invalid answer',
         data='`allocator`',
         severity='warning',
     ),
     'cost_failed': EventKind(
         'robot',
-        'A [custom cost](docs/extending.md#custom-costs) failed, and is ignored on this robot '
-        'until it restarts',
+        'A [custom cost](docs/reference/extending.md#custom-costs) failed, and is ignored on this '
+        'robot until it restarts',
         data='`cost`',
         severity='warning',
     ),
     'ends_expected': EventKind(
         'robot',
-        "The robot's [forecast](docs/dashboard.md#waiting-and-expected-ends) has changed; it "
-        'replaces its previous one',
+        "The robot's [forecast](docs/reference/dashboard.md#waiting-and-expected-ends) has "
+        'changed; it replaces its previous one',
         data='`ends`: team time in seconds, by task',
         severity='debug',
     ),
     'execution_started': EventKind('robot', 'The skill server started the attempt'),
     'execution_suspended': EventKind(
         'robot',
-        'The attempt is [suspended](docs/radio.md#a-gap-suspends-work), and nothing runs for it',
+        'The attempt is [suspended](docs/reference/radio.md#a-gap-suspends-work), and nothing '
+        'runs for it',
         data='`last_command_s`',
     ),
     'execution_resumed': EventKind('robot', 'The suspended attempt goes on'),
@@ -238,8 +239,8 @@ MEMBER_EVENTS = {
     ),
     'envelope_refused': EventKind(
         'robot',
-        'An envelope from `subject` failed [authentication](docs/security.md). Reported at most '
-        'every ten minutes per robot and reason',
+        'An envelope from `subject` failed [authentication](docs/reference/security.md). Reported '
+        'at most every ten minutes per robot and reason',
         data='`because`: the reason; `so_far`: the count',
         severity='warning',
     ),

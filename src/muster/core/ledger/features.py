@@ -5,7 +5,8 @@
 
 To add a command or change a rule of the ledger, append a member to `Feature` and ask
 `LedgerState.all_have` before proposing the command or applying the rule. The answer changes at one
-entry of the log, on every replica alike, and never back. docs/membership.md has the reasoning.
+entry of the log, on every replica alike, and never back. docs/design/membership.md has the
+reasoning.
 
 Each robot's heartbeats list the ledger features that its release supports, and the roster records
 them. A squad reports the features that all its robots support. When every robot supports a

@@ -6,12 +6,12 @@
 A robot asks for all that it needs of one kind in one entry, and has it all at once or waits with
 nothing of it. Waiting robots stand in one order (`LedgerState.turn_of`) in the queues of all
 resources, so among them nobody waits for a later one. What a robot has of one kind while it waits
-for another is for robots to keep free of circles (docs/resources.md). If they fail, the youngest
-wait of a circle is broken here, on every robot alike: its task is given back, and with it
+for another is for robots to keep free of circles (docs/design/resources.md). If they fail, the
+youngest wait of a circle is broken here, on every robot alike: its task is given back, and with it
 whatever its robot had.
 
 Where several groups share resources, one ledger has the queues: that at the top. The ledgers
-beneath hold what their robots have asked for, and follow its word (docs/resources.md).
+beneath hold what their robots have asked for, and follow its word (docs/design/resources.md).
 
 A robot that waits for tools may do a task that needs neither tools nor partners, and keeps its
 place. If its turn comes meanwhile, the tools wait for that one task, which is progress too. Tasks

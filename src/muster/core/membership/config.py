@@ -90,7 +90,7 @@ class MembershipConfig:
         this leader's runs fast.
 
         Where the member is a squad, its leader grants leases for as long as it has one itself, so
-        the last of them ends `beneath_s` later (docs/leases.md).
+        the last of them ends `beneath_s` later (docs/design/leases.md).
         """
         return self.outlasting(self.authority_s)
 

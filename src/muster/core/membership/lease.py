@@ -6,8 +6,8 @@
 A lease runs from *before* the heartbeat that the leader acknowledges was sent, on the robot's own
 steady clock, so it is never longer than the robot thinks, however slow the network is.
 
-The proof in docs/leases.md needs each vote to report when its voter last followed a leader. These
-special cases preserve that:
+The proof in docs/design/leases.md needs each vote to report when its voter last followed a leader.
+These special cases preserve that:
 
 - The old leader votes: It counts as its own follower until it stepped down.
 - A voter restarted: It reports having followed a leader until its start.

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """The monitor of progress: who makes none, who blocks whom, and what an operator can do about it
-(invariants I15 and I16, docs/progress.md).
+(invariants I15 and I16, docs/design/progress.md).
 
 Several stages lie between a skill and `cmd_vel`. The one that stops the body gives the cause.
 

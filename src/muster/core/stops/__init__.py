@@ -3,5 +3,5 @@
 
 """Emergency stops (invariant I19): their table, the rules for requests, and a member's copy.
 
-docs/stops.md has the proof. This package imports only `muster.core.types`.
+docs/design/stops.md has the proof. This package imports only `muster.core.types`.
 """

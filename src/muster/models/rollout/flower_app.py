@@ -6,9 +6,9 @@
 An entry point may name the `ClientApp` of a Flower project, as `my_app.client_app:app`. Install
 that project with `pip install -e`. muster runs its `server_app` up to the first message, which
 gives the initial weights and the training settings, and replaces its strategy with muster's own
-(docs/learning.md). `partition-id` is the robot's position in its squad. The loss is the first
-metric with `loss` in its name; without one, every candidate is adopted. Apps with a `client_fn`
-are not supported.
+(docs/reference/learning.md). `partition-id` is the robot's position in its squad. The loss is the
+first metric with `loss` in its name; without one, every candidate is adopted. Apps with a
+`client_fn` are not supported.
 """
 
 from __future__ import annotations

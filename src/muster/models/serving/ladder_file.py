@@ -55,8 +55,8 @@ class RungEntry(Strict):
     """Unique."""
     model: str = Field(min_length=1)
     """An `.onnx`, `.npz` or `.py` file: a path relative to the ladder file, or `package:path`. The
-    first rung may be a [policy server](docs/inference.md#a-policy-server), `ws://host:port` or
-    `gr00t://host:port`."""
+    first rung may be a [policy server](docs/reference/inference.md#a-policy-server),
+    `ws://host:port` or `gr00t://host:port`."""
     server: ServerEntry = Field(default_factory=ServerEntry)
     """The requests to a policy server."""
     sha256: str = Field(default='', pattern='^([0-9a-f]{64})?$')
@@ -69,10 +69,10 @@ class RungEntry(Strict):
     speed_factor: float = Field(default=1.0, ge=0, le=1)
     """[0..1] Share of its speed that the robot may use on this rung; 0: it stands."""
     in_process: bool = False
-    """Run [in the calling process](docs/inference.md#process-isolation)."""
+    """Run [in the calling process](docs/reference/inference.md#process-isolation)."""
     trained_on: str = ''
-    """[Training statistics](docs/inference.md#out-of-distribution-inputs) from `muster model
-    statistics`, located like `model`. Without them, every input is accepted."""
+    """[Training statistics](docs/reference/inference.md#out-of-distribution-inputs) from `muster
+    model statistics`, located like `model`. Without them, every input is accepted."""
     providers: tuple[str, ...] = ()
     """Execution providers of ONNX Runtime, preferred first, such as `[TensorRT, CUDA]`. The CPU is
     the fallback."""
@@ -121,11 +121,11 @@ class LadderFile(Strict):
     most: float | dict[str, float] = math.inf
     """Largest valid output value, likewise."""
     state: dict[str, str] = Field(default_factory=dict)
-    """For each state input of [recurrent rungs](docs/inference.md#recurrent-models), the output
-    that feeds it."""
+    """For each state input of [recurrent rungs](docs/reference/inference.md#recurrent-models), the
+    output that feeds it."""
     compare: dict[str, str] = Field(default_factory=dict)
-    """By output name, the [measure](docs/rollouts.md#comparing-outputs) with which a roll-out
-    compares it."""
+    """By output name, the [measure](docs/reference/rollouts.md#comparing-outputs) with which a
+    roll-out compares it."""
     stuck_calls: int = Field(default=50, ge=0)
     """A model that gives the same output for this many different inputs is stuck, unless that
     output is empty. 0: no check, which is the default with a `decoder`."""
@@ -136,8 +136,8 @@ class LadderFile(Strict):
     alike: float = Field(default=0.0, ge=0, allow_inf_nan=False)
     """Largest difference per value between similar inputs."""
     priority: int = Field(default=0, ge=0, le=98)
-    """[Real-time priority](docs/inference.md#process-isolation) of the models, 1 to 98; the
-    calling thread gets one more. 0: none."""
+    """[Real-time priority](docs/reference/inference.md#process-isolation) of the models, 1 to 98;
+    the calling thread gets one more. 0: none."""
     memory_mb: float = Field(default=0.0, ge=0, allow_inf_nan=False)
     """[MB] Limit for model processes, further workers included; the least recently used are
     unloaded. 0: no limit."""
@@ -149,18 +149,19 @@ class LadderFile(Strict):
     """Whether the robot obeys this ladder's speed factors; by default only if the file sets
     `safe_speed_factor`, `min_recall`, a `speed_factor` below 1, or a camera's `neighbours`."""
     workers: int = Field(default=0, ge=0, le=64)
-    """Most [workers](docs/inference.md#the-inference-node) in the inference node; 0: the
+    """Most [workers](docs/reference/inference.md#the-inference-node) in the inference node; 0: the
     processors divided by `threads`."""
     sample: str = ''
-    """A [real input](docs/inference.md#samples) on which the rungs are tried and timed: an `.npz`
-    file with one array for each input, or a picture. It is located like a model."""
+    """A [real input](docs/reference/inference.md#samples) on which the rungs are tried and timed:
+    an `.npz` file with one array for each input, or a picture. It is located like a model."""
     min_recall: float = Field(default=0.0, ge=0, le=1)
     """[0..1] A rung whose `recall` is lower counts as blind, and gets `safe_speed_factor`."""
     recall_basis: str = Field(default='', pattern='^(labels_[0-9a-f]{12})?$')
     """Names the labelled photographs on which `recall` was measured. A roll-out
-    [compares](docs/rollouts.md#recall-on-labelled-photographs) recalls with the same basis."""
+    [compares](docs/reference/rollouts.md#recall-on-labelled-photographs) recalls with the same
+    basis."""
     preprocess: PreprocessEntry | None = None
-    """Makes it a [picture ladder](docs/cameras.md), whose input is a picture file."""
+    """Makes it a [picture ladder](docs/reference/cameras.md), whose input is a picture file."""
     decoder: DecoderEntry | None = None
     """Makes its output a table of detections."""
     camera: CameraSource | None = None

@@ -108,7 +108,7 @@ class Respondent:
 
     Parameters
     ----------
-    ladder_file : see docs/inference.md.
+    ladder_file : see docs/reference/inference.md.
     on_change : told whenever another rung takes charge; from a background thread if the ladder
         recovers while there are no requests.
     cache : of the process's ladders, which then share what they have in common. It is closed after

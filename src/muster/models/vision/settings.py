@@ -50,7 +50,7 @@ class DecoderEntry(Strict):
     """How the outputs of a model become detections."""
 
     name: str = Field(min_length=1)
-    """`classes`, `detr`, `rt_detr`, `yolo`, or [your own](docs/cameras.md#decoders) as
+    """`classes`, `detr`, `rt_detr`, `yolo`, or [your own](docs/reference/cameras.md#decoders) as
     `FILE.py:FUNCTION` or `MODULE:FUNCTION`."""
     labels: tuple[str, ...] = Field(min_length=1)
     """The name of each class, by its number."""

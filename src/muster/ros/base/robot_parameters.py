@@ -58,8 +58,8 @@ NAV2_DOCKING = Switch('nav2_docking', True, "Charge by Nav2's docking server, wh
 CLEARANCE = Number(
     'obstacle_clearance_m', 0.15, 0.0, 2.0, '[m] between the body and an obstacle that stops it.'
 )
-"""[m] Gap between the body and an [obstacle](docs/bodies.md#people-and-things) that stops it. Too
-large: it cannot reach places near walls."""
+"""[m] Gap between the body and an [obstacle](docs/reference/bodies.md#people-and-things) that
+stops it. Too large: it cannot reach places near walls."""
 LOWEST = Number(
     'obstacle_min_height_m', 0.15, -3.0, 3.0, '[m] above the base frame; lower points are floor.'
 )
@@ -77,7 +77,8 @@ MAY_BE_EMPTY = Switch('points_may_be_empty', False, 'An empty cloud means free f
 """An empty cloud means free floor, and not a failed sensor."""
 MAP_FRAME = Text('map_frame', 'map', 'The tf frame of the world file.')
 REQUIRED_SENSORS = Text('required_sensors', (), 'Range sensors that must work.')
-"""The [range sensors](docs/bodies.md#people-and-things) without which the robot does not walk."""
+"""The [range sensors](docs/reference/bodies.md#people-and-things) without which the robot does not
+walk."""
 MOUNTS = {
     name: Text(f'{name}_mount', '', 'Its x, y, z, roll, pitch and yaw.')
     for name in (names.SCAN, names.POINTS)
@@ -87,10 +88,10 @@ OWN_PARTS = Text('own_parts', (), 'Boxes whose points are the body.')
 """Boxes in the base frame whose points are the robot's own body: lowest x, y and z, then
 highest."""
 CAMERA_TOPIC = Text('camera_topic', 'camera/image_raw', 'The picture for a person who helps.')
-"""The `Image` or `CompressedImage` that a person who [helps](docs/operations.md#help-a-robot)
-sees."""
+"""The `Image` or `CompressedImage` that a person who
+[helps](docs/reference/operations.md#help-a-robot) sees."""
 HARDWARE_IDS = Text('hardware_ids', (), "This robot's devices on /diagnostics.")
-"""This robot's devices on [`/diagnostics`](docs/health.md#diagnostics-of-drivers)."""
+"""This robot's devices on [`/diagnostics`](docs/reference/health.md#diagnostics-of-drivers)."""
 
 MAX_SPEED = Number('max_speed', 0.8, 0.0, 3.0, '[m/s] faster commands are scaled down to this.')
 """[m/s] Faster commands are scaled down."""

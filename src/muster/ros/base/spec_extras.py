@@ -4,7 +4,7 @@
 """Carries what muster_msgs/TaskSpec has no fields for, under a reserved key of its `parameters`.
 
 A new field would change the message's type, and programs built against an earlier release could no
-longer talk to the team. docs/missions.md describes the format.
+longer talk to the team. docs/reference/missions.md describes the format.
 
 A mission has the kind `mission`. A step's `parameters` are JSON text, and coordinates are
 `{"pose": {"x": 1, "y": 2}}`. With `SET_SCHEDULE`, the member `schedule` holds `every_s` or `cron`,

@@ -61,7 +61,7 @@ class CallEntry(Strict):
     """[s] Limit of one call; by default none for an action and 60 for a service."""
     manages_loads: bool = False
     """Of `pick` and `drop`: muster [finds, tracks and recovers their
-    loads](docs/loads.md#your-own-pick-and-place-actions)."""
+    loads](docs/reference/loads.md#your-own-pick-and-place-actions)."""
 
     @property
     def name(self) -> str:

@@ -23,11 +23,11 @@ class MemberEntry(Strict):
     name: str = RobotName
     """Also its ROS namespace: lower case, digits and underscores."""
     squad: str = Field(default='', pattern=r'^([a-z][a-z0-9_]{0,30})?$')
-    """Its [squad](docs/membership.md#the-hierarchy), usually of 3 to 7 robots. The name must not
-    begin with the team's name. Assigned automatically if omitted; required to join a running
-    team."""
+    """Its [squad](docs/design/membership.md#the-hierarchy), usually of 3 to 7 robots. The name
+    must not begin with the team's name. Assigned automatically if omitted; required to join a
+    running team."""
     address: str = ''
-    """[IPv4 address](docs/deploying.md#name-the-addresses) at which the others reach its
+    """[IPv4 address](docs/reference/deploying.md#name-the-addresses) at which the others reach its
     computer."""
     interface: str = Field(default='', pattern=r'^[^\s/]{0,15}$')
     """Network interface that leads to the others; by default the one that has `address`."""

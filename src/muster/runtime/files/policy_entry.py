@@ -22,7 +22,8 @@ class CameraEntry(Strict):
     """How the images of a topic become an input of a ladder."""
 
     topic: str
-    """Of `sensor_msgs/Image`, in one of the [usual encodings](docs/cameras.md#pictures)."""
+    """Of `sensor_msgs/Image`, in one of the [usual
+    encodings](docs/reference/cameras.md#pictures)."""
     size: tuple[Pixels, Pixels] | None = None
     """Height and width that the model takes; by default the camera's."""
     pad: bool = True

@@ -391,7 +391,7 @@ class Scenario(Strict):
     sensors: Sensors = Sensors()
     """Rehearsals only: what the robots sense."""
     handling: Handling = Handling()
-    """How well robots see and hold [loads](docs/loads.md)."""
+    """How well robots see and hold [loads](docs/reference/loads.md)."""
     loads: tuple[LoadMove, ...] = ()
     """Loads that people bring, move or remove."""
     switched_off: tuple[str, ...] = ()
@@ -400,8 +400,8 @@ class Scenario(Strict):
     """Rehearsals only: when the robots are started, such as `2027-03-01T06:00+01:00`; by default,
     now."""
     strict: bool = False
-    """Rehearsals only: a run fails for the [invariants](docs/testing.md#invariants) about which it
-    would otherwise warn."""
+    """Rehearsals only: a run fails for the [invariants](docs/reference/testing.md#invariants)
+    about which it would otherwise warn."""
     shift: dict[str, Any] = Field(default_factory=dict)
     """The events, backlog and operator of a seed, as `muster simulate --scenario` writes them.
     Only `muster rehearse` plays them."""

@@ -76,8 +76,8 @@ class Lift(Strict):
     width: float = Field(default=2.0, gt=0)
     """[m] of the cabin."""
     no_radio: bool = False
-    """Robots [ride it on one grant](docs/radio.md#marked-areas-and-lifts), and hear no stop
-    meanwhile."""
+    """Robots [ride it on one grant](docs/reference/radio.md#marked-areas-and-lifts), and hear no
+    stop meanwhile."""
 
 
 class SpeedLimit(Strict):
@@ -107,7 +107,7 @@ class Area(Strict):
     model_config = ConfigDict(allow_inf_nan=False)
 
     kind: Literal['keep_out', 'slow', 'no_radio']
-    """`keep_out`, `slow` or [`no_radio`](docs/radio.md#marked-areas-and-lifts)."""
+    """`keep_out`, `slow` or [`no_radio`](docs/reference/radio.md#marked-areas-and-lifts)."""
     polygon: tuple[Point, ...] = Field(min_length=3, max_length=MAX_CORNERS)
     """Its corners in turn, as x, y: 3 to 256. It may be concave, but must not cross itself."""
     level: str = ''
@@ -125,7 +125,8 @@ class Area(Strict):
     """[s] For which a robot may stay in an area without radio: 30 to 3600, and 180 unless
     given."""
     people: AreaPeople | None = None
-    """`{separation_m: 1.0}` keeps robots [from people](docs/people.md) while they are in it."""
+    """`{separation_m: 1.0}` keeps robots [from people](docs/reference/people.md) while they are in
+    it."""
 
     @field_validator('until')
     @classmethod

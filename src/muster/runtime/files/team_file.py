@@ -83,16 +83,16 @@ class Motion(Strict):
     """[0..1] Charge below which a robot stays on its dock although ordinary work waits."""
     sit_below: float = Field(default=0.0, ge=0, lt=1)
     """[0..1] Charge with which a robot that cannot charge is to [sit off the
-    lanes](docs/batteries.md#before-a-battery-is-empty); below `battery_reserve`. 0: it stays where
-    it is."""
+    lanes](docs/reference/batteries.md#before-a-battery-is-empty); below `battery_reserve`. 0: it
+    stays where it is."""
     swap_s: float = Field(default=0.0, ge=0)
-    """[s] Duration of a [battery swap](docs/batteries.md#swapping) at a dock, which replaces
-    `charge_w`. 0: docks charge."""
+    """[s] Duration of a [battery swap](docs/reference/batteries.md#swapping) at a dock, which
+    replaces `charge_w`. 0: docks charge."""
     swap_by_hand: bool = False
     """A person swaps the battery, and is called by an alert."""
     sits_on_floor: bool = False
-    """Lets a real G1 or T1 [go down to the floor](docs/humanoids.md#sitting-down) at a seat. It
-    then never sits just to rest."""
+    """Lets a real G1 or T1 [go down to the floor](docs/reference/humanoids.md#sitting-down) at a
+    seat. It then never sits just to rest."""
 
     @property
     def dock_w(self) -> float:
@@ -191,17 +191,19 @@ class RobotEntry(MemberEntry):
     """Labels that skills and tasks may require, such as `walk`, `camera`, `arms`."""
     quantities: Amounts = Field(default_factory=dict)
     """Amounts that tasks may require, such as `{payload_kg: 8, hands: 2}`; missing ones are 0.
-    `loads` says [how many it can hold](docs/loads.md#several-loads)."""
+    `loads` says [how many it can hold](docs/reference/loads.md#several-loads)."""
     motion: Motion | None = None
     """Overrides of the team's [`motion`](docs/reference/files.md#motion), such as `{speed:
     0.4}`."""
     battery: float = Field(default=1.0, ge=0, le=1)
     """State of charge at the start of a simulation, 0 to 1."""
     tier: Literal['dynamic', 'kinematic'] = 'dynamic'
-    """[Simulation tier](docs/simulation.md#physics-simulation): `dynamic` or `kinematic`."""
+    """[Simulation tier](docs/reference/simulators.md#physics-simulation): `dynamic` or
+    `kinematic`."""
     walks_by: str = ''
     """In a simulation, the [ladder that the robot's own process walks
-    by](docs/inference.md#included-ladders). Without it, the simulator runs the policy."""
+    by](docs/reference/inference.md#included-ladders). Without it, the simulator runs the
+    policy."""
     gait: str = ''
     """The [gait file](docs/reference/files.md#gait-files) of that ladder. Without it, the ladder
     has the interface of the included policy."""
@@ -214,13 +216,14 @@ class RobotEntry(MemberEntry):
         Literal['scan', 'points', 'battery', 'neighbours', 'people', 'objects', 'is_holding'], ...
     ] = ()
     """Those of `scan`, `points`, `battery`, `neighbours`, `people`, `objects` and `is_holding`
-    without whose [valid data](docs/guarantees.md#when-an-input-fails) it does not work."""
+    without whose [valid data](docs/reference/guarantees.md#when-an-input-fails) it does not
+    work."""
     max_speed: float | None = Field(default=None, ge=0.1, le=10, allow_inf_nan=False)
     """[m/s] At least 0.1. No command of any skill, or of Nav2, is faster. Plans then assume a
     `speed` of at most 92 % of it. Without it, the included skills walk at up to 0.6 m/s."""
     walking_states: tuple[Annotated[int, Field(ge=0)], ...] = ()
-    """Further [states of a real G1](docs/humanoids.md#start) in which it follows velocity
-    commands, such as `[802]`."""
+    """Further [states of a real G1](docs/reference/humanoids.md#start) in which it follows
+    velocity commands, such as `[802]`."""
     body: BodyBounds | None = None
     """Overrides of `radius_m` and `height_m` in the team's
     [`body`](docs/reference/files.md#body)."""
@@ -273,7 +276,7 @@ class SkillEntry(Strict):
     """Tools that every task of this kind uses."""
     interruptible: bool = False
     """A running task of this kind [stops for one of higher
-    priority](docs/allocation.md#priorities) and starts again later."""
+    priority](docs/design/allocation.md#priorities) and starts again later."""
     ros: CallEntry | None = None
     """The action or service that performs it, instead of an installed skill."""
     policy: PolicyEntry | None = None
@@ -347,27 +350,27 @@ class Coordination(Strict):
     restarting robots lose their vote."""
     voters: Voters = 'auto'
     """Who votes. `auto`: robots that are heard. `all` or `witnesses` [fix the
-    voters](docs/membership.md#fixed-voters)."""
+    voters](docs/design/membership.md#fixed-voters)."""
     bid_timeout_s: float = Field(default=1.0, gt=0)
     """Longest wait for bids. Smaller: slow robots lose tasks that they should win."""
     schedule_capacity: int = Field(default=8, ge=1)
     """[tasks] Queued per robot besides the current one. Larger: better routes, more to reassign
     after a failure."""
     idle: Literal['stay', 'home', 'forecast'] = 'stay'
-    """[Where robots wait](docs/demand.md) without work: `stay`, `home` or `forecast`."""
+    """[Where robots wait](docs/design/demand.md) without work: `stay`, `home` or `forecast`."""
     work_wait_s: float = Field(default=RadioConfig.work_wait_s, ge=0, le=3600)
-    """Silence for which a robot [keeps a task](docs/radio.md#a-gap-suspends-work) that it has
-    worked at on the spot. Larger: a robot that has lost power delays it more."""
+    """Silence for which a robot [keeps a task](docs/reference/radio.md#a-gap-suspends-work) that
+    it has worked at on the spot. Larger: a robot that has lost power delays it more."""
     load_wait_s: float = Field(default=RadioConfig.load_wait_s, ge=0, le=3600)
     """The same for a robot that holds a load."""
     retreat_m: float = Field(default=RadioConfig.retreat_m, ge=0, le=20)
-    """How far a robot may [walk back into coverage](docs/radio.md#dead-spots), at most 20. It
-    hears no stop meanwhile, and robots follow each other less closely."""
+    """How far a robot may [walk back into coverage](docs/reference/radio.md#dead-spots), at most
+    20. It hears no stop meanwhile, and robots follow each other less closely."""
     dead_spot_m: float = Field(default=RadioConfig.dead_spot_m, ge=0, le=10)
     """The radius that robots keep from a dead spot, at most 10; 0 lets them pass."""
     leave_keeps_floor: bool = False
-    """A robot that [has left the team](docs/maintenance.md#remove-or-replace-a-robot) keeps its
-    floor until `muster floor clear`. Otherwise its teammates walk where it stood. The default
+    """A robot that [has left the team](docs/guides/maintenance.md#remove-or-replace-a-robot) keeps
+    its floor until `muster floor clear`. Otherwise its teammates walk where it stood. The default
     is `true` from edition 2 on."""
 
     @model_validator(mode='before')
@@ -408,12 +411,13 @@ class Allocation(Strict):
     trade_budget_s: float = Field(default=0.05, ge=0, le=10)
     """[s] Search time for trades after an auction. Larger: better plans, later. 0: no trades."""
     aging_s: float = Field(default=300.0, ge=1, allow_inf_nan=False)
-    """[s] Of waiting for each step of [age](docs/allocation.md#no-task-starves), which orders the
-    tasks of one priority."""
+    """[s] Of waiting for each step of [age](docs/design/allocation.md#no-task-starves), which
+    orders the tasks of one priority."""
     promote_after_s: float = Field(default=0.0, ge=0, allow_inf_nan=False)
     """[s] Of waiting after which a task goes before all priorities but 255. 0: never."""
     allocator: str = AUCTION
-    """`auction`, `nearest`, `hungarian`, `ssi`, `cbba`, or [your own](docs/allocators.md)."""
+    """`auction`, `nearest`, `hungarian`, `ssi`, `cbba`, or [your
+    own](docs/reference/allocators.md)."""
     allocator_timeout_s: float = Field(default=5.0, gt=0, le=300)
     """[s] For the answer of such a plug-in."""
 
@@ -442,7 +446,8 @@ class BetweenSquads(Strict):
     """Wait before a squad without a majority is dissolved. Smaller: survivors work again sooner,
     but slow starters find their squad gone. `.inf`: never."""
     fewest_robots: int = Field(default=3, ge=1)
-    """A squad with fewer live robots is [merged](docs/maintenance.md#manage-squads). 1: never."""
+    """A squad with fewer live robots is [merged](docs/guides/maintenance.md#manage-squads). 1:
+    never."""
     most_robots: int = Field(default=14, ge=1)
     """A squad with more live robots is split; at least twice `fewest_robots` minus one. Larger:
     longer auctions, fewer squads."""
@@ -479,11 +484,11 @@ class Retention(Strict):
     model_config = FINITE
 
     request_days: float = Field(default=7.0, gt=0, le=3650)
-    """Least time for which a [repeated request id](docs/architecture.md#retention) is recognised.
-    The leader's value counts."""
+    """Least time for which a [repeated request id](docs/design/architecture.md#retention) is
+    recognised. The leader's value counts."""
     archive_days: float = Field(default=90.0, ge=0, le=36500)
-    """Time for which each robot [archives](docs/operations.md#history) ended tasks, events and
-    operators' actions. 0: no archive."""
+    """Time for which each robot [archives](docs/reference/operations.md#history) ended tasks,
+    events and operators' actions. 0: no archive."""
     most_open_tasks: int = Field(default=100_000, ge=1)
     """With so many open tasks, new ones are refused and schedules wait. The leader's value
     counts."""
@@ -533,7 +538,8 @@ class Team(Strict):
     team: str = RobotName
     """Team name: lower case, digits and underscores. Envelopes of other teams are dropped."""
     edition: Edition = FIRST
-    """The [edition](docs/upgrading.md#editions) whose defaults and rules the team follows."""
+    """The [edition](docs/reference/upgrading.md#editions) whose defaults and rules the team
+    follows."""
     world: str
     """World file: a name, or a path relative to the team file."""
     network: Literal['localhost', 'subnet'] = 'localhost'
@@ -561,40 +567,43 @@ class Team(Strict):
     retention: Retention = Retention()
     """How long request ids and history are kept."""
     people: People | None = None
-    """With this section, even an empty one, robots [treat people as people](docs/people.md)."""
+    """With this section, even an empty one, robots [treat people as
+    people](docs/reference/people.md)."""
     help: Help = Help()
-    """When robots [ask for a person](docs/operations.md#help-a-robot)."""
+    """When robots [ask for a person](docs/reference/operations.md#help-a-robot)."""
     progress: Annotated[dict[str, dict[str, float]], AfterValidator(_in_order)] = Field(
         default_factory=dict
     )
-    """Times that replace those of the [recovery table](docs/progress.md#the-recovery-table)."""
+    """Times that replace those of the [recovery
+    table](docs/design/progress.md#the-recovery-table)."""
     learning: bool = True
-    """Whether robots [learn](docs/learning.md) durations and energy from their work."""
+    """Whether robots [learn](docs/reference/learning.md) durations and energy from their work."""
     trains: tuple[str, ...] = Field(default=(), max_length=MAX_MODELS)
-    """[Your own models](docs/learning.md#your-own-models) to train: at most two entry points in
-    `muster.learners`."""
+    """[Your own models](docs/reference/learning.md#your-own-models) to train: at most two entry
+    points in `muster.learners`."""
     health: str = 'humanoid'
     """[Health file](docs/reference/files.md#health-files): a name, or a path relative to the team
     file."""
     keys: str = ''
-    """[Key file](docs/security.md), relative to the team file. Without it, envelopes are not
-    authenticated."""
+    """[Key file](docs/reference/security.md), relative to the team file. Without it, envelopes are
+    not authenticated."""
     operators: str = ''
-    """[List of operators](docs/security.md#signed-requests), relative to the team file; needs
-    `keys`. Without it, requests need no signature."""
+    """[List of operators](docs/reference/security.md#signed-requests), relative to the team file;
+    needs `keys`. Without it, requests need no signature."""
     tools: tuple[str, ...] = ()
-    """Names of [shared tools](docs/deploying.md#tools)."""
+    """Names of [shared tools](docs/reference/deploying.md#tools)."""
     stations: dict[str, StationEntry] = Field(default_factory=dict, max_length=1000)
-    """[Stations](docs/stations.md) by place."""
+    """[Stations](docs/reference/stations.md) by place."""
     equipment: str = ''
-    """[Equipment file](docs/equipment.md), relative to the team file."""
+    """[Equipment file](docs/reference/equipment.md), relative to the team file."""
     costs: tuple[str, ...] = ()
-    """Entry-point names of [custom costs](docs/extending.md#custom-costs)."""
+    """Entry-point names of [custom costs](docs/reference/extending.md#custom-costs)."""
     ladders: tuple[str, ...] = ()
     """[Ladder files](docs/reference/files.md#ladder-files) that each robot's inference node
     serves: names, or paths relative to the team file."""
     share_models: bool = False
-    """The robots of a squad [share](docs/inference.md#sharing-between-robots) those ladders."""
+    """The robots of a squad [share](docs/reference/inference.md#sharing-between-robots) those
+    ladders."""
 
     @model_validator(mode='after')
     def _take_defaults_of_edition(self) -> Team:

@@ -118,8 +118,8 @@ class Place(Strict):
     """[rad] Heading at the place."""
     kind: str = WAYPOINT
     """`dock`: a charger for one robot. `parking`: where `--site` starts robots. `evacuation`:
-    where robots go in an [evacuation](docs/operations.md#evacuate-the-site). `seat`: a stool for
-    `sit_down`. Others, such as `waypoint`, `station` and `shelf`, are for display."""
+    where robots go in an [evacuation](docs/reference/operations.md#evacuate-the-site). `seat`: a
+    stool for `sit_down`. Others, such as `waypoint`, `station` and `shelf`, are for display."""
     level: str = ''
 
     @field_validator('kind')
@@ -303,7 +303,7 @@ class World(Strict):
     """Lanes that lead only from their first place to their second; `lanes` may omit them."""
     speed_limits: tuple[SpeedLimit, ...] = ()
     areas: dict[str, Area] = Field(default_factory=dict)
-    """By name: [keep-out and slow areas](docs/rules.md#rules)."""
+    """By name: [keep-out and slow areas](docs/reference/rules.md#rules)."""
     restrictions: dict[str, Restriction] = Field(default_factory=dict)
     """By name: lanes, lifts and stairs that only some robots may use."""
     maps: tuple[OccupancyMap, ...] = ()
@@ -315,7 +315,7 @@ class World(Strict):
     """Free width in which two robots can pass each other. Narrower lanes are aisles; 0: none.
     No robot waits in an aisle for a start time, or takes its start there for its home."""
     layout: tuple[LayoutEdge, ...] = ()
-    """The edges that [vehicles](docs/vehicles.md) know, with their ids."""
+    """The edges that [vehicles](docs/reference/vehicles.md) know, with their ids."""
 
     @model_validator(mode='before')
     @classmethod

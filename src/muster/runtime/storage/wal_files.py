@@ -31,7 +31,7 @@ ASIDE = 'damaged-'
 
 AHEAD_BYTES = 256 << 10
 """Zeros written ahead of the frames. A sync then need not write the file's size as well, which
-makes it a third faster (docs/consensus.md). Larger: a longer sync each time
+makes it a third faster (docs/design/consensus.md). Larger: a longer sync each time
 it is used up."""
 
 SMALL_FRAME_BYTES = 16 << 10

@@ -6,7 +6,7 @@
 A robot that forgets an entry which it acknowledged, or a vote, and then votes as if it had never
 done so can have the team elect a leader that lacks what the team has agreed on. So a repaired log
 says that it has forgotten, and up to which term (`HardState.forgot_until`): the robot follows, but
-supports nobody until that cannot matter any more. See docs/consensus.md.
+supports nobody until that cannot matter any more. See docs/design/consensus.md.
 
 That term, and an incarnation that no peer has seen, are the wall clock in milliseconds: neither
 terms nor incarnations, which count up by one at a time, can have got there.

@@ -114,7 +114,7 @@ class Goal(Strict):
     model_config = FINITE
 
     at_least: dict[str, float] = Field(default_factory=dict)
-    """Lower limits, by the name of a [metric](docs/campaigns.md#results)."""
+    """Lower limits, by the name of a [metric](docs/reference/campaigns.md#results)."""
     at_most: dict[str, float] = Field(default_factory=dict)
     """Upper limits."""
 
@@ -146,7 +146,8 @@ class Conditions(Strict):
     docks: int | None = Field(default=None, ge=0)
     """Left out, those of the site."""
     pedestrians: int = Field(default=0, ge=0, le=100)
-    """[People](docs/campaigns.md#axes) whom each seed draws, in addition to those of the site."""
+    """[People](docs/reference/campaigns.md#axes) whom each seed draws, in addition to those of the
+    site."""
     timing: Literal['lan', 'wifi'] | None = None
     """`lan` or `wifi`; left out, as in the team."""
     loss: float = Field(default=0.0, ge=0, le=1)
@@ -172,7 +173,7 @@ class Campaign(Conditions):
     places."""
     learned: str = ''
     """The output of `muster learning status --json`, relative to this file: [what a real team has
-    learned](docs/campaigns.md#with-learned-values)."""
+    learned](docs/reference/campaigns.md#with-learned-values)."""
     workload: Workload
     duration_s: float = Field(default=600.0, gt=0)
     """[s] For which tasks arrive by rates, and failures occur."""
@@ -187,15 +188,15 @@ class Campaign(Conditions):
     """Runs of each configuration, with the seeds from 0."""
     goal: Goal | None = None
     search: bool = False
-    """[Search](docs/campaigns.md#searching) for the smallest team instead of running every
-    combination."""
+    """[Search](docs/reference/campaigns.md#searching) for the smallest team instead of running
+    every combination."""
     max_seeds: int | None = Field(default=None, ge=1)
     """Of a configuration whose verdict is open in a search; left out, four times `seeds`."""
     engine: Literal['virtual', 'pybullet'] = 'virtual'
     """`pybullet` plays each run with physics."""
     heartbeats: Literal['auto', 'full'] = 'auto'
-    """`auto` [slows the heartbeats](docs/campaigns.md#speed) if no run has a fault; `full` never
-    does."""
+    """`auto` [slows the heartbeats](docs/reference/campaigns.md#speed) if no run has a fault;
+    `full` never does."""
     timeout_s: float = Field(default=3600.0, gt=0, le=1e6)
     """[s] Of real time, after which a run counts as hung. Left out, it grows for long runs: to
     twice their length, and more for over ten robots."""

@@ -16,7 +16,7 @@ from muster.simulation.operators.workload import REPEAT_S
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 CLEAR_M = 1.5
-"""[m] from walking robots at which a body may be put on the floor (docs/traffic.md)."""
+"""[m] from walking robots at which a body may be put on the floor (docs/design/traffic.md)."""
 
 
 class Turnover:

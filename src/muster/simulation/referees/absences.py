@@ -24,7 +24,8 @@ from muster.simulation.robot import SimulatedRobot, Surroundings
 NEWS_S = 3.0
 """[s] by which the team's knowledge of a robot may be out of date."""
 PICK_UP_M, WORKED_S, RETREATS_S = 3.5, 4.0, 4.0
-"""The thresholds [m], [s] and [s] of docs/radio.md, with room for the time between two looks."""
+"""The thresholds [m], [s] and [s] of docs/reference/radio.md, with room for the time between two
+looks."""
 SPOT_ERROR_M = 3.0
 """[m] from where a robot was cut off within which the team may place the spot."""
 FIRST_PAUSE_S, LONGEST_PAUSE_S = 120.0, 1800.0

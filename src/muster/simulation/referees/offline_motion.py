@@ -3,8 +3,8 @@
 
 """Checks that a body without radio moves only as the files allow.
 
-The bounds are those that docs/radio.md states. They are repeated here, so that a change in the
-robots' code does not change the check.
+The bounds are those that docs/reference/radio.md states. They are repeated here, so that a change
+in the robots' code does not change the check.
 """
 
 from __future__ import annotations

@@ -63,8 +63,8 @@ class ProgressReferee:
         self._waits = Waits()
         self._situation: object = None
         self._is_time_lost = False
-        """The team's time may have jumped (docs/architecture.md): all robots were off, or one was
-        elected before it was told the time. Earliest starts may be far off now."""
+        """The team's time may have jumped (docs/design/architecture.md): all robots were off, or
+        one was elected before it was told the time. Earliest starts may be far off now."""
 
     def check(self) -> None:
         """Look once, and again a period later."""

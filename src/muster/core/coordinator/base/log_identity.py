@@ -5,7 +5,7 @@
 
 Each start writes a random mark into the log, and the ledger records every member's newest
 incarnation with its mark. Vote requests, appends and snapshots carry the sender's record of their
-recipient, which checks it before it answers. docs/consensus.md has the safety argument.
+recipient, which checks it before it answers. docs/design/consensus.md has the safety argument.
 
 If a robot's log lacks the recorded start, or the last index that it has acknowledged to the
 leader, the robot answers nothing for 1 s. That gives the leader time to reveal whether a second

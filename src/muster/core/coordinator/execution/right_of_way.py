@@ -9,9 +9,9 @@ while the ledger gives it the zone and the authority lease runs, as for docks (i
 I6); where the lease lapses it stands still.
 
 Robots can never wait for each other's zones: each has one at a time, and whoever has one needs
-nothing else to leave it (docs/resources.md). So a robot that has nothing to do, or has to wait for
-anything, does not tarry in a zone but makes way: it walks to the nearest refuge. It gives a zone
-back when its body has said that it is outside, and knows that it may not enter any more.
+nothing else to leave it (docs/design/resources.md). So a robot that has nothing to do, or has to
+wait for anything, does not tarry in a zone but makes way: it walks to the nearest refuge. It gives
+a zone back when its body has said that it is outside, and knows that it may not enter any more.
 
 A robot may find itself in a zone that is not its own: it was started there, or was lost and comes
 back. It stands still, and is the next to have it, before all that wait outside.

@@ -10,7 +10,7 @@ needs neither tools nor partners, and keeps its place in the queues.
 
 Nobody can wait for ever: a robot waits for tools with no tools in its hands, outside of all zones,
 and before it has promised anything to others; and whoever has tools waits for nothing but zones
-(docs/resources.md).
+(docs/design/resources.md).
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class Tools:
         ----------
         able : what it could begin, or stand ready for, if it had the tools; in its order.
         has_promised : others count on it. That comes before tools, and while it waits for tools it
-            promises nothing (docs/resources.md).
+            promises nothing (docs/design/resources.md).
         """
         if not self._has_any:
             return able

@@ -5,7 +5,7 @@
 clocks of most robots.
 
 A correction takes effect only after the team's ledger has recorded it, so every later leader knows
-of it, and no deadline or retention period is judged across it (docs/architecture.md).
+of it, and no deadline or retention period is judged across it (docs/design/architecture.md).
 
 - The leader sends team time with every lease grant. A follower is off by at most half the round
   trip.

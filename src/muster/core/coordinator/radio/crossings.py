@@ -4,7 +4,8 @@
 """The leader's side of crossings: who gets a record in the ledger, and when that is removed.
 
 No group takes the task that such a record names from its robot. A record is removed only when its
-robot has given it up or has restarted, or when the lease has certainly ended (docs/leases.md).
+robot has given it up or has restarted, or when the lease has certainly ended
+(docs/design/leases.md).
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Speaks for wheeled vehicles, which run no process of muster (docs/vehicles.md).
+"""Speaks for wheeled vehicles, which run no process of muster (docs/reference/vehicles.md).
 
 The leader decides, and publishes through its own connection to the broker. If it has none, it asks
 another member to speak for it. In a team of several squads, only members that keep the whole

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Two robots with one load between them, as one body on the floor (docs/traffic.md).
+"""Two robots with one load between them, as one body on the floor (docs/design/traffic.md).
 
 Two robots lift a load only when they hold the floor between them. Idle robots make room for that,
 and the pair waits for one that works there. If the first robot keeps the second from the far end,

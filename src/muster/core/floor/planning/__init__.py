@@ -1,7 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Plans the routes of all robots through space and time (docs/traffic.md). Safety needs no plan.
+"""Plans the routes of all robots through space and time (docs/design/traffic.md). Safety needs no
+plan.
 
 Planning shares the thread of Raft and the leases, so it runs in short rounds. A search that takes
 too long is repeated in a greedier form, which may find a longer route, and is then put off to a

@@ -4,11 +4,11 @@
 """Decides who walks where: to its goals, to a waiting spot, or out of somebody's way.
 
 A robot that can reach its goals gets a plan through them, and those who stand in its way get plans
-that make room. Every other robot with goals waits beside the lanes. docs/traffic.md has the
+that make room. Every other robot with goals waits beside the lanes. docs/design/traffic.md has the
 argument why this ends with everybody served.
 
-The argument that robots do not jam (docs/traffic.md) needs a waiting spot for every robot. With
-fewer, robots push each other aside, which has no such argument. A skill that steers by itself
+The argument that robots do not jam (docs/design/traffic.md) needs a waiting spot for every robot.
+With fewer, robots push each other aside, which has no such argument. A skill that steers by itself
 returns its floor if it has stood for 10 s in a circle of waiting robots. If an obstacle has left
 it no route, it is led aside.
 """

@@ -9,7 +9,8 @@ above dissolves the squad by an entry in the group's ledger, and sends each robo
 to another one.
 
 The entry takes effect only while the squad is written out as lost: all authority beneath it has
-ended then, and none is given to it any more, whichever robots come back (docs/membership.md).
+ended then, and none is given to it any more, whichever robots come back
+(docs/design/membership.md).
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 """Keeps a station's commands and the robots that work there apart (invariant I21).
 
 Claims decide whose turn it is, and several tasks may have one on the same station. This module
-decides whether a step may begin now. docs/machine-access.md has the proof.
+decides whether a step may begin now. docs/design/machine-access.md has the proof.
 
 An admission lasts until the robot has certainly stopped, however its work is interrupted. A task
 that is taken back or amended stays with its robot until then. A task that is cancelled, or that

@@ -22,8 +22,8 @@ class StationEntry(Strict):
     group: str = Field(default='', pattern='^([a-z][a-z0-9_]{0,30})?$')
     """A stop that names the group gets any of its stations that is free."""
     reported: bool = False
-    """[Equipment](docs/equipment.md) or your program reports its state, which is `unknown` until
-    then."""
+    """[Equipment](docs/reference/equipment.md) or your program reports its state, which is
+    `unknown` until then."""
     count: int = Field(default=0, ge=0)
     """The loads on it when the team first starts, unless it is `reported`."""
 

@@ -43,14 +43,16 @@ PRESETS: dict[str, dict[str, Any]] = {
         'unreliable': ('paused', 'driving', 'loads'),
     },
 }
-"""What each implementation needs. `docs/vehicles.md` names the versions that were read."""
+"""What each implementation needs. `docs/reference/vehicles.md` names the versions that were
+read."""
 
 
 class Dialect(Strict):
     """The defaults are the text of the standard. A name alone stands for its preset."""
 
     preset: str = 'standard'
-    """The [preset](docs/vehicles.md#dialects) that gives the other fields their defaults."""
+    """The [preset](docs/reference/vehicles.md#dialects) that gives the other fields their
+    defaults."""
     instant_key: InstantKey = 'actions'
     """The key of the list of instant actions: `actions`, `instantActions` or `both`."""
     schema_keys: bool = False

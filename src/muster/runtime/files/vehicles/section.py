@@ -38,7 +38,7 @@ class VehicleEntry(Strict):
     version: Literal['2.0', '2.1', '3.0'] = '2.0'
     """Of VDA 5050: `2.0`, `2.1` or `3.0`."""
     dialect: Dialect | None = None
-    """The name of a [preset](docs/vehicles.md#dialects), or [its
+    """The name of a [preset](docs/reference/vehicles.md#dialects), or [its
     fields](docs/reference/files.md#dialect). Left out, the team tries several spellings."""
     control: Literal['command', 'watch'] = 'command'
     """`watch`: another system commands it, and the team sends it nothing."""
@@ -55,7 +55,7 @@ class VehicleEntry(Strict):
     """[m/s] Its highest speed. Left out, that of its factsheet."""
     radius_m: float | None = Field(default=None, gt=0, le=10)
     """[m] Of a circle around the vehicle and its load, about the point that it reports. Left out,
-    [from its factsheet](docs/vehicles.md#size)."""
+    [from its factsheet](docs/reference/vehicles.md#size)."""
     stray_m: float = Field(default=VehicleConfig.stray_m, gt=0, le=10)
     """[m] From its base at which it is stopped. Raise it for a vehicle that drives round
     obstacles."""
