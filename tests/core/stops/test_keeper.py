@@ -185,3 +185,13 @@ def test_the_ledger_keeps_a_stop_through_a_snapshot_and_a_restore():
     a.committed = restored_ledger(copy, 'abc', 0.0).duty.stops
     assert [a.committed.holds(name) for name in 'abc'] == [True, True, False]
     assert a.is_committed('1', ['a']) and not a.is_committed('1', ['a', 'c'])
+
+
+@pytest.mark.parametrize('was_member', [False, True])
+def test_a_stop_of_a_robot_that_has_left_holds_it_when_it_joins_again(was_member):
+    teammate = StopKeeper('a', 'abc' if was_member else 'ab', 'a')
+    teammate.set_members('ab', 0, absent='' if was_member else 'c')
+    teammate.stop('stop', ('c', 'nobody'), 1)
+    back = StopKeeper('c', 'abc', 'c')
+    back.learn(teammate.known, 2)
+    assert back.is_stopped and not teammate.known.holds('nobody')

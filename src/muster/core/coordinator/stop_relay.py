@@ -44,6 +44,12 @@ def stoppable(config: CoordinatorConfig, *ledgers: Ledger) -> frozenset[RobotId]
     return frozenset({*others, *(k for k, one in profiles.items() if not one.is_witness)} - gone)
 
 
+def _ever_known(config: CoordinatorConfig, *ledgers: Ledger) -> set[RobotId]:
+    """Return the robots of the team file, and those that have left the team."""
+    names = {name for name, profile in config.founders.items() if not profile.is_witness}
+    return names.union(*(one.duty.left.keys() | one.former_members() for one in ledgers))
+
+
 class StopRelay:
     """Connects one member's keeper to its peers and its ledgers."""
 
@@ -87,7 +93,8 @@ class StopRelay:
             ledger = top.ledger
         if now >= self._members_due:
             self._members_due = now + ROUTINE_S
-            keeper.set_members(stoppable(config, squad.ledger, ledger), now)
+            members = stoppable(config, squad.ledger, ledger)
+            keeper.set_members(members, now, _ever_known(config, squad.ledger, ledger))
         committed = ledger.duty.stops or NO_STOPS
         if committed is not keeper.committed:
             keeper.learn(committed, now)

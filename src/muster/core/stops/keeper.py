@@ -80,6 +80,7 @@ class StopKeeper:
         self.committed = NO_STOPS
         """The table of the highest ledger that this member has."""
         self._members = frozenset(members)
+        self._absent: frozenset[RobotId] = frozenset()
         self._has_body = me in self._members
         self.is_stopped = self._has_body and stored.holds(me)
         self._secret, self._lock = secret, lock or nullcontext()
@@ -174,9 +175,13 @@ class StopKeeper:
         with self._lock:
             self._become(self.known.merge(table), now)
 
-    def set_members(self, members: Iterable[RobotId], now: float) -> None:
-        """Take the robots and vehicles that can be stopped now."""
+    def set_members(
+        self, members: Iterable[RobotId], now: float, absent: Iterable[RobotId] = ()
+    ) -> None:
+        """Take the robots and vehicles that can be stopped now. Those that are `absent` from the
+        team may join it, so a stop that names one is kept for it."""
         with self._lock:
+            self._absent = self._absent.union(self._members, absent)
             self._members = frozenset(members) | (self._members & {self.me})
             self._become(self.known, now)
 
@@ -189,7 +194,7 @@ class StopKeeper:
         stops: dict[Key, OpenStop] = {}
         if not robots:
             stops[key_of(name, '')] = OpenStop(request_id, tuple(self._members), is_for_all=True)
-        for robot in self._members.intersection(robots):
+        for robot in (self._members | self._absent).intersection(robots):
             stops[key_of(name, robot)] = OpenStop(request_id, (robot,))
         if not all(map(self.known.knows, stops)):
             self.learn(Stops(stops), now)
