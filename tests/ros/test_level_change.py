@@ -17,36 +17,16 @@ from rclpy.executors import SingleThreadedExecutor
 from rclpy.lifecycle import LifecycleNode
 from rclpy.logging import get_logger
 from rclpy.signals import SignalHandlerOptions
+from tests.execution.test_level_change import CELLS, WORLD
 from tests.waiting import wait_until
 
 from muster.core.types import Pose2D
+from muster.execution import level_change
 from muster.ros.base.fuse import Fuse
-from muster.ros.skills import level_change
 from muster.ros.skills.body import Body
-from muster.runtime.files.occupancy import encode_map
-from muster.runtime.files.world_file import World
+from muster.ros.skills.map_client import MapClient
 
 pytestmark = pytest.mark.ros
-
-CELLS = np.full((40, 100), 255, np.uint8)
-CELLS[0] = 0
-WORLD = World.model_validate(
-    {
-        'name': 'w',
-        'bounds': [-2, -2, 8, 2],
-        'levels': {'L1': {}, 'L2': {'elevation': 3}},
-        'places': {
-            'low': {'x': 0, 'y': 0},
-            'hall': {'x': 3, 'y': 0},
-            'high': {'x': 5, 'y': 0, 'level': 'L2'},
-            'lobby': {'x': 2, 'y': 0, 'level': 'L2'},
-        },
-        'lanes': [['low', 'hall'], ['high', 'lobby']],
-        'lifts': {'lift': {'places': ['low', 'high']}},
-        'maps': [encode_map(CELLS, 0.1, (-2, -2, 0), 'L2')],
-    }
-)
-"""The shaft lies 5 m further east on the upper level's map."""
 
 
 class Ride:
@@ -56,7 +36,7 @@ class Ride:
         node = LifecycleNode('skills', namespace='/r1')
         self.fuse = Fuse(get_logger('ride'), folder / 'crash.txt')
         self.body = Body(node, self.fuse, 'L1', tuple(WORLD.levels))
-        self.change = level_change.LevelChange(node, self.body, WORLD)
+        self.change = level_change.LevelChange(self.body, MapClient(node))
         self.peer = rclpy.create_node('amcl', namespace='/r1')
         self.odometry = Odometry()
         self.odometry.pose.pose.position.x = 0.2
@@ -94,7 +74,7 @@ def ride(domain, tmp_path):
     made = Ride(tmp_path)
     yield made
     assert not made.fuse.cause
-    made.change.close()
+    made.change.server.close()
     made.executor.shutdown()
     for node in made.nodes:
         node.destroy_node()
@@ -103,7 +83,7 @@ def ride(domain, tmp_path):
 
 def test_the_map_is_loaded_before_the_localiser_is_given_the_cabin(ride):
     heard = ride.serve_maps(LoadMap.Response.RESULT_SUCCESS)
-    ride.change.begin('L2')
+    ride.change.begin('L2', WORLD)
     ride.until(lambda: len(heard) > 2)  # The pose is repeated while the localiser ignores it.
     assert ride.body.view(0.0).is_localising
     saved = yaml.safe_load(heard[0].read_text())
@@ -118,7 +98,7 @@ def test_the_map_is_loaded_before_the_localiser_is_given_the_cabin(ride):
 
 def test_a_map_that_does_not_load_makes_the_robot_unfit(ride, monkeypatch):
     heard = ride.serve_maps(LoadMap.Response.RESULT_INVALID_MAP_DATA)
-    ride.change.begin('L2')
+    ride.change.begin('L2', WORLD)
     ride.until(lambda: len(heard) > 1)
     monkeypatch.setattr(level_change, 'PATIENCE_S', 0.0)
     ride.until(lambda: not ride.body.is_localising)
@@ -128,6 +108,6 @@ def test_a_map_that_does_not_load_makes_the_robot_unfit(ride, monkeypatch):
 
 
 def test_plain_odometry_goes_on_from_the_cabin(ride):
-    ride.change.begin('L2')
+    ride.change.begin('L2', WORLD)
     ride.until(lambda: not ride.body.is_localising)
     assert ride.body.pose == Pose2D(5.2, 0.0, 0.0, 'L2')

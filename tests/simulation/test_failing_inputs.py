@@ -12,6 +12,7 @@ from tests.traffic.floors import hall
 
 from muster.core.types import ConfigurationError, Outcome, TaskState
 from muster.execution.senses.detections import Detections
+from muster.execution.senses.inputs import Delay
 from muster.execution.skills import Result, SkillStep
 from muster.runtime.files.scenario_file import read_scenario
 from muster.simulation.bodies.inputs import Input, InputFault
@@ -99,6 +100,35 @@ def test_another_clock_does_not_stop_the_robot(tmp_path, sensor):
         assert team.simulation.bites['inputs failed: input_other_clock'] == 1
 
 
+@pytest.mark.parametrize('edition', [1, 2])
+def test_a_fall_that_the_driver_does_not_report_shows_as_ignored_commands(tmp_path, edition):
+    with VirtualTeam(scenario=write_scenario(tmp_path, edition=edition)) as team:
+        team.inject('input_silent', 'r1', sensor='is_fallen')
+        team.inject('torque_loss', 'r1')
+        team.client.submit('go_to', ['b'])
+        team.run(3)
+        assert not unfit_reason(team)
+        team.run(5)
+        assert ('has not moved' in unfit_reason(team)) == (edition == 2)
+
+
+def test_a_fall_that_is_reported_late_makes_the_robot_unfit_then(tmp_path):
+    with walking(tmp_path) as team:
+        team.inject('input_late', 'r1', sensor='is_fallen', severity=2)
+        team.inject('torque_loss', 'r1')
+        team.run(1.5)
+        assert not unfit_reason(team)
+        team.run(2)
+        assert 'fallen' in unfit_reason(team)
+
+
+def test_the_checker_finds_a_robot_that_walks_by_late_odometry(tmp_path, monkeypatch):
+    monkeypatch.setattr(Delay, 'of', lambda *_: 0.0)
+    with pytest.raises(InvariantViolationError, match=r'I7.*r1'), walking(tmp_path) as team:
+        team.inject('input_late', 'r1', sensor='odometry')
+        team.run(8)
+
+
 def test_late_objects_slow_the_robot(tmp_path):
     with walking(tmp_path) as team:
         usual_m = walked(team, 4)
@@ -128,7 +158,7 @@ def test_the_checker_finds_a_robot_that_hides_a_silent_input(tmp_path, monkeypat
         team.run(5)
 
 
-@pytest.mark.parametrize('sensor', ['people', 'scan'])
+@pytest.mark.parametrize('sensor', ['people', 'scan', 'level'])
 def test_a_run_says_that_a_robot_lacks_the_input_that_is_to_fail(tmp_path, sensor):
     with VirtualTeam(scenario=write_scenario(tmp_path)) as team:
         team.inject('input_silent', 'r1', sensor=sensor)

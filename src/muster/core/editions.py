@@ -112,6 +112,12 @@ DROPS_STAY_COUNTED = Change(
     effect='In the equipment file, `senses_every_drop` is on unless a mapping states it',
     reason='Otherwise robots can overfill a station whose controller has halted unnoticed',
 )
+SIMULATED_LIMITS = Change(
+    edition=2,
+    scope=Scope.ROBOT,
+    effect='In virtual time, `least_battery` and `motion_timeout_s` apply with their defaults',
+    reason='Otherwise a rehearsal lets a robot work on where a real one is unfit',
+)
 
 CHANGES: tuple[Change, ...] = (
     LEAVE_KEEPS_FLOOR,
@@ -119,6 +125,7 @@ CHANGES: tuple[Change, ...] = (
     BARE_KEYS_REFUSED,
     DELAY_COUNTS,
     DROPS_STAY_COUNTED,
+    SIMULATED_LIMITS,
 )
 """Rows are appended. Once an edition is released, its rows never change."""
 NEW_DEFAULTS = tuple(row for row in CHANGES if isinstance(row, NewDefault))

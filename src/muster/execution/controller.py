@@ -28,10 +28,14 @@ from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.types import RobotId, TaskId, TaskSpec
 from muster.execution.execution import Execution, Limits
 from muster.execution.executor import Output, SkillExecutor
+from muster.execution.level_change import LevelChange
 from muster.execution.motion_alerts import MotionAlerts
 from muster.execution.senses.senses import Senses
 from muster.execution.skills import SkillStep
 from muster.execution.values import replace
+
+LEAST_BATTERY, MOTION_TIMEOUT_S = 0.03, 5.0
+"""The defaults of those `Settings`."""
 
 
 @dataclass(frozen=True)
@@ -68,7 +72,8 @@ class BodyController:
         self.executor, self.senses = executor, senses
         self.frozen_by = ''
         """The reason of an emergency stop, while one holds the body."""
-        self._settings = settings
+        self.level_change = LevelChange(senses)
+        self._settings, self._world = settings, executor.world
         self._motion = MotionAlerts(robot, senses)
         self._is_open = False
         self._owed_grip: bool | None = None
@@ -136,11 +141,16 @@ class BodyController:
     def step(self, now: float, site_now: float) -> Commands:
         """Advance by one period. The times are those of `SkillExecutor.step`."""
         executor, senses = self.executor, self.senses
+        self.level_change.step()
         view = senses.view(senses.setup.node_time())
         executor.keeps_place, executor.handicap = self.may_work, senses.handicap()
         executor.pose_check.is_lost = bool(senses.lost)
         output = self._hold_still(executor.step(view, now, site_now))
         step, attempt = output.step, output.execution
+        if executor.world is not self._world:
+            self._world, senses.levels = executor.world, tuple(executor.world.levels)
+        if output.level:
+            self.level_change.begin(output.level, self._world)
         senses.obstacles, senses.picture = executor.obstacles, b''
         senses.look(step.looks and step.outcome is None)
         after: list[Report | Warn] = [*self._alerts]

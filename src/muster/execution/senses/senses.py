@@ -9,18 +9,21 @@ import math
 from collections.abc import Callable, Collection, Mapping
 
 from muster.core.health.handicaps import Handicap, Handicaps
-from muster.core.types import Pose2D, RobotReport
+from muster.core.types import Pose2D, RobotReport, separation
 from muster.execution.policy_link import PolicyLink
 from muster.execution.senses.battery import BatteryGauge
 from muster.execution.senses.detections import CAMERA_GRACE_S, Detections
 from muster.execution.senses.inputs import BATTERY, IS_HOLDING, OBJECTS, Setup
+from muster.execution.senses.locator import Locator
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.posture import Posture
 from muster.execution.senses.ranges import RangeInputs
-from muster.execution.skills import TOP_SPEED, BodyView
+from muster.execution.skills import TOP_SPEED, BodyView, Twist2D
 
 NEIGHBOURS_S = 2.0
 """[s] for which a reading of `neighbours` shows that the robot senses others."""
+AT_M, AT_RAD = 0.3, 0.3
+"""Within which a localiser has taken a pose that it was given."""
 HEALTH = 'health'
 """The source of the handicap that the robot's fault tree imposes."""
 
@@ -44,6 +47,8 @@ class Senses:
     ) -> None:
         self.setup, self.levels = setup, levels
         self.odometry = OdometryTrack(setup, level)
+        self.locator = Locator(setup.time)
+        """A driver may replace it by one that reaches a localiser, or has a saved fix."""
         self.posture = Posture()
         self.detections = detections(setup, self.odometry)
         self.ranges: RangeInputs | None = None
@@ -85,6 +90,45 @@ class Senses:
         """Set how many loads the robot can hold, and whether the user's actions handle them."""
         self._most_loads, self._has_own_hands = most_loads, are_own
 
+    def hear_odometry(
+        self,
+        velocity: Twist2D,
+        stamp_s: float,
+        pose: Pose2D | None,
+        variance: float = 0.0,
+        frame: str = '',
+        problem: str = '',
+    ) -> None:
+        """Take a reading, whose pose is None if it is not finite.
+
+        Parameters
+        ----------
+        variance : [m^2] of the position.
+        frame, problem : for a pose that is not in the map, its frame and the reason.
+        """
+        locator, odometry = self.locator, self.odometry
+        if pose is not None and (pose := locator.place(pose, variance, frame)) is None:
+            remedy = 'or say where the robot stands with `muster locate`'
+            odometry.problem = f'not localised: {problem}; {remedy}'
+            return
+        if level := locator.restored_level:
+            locator.restored_level = ''
+            if level in self.levels:
+                odometry.change_level(level)
+        odometry.sigma_m = locator.sigma_m
+        odometry.hear(pose, velocity, stamp_s)
+
+    def is_at(self, pose: Pose2D) -> bool:
+        """Whether the robot has taken a pose that it was given."""
+        here = self.odometry.pose
+        is_turned = abs(math.remainder(pose.yaw - here.yaw, math.tau)) > AT_RAD
+        is_open = is_turned or bool(self.odometry.problem) or self.locator.awaits_estimate
+        return separation(pose, here) <= AT_M and not is_open
+
+    def trust_pose(self) -> None:
+        """An operator has located the robot, or confirmed its pose."""
+        self.lost, self.is_localising = '', False
+
     def hear_holding(self, is_holding: bool) -> None:
         self.posture.is_holding = is_holding
         self.detections.watches[IS_HOLDING].hear(is_holding, self.setup.time())
@@ -97,6 +141,8 @@ class Senses:
 
     def change_level(self, level: str) -> None:
         """The robot is on another level of the world now."""
+        if level != self.odometry.pose.level:
+            self.locator.change_level(level)
         self.odometry.change_level(level)
 
     def note(self, source: str, handicap: Handicap) -> None:

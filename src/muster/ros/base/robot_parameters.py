@@ -6,6 +6,7 @@ must know the parameters of the others. The docstrings below become the referenc
 
 from __future__ import annotations
 
+from muster.execution import controller
 from muster.ros.base import names
 from muster.ros.base.parameters import AUTOSTART, Number, Switch, Text
 
@@ -32,7 +33,11 @@ SENSING_TIMEOUT = Number(
 """[s] Age of the odometry, or of a range sensor's or detector's reading, at which work stops. Too
 small: normal gaps stop work."""
 LEAST_BATTERY = Number(
-    'least_battery', 0.03, 0.0, 1.0, '[0..1] charge below which no work is taken.'
+    'least_battery',
+    controller.LEAST_BATTERY,
+    0.0,
+    1.0,
+    '[0..1] charge below which no work is taken.',
 )
 """Charge below which the robot is unfit, even for walking to a dock. Bids use `battery_reserve`
 instead."""
@@ -41,7 +46,11 @@ COORDINATOR_TIMEOUT = Number(
 )
 """[s] Coordinator silence at which work stops. Too small: pauses on a busy computer stop work."""
 MOTION_TIMEOUT = Number(
-    'motion_timeout_s', 5.0, 0.5, 3600.0, '[s] of ignored commands that make the robot unfit.'
+    'motion_timeout_s',
+    controller.MOTION_TIMEOUT_S,
+    0.5,
+    3600.0,
+    '[s] of ignored commands that make the robot unfit.',
 )
 """[s] Time of ignored commands after which the robot is unfit. Too small: a body that starts
 slowly is unfit."""

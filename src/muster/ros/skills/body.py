@@ -19,7 +19,7 @@ from std_msgs.msg import Bool, String
 
 from muster.core.editions import FIRST
 from muster.core.health.handicaps import Handicap
-from muster.core.types import Pose2D, separation
+from muster.core.types import Pose2D
 from muster.execution.senses.inputs import Setup
 from muster.execution.senses.senses import Senses
 from muster.execution.skills import Twist2D
@@ -30,11 +30,8 @@ from muster.ros.base.steady import steady_now
 from muster.ros.base.work_time import WorkTime
 from muster.ros.skills.detections import DetectorTopics
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
-from muster.ros.skills.locator import Locator
-from muster.ros.skills.transform_tree import TransformError, frame_name
-
-AT_M, AT_RAD = 0.3, 0.3
-"""Within which a localiser has taken a pose that it was given."""
+from muster.ros.skills.locator import LocatorTopics
+from muster.ros.skills.transform_tree import frame_name
 
 
 class Body(Senses):
@@ -55,6 +52,7 @@ class Body(Senses):
     """
 
     detections: DetectorTopics
+    locator: LocatorTopics
 
     def __init__(
         self,
@@ -73,7 +71,6 @@ class Body(Senses):
         self.localisation = Localisation(
             node, node.get_namespace(), self.time, map_frame, transform_timeout_s, fuse.guard
         )
-        self.locator = Locator(node, self.localisation, self.time, fuse.guard, fix_file)
         self.edition = FIRST
         """Of the team file, once that is known."""
         setup = Setup(
@@ -87,6 +84,7 @@ class Body(Senses):
         )
         topics = partial(DetectorTopics, node, self.localisation, levels, fuse.guard)
         super().__init__(setup, level, levels, topics)
+        self.locator = LocatorTopics(node, self.localisation, self.time, fuse.guard, fix_file)
         self.base_frame = 'base_link'
         self.battery_temperature = math.nan
         """[C]; nan where nobody tells."""
@@ -137,32 +135,13 @@ class Body(Senses):
         """It neither lies nor sits."""
         return self.posture.is_upright
 
-    def is_at(self, pose: Pose2D) -> bool:
-        """Whether the robot has taken a pose that it was given."""
-        is_turned = abs(math.remainder(pose.yaw - self.pose.yaw, math.tau)) > AT_RAD
-        is_open = is_turned or bool(self.odometry.problem) or self.locator.awaits_estimate
-        return separation(pose, self.pose) <= AT_M and not is_open
-
-    def change_level(self, level: str) -> None:
-        if level != self.pose.level:
-            self.locator.change_level(level)
-        super().change_level(level)
-
     def _on_odometry(self, message: Odometry) -> None:
         self.base_frame = message.child_frame_id or self.base_frame
-        try:
-            pose = self.locator.place(message)
-        except TransformError as error:
-            self.odometry.problem = f'not localised: {error}'
-            return
-        level, self.locator.restored_level = self.locator.restored_level, ''
-        if level in self.levels:
-            self.odometry.change_level(level)
         twist = message.twist.twist
         velocity = Twist2D(twist.linear.x, twist.linear.y, twist.angular.z)
-        self.odometry.sigma_m = self.locator.sigma_m
-        self.odometry.hear(pose, velocity, seconds(message.header.stamp))
-        self.detections.base_frame = frame_name(message.child_frame_id)
+        self.hear_odometry(velocity, seconds(message.header.stamp), *self.locator.read(message))
+        if not self.odometry.problem:
+            self.detections.base_frame = frame_name(message.child_frame_id)
 
     def _on_battery(self, message: BatteryState) -> None:
         self.battery.read(message, self.time(), self._battery_scale())

@@ -1,10 +1,9 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Places a robot's odometry in the map: by its localiser, or by where an operator says it stands.
+"""Connects a robot's `Locator` to its localiser's topics, and to the file of its fix.
 
-A robot has a localiser if another node subscribes to its `initialpose`. An operator's pose is then
-passed on to that node. Otherwise it becomes a fix: a constant shift of the odometry.
+A robot has a localiser if another node subscribes to its `initialpose`.
 
 If a localiser subscribes to `initialpose`, the robot must report the new pose within 5 s.
 """
@@ -23,34 +22,18 @@ from rclpy.node import Node
 
 from muster.core import formats
 from muster.core.types import UNREADABLE, Pose2D
-from muster.execution.safeguards.pose_check import Shift
+from muster.execution.senses.locator import Fix, Locator
 from muster.ros.base import names, qos
 from muster.ros.base.nodes import also_publishes, is_named
 from muster.ros.skills.localisation import Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import TransformError, frame_name
 from muster.ros.skills.velocity_output import OBSERVERS
 
-GAP_S, GAP_M = 2.0, 1.0
-"""A fix ends if the odometry is silent for so long [s], and has moved so far [m] meanwhile. The
-robot has then probably been restarted."""
 SIGMA_M, SIGMA_RAD = 0.02, 0.05
 """The standard deviations with which a pose is passed on to a localiser."""
 
 
-class Fix(msgspec.Struct, frozen=True):
-    """Where an operator has said that the odometry's origin is."""
-
-    origin: Pose2D
-    frame: str
-    """Of the odometry; empty if that is placed in the map already."""
-    variance: float
-    """[m^2] of the odometry at that moment. Only its growth counts."""
-    publishers: list[str]
-    """The ids of the odometry's publishers. A saved fix is valid only while they stay the same."""
-    format_version: int = formats.LOCATED.version
-
-
-class Locator:
+class LocatorTopics(Locator):
     """Serves one robot, on its skills node's thread.
 
     Parameters
@@ -68,19 +51,10 @@ class Locator:
         guard: Callable[[Any], Any],
         file: Path | None = None,
     ) -> None:
-        self.sigma_m = 0.0
-        """[m] standard deviation of the newest position; 0 if nobody states one."""
-        self.restored_level = ''
-        """The level of a saved fix that has just come into use."""
+        super().__init__(time, _read(file))
         self._node = node
         self._localisation = localisation
-        self._time = time
         self._file = file
-        self._fix: Fix | None = None
-        self._saved = _read(file)
-        self._reading: tuple[str, Pose2D, float, float] | None = None
-        """The frame, the pose before any fix, its variance, and its time."""
-        self._estimate_variance = 0.0
         self._awaits_estimate = False
         self._sent: Any = None
         kind = PoseWithCovarianceStamped
@@ -101,7 +75,6 @@ class Locator:
 
     @property
     def awaits_estimate(self) -> bool:
-        """The localiser publishes estimates, but has sent none since it was given a pose."""
         topic = self._node.resolve_topic_name(names.POSE_ESTIMATE)
         return self._awaits_estimate and self._node.count_publishers(topic) > 0
 
@@ -109,69 +82,28 @@ class Locator:
         """Whether a message on `initialpose` is the one that `locate` has sent."""
         return bool(self._sent is not None and message.header.stamp == self._sent.header.stamp)
 
-    def place(self, message: Odometry) -> Pose2D | None:
-        """The pose in the map; None if it is not finite. TransformError if it is not known."""
-        frame, error = frame_name(message.header.frame_id), None
+    def read(self, message: Odometry) -> tuple[Pose2D | None, float, str, str]:
+        """Return the pose, or None if it is not finite, and its variance. If no transform leads to
+        the map, the pose is in its own frame, and that frame and the reason follow."""
+        frame, problem = frame_name(message.header.frame_id), ''
         try:
             pose = self._localisation.in_map(message.pose.pose, frame)
-        except TransformError as caught:
-            pose, error = pose_from_msg(message.pose.pose), caught
-        if pose is None:
-            return None
+        except TransformError as error:
+            pose, problem = pose_from_msg(message.pose.pose), str(error)
         # Odometry that a localiser corrects is not as uncertain as it says.
-        is_corrected = error is None and frame not in ('', self._localisation.map_frame)
-        before = self._reading[2] if self._reading is not None else 0.0
-        variance = 0.0 if is_corrected else _variance(message.pose.covariance, before)
-        self._note(frame if error else '', pose, variance)
-        fix = self._fix
-        if fix is not None and fix.frame == (frame if error else ''):
-            variance -= fix.variance
-            pose = Shift(complex(fix.origin.x, fix.origin.y), fix.origin.yaw).apply(pose)
-        elif error is not None:
-            raise TransformError(f'{error}; or say where the robot stands with `muster locate`')
-        self.sigma_m = math.sqrt(max(variance, self._estimate_variance))
-        return pose
-
-    def locate(self, pose: Pose2D) -> str:
-        """Take the robot to stand at a pose now. Returns why that is not possible, or nothing."""
-        if self.has_localiser:
-            self.use_localiser()
-            self._sent = self._message(pose)
-            qos.try_publish(self._publisher, self._sent)
-            return ''
-        if self._reading is None or self._time() - self._reading[3] > GAP_S:
-            return 'it has no odometry: start its driver'
-        frame, reading, variance, _ = self._reading
-        shift = Shift.between(reading, pose)
-        origin = Pose2D(shift.offset.real, shift.offset.imag, shift.turn, pose.level)
-        self._set(Fix(origin, frame, variance, self._publishers()))
-        return ''
+        is_corrected = not problem and frame not in ('', self._localisation.map_frame)
+        variance = 0.0 if is_corrected else _variance(message.pose.covariance, self.variance)
+        return pose, variance, frame if problem else '', problem
 
     def use_localiser(self) -> None:
-        """The localiser has been given a pose, so no fix applies any more."""
         self._awaits_estimate = True
-        self._set(None)
+        super().use_localiser()
 
-    def change_level(self, level: str) -> None:
-        """Keep the level with the fix."""
-        if self._fix is not None:
-            origin = msgspec.structs.replace(self._fix.origin, level=level)
-            self._set(msgspec.structs.replace(self._fix, origin=origin))
+    def _pass_on(self, pose: Pose2D) -> None:
+        self._sent = self._message(pose)
+        qos.try_publish(self._publisher, self._sent)
 
-    def _note(self, frame: str, pose: Pose2D, variance: float) -> None:
-        now, last = self._time(), self._reading
-        self._reading = (frame, pose, variance, now)
-        if self._saved is not None and (publishers := self._publishers()):
-            saved, self._saved = self._saved, None
-            if saved.publishers == publishers:
-                self._fix, self.restored_level = saved, saved.origin.level
-        if self._fix is None or last is None or now - last[3] <= GAP_S:
-            return
-        if math.hypot(pose.x - last[1].x, pose.y - last[1].y) > GAP_M:
-            self._set(None)
-
-    def _set(self, fix: Fix | None) -> None:
-        self._fix, self._saved = fix, None
+    def _save(self, fix: Fix | None) -> None:
         if self._file is None:
             return
         try:
@@ -190,7 +122,7 @@ class Locator:
         return sorted(bytes(one.endpoint_gid).hex() for one in found)
 
     def _on_estimate(self, message: PoseWithCovarianceStamped) -> None:
-        self._estimate_variance = _variance(message.pose.covariance, self._estimate_variance)
+        self.estimate_variance = _variance(message.pose.covariance, self.estimate_variance)
         self._awaits_estimate = False
 
     def _message(self, pose: Pose2D) -> PoseWithCovarianceStamped:

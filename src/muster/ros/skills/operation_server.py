@@ -231,7 +231,7 @@ class OperationServer:
 
     def _trust(self, by: str) -> str:
         body, pose = self._body, self._body.pose
-        body.lost, body.is_localising = '', False
+        body.trust_pose()
         self.on_located()
         if (executor := self._executor()) is not None:
             executor.pose_check.accept()

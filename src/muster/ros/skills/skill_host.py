@@ -26,7 +26,7 @@ from muster.ros.base.steady_timer import WakeTimer
 from muster.ros.skills.body import Body
 from muster.ros.skills.building_link import BuildingLink
 from muster.ros.skills.drive import Drive
-from muster.ros.skills.level_change import LevelChange
+from muster.ros.skills.map_client import MapClient
 from muster.ros.skills.skill_server import SkillServer
 from muster.ros.skills.switch import Gripper, Switch
 
@@ -75,7 +75,7 @@ class SkillHost:
         self._policies = policies
         body.policies = policies.links if policies is not None else {}
         self._wake = WakeTimer(node, fuse.guard(self.step))
-        self._level_change = LevelChange(node, body, self.executor.world)
+        self._maps = controller.level_change.server = MapClient(node)
         self._event_log = event_log
         self._rests_until = -math.inf
         self._stepped = 0.0, 0.0
@@ -98,7 +98,7 @@ class SkillHost:
         self._server.destroy()
         self._gripper.destroy()
         self._seat.destroy()
-        self._level_change.close()
+        self._maps.close()
         if self._building is not None:
             self._building.destroy()
         self.drive.destroy()
@@ -130,7 +130,6 @@ class SkillHost:
     def step(self) -> None:
         """One period of work, or of holding still."""
         self.stepped_at, body = steady_now(), self._body
-        self._level_change.step()
         if self.controller.wants_picture:
             body.picture = self._take_picture()
         commands = self.controller.step(self.stepped_at, body.time())
@@ -152,11 +151,7 @@ class SkillHost:
                 self._event_log.tell(one)
 
     def _command_building(self, commands: Commands) -> None:
-        if (world := self.executor.world) is not self._level_change.world:
-            self._level_change.world, self._body.levels = world, tuple(world.levels)
-            self._link_building()
-        if commands.output.level:
-            self._level_change.begin(commands.output.level)
+        self._link_building()
         if self._building is not None:
             self._building.ask(commands.output.needs, self._body.time())
 

@@ -244,6 +244,9 @@ INPUTS = (
     'sightings',
     'is_holding',
     'scan',
+    'is_fallen',
+    'is_sitting',
+    'level',
 )
 """The inputs of a body that can fail in virtual time; the first is the usual one."""
 INPUT_KINDS = (

@@ -274,7 +274,7 @@ inputs:
   shows: [inputs failed]
   events:
     - failure: {any: [input_silent, input_late, input_frozen, input_other_clock]}
-      sensor: {any: [odometry, odometry, objects, objects, is_holding, battery]}
+      sensor: {any: [odometry, odometry, objects, objects, is_holding, battery, is_fallen, is_sitting]}
       robot: $robot
       duration_s: {any: [2, 6, 15]}
       when: $moment

@@ -30,17 +30,19 @@ from muster.core.coordinator.base.effects import (
 )
 from muster.core.coordinator.base.events import Event, FloorRequested, SkillEnded, SkillProgressed
 from muster.core.coordinator.execution.unloading import LET_GO
+from muster.core.editions import SIMULATED_LIMITS
 from muster.core.health.handicaps import Handicap
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskId, TaskSpec
 from muster.execution.authority import Authority
-from muster.execution.controller import BodyController, Settings
+from muster.execution.controller import LEAST_BATTERY, MOTION_TIMEOUT_S, BodyController, Settings
 from muster.execution.execution import Execution, Limits
 from muster.execution.executor import IDLE, NotHereError, SkillExecutor, refusal
 from muster.execution.results import MOST_FILES
 from muster.execution.senses.alerts import InputAlerts
 from muster.execution.senses.battery import BatteryReading
-from muster.execution.senses.inputs import BATTERY, ODOMETRY, Setup
+from muster.execution.senses.inputs import BATTERY, IS_FALLEN, LEVEL, ODOMETRY, Setup
+from muster.execution.senses.locator import Fix, Locator
 from muster.execution.senses.senses import Senses
 from muster.execution.skills import SkillFactory, SkillStep, Trouble, Twist2D
 from muster.execution.values import HELP_CAUSES
@@ -63,8 +65,9 @@ from muster.simulation.referees.traffic import TrafficReferee
 
 LIMITS = Limits(sensing_timeout_s=1.0, coordinator_timeout_s=1.0)
 """The defaults of the skills node."""
-SETTINGS = Settings(lambda: LIMITS, least_battery=lambda: 0.0, motion_timeout_s=lambda: math.inf)
-"""These bodies work until their battery is empty, and their drivers always follow commands."""
+SETTINGS = Settings(lambda: LIMITS, lambda: LEAST_BATTERY, lambda: MOTION_TIMEOUT_S)
+LENIENT = Settings(lambda: LIMITS, least_battery=lambda: 0.0, motion_timeout_s=lambda: math.inf)
+"""Before `SIMULATED_LIMITS`, a body works until its battery is empty, and may ignore commands."""
 ALERTS_S = 1.0
 """[s] between two checks for alerts about the inputs."""
 PERIOD_S = 0.1
@@ -105,7 +108,13 @@ class ExecutorBody(SimulatedBody):
         self.executor: SkillExecutor | None = None
         """Both are None while the process is dead."""
         self._odometry, self._gauge = Input[tuple[Pose2D, Twist2D]](), Input[float]()
-        self.inputs: dict[str, Input[Any]] = {ODOMETRY: self._odometry, BATTERY: self._gauge}
+        self._fallen, self._level = Input[bool](), Input[str]()
+        self.inputs: dict[str, Input[Any]] = {
+            ODOMETRY: self._odometry,
+            BATTERY: self._gauge,
+            IS_FALLEN: self._fallen,
+            LEVEL: self._level,
+        }
         """By name, for faults to be added to."""
         self.last = IDLE
         """The step that the body is carrying out."""
@@ -116,6 +125,9 @@ class ExecutorBody(SimulatedBody):
         self.started_at = 0.0
         """When its newest process started."""
         self._alerts_due = 0.0
+        self._saved_fix: Fix | None = None
+        self._variance = 0.0
+        """[m^2] that the odometry states."""
         self._last_read = -math.inf, pose
         self._has_lost_capabilities = False
         self._config = config
@@ -245,7 +257,10 @@ class ExecutorBody(SimulatedBody):
         )
         self._senses, self.started_at = self._new_senses(), self._agenda.now
         self._alerts = InputAlerts(self.robot, self._senses)
-        self.controller = BodyController(self.robot, self.executor, self._senses, SETTINGS)
+        self._senses.locator = Locator(self._senses.setup.time, self._saved_fix)
+        self._senses.levels = tuple(self._terrain.world.levels)
+        settings = SETTINGS if SIMULATED_LIMITS.applies_in(config.edition.number) else LENIENT
+        self.controller = BodyController(self.robot, self.executor, self._senses, settings)
         self.controller.open()
         self._follow_brake()
         self._silent_since = None
@@ -254,6 +269,8 @@ class ExecutorBody(SimulatedBody):
 
     def process_died(self) -> None:
         super().process_died()
+        if self.controller is not None:
+            self._saved_fix = self._senses.locator.fix
         self.controller = self.executor = self.work = self._ending = None
         self._authority = Authority()
         self._terrain.building.lose(self.robot)
@@ -305,9 +322,11 @@ class ExecutorBody(SimulatedBody):
         """Send what the body tells of itself. Most reports follow a step at the same moment, when
         the pose and the charge are not new."""
         senses, now = self._senses, self._agenda.now
-        senses.defect, senses.posture.is_fallen = self._defect(), self.has_fallen
-        if senses.odometry.pose.level != self.pose.level:
-            senses.change_level(self.pose.level)
+        self._fallen.send_state(self._hear_fallen, self.has_fallen, senses.posture.is_fallen, now)
+        # A driver that fails to report a fall does not name it as a defect either.
+        is_untold = self.has_fallen and not senses.posture.is_fallen
+        senses.defect = next(iter(self.defects), '') if is_untold else self._defect()
+        self._level.send_state(self._hear_level, self.pose.level, senses.odometry.pose.level, now)
         if is_new:
             self._last_read = now, self.pose
             self._odometry.send(self._hear_odometry, self._motion(), now, now)
@@ -317,7 +336,13 @@ class ExecutorBody(SimulatedBody):
             senses.note('body', Handicap(lost_capabilities=frozenset(self.lost_capabilities)))
 
     def _hear_odometry(self, motion: tuple[Pose2D, Twist2D], stamp_s: float) -> None:
-        self._senses.odometry.hear(*motion, stamp_s)
+        self._senses.hear_odometry(motion[1], stamp_s, motion[0], self._variance)
+
+    def _hear_fallen(self, is_fallen: bool, stamp_s: float) -> None:
+        self._senses.posture.is_fallen = is_fallen
+
+    def _hear_level(self, level: str, stamp_s: float) -> None:
+        self._senses.change_level(level)
 
     def _hear_battery(self, charge: float, stamp_s: float) -> None:
         """A robot does not read the stamp of this message."""

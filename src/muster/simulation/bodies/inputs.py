@@ -38,6 +38,13 @@ class Input(Generic[Reading]):
         self._under_way: deque[tuple[float, Reading, float]] = deque()
         """Late readings, each after the time at which it arrives."""
 
+    def send_state(
+        self, hear: Callable[[Reading, float], None], state: Reading, known: Reading, now: float
+    ) -> None:
+        """As `send`, for a state whose repetition is no news to a robot that has it as `known`."""
+        if state != known or self.faults or self._under_way:
+            self.send(hear, state, now, now)
+
     def send(
         self, hear: Callable[[Reading, float], None], reading: Reading, stamp_s: float, now: float
     ) -> None:

@@ -22,8 +22,7 @@ from muster.core.loads import CARRY, DROP, LAST_SEEN, PARCEL, PICK, capacity_of
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.controller import BodyController
 from muster.execution.pilot import STANDING
-from muster.execution.safeguards.pose_check import Shift
-from muster.execution.senses.inputs import SCAN
+from muster.execution.senses.inputs import IS_SITTING, LEVEL, SCAN
 from muster.execution.senses.senses import Senses
 from muster.execution.skills import Skill, SkillFactory, SkillStep, Twist2D
 from muster.runtime.files.world_file import DOCK, SEAT, World
@@ -32,7 +31,7 @@ from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.charger import AT_DOCK_M, Charger
 from muster.simulation.bodies.executor_body import PERIOD_S, ExecutorBody, Setting
 from muster.simulation.bodies.hands import Hands
-from muster.simulation.bodies.inputs import InputFault
+from muster.simulation.bodies.inputs import Input, InputFault
 from muster.simulation.bodies.legs import KinematicLegs, Legs
 from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.bodies.pacing import Pacing
@@ -110,7 +109,8 @@ class KinematicBody(ExecutorBody):
             self.legs.radius_m = self._outline.radius_m
         radius_m = (config.body or FloorConfig()).radius_m
         self.sensors = Sensors(self.robot, setting.terrain, radius_m, self._most_loads)
-        self.inputs |= self.sensors.inputs
+        self._sitting = Input[bool]()
+        self.inputs |= {**self.sensors.inputs, IS_SITTING: self._sitting}
         self.input_faults: dict[InputFault, tuple[str, float]] = {}
         """The name of the input that each concerns, and when it began."""
         self._traffic.appears(self.robot, self.pose)
@@ -132,22 +132,30 @@ class KinematicBody(ExecutorBody):
 
     def locate(self, pose: Pose2D | None = None) -> None:
         """An operator tells the robot where it stands; by default, where it truly does."""
-        if pose is not None:
-            self.odometry = self.odometry or Odometry(self._rng, 0.0, 0.0)
         if self.odometry is not None:
             self.odometry.offset, self.odometry.sigma_m = 0j, 0.0
-            self.odometry.fix = None if pose is None else Shift.between(self.pose, pose)
+        self._saved_fix = None
+        if self.controller is not None:
+            senses = self.controller.senses
+            senses.locator.use_localiser()
+            if pose is not None:
+                self._read_body()
+                senses.locator.locate(pose)
         self.trust_pose()
 
     def trust_pose(self) -> Pose2D:
         """An operator confirms the pose that the robot reports, which is returned."""
         if self.executor is not None:
+            self._senses.trust_pose()
             self.executor.pose_check.accept()
-        return self._sensed_pose()
+        pose = self._sensed_pose()
+        fix = self._saved_fix if self.executor is None else self._senses.locator.fix
+        return pose if fix is None else fix.apply(pose)
 
     def fail_input(self, name: str, fault: InputFault) -> Callable[[], None] | None:
         """Add a fault to an input, and return what ends it; None if the body lacks the input."""
-        if not (self.has_scanner if name == SCAN else self.sensors.has_input(name)):
+        optional = {SCAN: self.has_scanner, LEVEL: bool(self._terrain.world.levels)}
+        if not optional.get(name, self.sensors.has_input(name)):
             return None
         self.inputs[name].faults.append(fault)
         self.input_faults[fault] = name, self._agenda.now
@@ -240,7 +248,12 @@ class KinematicBody(ExecutorBody):
         return self.pose if odometry is None else odometry.read(self.pose, self._agenda.now)
 
     def _motion(self) -> tuple[Pose2D, Twist2D]:
-        return self._sensed_pose(), self.legs.velocity
+        pose = self._sensed_pose()
+        self._variance = self.odometry.sigma_m**2 if self.odometry is not None else 0.0
+        return pose, self.legs.velocity
+
+    def _hear_sitting(self, is_sitting: bool, stamp_s: float) -> None:
+        self._senses.posture.is_sitting = is_sitting
 
     def _new_senses(self) -> Senses:
         senses = Senses(self._setup(self.sensors.has_source), self.pose.level)
@@ -254,8 +267,10 @@ class KinematicBody(ExecutorBody):
             self._agenda.now,
             CAMERA not in self.lost_capabilities,
         )
-        senses.top_speed, senses.posture.is_sitting = self.top_speed, self._is_sitting
-        senses.odometry.sigma_m = self.odometry.sigma_m if self.odometry is not None else 0.0
+        senses.top_speed = self.top_speed
+        self._sitting.send_state(
+            self._hear_sitting, self._is_sitting, senses.posture.is_sitting, now
+        )
         is_needed = self.work is not None or self.has_scanner or bool(self.input_faults)
         self.sensors.detect(now, is_needed, can_see)
         self.sensors.look(now, can_see)

@@ -11,7 +11,6 @@ import random
 from collections import deque
 
 from muster.core.types import Pose2D, separation
-from muster.execution.safeguards.pose_check import Shift
 
 WANDER = 0.5
 """Share of its bound by which the error changes in one metre, as a standard deviation."""
@@ -33,8 +32,6 @@ class Odometry:
         """[m] by which a fault adds to that offset in each metre, to the body's left."""
         self.sigma_m = 0.0
         """[m] of drift so far, which the readings state as their standard deviation."""
-        self.fix: Shift | None = None
-        """By which an operator was wrong about where the body stands."""
         self._rng = rng
         self._error_m = error_m
         self._lag_s = lag_s
@@ -61,7 +58,6 @@ class Odometry:
         while len(self._readings) > 1 and self._readings[1][0] <= now - self._lag_s + 1e-9:
             self._readings.popleft()
         pose, offset = self._readings[0][1], self.offset
-        pose = pose if self.fix is None else self.fix.apply(pose)
         if not offset:
             return pose
         return Pose2D(pose.x + offset.real, pose.y + offset.imag, pose.yaw, pose.level)

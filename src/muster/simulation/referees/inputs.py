@@ -3,8 +3,8 @@
 
 """Checks I7 for a body's inputs: one that has failed stops its robot, which says why.
 
-It judges the inputs that a robot needs in order to walk, while they are silent or frozen. The
-times are those of the guarantees' table of inputs, with the default timeouts.
+It judges the inputs that a robot needs in order to walk, while they are silent, frozen or late.
+The times are those of the guarantees' table of inputs, with the default timeouts.
 """
 
 from __future__ import annotations
@@ -48,7 +48,10 @@ class InputChecker(Checker):
             return source in (*STAMPED, IS_HOLDING)
         # A process that has never seen a stamp advance takes the driver for one without stamps.
         has_seen_stamps = self._bodies[name].started_at < since - STOPS_S
-        return fault.is_frozen and source in STAMPED and has_seen_stamps
+        # Late objects only slow a robot, and another clock hides a delay.
+        is_late = fault.delay_s > STOPS_S and source != OBJECTS
+        is_late &= not any(one.clock_behind_s for one in self._bodies[name].inputs[source].faults)
+        return (fault.is_frozen or is_late) and source in STAMPED and has_seen_stamps
 
     def _judge(self, body: KinematicBody, source: str, failed_s: float) -> None:
         if failed_s > STOPS_S and body.is_commanded_to_walk():
