@@ -1,20 +1,21 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Finds where detected things are on the floor, by depth or by the floor plane.
+"""Finds where a camera is, and where detected things are, by depth or by the floor plane.
 
-The picture is taken to be rectified. The optical frame has x to the right, y down and z ahead.
+The optical frame has x to the right, y down and z ahead. `person_place` places people.
 """
 
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass
 from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.types import ConfigurationError
+from muster.models.vision.lens import Lens as Lens
 from muster.models.vision.settings import MountEntry
 
 FARTHEST_M = 20.0
@@ -23,20 +24,6 @@ CUT = 0.98
 """A box that reaches this far down is cut by the picture's edge."""
 DEPTH_PERCENTILE = 25
 """Of the depths in the middle of a box. It is low, because the background shows there too."""
-
-
-@dataclass(frozen=True)
-class Lens:
-    """The focal lengths and the principal point, as shares of the picture's width and height."""
-
-    fx: float
-    fy: float
-    cx: float
-    cy: float
-
-    def ray(self, x: float, y: float) -> NDArray[np.float64]:
-        """Return the point at a depth of 1 m that shows at a place in the picture."""
-        return np.array(((x - self.cx) / self.fx, (y - self.cy) / self.fy, 1.0))
 
 
 def mounted(mount: MountEntry) -> NDArray[np.float64]:
@@ -48,6 +35,29 @@ def mounted(mount: MountEntry) -> NDArray[np.float64]:
     return np.vstack((np.column_stack(columns), (0.0, 0.0, 0.0, 1.0)))
 
 
+def check_optical(to_base: NDArray[np.float64], frame: str = '', base: str = '') -> None:
+    """Raise ConfigurationError unless this leads from an optical frame to the floor beneath it.
+
+    A body frame has x ahead and z up (REP 103). Taken for an optical frame, it is a camera that
+    lies on its side and looks upwards. Only its name tells one that is pitched far down from a
+    camera that is truly mounted on its side.
+    """
+    named = repr(frame) if frame else "the picture's frame"
+    right, down, ahead, height = to_base[2]
+    is_on_side = abs(down) < 0.2 or abs(down) < abs(right)
+    is_unnamed = bool(frame) and 'optical' not in frame.lower()
+    if ahead > 0.9 or (is_on_side and (ahead > 0.2 or is_unnamed)):
+        raise ConfigurationError(
+            f'{named} is no optical frame, which has z ahead, x to the right and y down; stamp '
+            'the pictures with one, named *_optical_frame, or give the camera a `mount`'
+        )
+    if not (height > 0.0 and np.hypot(*to_base[:2, 3]) < 2.0):
+        raise ConfigurationError(
+            f'{named} is no optical frame above {repr(base) if base else "the base_frame"}; name '
+            'a base_frame on the floor beneath the robot, or give the camera a `mount`'
+        )
+
+
 def position(
     box: NDArray[Any], lens: Lens, to_base: NDArray[np.float64], depth: NDArray[Any] | None = None
 ) -> tuple[float, float]:
@@ -57,7 +67,7 @@ def position(
     cuts that edge off, the thing is somewhere nearer, and half that distance is taken.
     """
     left, top, right, bottom = map(float, box[:4])
-    turn, eye, middle = to_base[:3, :3], to_base[:3, 3], (left + right) / 2
+    turn, eye, middle = to_base[:3, :3], to_base[:3] @ (*lens.centre, 1.0), (left + right) / 2
     if depth is not None and (depth_m := _depth_in(box, depth)):
         point = eye + depth_m * turn @ lens.ray(middle, (top + bottom) / 2)
     else:

@@ -58,6 +58,15 @@ def prepare(
     return Prepared(tensor, *size, whole)
 
 
+def given_part(size: tuple[int, int], settings: PreprocessEntry) -> tuple[Box, float]:
+    """Return the part of a picture that the model is given, as shares, and the number of the
+    model's rows that the whole picture's height would fill."""
+    (width, height), (left, top, right, bottom) = _placement(size, settings)
+    across, down = right - left, bottom - top
+    near = max(0.0, -left / across), max(0.0, -top / down)
+    return (*near, min(1.0, (width - left) / across), min(1.0, (height - top) / down)), down
+
+
 def _placement(given: tuple[int, int], settings: PreprocessEntry) -> tuple[tuple[int, int], Box]:
     """Return the size of the tensor, and where the picture lies in it."""
     width, height = settings.pixels

@@ -12,6 +12,7 @@ from pydantic import ConfigDict, Field
 from muster.runtime.files.yaml_file import Strict
 
 SIZE = r'^[1-9][0-9]{0,3}x[1-9][0-9]{0,3}$'
+VISIBLE_M = 0.4
 _Positive = Annotated[float, Field(gt=0)]
 
 
@@ -73,6 +74,9 @@ class MountEntry(Strict):
     """[rad] Downwards."""
     yaw: float = Field(default=0.0, ge=-6.3, le=6.3)
     """[rad] To the left."""
+    sway: float = Field(default=0.035, ge=0, le=0.5)
+    """[rad] By which the gait tilts the camera. While the robot walks, people are placed nearer
+    by that."""
 
 
 class CameraSource(Strict):
@@ -84,9 +88,12 @@ class CameraSource(Strict):
     """Of `sensor_msgs/Image` or `CompressedImage`, relative to the robot's namespace."""
     info: str = ''
     """The topic of its `CameraInfo`; by default `camera_info` beside the picture."""
+    rectified: bool | None = None
+    """Whether the picture is rectified. By default its name tells, as `image_rect` or
+    `image_raw`."""
     depth: str = ''
-    """The topic of a depth `Image` that is aligned with the picture. Without it, things are taken
-    to stand on the floor."""
+    """The topic of a depth `Image`. It is aligned with the picture, or has its own `camera_info`
+    beside it. Without it, things are taken to stand on the floor."""
     mount: MountEntry | None = None
     """Without it, tf leads from the picture's optical frame to `base_frame`."""
     base_frame: str = 'base_footprint'
@@ -94,6 +101,9 @@ class CameraSource(Strict):
     neighbours: tuple[str, ...] = ()
     """The labels that are published on `neighbours`, such as `[person]`. The robot keeps away from
     them, and stands while the ladder has no fresh result."""
+    visible_m: float = Field(default=VISIBLE_M, ge=0, le=1.6)
+    """[m] How much of a person's height the detector must see. A larger value shortens the floor
+    that counts as seen."""
     sightings: bool = False
     """Publish all detections on `sightings`, for skills that look for something."""
     max_age_s: float | None = Field(default=None, gt=0)

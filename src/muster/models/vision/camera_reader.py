@@ -1,0 +1,165 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Turns a picture's boxes into a reading: who is where, and which floor is free.
+
+The inference node, the simulation and the benchmark all use it. It does no I/O.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import lru_cache
+from typing import Any
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+from muster.core.people_reading import PeopleReading, SeenPerson
+from muster.core.types import ConfigurationError, Pose2D
+from muster.models.vision.blindness import BlindnessWatch, has_moved
+from muster.models.vision.calibration import is_rectified_topic, read_lens
+from muster.models.vision.floor_view import PERSON_M, RANGE_M, floor_in_view
+from muster.models.vision.lens import WHOLE, Array, Calibration, Lens, Window
+from muster.models.vision.person_place import foot_range, place_person
+from muster.models.vision.positions import check_optical
+from muster.models.vision.preprocess import given_part
+from muster.models.vision.settings import CameraSource, PreprocessEntry
+from muster.models.vision.viewpoint import Viewpoint
+
+LEAST_PIXELS = 32
+"""The height in the model's input below which a person is not counted on being detected."""
+WALKS_M, WALKS_RAD = 0.01, 0.02
+"""Motion between two pictures that shows a gait."""
+
+
+class CameraReader:
+    """Follows one camera. `source` is the identity of its readings."""
+
+    def __init__(self, source: str, camera: CameraSource) -> None:
+        self.source, self._camera = source, camera
+        self._blindness = BlindnessWatch()
+        self._odometry: Pose2D | None = None
+
+    @property
+    def is_rectified(self) -> bool | None:
+        """None if neither the file nor the topic's name tells."""
+        stated = self._camera.rectified
+        return is_rectified_topic(self._camera.topic) if stated is None else stated
+
+    def lens(self, calibration: Calibration, size: tuple[int, int] | None = None) -> Lens:
+        """Return the lens of a picture of this size. Raises ConfigurationError."""
+        try:
+            return read_lens(calibration, size, self.is_rectified)
+        except ConfigurationError as error:
+            raise ConfigurationError(f'{self._camera.info_topic} {error}') from None
+
+    def read(
+        self,
+        boxes: ArrayLike,
+        calibration: Calibration,
+        to_base: Array,
+        *,
+        picture: NDArray[np.uint8] | None = None,
+        depth: NDArray[Any] | None = None,
+        odometry: Pose2D | None = None,
+        others: ArrayLike = (),
+        is_delay_unknown: bool = False,
+        preprocess: PreprocessEntry | None = None,
+    ) -> PeopleReading:
+        """Read the next picture. Its people are in the order of the boxes.
+
+        Parameters
+        ----------
+        boxes, others : rows that begin with left, top, right and bottom as shares of the picture,
+            of the people and of the other things that were detected.
+        to_base : from the optical frame to the floor beneath the robot, at the picture's time.
+        picture : (height, width, 3). Without it, blindness goes unnoticed.
+        depth : [m] registered with the picture, with the special values of REP 117.
+        odometry : the robot's pose at that time. It shows a frozen picture, and a gait.
+        preprocess : of the rung that found the boxes, which may have seen only a part.
+
+        Raises
+        ------
+        ConfigurationError
+            with the cause and the remedy, if the picture cannot be read rightly.
+        """
+        size = None if picture is None else (picture.shape[1], picture.shape[0])
+        lens = self.lens(calibration, size)
+        check_optical(to_base)
+        size = size or _size(calibration)
+        if depth is not None:
+            self._check_depth(depth, size)
+        window, rows = (WHOLE, size[1]) if preprocess is None else given_part(size, preprocess)
+        range_m = min(RANGE_M, PERSON_M * lens.fy * min(rows, size[1]) / LEAST_PIXELS)
+        cause = '' if picture is None else self._blindness.check(picture, depth, to_base, odometry)
+        dark = None if picture is None else self._blindness.dark
+        view = Viewpoint(_through(lens, window), to_base, depth, dark, self._sway(odometry))
+        views = [view, *_other_frame(view, calibration)]
+        found, things = _boxes(boxes), _boxes(others)
+        people = tuple(
+            _nearest([place_person(x, box, [*found[:n], *found[n + 1 :], *things]) for x in views])
+            for n, box in enumerate(found)
+        )
+        if cause:
+            blindness = f'the picture on {self._camera.topic} {cause}'
+            return PeopleReading(self.source, people, (), view.eye, blindness, is_delay_unknown)
+        ranges = [(box, abs(one.at - view.eye)) for box, one in zip(found, people, strict=True)]
+        standing = [(box, foot_range(view, box)) for box in things]
+        floors = [
+            floor_in_view(one, self._camera.visible_m, range_m, ranges, standing) for one in views
+        ]
+        floor = min(floors, key=_area)
+        return PeopleReading(self.source, people, floor, view.eye, '', is_delay_unknown)
+
+    def _sway(self, odometry: Pose2D | None) -> float:
+        """A fixed mount is true only of a robot that stands. tf follows the gait."""
+        before, self._odometry, mount = self._odometry, odometry, self._camera.mount
+        is_first = before is None and odometry is not None
+        walks = is_first or has_moved(before, odometry, WALKS_M, WALKS_RAD)
+        return mount.sway if mount is not None and walks else 0.0
+
+    def _check_depth(self, depth: NDArray[Any], size: tuple[int, int]) -> None:
+        height, width = depth.shape
+        if abs(width * size[1] / size[0] - height) > 1.5 + 0.01 * height:
+            raise ConfigurationError(
+                f'the depth on {self._camera.depth} has {width} x {height} pixels, so it is not '
+                f'registered with pictures of {size[0]} x {size[1]}; name an aligned depth, or '
+                'publish its own camera_info beside it'
+            )
+
+
+@lru_cache(maxsize=32)
+def _through(lens: Lens, window: Window) -> Lens:
+    return replace(lens, window=window)
+
+
+def _size(calibration: Calibration) -> tuple[int, int]:
+    width, height = calibration.roi[2:]
+    across, down = (one or 1 for one in calibration.binning)
+    return (width or calibration.width) // across, (height or calibration.height) // down
+
+
+def _other_frame(view: Viewpoint, calibration: Calibration) -> list[Viewpoint]:
+    """Drivers of stereo pairs differ in whether the optical frame is turned by R. Both count."""
+    turn = np.eye(4)
+    turn[:3, :3] = np.reshape(calibration.r, (3, 3)).T
+    if not any(calibration.r) or np.abs(turn - np.eye(4)).max() < 0.002:
+        return []
+    return [replace(view, to_base=view.to_base @ turn)]
+
+
+def _nearest(places: list[SeenPerson]) -> SeenPerson:
+    return min(places, key=lambda one: abs(one.at))
+
+
+def _boxes(rows: ArrayLike) -> list[Array]:
+    """A decoder may give corners in any order, and a box without area."""
+    table = np.asarray(rows, float)
+    corners = np.sort(np.atleast_2d(table)[:, :4].reshape(-1, 2, 2), 1) if table.size else ()
+    return [one.ravel().clip(0.0, 1.0) + np.array((-1e-6, -1e-6, 1e-6, 1e-6)) for one in corners]
+
+
+def _area(corners: tuple[complex, ...]) -> float:
+    pairs = zip(corners, corners[1:] + corners[:1], strict=True)
+    return sum((one.conjugate() * other).imag for one, other in pairs) / 2
