@@ -12,12 +12,13 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 from functools import cached_property
+from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 Array = NDArray[np.float64]
-Points = NDArray[np.complex128]
+Points = NDArray[np.complexfloating[Any, Any]]
 Window = tuple[float, float, float, float]
 """Left, top, right and bottom."""
 WHOLE: Window = (0.0, 0.0, 1.0, 1.0)
