@@ -8,8 +8,8 @@
 Without a name it draws all of them. `campaign` takes some minutes the first time, as it runs
 `muster campaign warehouse`.
 
-`demo_timeline` and `demo_paths` are copied from a run of `muster demo`, and `demo.gif` is its
-`muster sim render RUN --width 600 --to 60`.
+`demo_timeline` and `demo_paths` are copied from a run of `muster demo`, and `film.py` makes
+`demo.gif`.
 """
 
 from __future__ import annotations
