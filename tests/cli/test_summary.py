@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 import json
+import re
 
 import pytest
 from click.testing import CliRunner
@@ -12,6 +13,7 @@ from muster.invariants import encode_line
 from muster.invariants.record import PROCESS_GIVEN_UP
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.scenarios.play.report import report, verdict_in_words
 from muster.scenarios.play.summary import progress_bounds, summarise
 
 from .sample_run import sample_run
@@ -114,3 +116,13 @@ def test_report_of_a_bad_run_is_status_1(folder):
     result = CliRunner().invoke(cli, ['report', '--json', str(path)])
     assert result.exit_code == 1
     assert json.loads(result.stdout)['passed'] is False
+
+
+@pytest.mark.parametrize('bitten', [True, False])
+def test_the_verdict_in_words_ends_as_the_report_does(bitten):
+    summary = summarise(sample_run(bitten=bitten).history)
+    brief, whole = ([*map(str, one(summary))] for one in (verdict_in_words, report))
+    ending = 1 + len(summary.shortcomings)
+    assert brief[-ending:] == whole[-ending:]
+    assert brief[-ending].startswith('PASSED' if bitten else 'FAILED')
+    assert not re.findall(r'\bI\d', ' '.join(brief))

@@ -163,7 +163,7 @@ class LiveView:
         parts: list[RenderableType] = [
             Rule(board.title, align='left', style='dim'),
             team_line(observer.team),
-            self._progress(),
+            progress_of(board),
             robots_table(observer.team, observer.robots, tasks),
             tasks_table(shown, board.now, with_reason=self._console.width >= 130, is_cut=True),
         ]
@@ -178,17 +178,18 @@ class LiveView:
             parts.append(Text(board.footer, style='dim'))
         return Group(*parts)
 
-    def _progress(self) -> Table:
-        board = self._board
-        total = max(board.expected_tasks, len(board.observer.tasks))
-        over = sum(task.state.is_final for task in board.observer.tasks)
-        grid = Table.grid(padding=(0, 1))
-        grid.add_row(
-            ProgressBar(total=max(total, 1), completed=over, width=40),
-            Text(f'{over} of {total} tasks ended'),
-            Text(f'{max(board.now - board.started_at, 0.0):.0f} s', style='dim'),
-        )
-        return grid
+
+def progress_of(board: Board) -> Table:
+    """A bar of the tasks that have ended, and the time."""
+    total = max(board.expected_tasks, len(board.observer.tasks))
+    over = sum(task.state.is_final for task in board.observer.tasks)
+    grid = Table.grid(padding=(0, 1))
+    grid.add_row(
+        ProgressBar(total=max(total, 1), completed=over, width=40),
+        Text(f'{over} of {total} tasks ended'),
+        Text(f'{max(board.now - board.started_at, 0.0):.0f} s', style='dim'),
+    )
+    return grid
 
 
 def _most_telling(tasks: Sequence[Task], most: int) -> list[Task]:

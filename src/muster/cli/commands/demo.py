@@ -55,6 +55,9 @@ from muster.runtime.simulators import PYBULLET
 @network_option
 @click.option('--no-view', is_flag=True, help='Print the final report only.')
 @click.option(
+    '--log', is_flag=True, help='Show every event and the whole report, instead of the plot.'
+)
+@click.option(
     '--runs',
     type=UserPath(file_okay=False, path_type=Path),
     default=Path('runs'),
@@ -77,12 +80,15 @@ def demo(
     as_json: bool,
     simulator: str = PYBULLET,
     glide: bool = False,
+    log: bool = False,
 ) -> None:
     """Run a scenario on a simulated team, and check the result.
 
     SCENARIO is a file, or the name of one in config/scenarios. The run is recorded in a new
     folder: events.jsonl, timeline.png, paths.png, summary.json, the logs of all processes, and
     film.bin, from which `muster sim render` makes pictures and videos.
+
+    The output tells who got which task, what broke, who took over, and the verdict.
 
     The exit status is 0 only if every task was done, every invariant held, every injected fault
     took effect and every killed robot rejoined. With --repeat, run N uses seed SEED + N, counted
@@ -110,6 +116,7 @@ def demo(
         runs=runs,
         has_view=not no_view,
         as_json=as_json,
+        tells_plot=not (log or no_view or as_json),
     )
     if not play_all(performance, repeat):
         raise SystemExit(ExitCode.FAILED)

@@ -17,6 +17,7 @@ from rich.text import Text
 
 from muster.client.exits import FailedError
 from muster.core.types import HAND_OVER
+from muster.dashboard.console import PlainConsole
 from muster.dashboard.output import echo, print_json, print_rich
 from muster.dashboard.server.address import shown_address
 from muster.dashboard.server.port import free_port
@@ -41,7 +42,8 @@ from muster.scenarios.play.ground_truth import (
 )
 from muster.scenarios.play.judgement import judge_folder, plain
 from muster.scenarios.play.player import Player
-from muster.scenarios.play.report import report, titled_table
+from muster.scenarios.play.plot import PlotView
+from muster.scenarios.play.report import report, titled_table, verdict_in_words
 from muster.scenarios.play.summary import RunFacts, RunSummary, progress_bounds
 from muster.scenarios.runs.preflight import check_simulator, check_stage
 from muster.scenarios.runs.team_run import NEVER_RESTARTED, RunPlan, TeamRun, new_folder
@@ -63,6 +65,8 @@ class Performance:
     allows_network: bool = False
     simulator: str = PYBULLET
     glides: bool = False
+    tells_plot: bool = False
+    """The plot and a verdict in words, in place of every event and the whole report."""
 
 
 def play_all(performance: Performance, repeat: int) -> bool:
@@ -84,7 +88,8 @@ def play_all(performance: Performance, repeat: int) -> bool:
         folder, summary = _play_once(one, stage)
         summaries.append((folder, summary))
         if not performance.as_json:
-            print_rich(*report(summary), Text(f'Recorded in {folder}'))
+            parts = verdict_in_words(summary) if performance.tells_plot else report(summary)
+            print_rich(*parts, Text(f'Recorded in {folder}'))
     if performance.as_json:
         results = [{'folder': str(folder), **plain(summary)} for folder, summary in summaries]
         print_json(results if repeat > 1 else results[0])
@@ -126,14 +131,18 @@ def _play_once(performance: Performance, stage: Stage) -> tuple[Path, RunSummary
                 expected_tasks=facts.expected_tasks,
                 footer=_footer(run, plan),
             )
-            with view_of(
-                board, is_wanted=performance.has_view, to_stderr=performance.as_json
-            ) as view:
+            with _view(performance, board) as view:
                 run.recorder.listen(view.hear)
                 director = Director(scenario, folder.name, rng)
                 _play(run, board, view, director)
         stop.check()
     return folder, judge_folder(folder)
+
+
+def _view(performance: Performance, board: Board) -> View:
+    if performance.tells_plot:
+        return PlotView(board, PlainConsole(sys.stdout))
+    return view_of(board, is_wanted=performance.has_view, to_stderr=performance.as_json)
 
 
 def _footer(run: TeamRun, plan: RunPlan) -> str:

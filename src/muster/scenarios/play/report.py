@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import textwrap
 from collections.abc import Iterable
 
 from rich import box
@@ -16,9 +17,17 @@ from muster.core.types import TaskState
 from muster.dashboard.tables import STATE_STYLES
 from muster.invariants import Verdict
 from muster.invariants.camera_walk import CameraWalk
-from muster.scenarios.play.summary import ApartLine, Failover, Return, RunSummary
+from muster.scenarios.play.summary import INVARIANTS, ApartLine, Failover, Return, RunSummary
 
 OFFENCES_SHOWN = 5
+IN_WORDS = {
+    'I1': 'no task ran on two robots at once',
+    'I2': 'no task was lost',
+    'I3': 'each request made one task',
+    'I4': 'no task waited too long',
+    'I9': 'no robots touched',
+    'I17': 'every delivery arrived',
+}
 
 
 def report(summary: RunSummary) -> Iterable[RenderableType]:
@@ -41,6 +50,25 @@ def report(summary: RunSummary) -> Iterable[RenderableType]:
     yield _verdicts(summary.verdicts)
     yield from _offences(summary.verdicts)
     yield Text(f'Not checked: {", ".join(summary.unchecked)}')
+    yield from _ending(summary)
+
+
+def verdict_in_words(summary: RunSummary) -> Iterable[RenderableType]:
+    """What follows a demo's plot. It keeps every warning of the report, and its last lines."""
+    if summary.missed_deadlines:
+        yield Text(f'Hard deadlines MISSED: {", ".join(summary.missed_deadlines)}', style='red')
+    for walk in summary.cameras:
+        yield from _camera(walk)
+    judged = [one for one in summary.verdicts if one.holds and one.invariant in INVARIANTS]
+    held = [IN_WORDS.get(one.invariant, one.promise) for one in judged if one.checked]
+    if held:
+        yield Text(textwrap.fill(f'Checked: {", ".join(held)}.', 80))
+    others = len(summary.unchecked) + len(judged) - len(held)
+    yield Text(f'This run does not test {others} other invariants. `muster report` has details.')
+    yield from _ending(summary)
+
+
+def _ending(summary: RunSummary) -> Iterable[Text]:
     for fallback in summary.fallbacks:
         if not fallback.is_defect:  # defects are among the shortcomings
             yield Text(f'Fallback: {fallback}', style='yellow')
