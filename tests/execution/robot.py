@@ -26,7 +26,7 @@ class Robot:
     """Each of its `drivers` sends a reading before each step. The body follows its commands,
     unless `is_stuck`, and begins an attempt whenever it is fit and `has_work`."""
 
-    def __init__(self, wish=None, levels=(), **setup):
+    def __init__(self, wish=None, levels=(), world=STREET, people=None, **setup):
         self.now, self.at, self.yaw, self.lease_s = 100.0, 0j, 0.0, 1.0
         self.is_stuck, self.has_work, self.attempts = False, True, 0
         self.events, self.alerts, self.steps = [], {}, []
@@ -36,7 +36,9 @@ class Robot:
         self.senses = Senses(Setup(*clocks, topic_of='/r1/{}'.format, **setup), levels=levels)
         self.seen, self._inputs = self.senses.detections, InputAlerts('r1', self.senses)
         skills = {'work': lambda spec, world: self.skill}
-        self.executor = SkillExecutor(STREET, skills, self.authority, Zones(), floor=BODY)
+        self.executor = SkillExecutor(
+            world, skills, self.authority, Zones(), floor=BODY, people=people
+        )
         self.controller = BodyController('r1', self.executor, self.senses, SETTINGS)
         self.controller.open()
         self.drivers = {'odom': self.odometry}

@@ -23,6 +23,7 @@ from muster.core.site.rules import RouteConditions
 from muster.core.types import Outcome
 from muster.core.waits import Wait, WaitKind
 from muster.execution import limits, values
+from muster.execution.seen_floor import Ahead, SeenFloor
 from muster.execution.skills import Ranges, SensedPeople, SkillStep, Twist2D
 
 from .body import STANDS, WALKS, permit, view, walk
@@ -103,6 +104,9 @@ CASES = {
     'people': lambda: among_people(2.5),
     'ranges': lambda: sensing(Rig(walk(9)), ranges=Ranges(np.array([0.7 + 0j]))),
     'handicap': handicapped,
+    'seen floor': lambda: sensing(
+        Rig(walk(9)), seen_floor=SeenFloor((), (), Ahead.SHOWN, 1, True)
+    ),
 }
 
 

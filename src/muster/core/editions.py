@@ -118,6 +118,12 @@ SIMULATED_LIMITS = Change(
     effect='In virtual time, `least_battery` and `motion_timeout_s` apply with their defaults',
     reason='Otherwise a rehearsal lets a robot work on where a real one is unfit',
 )
+WALKS_WHERE_SEEN = Change(
+    edition=2,
+    scope=Scope.ROBOT,
+    effect='A robot that senses people only by cameras creeps unless it can stop on seen floor',
+    reason='Otherwise it walks at full speed round corners, sideways and backwards',
+)
 
 CHANGES: tuple[Change, ...] = (
     LEAVE_KEEPS_FLOOR,
@@ -126,6 +132,7 @@ CHANGES: tuple[Change, ...] = (
     DELAY_COUNTS,
     DROPS_STAY_COUNTED,
     SIMULATED_LIMITS,
+    WALKS_WHERE_SEEN,
 )
 """Rows are appended. Once an edition is released, its rows never change."""
 NEW_DEFAULTS = tuple(row for row in CHANGES if isinstance(row, NewDefault))

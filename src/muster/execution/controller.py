@@ -152,6 +152,9 @@ class BodyController:
         if output.level:
             self.level_change.begin(output.level, self._world)
         senses.obstacles, senses.picture = executor.obstacles, b''
+        if (around := executor.surroundings) is not None:
+            senses.detections.follow(around)
+            senses.waits_for_person = executor.waits_for_person
         senses.look(step.looks and step.outcome is None)
         after: list[Report | Warn] = [*self._alerts]
         self._alerts.clear()

@@ -49,6 +49,7 @@ from muster.execution.fencing import Fence
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.limits import Cause, permit
 from muster.execution.people.keeper import PERSON
+from muster.execution.people.lookout import Lookout
 from muster.execution.pilot import STANDING
 from muster.execution.quick_init import quick_init
 from muster.execution.safeguards.dead_man import DeadMan
@@ -57,11 +58,21 @@ from muster.execution.safeguards.obstacle_stop import OBSTACLE
 from muster.execution.safeguards.return_walk import ReturnWalk
 from muster.execution.safeguards.site_change import InheritedPlace, OutdatedAttempt
 from muster.execution.safeguards.standstill import Standstill
+from muster.execution.seen_floor import Ahead, Surroundings
 from muster.execution.situation import Safeguards, Situation, Source
-from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
+from muster.execution.skills import (
+    SHUT,
+    BodyView,
+    PilotAccess,
+    Skill,
+    SkillFactory,
+    SkillStep,
+    Trouble,
+)
 from muster.execution.steering import IDLE as IDLE
 from muster.execution.steering import Steering
 from muster.execution.values import replace
+from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import Routes, adopt
 
@@ -129,6 +140,8 @@ class SkillExecutor:
         """What the attempt waited for in the last step."""
         self.waits_unseeing = False
         """Only an obstacle that has left the field of view stops the body."""
+        self.surroundings: Surroundings | None = None
+        """For the senses of a robot with a limited view of people; otherwise None."""
         self.keeps_place = True
         """The controller clears this while nothing may be commanded, as in an emergency stop."""
         self.handicap = Handicap()
@@ -240,6 +253,12 @@ class SkillExecutor:
         return self._parts.zone_guard.wait_at
 
     @property
+    def waits_for_person(self) -> complex | None:
+        """Where a remembered person holds the body up, at a place that no look has shown."""
+        lookout = self._parts.lookout
+        return lookout.waits_for if lookout is not None else None
+
+    @property
     def is_held(self) -> bool:
         """The body waits for a door or a lift."""
         return self._parts.building.is_held
@@ -319,11 +338,34 @@ class SkillExecutor:
             self.execution = self.dead_man = None
             self._return.cancel()
         self.waits_unseeing = situation.waits_unseeing
+        if parts.lookout is not None:
+            self._note_surroundings(parts.lookout, situation)
         self.wait = self._stated_wait(of_work, situation)
         if step.command != STANDING:
             self.pose_check.commanded_at = site_now
         is_keeping_place = situation.source is Source.PLACE_KEEPING
         return Output(step, attempt, parts.building.needs, level, is_keeping_place, causes)
+
+    def _note_surroundings(self, lookout: Lookout, situation: Situation) -> None:
+        parts, view, world = self._parts, situation.view, self.world
+        level, seen = view.pose.level, view.seen_floor
+        shut = {name.removeprefix(SHUT) for name in view.objects if name.startswith(SHUT)}
+        shut |= parts.building.shut(level) if parts.building else set()
+        leaves = (world.leaf(door) for door in world.doors if door.name in shut)
+        route = parts.floor_guard.route() if parts.floor_guard is not None else ()
+        self.surroundings = Surroundings(
+            parts.people.stated if parts.people is not None else PeopleConfig(),
+            floor_of(world, level),
+            tuple(one for one in leaves if one.level == world.level_of(level)),
+            [
+                *(complex(at.x, at.y) for at in route),
+                complex(view.pose.x, view.pose.y),
+                *lookout.way,
+            ],
+            situation.lacks_view,
+        )
+        is_averted = seen is not None and seen.ahead is Ahead.AVERTED
+        parts.awaits_view = situation.lacks_view and is_averted
 
     def _check_pose(self, view: BodyView, now: float, site_now: float) -> BodyView:
         """Return the view with the pose that can be trusted."""
@@ -350,6 +392,11 @@ class SkillExecutor:
         parts.rules.heed(self._authority.conditions, here, site_now)
         if people is not None:
             people.see(view, site_now, cleared.people_go_first)
+        has_limited_view = view.seen_floor or view.remembered or (people and people.sees_part)
+        if has_limited_view and parts.lookout is None:
+            parts.lookout = Lookout()
+        if parts.lookout is not None:
+            parts.lookout.see(view, site_now)
         guard = parts.floor_guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
         if guard is not None:
             guard.begin_step(floor, view, work_now)
@@ -372,6 +419,8 @@ class SkillExecutor:
     def _stand_idle(self, situation: Situation) -> SkillStep:
         """Have a body without work return its zone, its doors and its floor."""
         parts, view, guard = self._parts, situation.view, situation.floor_guard
+        if parts.lookout is not None:
+            parts.lookout.rest()
         if parts.people is not None:
             parts.people.plan(IDLE, view, parts.zone_guard.spots)
         if math.isfinite(view.sensed_age_s):

@@ -22,12 +22,14 @@ import math
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
+from muster.core.waits import Wait, WaitKind
 from muster.execution.people.keeper import NO_SOURCE, PERSON
+from muster.execution.people.seen_speed import seen_speed
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.dead_man import path_for_doors
 from muster.execution.safeguards.obstacle_stop import OBSTACLE, stop_before_obstacles
 from muster.execution.situation import Situation, Source
-from muster.execution.skills import SkillStep, Twist2D
+from muster.execution.skills import CAMERA, SkillStep, Twist2D
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.execution.steering import Steering
 from muster.execution.values import replace
@@ -38,6 +40,7 @@ COORDINATOR_S = 1.0
 """[s] without a word from the coordinator after which a retreat stops."""
 TOLERANCE = 1e-9
 """[m/s] by which rounding may change a velocity."""
+NO_VIEW = Wait(WaitKind.INPUT, CAMERA, 'it shows no floor ahead')
 
 Limited = tuple[SkillStep, str]
 """A step after a row, and the row's cause in words."""
@@ -238,6 +241,17 @@ def _handicap(step: SkillStep, situation: Situation) -> Limited:
     return step, situation.handicap.reason or 'its driver limits its speed'
 
 
+def _seen_floor(step: SkillStep, situation: Situation) -> Limited:
+    """This row comes last, so that no other slows a creeping body to less than it can walk."""
+    seen, command = situation.view.seen_floor, step.command
+    if seen is None or not (command.vx or command.vy):
+        return step, ''
+    if speed := seen_speed(command, situation.view.pose, seen, situation.parts.body):
+        return no_faster_than(step, speed), 'it has not seen the floor on which it would stop'
+    situation.lacks_view = True
+    return no_faster_than(step, 0.0).waiting(NO_VIEW), 'its camera shows no floor ahead'
+
+
 WORK = (Source.SKILL, Source.PLANNED_ROUTE, Source.WALK_BACK)
 """These end by the timeouts of their attempt, and a skill gets up from a seat by walking."""
 IN_PLACE = (Source.PLACE_KEEPING,)
@@ -268,6 +282,7 @@ OF_THE_SENSES = (
     Limit('people', _people),
     Limit('ranges', _ranges),
     Limit('handicap', _handicap),
+    Limit('seen floor', _seen_floor, IN_PLACE),
 )
 LIMITS: tuple[Halt | Limit, ...] = (*HALTS, *OF_THE_SITE, *OF_THE_SENSES)
 _HALTS_IN_PLACE = tuple(row.why for row in HALTS if Source.PLACE_KEEPING not in row.exempt)

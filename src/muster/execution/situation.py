@@ -21,6 +21,7 @@ from muster.execution.execution import Execution
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.gate import ZoneGuard
 from muster.execution.people.keeper import PeopleKeeper
+from muster.execution.people.lookout import Lookout
 from muster.execution.safeguards.load_keeper import LoadKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
@@ -77,6 +78,10 @@ class Safeguards:
             if floor
             else None
         )
+        self.lookout: Lookout | None = None
+        """Set once the robot is known to have a limited view of people."""
+        self.awaits_view = False
+        """In the last step, the body stood because its camera looks elsewhere."""
         self._people_config = people
         self._use(world)
 
@@ -132,6 +137,8 @@ class Situation:
     """Local avoidance, a wall or collision monitoring has held the body back."""
     waits_unseeing: bool = False
     """Only an obstacle that has left the field of view stops the body."""
+    lacks_view: bool = False
+    """The body stands because no camera shows floor ahead."""
 
     @property
     def zone_names(self) -> tuple[str, str]:

@@ -31,6 +31,7 @@ from muster.execution.pilot import STANDING, DockingPilot, Leg
 from muster.execution.policy_link import JointCommand, PolicyLink
 from muster.execution.quick_init import quick_init
 from muster.execution.results import Result as Result
+from muster.execution.seen_floor import Remembered, SeenFloor
 from muster.execution.values import Trouble as Trouble
 from muster.execution.values import Twist2D as Twist2D
 from muster.execution.values import replace
@@ -219,6 +220,10 @@ class BodyView:
     """In a drop: its loads that a receiver has already taken from the hands at its stop."""
     people: SensedPeople | None = None
     """Set on a robot that has a working source of people, if its team file has `people`."""
+    remembered: tuple[Remembered, ...] = ()
+    """Those of `people` and `neighbours` who have left the robot's view."""
+    seen_floor: SeenFloor | None = None
+    """Set on a robot that senses people only by cameras. The executor keeps it to that floor."""
 
 
 @quick_init

@@ -20,6 +20,7 @@ from muster.core.floor.config import LAPSE_S
 from muster.core.types import Pose2D
 from muster.execution.execution import Execution
 from muster.execution.floor_guard import FloorGuard
+from muster.execution.people.lookout import Lookout
 from muster.execution.pilot import STANDING
 from muster.execution.route_follower import steer
 from muster.execution.route_obstacles import things_ahead
@@ -135,12 +136,16 @@ class Steering:
         return self._return.step(step, view, now, situation.parts.pose_check.problem)
 
     def _give_way(self, step: SkillStep, work: Execution, situation: Situation) -> SkillStep:
-        """Change where the body is going, for a lift, a new rule, a person or a pause."""
+        """Change where the body is going, for a lift, a new rule, a person, a look or a pause."""
         parts, view = situation.parts, situation.view
         step = parts.rules.judge(parts.building.lead_out(step, view), work, view.pose)
+        if parts.lookout is not None:
+            parts.lookout.follow(step, view.pose)
         if parts.people is not None:
             spots = None if parts.zone_guard.wait_at else parts.zone_guard.spots
             step = parts.people.plan(step, view, spots, work.spec.duration_s)
+        if parts.lookout is not None:
+            step = _look(parts.lookout, step, situation)
         if (standstill := parts.authority.standstill) is None:
             return step
         # A paused body goes nowhere, so it must ask for no zone, door or floor.
@@ -193,6 +198,28 @@ class Steering:
         return replace(step, command=steer(view.pose, line, speed))
 
 
+def _look(lookout: Lookout, step: SkillStep, situation: Situation) -> SkillStep:
+    """Look for a remembered person, unless the body has another reason to stand."""
+    parts, view = situation.parts, situation.view
+    lookout.follow(step, view.pose)
+    is_free = not (
+        situation.is_driven
+        or step.outcome is not None
+        or step.load
+        or view.silent_input
+        or parts.awaits_view
+        or parts.zone_guard.wait_at
+        or parts.building.is_held
+        or parts.building.is_riding
+        or parts.authority.standstill is not None
+    )
+    if not (is_free and view.remembered):
+        lookout.rest()
+        return step
+    slowed_m = parts.people.slowed_m if parts.people is not None else 0.0
+    return lookout.plan(step, view, slowed_m, situation.site_now)
+
+
 def _holds_skill(situation: Situation) -> bool:
     """Whether the skill is not to expect that its commands are obeyed."""
     parts, guard = situation.parts, situation.floor_guard
@@ -201,4 +228,5 @@ def _holds_skill(situation: Situation) -> bool:
         or parts.building.is_held
         or (guard is not None and guard.holds_skill)
         or (parts.people is not None and parts.people.holds_skill)
+        or (parts.lookout is not None and (parts.lookout.is_looking or parts.awaits_view))
     )

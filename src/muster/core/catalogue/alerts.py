@@ -276,6 +276,10 @@ MEMBER_ALERTS = {
         'The robot waits for an obstacle that has left its field of view',
         'Take the obstacle away, and run `muster locate ROBOT --confirm`',
     ),
+    'person_unseen': AlertKind(
+        'The robot waits for somebody whom it saw earlier, and cannot see their place',
+        'Make sure that nobody is there, and run `muster locate ROBOT --confirm`',
+    ),
     'off_roadmap': AlertKind(
         'For 3 s the robot has had no lane within `access_m` that it can walk to',
         "Check the robot's localisation and level, or move it to a lane",

@@ -49,7 +49,7 @@ class GivingWay:
     def __init__(
         self, people: PeopleTracks, body: FloorConfig, rules: RuleKeeper, config: PeopleConfig
     ) -> None:
-        self._people, self._body, self._rules, self._config = people, body, rules, config
+        self._people, self._body, self._rules, self.config = people, body, rules, config
         self._spot: Pose2D | None = None
         self._left: list[Pose2D] = []
         """The spots on which the body has been in somebody's way during this wait."""
@@ -88,7 +88,7 @@ class GivingWay:
     def turn(self, here: Pose2D) -> float:
         """Return the rate [rad/s] that brings the awaited person well into view; 0 if they are."""
         bearing = cmath.phase((self._awaited - _point(here)) / cmath.rect(1.0, here.yaw))
-        unseen = math.radians(360.0 - self._config.view_deg) / 2
+        unseen = math.radians(360.0 - self.config.view_deg) / 2
         is_in_view = not unseen or abs(bearing) < (math.pi - unseen) / 2
         return 0.0 if is_in_view else math.copysign(TURN_LIMIT, bearing)
 
@@ -149,7 +149,7 @@ class GivingWay:
             onward = (rejoins_at - awaited) / abs(rejoins_at - awaited)
             courses.append((rejoins_at, rejoins_at + LOOKS_M * onward))
         chosen = _point(self._spot) if self._spot else None
-        sight_m = self._config.sight_m - STEP_M
+        sight_m = self.config.sight_m - STEP_M
         watched = awaited if stands else None
         return Needs(here, rejoins_at, courses, watched, sight_m, self._has_looked, chosen)
 

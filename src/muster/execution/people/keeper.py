@@ -11,14 +11,17 @@ from __future__ import annotations
 import cmath
 import dataclasses
 import math
+from functools import partial
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import PeopleConfig
+from muster.core.floor.sight import reach_m
 from muster.core.traffic.spots import Spots
 from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution.people.corners import blind_corners
 from muster.execution.people.giving_way import GivingWay
+from muster.execution.people.memory import KEEP_S
 from muster.execution.people.precedence import IN_WAY_M, Situation
 from muster.execution.people.speed import (
     Walk,
@@ -26,10 +29,11 @@ from muster.execution.people.speed import (
     speed_near_people,
     speed_within_sight,
 )
-from muster.execution.people.tracks import PeopleTracks
+from muster.execution.people.tracks import PeopleTracks, Track
 from muster.execution.safeguards.obstacle_stop import LEAST_SPEED
 from muster.execution.safeguards.rule_keeper import RuleKeeper
-from muster.execution.skills import STANDING, BodyView, SkillStep, Trouble, Twist2D
+from muster.execution.seen_floor import shown_by
+from muster.execution.skills import STANDING, BodyView, SensedPeople, SkillStep, Trouble, Twist2D
 from muster.execution.speed_limit import no_faster_than
 from muster.execution.values import replace
 from muster.runtime.files.floor import floor_of
@@ -41,6 +45,8 @@ NEAR_M = 1.7
 """[m] within which a person can be what hinders a body."""
 YIELDS_S = 1.5
 """[s] of standing for the separation after which a body gives back the floor ahead."""
+LEAST_VIEW_DEG = 30.0
+"""That is assumed of a camera for turning towards somebody."""
 
 
 class PeopleKeeper:
@@ -53,7 +59,13 @@ class PeopleKeeper:
         """A person has lowered its last command."""
         self.stood_s = 0.0
         """For how long a person has stopped it."""
-        self._config = self._team = config
+        self.stated = config
+        """What the team file says."""
+        self.sees_part = config.view_deg < 360.0
+        self._config = config
+        self._remembered: list[Track] = []
+        self._avoided: list[complex] = []
+        """The remembered people whom routes avoid. The body walks up to others, to look."""
         self._body, self._rules = body, rules
         self._people = PeopleTracks(config.speed)
         self._giving_way = GivingWay(self._people, body, rules, config)
@@ -64,7 +76,12 @@ class PeopleKeeper:
     @property
     def standing(self) -> list[complex]:
         """Where people stand, for routes to avoid."""
-        return self._people.standing
+        return self._people.standing + self._avoided
+
+    @property
+    def slowed_m(self) -> float:
+        """Within which a person may be what has lowered the last command; 0 if nobody has."""
+        return (NEAR_M + 2 * self._config.separation_m) * self.is_slowed
 
     @property
     def holds_skill(self) -> bool:
@@ -73,12 +90,30 @@ class PeopleKeeper:
 
     def see(self, view: BodyView, now: float, people_go_first: bool) -> None:
         """Take the newest detections, and the separation that applies where the body is."""
-        self._people.update(view.people, now)
-        self._now, self._people_go_first, team = now, people_go_first, self._team
-        reach_m = self._body.stopping_m(view.top_speed)
-        metres = max(team.separation_m, self._rules.separation_m(view.pose, reach_m))
-        if metres != self._config.separation_m:
-            self._config = dataclasses.replace(team, separation_m=metres)
+        self._people.update(self._in_view(view, now), now)
+        self._now, self._people_go_first, team = now, people_go_first, self.stated
+        stops_m = self._body.stopping_m(view.top_speed)
+        metres = max(team.separation_m, self._rules.separation_m(view.pose, stops_m))
+        degrees = team.view_deg
+        if view.seen_floor is not None:
+            degrees = min(degrees, max(math.degrees(view.seen_floor.width_rad), LEAST_VIEW_DEG))
+        if (metres, degrees) != (self._config.separation_m, self._config.view_deg):
+            self._config = dataclasses.replace(team, separation_m=metres, view_deg=degrees)
+            self._giving_way.config = self._config
+
+    def _in_view(self, view: BodyView, now: float) -> SensedPeople | None:
+        """Set the remembered people apart. They stand, and the body gives way to none of them."""
+        if not (view.remembered or self._remembered):
+            return view.people
+        here, places = complex(view.pose.x, view.pose.y), [one.at for one in view.remembered]
+        self._remembered = [Track(at, 0j, at, now) for at in places]
+        self._avoided = [
+            x.at for x in view.remembered if x.unseen_s < KEEP_S or abs(x.at - here) < NEAR_M
+        ]
+        if view.people is None:
+            return None
+        seen = tuple(at for at in view.people.poses if complex(at.x, at.y) not in places)
+        return SensedPeople(seen, view.people.age_s)
 
     def is_cause(self, view: BodyView) -> bool:
         """Whether a person, and not a thing, is what hinders the body."""
@@ -141,12 +176,17 @@ class PeopleKeeper:
         self._note(None)
         if self._config.separation_m:
             corners = blind_corners(floor_of(world, here.level), walk.at, self._config.sight_m)
-            seen = speed_within_sight(walk, corners, view.people.age_s, self._body, self._config)
+            config = self._config
+            if view.seen_floor is not None:
+                is_shown = partial(shown_by, view.seen_floor.newest)
+                sight_m = reach_m(is_shown, walk.at, heading, config.sight_m)
+                config = dataclasses.replace(config, sight_m=sight_m)
+            seen = speed_within_sight(walk, corners, view.people.age_s, self._body, config)
             speed = min(speed, seen)
         return no_faster_than(step, speed)
 
     def _speed(self, walk: Walk, age_s: float) -> float:
-        tracks, config = self._people.tracks, self._config
+        tracks, config = self._people.tracks + self._remembered, self._config
         speed = contact_speed(walk, tracks, age_s, self._body)
         if not config.separation_m:
             return speed
@@ -171,4 +211,5 @@ class PeopleKeeper:
         )
 
     def _is_by_person(self, at: Pose2D) -> bool:
-        return any(abs(one.at - complex(at.x, at.y)) < IN_WAY_M for one in self._people.tracks)
+        tracks = self._people.tracks + self._remembered
+        return any(abs(one.at - complex(at.x, at.y)) < IN_WAY_M for one in tracks)

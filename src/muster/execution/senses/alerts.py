@@ -26,6 +26,8 @@ REMEDIES = {
     'battery_unknown': 'the charge was last {}, and is unknown now: check its driver',
     'obstacle_hidden': 'at {} it waits for an obstacle that it no longer sees: take that away, '
     'and run `muster locate --confirm` with its name',
+    'person_unseen': 'it waits for somebody at {}, and cannot see that place: make sure that '
+    'nobody is there, and run `muster locate --confirm` with its name',
 }
 NEED_TIME_TO_START = ('sensor_failed', 'model_silent', 'camera_failed')
 
@@ -39,7 +41,8 @@ class InputAlerts:
         self._since: dict[str, float] = {}
         self._told: dict[str, str] = {}
         taken_away = Remedy('I have taken the obstacle away', 'confirm_pose', {'robot': robot})
-        self._remedies = {'obstacle_hidden': (taken_away,)}
+        nobody = Remedy('Nobody is there', 'confirm_pose', {'robot': robot})
+        self._remedies = {'obstacle_hidden': (taken_away,), 'person_unseen': (nobody,)}
 
     def check(self, waits_unseeing: bool, of_driver: Iterable[tuple[str, str]] = ()) -> list[Warn]:
         """Return the alerts that begin, change or end, and renew the speed limit for old
@@ -83,5 +86,7 @@ class InputAlerts:
             yield 'input_unstamped', doubt
         if battery.was_known and not battery.is_known(senses.setup.time()):
             yield 'battery_unknown', f'{battery.charge:.0%}'
+        if (person := senses.waits_for_person) is not None:
+            yield 'person_unseen', f'({person.real:.1f}, {person.imag:.1f})'
         if waits_unseeing:
             yield 'obstacle_hidden', f'({at.x:.0f}, {at.y:.0f})'

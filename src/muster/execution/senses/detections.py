@@ -6,19 +6,26 @@
 People also count as neighbours. Reports of two sources within 0.25 m of each other are one body.
 The age of the people is that of the oldest working source, so a slow camera slows a robot that
 also has a fast tracker.
+
+Each camera is a source of its own, by the name of its ladder, and states the floor that it shows.
+A driver of `people` has the view that the team file states.
 """
 
 from __future__ import annotations
 
+import cmath
+import dataclasses
 import math
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
+from muster.core.editions import WALKS_WHERE_SEEN
 from muster.core.health.handicaps import Handicap
 from muster.core.health.stamp_age import OTHER_CLOCK, StampAge
+from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.core.types import Pose2D, separation
-from muster.execution.people.memory import PeopleMemory
 from muster.execution.safeguards.pose_check import Shift
-from muster.execution.senses.detector_watch import PERIOD_S, DetectorWatch
+from muster.execution.seen_floor import Ahead, Remembered, SeenFloor, Surroundings
+from muster.execution.senses.detector_watch import PERIOD_S, SLOWEST, DetectorWatch
 from muster.execution.senses.inputs import (
     IS_HOLDING,
     NEIGHBOURS,
@@ -27,11 +34,11 @@ from muster.execution.senses.inputs import (
     SIGHTINGS,
     Setup,
 )
+from muster.execution.senses.limited_source import LimitedSource, sector
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.skills import CAMERA, SensedPeople, Sight
 
 WATCHED = (NEIGHBOURS, PEOPLE, OBJECTS, IS_HOLDING, CAMERA)
-SOURCES_OF_PEOPLE = (PEOPLE, CAMERA)
 SAME_BODY_M = 0.25
 """Within which two sources report the same body."""
 GRACE_S = 2.0
@@ -40,6 +47,13 @@ CAMERA_GRACE_S = 30.0
 """[s] Likewise for a camera ladder, which needs time to change its rung or to restart a model."""
 SAME_VIEW_M, SAME_VIEW_RAD = 0.3, 0.3
 """Within which a robot still stands where it took a picture."""
+UNSTATED_RAD = 0.3
+"""To either side of the heading: the view of a camera that states none, as those of 0.6.0."""
+CAMERA_MISSES = 2
+"""Pictures in a row that must show somebody's place free."""
+NO_FLOOR_AHEAD = (
+    'its camera shows no floor ahead: turn the head forward, or take away what hides the floor'
+)
 
 
 class Detections:
@@ -59,25 +73,57 @@ class Detections:
         self._tells_people = self._needs_people = False
         self._bodies: dict[str, tuple[Pose2D, ...]] = {}
         self._sight_age, self._sight_max_age_s = StampAge(), 0.0
-        self._memory = PeopleMemory()
+        self._cameras: dict[str, LimitedSource] = {}
+        """By the name of their watch."""
+        self._driver: LimitedSource | None = None
+        """That of `people`, if it does not see all round."""
+        self._around = Surroundings()
+        self._held_up_since = math.inf
+        """Since when the body has stood because no camera shows floor ahead."""
 
     def require(self, inputs: Collection[str]) -> None:
         """Take the silence of these inputs for a failure."""
         for name, watch in self.watches.items():
             watch.is_expected |= name in inputs
 
-    def expect_camera(self, max_age_s: float, has_neighbours: bool, has_sightings: bool) -> None:
-        """Take the results of a camera ladder, for as long as it says.
+    def expect_camera(
+        self, max_age_s: float, has_neighbours: bool, has_sightings: bool, source: str = ''
+    ) -> None:
+        """Take the results of a camera ladder, for as long as it says. `source` is its name.
 
         If the team file requires `neighbours`, the ladder fulfils that until a driver is heard.
         """
         if has_neighbours:
-            watch = self.watches[CAMERA]
+            name, watch = _camera_name(source), DetectorWatch()
             watch.is_expected, watch.max_age_s = True, max_age_s
+            self.watches = self.watches | {name: watch}  # Other threads read both.
+            self._cameras = self._cameras | {name: LimitedSource(CAMERA_MISSES if source else 1)}
             driver = self.watches[NEIGHBOURS]
-            driver.is_required, driver.is_expected = driver.is_expected, False
+            driver.is_required |= driver.is_expected
+            driver.is_expected &= driver.was_heard
         if has_sightings:
             self._sight_max_age_s = self._sight_max_age_s or max_age_s
+
+    @property
+    def has_camera(self) -> bool:
+        """A camera ladder tells it of people."""
+        return bool(self._cameras)
+
+    def follow(self, around: Surroundings) -> None:
+        """Take what hides the floor, and where the robot wants to walk."""
+        self._around, now, watch = around, self._setup.time(), self.watches[PEOPLE]
+        if around.is_held_up:
+            self._held_up_since = min(self._held_up_since, now)
+        elif self._ahead is not Ahead.AVERTED:
+            self._held_up_since = math.inf
+        if self._driver is not None and not watch.is_expected and watch.has_paused(now):
+            self._remember(self._bodies[PEOPLE], 0.0)  # Its silence says that nothing has changed.
+
+    def forget(self) -> None:
+        """Drop the seen floor and the remembered people, as when an operator has looked."""
+        for source in (*self._cameras.values(), self._driver):
+            if source is not None:
+                source.forget()
 
     def expect_people(self, tells_people: bool, keeps_separation: bool) -> None:
         """Set whether people are told from other neighbours, anew for each version of the site.
@@ -104,7 +150,7 @@ class Detections:
         is_relative: bool = False,
         content: object = None,
     ) -> None:
-        """Take the bodies that `NEIGHBOURS`, `PEOPLE` or `CAMERA` reports.
+        """Take the bodies that `NEIGHBOURS` or `PEOPLE` reports, or a `CAMERA` without a view.
 
         Parameters
         ----------
@@ -112,15 +158,52 @@ class Detections:
         content : the reading as it was sent, if the driver has converted it since.
         """
         now, watch, seen = self._setup.time(), self.watches[source], tuple(poses)
+        if source == CAMERA and is_relative:
+            people = tuple(SeenPerson(complex(at.x, at.y)) for at in seen)
+            floor = sector(UNSTATED_RAD, self._around.people.sight_m)
+            self.hear_camera(PeopleReading('', people, floor), stamp_s, sent_s)
+            return
         if source == NEIGHBOURS:
             self.neighbours_at = now
         watch.hear(content or seen, now, stamp_s, self._odometry.clocks(now), sent_s)
         if is_relative:
             seen = tuple(self.from_base(one, watch.age_s) for one in seen)
-        if is_relative and source == CAMERA:
-            robot = self._odometry.pose_before(watch.age_s)
-            seen = self._memory.update(seen, robot, now - watch.age_s)
         self._bodies[source] = seen
+        if source == PEOPLE and self._around.people.view_deg < 360.0:
+            self._remember(seen, watch.age_s)
+
+    def _remember(self, seen: Sequence[Pose2D], age_s: float) -> None:
+        """Follow the people of a driver that does not see all round."""
+        stated, driver = self._around.people, self._driver or LimitedSource()
+        if not self._odometry.was_heard or not (seen or self._driver):
+            return
+        robot = self._odometry.pose_before(age_s)
+        origin, turn = complex(robot.x, robot.y), cmath.rect(1.0, -robot.yaw)
+        people = tuple(SeenPerson((complex(at.x, at.y) - origin) * turn) for at in seen)
+        floor = sector(math.radians(stated.view_deg) / 2, stated.sight_m)
+        reading = PeopleReading(PEOPLE, people, floor)
+        driver.hear(reading, robot, self._setup.time() - age_s, self._around)
+        self._driver = driver if driver.poses() else None
+
+    def hear_camera(self, reading: PeopleReading, stamp_s: float, sent_s: float = 0.0) -> None:
+        """Take the result of one picture. It counts as silence before the first odometry, with a
+        place that is not finite, and from a ladder that is not expected."""
+        name, now, odometry = _camera_name(reading.source), self._setup.time(), self._odometry
+        places = [x.at + (x.farthest or 0j) for x in reading.people]
+        is_finite = cmath.isfinite(sum((*places, *reading.floor, reading.eye)))
+        if not (name in self._cameras and odometry.was_heard and is_finite):
+            return
+        camera, watch = self._cameras[name], self.watches[name]
+        if not watch.hear(reading, now, stamp_s, odometry.clocks(now), sent_s):
+            return
+        robot = odometry.pose_before(watch.age_s)
+        if reading.is_delay_unknown:
+            walked_m = separation(robot, odometry.pose_before(watch.age_s + watch.max_age_s))
+            nearer = tuple(_nearer(one, walked_m) for one in reading.people)
+            reading = dataclasses.replace(reading, people=nearer)
+        others = self._bodies.get(NEIGHBOURS, ())
+        camera.hear(reading, robot, now - watch.age_s, self._around, others)
+        self._bodies[name] = camera.poses()
 
     def hear_invalid(self, source: str, usable: Sequence[Pose2D], is_relative: bool) -> None:
         """Take a reading with a body that cannot be placed, which counts as silence. For people,
@@ -164,20 +247,23 @@ class Detections:
         return Shift(complex(robot.x, robot.y), robot.yaw).apply(seen)
 
     def failed(self, grace_s: float = 0.0) -> list[str]:
-        """Return the detectors that have been silent or late for longer than this."""
+        """Return the detectors that have been silent, late or blind for longer than this."""
         now, limit_s = self._setup.time(), self._limit_s
         failed = [name for name, x in self.watches.items() if x.failed_s(now, limit_s) > grace_s]
+        for name, camera in self._cameras.items():
+            if now - camera.blind_since >= grace_s and name not in failed:
+                failed.append(name)
         return [*failed, PEOPLE] if self._lacks_people else failed
 
     @property
     def _lacks_people(self) -> bool:
         """It must keep a separation, and knows of no source of people."""
-        return self._needs_people and not any(
-            self.watches[name].is_expected for name in SOURCES_OF_PEOPLE
-        )
+        return self._needs_people and not (self.watches[PEOPLE].is_expected or self._cameras)
 
     def handicap(self) -> Handicap:
-        """The speed limit for detections that are old."""
+        """The speed limit for detections that are old, or of an unknown age."""
+        if doubt := next(self._unknown_delays(), ''):
+            return Handicap(SLOWEST, reason=doubt)
         now, limit_s = self._setup.time(), self._limit_s
         factor, name = min((x.speed_factor(now, limit_s), n) for n, x in self.watches.items())
         return Handicap(factor, reason=self._problem_of(name) if factor < 1.0 else '')
@@ -189,7 +275,7 @@ class Detections:
     def neighbours(self, failed: Collection[str]) -> tuple[Pose2D, ...]:
         """Everybody whom the working sources report, including all of `people`."""
         others = () if NEIGHBOURS in failed else self._bodies.get(NEIGHBOURS, ())
-        people = [self._bodies[name] for name in self._sources_of_people(failed)]
+        people = [self._people_of(name) for name in self._sources_of_people(failed)]
         if not people:
             return others
         return _without_doubles((*people, others) if self._tells_people else (others, *people))
@@ -200,39 +286,88 @@ class Detections:
             return None
         now, limit_s = self._setup.time(), self._limit_s
         return SensedPeople(
-            _without_doubles(self._bodies[name] for name in sources),
+            _without_doubles(map(self._people_of, sources)),
             max(self.watches[name].reading_age_s(now, limit_s) for name in sources),
         )
 
     def _sources_of_people(self, failed: Collection[str]) -> list[str]:
-        return [x for x in SOURCES_OF_PEOPLE if x in self._bodies and x not in failed]
+        return [x for x in (PEOPLE, *self._cameras) if x in self._bodies and x not in failed]
+
+    def _people_of(self, name: str) -> tuple[Pose2D, ...]:
+        if name == PEOPLE and self._driver is not None:
+            return self._bodies[name] + self._driver.poses(with_seen=False)
+        return self._bodies[name]
+
+    def remembered(self) -> tuple[Remembered, ...]:
+        """Those of the people whom their source no longer sees."""
+        if self._driver is None and not self._cameras:
+            return ()
+        now, sources = self._setup.time(), {PEOPLE: self._driver, **self._cameras}
+        return tuple(
+            one
+            for name, source in sources.items()
+            if source is not None
+            for one in source.remembered(now, self.watches[name].max_age_s)
+        )
+
+    def seen_floor(self) -> SeenFloor | None:
+        """None unless cameras are the robot's only sense of people."""
+        if not self._cameras or self.watches[PEOPLE].is_expected:
+            return None
+        is_binding = WALKS_WHERE_SEEN.applies_in(self._setup.edition())
+        if not (is_binding or self._tells_people) and NEIGHBOURS in self._bodies:
+            return None  # In such a team, the driver of `neighbours` reports people too.
+        now, cameras = self._setup.time(), self._cameras.values()
+        views = sorted((x for one in cameras for x in one.views(now)), key=lambda x: -x.taken_at)
+        newest = tuple(one.newest for one in cameras if one.newest is not None)
+        width_rad = max(one.width_rad for one in cameras)
+        return SeenFloor(tuple(views), newest, self._ahead, width_rad, is_binding)
+
+    @property
+    def _ahead(self) -> Ahead:
+        return max((one.ahead for one in self._cameras.values()), default=Ahead.SHOWN)
 
     @property
     def problem(self) -> str:
         """Why the robot cannot rely on its detectors; empty if it can."""
         failed = self.failed(GRACE_S)
-        if CAMERA in failed and CAMERA not in self.failed(CAMERA_GRACE_S):
-            failed.remove(CAMERA)
+        if self._cameras:
+            for_long = self.failed(CAMERA_GRACE_S)
+            failed = [name for name in failed if name in for_long or name not in self._cameras]
+            is_for_long = self._setup.time() - self._held_up_since > CAMERA_GRACE_S
+            if is_for_long and self._ahead is Ahead.AVERTED and not failed:
+                return NO_FLOOR_AHEAD
         return '; '.join(map(self._problem_of, failed))
 
     @property
     def outage(self) -> str:
         """The same for an alert, which also tells of a camera ladder that is still waited for."""
-        return '; '.join(map(self._problem_of, self.failed(GRACE_S)))
+        failures = '; '.join(map(self._problem_of, self.failed(GRACE_S)))
+        is_held_up = self._setup.time() - self._held_up_since > GRACE_S
+        return failures or (NO_FLOOR_AHEAD if is_held_up else '')
 
     def doubts(self) -> Iterator[str]:
         """Describe the detectors whose delays cannot be told from their stamps."""
-        ages = {name: one.age for name, one in self.watches.items() if name != CAMERA}
+        ages = {name: one.age for name, one in self.watches.items() if not one.max_age_s}
         limit_s = self._limit_s
+        yield from self._unknown_delays()
         for name, age in (*ages.items(), (SIGHTINGS, self._sight_age)):
             if age.problem:
                 yield f'{self._setup.topic_of(name)} {age.problem}'
             elif name in ages and limit_s < age.least_s < math.inf:
                 yield f'{self._setup.topic_of(name)} is always late, or {OTHER_CLOCK}'
 
+    def _unknown_delays(self) -> Iterator[str]:
+        for camera in self._cameras.values():
+            if camera.reading.is_delay_unknown:
+                yield f'the pictures of {camera.reading.source} are of an unknown age'
+
     def _problem_of(self, name: str) -> str:
-        if name == CAMERA:
-            return 'its camera ladder gives no fresh results: check the camera and the computer'
+        if (camera := self._cameras.get(name)) is not None:
+            ladder = f'its camera ladder{name.removeprefix(CAMERA)}'
+            if self.watches[name].failed_s(self._setup.time(), 0.0) <= 0.0:
+                return f'{ladder} is blind: {camera.reading.blindness}'
+            return f'{ladder} gives no fresh results: check the camera and the computer'
         topic = self._setup.topic_of(name)
         if name == PEOPLE and self._lacks_people:
             return (
@@ -245,6 +380,19 @@ class Detections:
             f'the data on {topic} is too old: have its detector take only the newest picture, '
             'synchronise its clock, or raise sensing_timeout_s'
         )
+
+
+def _camera_name(source: str) -> str:
+    """A ladder may have the name of a topic, so the name of its watch begins with `CAMERA`."""
+    return f'{CAMERA} {source}' if source else CAMERA
+
+
+def _nearer(person: SeenPerson, metres: float) -> SeenPerson:
+    """Return a bound for somebody towards whom the robot may have walked since the picture."""
+    if not (metres and person.at):
+        return person
+    share = max(1.0 - metres / abs(person.at), 0.1)
+    return SeenPerson(share * person.at, person.farthest or person.at)
 
 
 def _without_doubles(groups: Iterable[tuple[Pose2D, ...]]) -> tuple[Pose2D, ...]:

@@ -67,12 +67,12 @@ class DetectorWatch:
         stamp_s: float | None = None,
         clocks: Sequence[float] = (),
         sent_s: float = 0.0,
-    ) -> None:
-        """Note a valid message. A reading is false if nothing is detected. `clocks` and `sent_s`
-        are as for `StampAge`."""
+    ) -> bool:
+        """Note a valid message, and return whether it is new. A reading is false if nothing is
+        detected. `clocks` and `sent_s` are as for `StampAge`."""
         if stamp_s is not None:
             if self._stamps.repeats(stamp_s, reading):
-                return
+                return False
             age_s = self.age.age_s(stamp_s, now, *clocks, sent_s=sent_s)
             if age_s > self.age_s:
                 self._grows_since, self._growths = min(self._grows_since, now), self._growths + 1
@@ -82,6 +82,11 @@ class DetectorWatch:
         since = now if now - self._heard_at > PERIOD_S else min(self._empty_since, now)
         self._heard_at, self._empty_since = now, math.inf if reading else since
         self.is_expected |= self.is_required or now - self._empty_since >= REPEATS_S
+        return True
+
+    def has_paused(self, now: float) -> bool:
+        """Whether it has been silent for longer than a periodic driver is."""
+        return now - self._heard_at > PERIOD_S
 
     @property
     def was_heard(self) -> bool:

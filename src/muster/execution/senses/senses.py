@@ -18,7 +18,7 @@ from muster.execution.senses.locator import Locator
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.posture import Posture
 from muster.execution.senses.ranges import RangeInputs
-from muster.execution.skills import TOP_SPEED, BodyView, Twist2D
+from muster.execution.skills import CAMERA, TOP_SPEED, BodyView, Twist2D
 
 NEIGHBOURS_S = 2.0
 """[s] for which a reading of `neighbours` shows that the robot senses others."""
@@ -67,6 +67,8 @@ class Senses:
         """Why no driver hears the robot's commands."""
         self.obstacles: tuple[Pose2D, ...] = ()
         """Those that its skills have met recently."""
+        self.waits_for_person: complex | None = None
+        """Where a remembered person holds the body up, at a place that no look has shown."""
         self.picture = b''
         """The camera's newest JPEG, while a skill asks for one."""
         self.policies: Mapping[str, PolicyLink] = {}
@@ -145,6 +147,12 @@ class Senses:
             self.locator.change_level(level)
         self.odometry.change_level(level)
 
+    def forget(self) -> None:
+        """An operator has located the robot, or has looked: drop what it only remembers."""
+        self.detections.forget()
+        if self.ranges is not None:
+            self.ranges.forget()
+
     def note(self, source: str, handicap: Handicap) -> None:
         """Take what a source says keeps the body below its best. It has to repeat that."""
         now = self.setup.work_time()
@@ -191,11 +199,13 @@ class Senses:
             pose_sigma_m=odometry.sigma_m,
             pose_time_s=odometry.measured_s,
             fault=fault,
-            silent_input=', '.join(silent),
+            silent_input=_listed(silent) if silent else '',
             is_localising=self.is_localising,
             policies=self.policies,
             picture=self.picture,
             people=seen.people(silent),
+            remembered=seen.remembered(),
+            seen_floor=seen.seen_floor(),
         )
 
     def report(self, flaw: str) -> RobotReport:
@@ -248,3 +258,8 @@ class Senses:
         awaited = [name for name, at in self._allowed_at.items() if now - at <= CAMERA_GRACE_S]
         handicap = self.handicaps.together(now, without=awaited)
         return '' if handicap.speed_factor else handicap.reason or 'it must stand'
+
+
+def _listed(inputs: Collection[str]) -> str:
+    """Skills know all cameras by one name."""
+    return ', '.join(dict.fromkeys(CAMERA if x.startswith(CAMERA) else x for x in inputs))

@@ -61,8 +61,10 @@ class DetectorTopics(Detections):
         if names.PEOPLE in inputs:
             self._listen_for_people()
 
-    def expect_camera(self, max_age_s: float, has_neighbours: bool, has_sightings: bool) -> None:
-        super().expect_camera(max_age_s, has_neighbours, has_sightings)
+    def expect_camera(
+        self, max_age_s: float, has_neighbours: bool, has_sightings: bool, source: str = ''
+    ) -> None:
+        super().expect_camera(max_age_s, has_neighbours, has_sightings, source)
         if has_sightings and self._sightings is None:
             node = self._node
             self._sightings = node.create_publisher(SensedObjects, names.SIGHTINGS, qos.SENSORS)
@@ -90,7 +92,7 @@ class DetectorTopics(Detections):
 
     def _on_bodies(self, topic: str, message: PoseArray, sent_s: float) -> None:
         frame, given = frame_name(message.header.frame_id), message.poses
-        has_camera = topic == names.NEIGHBOURS and self.watches[CAMERA].is_expected
+        has_camera = topic == names.NEIGHBOURS and self.has_camera
         source = CAMERA if has_camera and frame == FLOOR_FRAME else topic
         is_of_body = bool(frame) and frame in (FLOOR_FRAME, self.base_frame)
         is_relative = is_of_body and self._odometry.was_heard

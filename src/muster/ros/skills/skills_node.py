@@ -168,7 +168,7 @@ class SkillsNode(PollingNode):
             fuse.guard,
             text(self, parameters.CAMERA_TOPIC),
         )
-        self._operations.on_located = self._sensors.forget
+        self._operations.on_located = self._body.forget
         devices = texts(self, parameters.HARDWARE_IDS)
         self._health = HealthWatch(
             self, robot, faults, self._body, event_log, fuse, devices, roster

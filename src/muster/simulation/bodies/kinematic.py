@@ -148,6 +148,7 @@ class KinematicBody(ExecutorBody):
         if self.executor is not None:
             self._senses.trust_pose()
             self.executor.pose_check.accept()
+            self._senses.detections.forget()
         pose = self._sensed_pose()
         fix = self._saved_fix if self.executor is None else self._senses.locator.fix
         return pose if fix is None else fix.apply(pose)
