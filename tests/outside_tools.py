@@ -20,7 +20,6 @@ OPTIONAL = (
     'rmf_api_msgs',
     'rmf_door_msgs',
     'rmf_lift_msgs',
-    'tf2_msgs',
     'vision_msgs',
     # A model hub, which not every network reaches.
     'cannot be downloaded from',

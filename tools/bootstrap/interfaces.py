@@ -3,7 +3,8 @@
 
 """The project's own messages, built by colcon and copied into the environment.
 
-There they need no overlay: activating the environment is enough to import them.
+There they need no overlay: activating the environment is enough to import them. The wheels of ROS
+lack `tf2_msgs`, so its one message is built too, unless a wheel has brought it.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from bootstrap.command import Runner
 from bootstrap.stage import Stage
 
 SOURCES = 'ros2_ws/src/muster_msgs'
+TRANSFORMS = 'tools/bootstrap/ros_packages/tf2_msgs'
 CMAKE_OPTIONS = (
     '-DBUILD_TESTING=OFF',
     '-Wno-dev',
@@ -43,10 +45,12 @@ def build(clone: Clone, runner: Runner) -> dict[str, bytes]:
     folder = clone.state / 'build'
     staging = folder / 'install'
     shutil.rmtree(folder, ignore_errors=True)
+    has_transforms = cache.installed_versions(clone, 'ros*_tf2_msgs')
+    sources = [SOURCES] if has_transforms else [SOURCES, TRANSFORMS]
     runner.run(
         [
             *(clone.program('colcon'), '--log-base', clone.state / 'colcon', 'build'),
-            *('--base-paths', clone.root / SOURCES, '--build-base', folder),
+            *('--base-paths', *(clone.root / one for one in sources), '--build-base', folder),
             *('--install-base', staging, '--merge-install'),
             *('--event-handlers', 'console_direct+', 'console_cohesion-'),
             *('--cmake-args', f'-DPython3_EXECUTABLE={clone.program("python")}', *CMAKE_OPTIONS),
@@ -68,7 +72,7 @@ def replaced(files: dict[str, bytes], old: bytes, new: bytes) -> dict[str, bytes
 
 
 def inputs(clone: Clone) -> str:
-    return clone.digest(SOURCES)
+    return clone.digest(SOURCES, TRANSFORMS)
 
 
 def is_intact(clone: Clone) -> bool:
@@ -77,7 +81,7 @@ def is_intact(clone: Clone) -> bool:
 
 STAGE = Stage(
     name='interfaces',
-    doing='Building muster_msgs',
+    doing='Building muster_msgs and tf2_msgs',
     act=install,
     inputs=inputs,
     after=('exports',),

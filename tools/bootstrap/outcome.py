@@ -12,6 +12,7 @@ from bootstrap.stage import Stage
 MODULES = (
     'rclpy',
     'muster_msgs.msg',
+    'tf2_msgs.msg',
     'pybullet',
     'onnxruntime',
     'scipy.optimize',
