@@ -9,8 +9,8 @@ then the export's own description, then what is usual for the decoder.
   The size is 640x480 if it takes any.
 - A Hugging Face or timm classifier gets `classes`. timm states the preprocessing in `config.json`.
 - A feature extractor, such as DINOv2, gets no decoder.
-- An Ultralytics `.onnx` file gets `yolo` with a letterbox, or `classes`. Its labels and its size
-  come from its metadata.
+- An Ultralytics `.onnx` file gets `yolo` with a letterbox, `ultralytics_rt_detr` or `classes`, by
+  its head. Another head is refused. Its labels and its size come from its metadata.
 - Any other file needs `--decoder`. It gets ImageNet's mean and deviation for `detr` and `classes`,
   and otherwise pixels from 0 to 1.
 
@@ -41,13 +41,18 @@ from muster.models.vision.settings import DecoderEntry, PreprocessEntry
 
 USUAL_SIZE = '640x480'
 NO_DECODER = 'none'
-MIN_SCORES = {'detr': 0.7, 'yolo': 0.25, 'classes': 0.1}
+MIN_SCORES = {'detr': 0.7, 'yolo': 0.25, 'ultralytics_rt_detr': 0.25, 'classes': 0.1}
 USUAL_PREPROCESS: Mapping[str | None, Mapping[str, Any]] = {
     'yolo': {'resize': 'letterbox'},
     'detr': {'resize': 'keep_aspect', **IMAGENET},
     'classes': {'size': '224x224', 'resize': 'crop', 'crop_share': 0.875, **IMAGENET},
 }
 YOLO_TASKS = {'detect': 'yolo', 'classify': 'classes'}
+YOLO_HEADS = {
+    **dict.fromkeys(('Detect', 'v10Detect', 'WorldDetect', 'YOLOEDetect'), 'yolo'),
+    'RTDETRDecoder': 'ultralytics_rt_detr',
+    'Classify': 'classes',
+}
 
 
 def find_model(path: Path) -> Path:
@@ -134,7 +139,16 @@ def _described(options: BuildOptions) -> tuple[str | None, tuple[str, ...], dict
                 f'{options.model} is a YOLO model for the task {task}, which has no shipped '
                 'decoder; give your own as --decoder FILE.py:FUNCTION'
             )
-        return chosen(YOLO_TASKS.get(task)), *_from_yolo(options.model, metadata, task)
+        head = metadata.get('head') or _unnamed_head(model, metadata)
+        if head and head not in YOLO_HEADS and not options.decoder:
+            raise ConfigurationError(
+                f'{options.model} has the head {head}, but muster can read only '
+                f'{", ".join(YOLO_HEADS)}; give a decoder as --decoder FILE.py:FUNCTION'
+            )
+        decoder = chosen(YOLO_HEADS.get(head) or YOLO_TASKS.get(task))
+        resize = 'crop' if task == 'classify' else 'letterbox'
+        resize = 'stretch' if decoder == 'ultralytics_rt_detr' else resize
+        return decoder, *_from_yolo(options.model, metadata, resize)
     if (folder / CONFIG).exists():
         config = read_config(folder)
         outputs = {
@@ -151,11 +165,18 @@ def _described(options: BuildOptions) -> tuple[str | None, tuple[str, ...], dict
     return chosen(None), (), dict(USUAL_PREPROCESS.get(options.decoder, {}))
 
 
+def _unnamed_head(model: Any, metadata: Mapping[str, str]) -> str:
+    """Older exports name no head. RT-DETR shows in their description, or in its layers' names."""
+    is_described = 'rtdetr' in metadata.get('description', '').lower().replace('-', '')
+    has_layers = any('dec_bbox_head' in one.name for one in model.graph.node)
+    return 'RTDETRDecoder' if is_described or has_layers else ''
+
+
 def _from_yolo(
-    model: Path, metadata: Mapping[str, str], task: str
+    model: Path, metadata: Mapping[str, str], resize: str
 ) -> tuple[tuple[str, ...], dict[str, Any]]:
     """Ultralytics writes Python literals: `names` by number, and `imgsz` as height and width."""
-    preprocess = {'resize': 'crop' if task == 'classify' else 'letterbox'}
+    preprocess = {'resize': resize}
     try:
         names = ast.literal_eval(metadata['names'])
         labels = tuple(str(names[number]) for number in range(len(names)))

@@ -14,6 +14,10 @@ The built-in decoders read:
 - `rt_detr`: The same of RT-DETR and Deformable DETR, which have no class for "nothing".
 - `yolo`: YOLOv5, YOLOv8 and later, with or without non-maximum suppression in the model. It
   suppresses as Ultralytics does: above an intersection over union of 0.7, or 0.45 for YOLOv5.
+- `ultralytics_rt_detr`: RT-DETR as Ultralytics exports it. Each row has a centre and a size as
+  shares of the input, and then a score and a class, or one score for each class.
+
+They refuse boxes in another unit or order than their own, which would misplace everybody.
 """
 
 from __future__ import annotations
@@ -33,6 +37,8 @@ Array = NDArray[Any]
 MOST_CLASSES = 5
 """Of a classifier's result."""
 MOST_BOXES = 300
+LARGEST_SHARE = 2.0
+"""Of the input, that a box may reach. No box in pixels stays within it."""
 OVERLAP, V5_OVERLAP = 0.7, 0.45
 """Intersection over union above which YOLO's weaker box of a class is suppressed. These are the
 defaults of Ultralytics' own predictions."""
@@ -91,7 +97,7 @@ def yolo(output: ModelOutput) -> Array:
     if table.shape[0] == 4 + count and table.shape[1] != 6:
         rows, overlap = _rows(table[:4].T, table[4:].T), OVERLAP
     elif table.shape[1] == 6 and (count != 1 or len(table) <= MOST_BOXES):
-        return table
+        return _in_pixels(table, output)
     elif table.shape[1] == 5 + count:
         rows, overlap = _rows(table[:, :4], table[:, 4:5] * table[:, 5:]), V5_OVERLAP
     else:
@@ -99,10 +105,24 @@ def yolo(output: ModelOutput) -> Array:
             f'with {count} labels it needs [1, {4 + count}, boxes], [1, boxes, {5 + count}] or '
             '[1, boxes, 6]'
         )
-    return _suppressed(rows[rows[:, 4] >= output.min_score], overlap)
+    return _suppressed(_in_pixels(rows[rows[:, 4] >= output.min_score], output), overlap)
 
 
-DECODERS: Mapping[str, Decoder] = {one.__name__: one for one in (classes, detr, rt_detr, yolo)}
+def ultralytics_rt_detr(output: ModelOutput) -> Array:
+    """Read Ultralytics' RT-DETR. With two classes, whole numbers tell a class from a score."""
+    first, count = next(iter(output.tensors.values())).astype(np.float32), output.classes
+    table = first[0] if first.ndim == 3 else first
+    if table.ndim != 2 or table.shape[1] not in (6, 4 + count):
+        raise ValueError(f'with {count} labels it needs [1, boxes, 6] or [1, boxes, {4 + count}]')
+    rows = _rows(_from_shares(table[:, :4], output), table[:, 4:])
+    if table.shape[1] == 6 and (count != 2 or not (table[:, 5] % 1).any()):
+        rows[:, 4:] = table[:, 4:]
+    return rows
+
+
+DECODERS: Mapping[str, Decoder] = {
+    one.__name__: one for one in (classes, detr, rt_detr, yolo, ultralytics_rt_detr)
+}
 
 
 def find_decoder(name: str, folder: Path = Path()) -> Decoder:
@@ -119,7 +139,26 @@ def _queries(output: ModelOutput, scores: int) -> tuple[Array, Array]:
             f'with {output.classes} labels it needs logits [1, queries, {scores}] and pred_boxes '
             '[1, queries, 4]'
         )
-    return logits[0].astype(np.float32), boxes[0] * ((output.width, output.height) * 2)
+    return logits[0].astype(np.float32), _from_shares(boxes[0], output)
+
+
+def _from_shares(boxes: Array, output: ModelOutput) -> Array:
+    if boxes.size and np.median(boxes.max(axis=1)) > LARGEST_SHARE:
+        raise ValueError('its boxes are pixels, not shares of the input')
+    return np.asarray(boxes * ((output.width, output.height) * 2))
+
+
+def _in_pixels(rows: Array, output: ModelOutput) -> Array:
+    """Return the rows, unless the confident ones cannot be corners in pixels."""
+    boxes = rows[rows[:, 4] >= max(output.min_score, 1e-6), :4]
+    if boxes.any() and boxes.max() <= LARGEST_SHARE < min(output.width, output.height) / 4:
+        raise ValueError(
+            "its boxes are shares of the input, not pixels; Ultralytics' RT-DETR needs the "
+            'decoder ultralytics_rt_detr, and `resize: stretch`'
+        )
+    if (boxes[:, 2:] < boxes[:, :2] - 1.0).any():
+        raise ValueError('its boxes are not left, top, right and bottom')
+    return rows
 
 
 def _rows(boxes: Array, scores: Array) -> Array:
