@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import math
 import os
 import signal
 import subprocess
@@ -20,16 +19,19 @@ from pathlib import Path
 import numpy as np
 import psutil
 from diagnostic_msgs.msg import DiagnosticStatus
-from geometry_msgs.msg import PoseArray
+from muster_msgs.msg import PeopleReading
 from numpy.typing import NDArray
 from rclpy.node import Node
 from rclpy.qos import qos_profile_sensor_data
 from sensor_msgs.msg import CameraInfo, Image
 
 WIDTH, HEIGHT, FRAME_S = 640, 480, 0.2
-MOUNT = {'height': 1.0, 'pitch': math.pi / 2}
+MOUNT = {'height': 1.0}
+FOCAL, HORIZON = 1.0, 0.001
 INFO = CameraInfo(
-    width=WIDTH, height=HEIGHT, k=[float(x) for x in (WIDTH, 0, 0, 0, HEIGHT, -HEIGHT, 0, 0, 1)]
+    width=WIDTH,
+    height=HEIGHT,
+    k=[FOCAL * WIDTH, 0.0, WIDTH / 2, 0.0, FOCAL * HEIGHT, HORIZON * HEIGHT, 0.0, 0.0, 1.0],
 )
 """With this mount and calibration, a position tells where in the picture a person's feet are."""
 GREY = np.full((HEIGHT, WIDTH, 3), 128, np.uint8)
@@ -119,7 +121,7 @@ class Program(contextlib.AbstractContextManager['Program']):
 
 @dataclass(frozen=True)
 class Result:
-    """One message on `neighbours`. Times are [s] on the wall clock."""
+    """One message on `people_readings`. Times are [s] on the wall clock."""
 
     taken_at: float
     heard_at: float
@@ -141,7 +143,7 @@ class Camera:
         sensors = qos_profile_sensor_data
         self._images = node.create_publisher(Image, f'/{robot}/camera/image_raw', 1)
         self._infos = node.create_publisher(CameraInfo, f'/{robot}/camera/camera_info', sensors)
-        node.create_subscription(PoseArray, f'/{robot}/neighbours', self._hear, sensors)
+        node.create_subscription(PeopleReading, f'/{robot}/people_readings', self._hear, sensors)
         node.create_subscription(DiagnosticStatus, f'/{robot}/ladders', self._note, sensors)
         node.create_timer(FRAME_S, self._publish)
 
@@ -163,18 +165,19 @@ class Camera:
     def _send(self, shown: tuple[int, NDArray[np.uint8]]) -> None:
         image = Image(width=WIDTH, height=HEIGHT, step=3 * WIDTH, encoding='rgb8')
         image.data.frombytes(shown[1].tobytes())
+        image.data[0] = len(self._frames) % 256  # A real sensor never repeats a picture.
         image.header.stamp = self._node.get_clock().now().to_msg()
         self._frames.append((time.time(), shown[0]))
         self._infos.publish(INFO)
         self._images.publish(image)
 
-    def _hear(self, message: PoseArray) -> None:
-        stamp_s = message.header.stamp.sec + 1e-9 * message.header.stamp.nanosec
+    def _hear(self, message: PeopleReading) -> None:
+        stamp_s = message.stamp.sec + 1e-9 * message.stamp.nanosec
         taken_at, scene = min(self._frames, key=lambda frame: abs(frame[0] - stamp_s))
-        places = np.reshape([(-x.position.y, -x.position.x) for x in message.poses], (-1, 2))
-        # A person whose feet are cut off is reported at half the distance.
-        places[places[:, 1] < 1.001] *= 2
-        self.results.append(Result(taken_at, time.time(), scene, places - (0.0, 1.0)))
+        people = message.people
+        spots = [(x.farthest_x, x.farthest_y) if x.is_bound else (x.x, x.y) for x in people]
+        feet = [(0.5 - FOCAL * y / x, HORIZON + FOCAL * MOUNT['height'] / x) for x, y in spots]
+        self.results.append(Result(taken_at, time.time(), scene, np.reshape(feet, (-1, 2))))
 
     def _note(self, status: DiagnosticStatus) -> None:
         self.rungs += [one.value for one in status.values if one.key == 'delivered']

@@ -14,7 +14,9 @@ from tests.inputs.lone_robot import lone_robot
 from tiny_detector import write_picture_ladder
 
 from muster.core.health.stamp_age import StampAge
+from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.execution.skills import Twist2D
+from muster.ros.base.people_readings import copy_for_programs, reading_to_msg
 
 CLOCKS = {'own': 0.0, 'behind': 90.0, 'ahead': -3600.0}
 
@@ -187,8 +189,48 @@ def test_a_cameras_problem_becomes_an_alert(camera_robot):
     assert not robot.alerts['camera_failed']
 
 
-def test_two_cameras_cannot_overwrite_each_others_people(camera_robot, tmp_path):
-    robot, text = camera_robot, (tmp_path / 'people.yaml').read_text()
-    (tmp_path / 'rear.yaml').write_text(text.replace('ladder: people', 'ladder: rear'))
-    robot.inputs.expect_ladders(['people.yaml', 'rear.yaml'], tmp_path)
-    assert 'rear' in robot.inputs.flaw
+def reading(robot, ladder, *xs):
+    people = tuple(SeenPerson(complex(x)) for x in xs)
+    seen = PeopleReading(ladder, people, (0j, 5 - 3j, 5 + 3j))
+    return reading_to_msg(seen, robot.stamped(PoseArray()).header.stamp)
+
+
+def known(robot):
+    return sorted(one.x for one in robot.body.view(robot.now).neighbours)
+
+
+def test_two_cameras_cannot_overwrite_each_others_people(tmp_path):
+    write_picture_ladder(tmp_path, camera={'topic': 'image', 'neighbours': ['person']})
+    text = (tmp_path / 'people.yaml').read_text()
+    (tmp_path / 'chest.yaml').write_text(text.replace('ladder: people', 'ladder: chest'))
+    with lone_robot() as robot:
+        robot.inputs.expect_ladders(['people.yaml', 'chest.yaml'], tmp_path)
+        robot.wish = Twist2D()
+        for _ in range(10):
+            robot.walked(0.1)
+            robot.say('people_readings', reading(robot, 'people', 3.0))
+            robot.say('people_readings', reading(robot, 'chest'))
+            robot.say('neighbours', nobody(robot, 0.0))
+        assert known(robot) == [3.0] and not robot.inputs.flaw
+
+
+def test_a_driver_in_the_frame_of_the_camera_is_not_taken_for_it(camera_robot):
+    robot = camera_robot
+    robot.wish = Twist2D()
+    robot.drivers['people_readings'] = lambda: reading(robot, 'people', 3.0)
+    robot.drivers['neighbours'] = lambda: robot.stamped(people(-2.0, 'base_footprint'))
+    robot.walked(2)
+    assert known(robot) == [-2.0, 3.0] and robot.body.view(robot.now).senses_others
+    del robot.drivers['people_readings']
+    robot.wish = Twist2D(0.5)
+    assert robot.stops(3.2) and 'camera' in robot.alerts['sensor_failed']
+
+
+def test_the_copy_of_a_reading_for_programs_is_not_taken_for_a_driver(camera_robot):
+    robot, seen = camera_robot, PeopleReading('people', (SeenPerson(-2 + 0j),))
+    robot.drivers['people_readings'] = lambda: reading(robot, 'people')
+    assert robot.walks()
+    stamp = robot.stamped(PoseArray()).header.stamp
+    robot.say('neighbours', copy_for_programs(seen, stamp, 'base_footprint'))
+    assert known(robot) == [] and not robot.body.view(robot.now).senses_others
+    assert robot.walked(4) > 1.9  # No driver is now expected to go on.

@@ -26,6 +26,8 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   msg/TalkStatus.msg
   msg/RobotStatus.msg
   msg/RobotSummary.msg
+  msg/SeenPerson.msg
+  msg/PeopleReading.msg
   msg/SensedObject.msg
   msg/SensedObjects.msg
   msg/SignedRequest.msg

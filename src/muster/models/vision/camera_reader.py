@@ -90,11 +90,10 @@ class CameraReader:
         size = size or _size(calibration)
         if depth is not None:
             self._check_depth(depth, size)
-        window, rows = (WHOLE, size[1]) if preprocess is None else given_part(size, preprocess)
-        range_m = min(RANGE_M, PERSON_M * lens.fy * min(rows, size[1]) / LEAST_PIXELS)
+        lens, range_m = _given(lens, size, preprocess)
         cause = '' if picture is None else self._blindness.check(picture, depth, to_base, odometry)
         dark = None if picture is None else self._blindness.dark
-        view = Viewpoint(_through(lens, window), to_base, depth, dark, self._sway(odometry))
+        view = Viewpoint(lens, to_base, depth, dark, self._sway(odometry))
         views = [view, *_other_frame(view, calibration)]
         found, things = _boxes(boxes), _boxes(others)
         people = tuple(
@@ -112,6 +111,15 @@ class CameraReader:
         floor = min(floors, key=_area)
         return PeopleReading(self.source, people, floor, view.eye, '', is_delay_unknown)
 
+    def view_of(
+        self, calibration: Calibration, to_base: Array, preprocess: PreprocessEntry | None = None
+    ) -> tuple[complex, ...]:
+        """Return the floor of a reading of an empty hall, while the robot walks."""
+        check_optical(to_base)
+        lens, range_m = _given(self.lens(calibration), _size(calibration), preprocess)
+        sway = self._camera.mount.sway if self._camera.mount else 0.0
+        return floor_in_view(Viewpoint(lens, to_base, sway=sway), self._camera.visible_m, range_m)
+
     def _sway(self, odometry: Pose2D | None) -> float:
         """A fixed mount is true only of a robot that stands. tf follows the gait."""
         before, self._odometry, mount = self._odometry, odometry, self._camera.mount
@@ -127,6 +135,15 @@ class CameraReader:
                 f'registered with pictures of {size[0]} x {size[1]}; name an aligned depth, or '
                 'publish its own camera_info beside it'
             )
+
+
+def _given(
+    lens: Lens, size: tuple[int, int], preprocess: PreprocessEntry | None
+) -> tuple[Lens, float]:
+    """The lens as far as the model sees through it, and the range of its detections."""
+    window, rows = (WHOLE, size[1]) if preprocess is None else given_part(size, preprocess)
+    range_m = min(RANGE_M, PERSON_M * lens.fy * min(rows, size[1]) / LEAST_PIXELS)
+    return _through(lens, window), range_m
 
 
 @lru_cache(maxsize=32)

@@ -13,6 +13,7 @@ from muster.runtime.files.yaml_file import Strict
 
 SIZE = r'^[1-9][0-9]{0,3}x[1-9][0-9]{0,3}$'
 VISIBLE_M = 0.4
+_Angle = Annotated[float, Field(ge=5, le=170)]
 _Positive = Annotated[float, Field(gt=0)]
 
 
@@ -51,8 +52,8 @@ class DecoderEntry(Strict):
     """How the outputs of a model become detections."""
 
     name: str = Field(min_length=1)
-    """`classes`, `detr`, `rt_detr`, `yolo`, or [your own](docs/reference/cameras.md#decoders) as
-    `FILE.py:FUNCTION` or `MODULE:FUNCTION`."""
+    """`classes`, `detr`, `rt_detr`, `yolo`, `ultralytics_rt_detr`, or
+    [your own](docs/reference/cameras.md#decoders) as `FILE.py:FUNCTION` or `MODULE:FUNCTION`."""
     labels: tuple[str, ...] = Field(min_length=1)
     """The name of each class, by its number."""
     min_score: float = Field(default=0.5, ge=0, le=1)
@@ -96,6 +97,9 @@ class CameraSource(Strict):
     beside it. Without it, things are taken to stand on the floor."""
     mount: MountEntry | None = None
     """Without it, tf leads from the picture's optical frame to `base_frame`."""
+    fov_deg: tuple[_Angle, _Angle] | None = None
+    """The picture's field of view, across and down. `muster check` draws the view with it; the
+    robot reads `CameraInfo`."""
     base_frame: str = 'base_footprint'
     """The frame on the floor beneath the robot."""
     neighbours: tuple[str, ...] = ()
@@ -118,5 +122,14 @@ class CameraSource(Strict):
     @property
     def info_topic(self) -> str:
         """`info`, or the name that image_transport derives."""
-        folder, _, _ = self.topic.removesuffix('/compressed').rpartition('/')
-        return self.info or (f'{folder}/camera_info' if folder else 'camera_info')
+        return self.info or _info_beside(self.topic)
+
+    @property
+    def depth_info_topic(self) -> str:
+        """Where the depth may have a calibration of its own; empty without a depth."""
+        return self.depth and _info_beside(self.depth)
+
+
+def _info_beside(topic: str) -> str:
+    folder, _, _ = topic.removesuffix('/compressed').rpartition('/')
+    return f'{folder}/camera_info' if folder else 'camera_info'

@@ -21,13 +21,23 @@ def seconds(stamp: Time) -> float:
 def with_send_time(callback: Callable[[Any, float], None]) -> Callable[..., None]:
     """Make a subscription's callback that also gets the time [s] at which a message was sent.
 
-    That is 0 on Humble. Later releases tell it only to a callback that requires two arguments.
+    That is 0 on Humble.
+    """
+    return with_sender(lambda message, sent_s, _: callback(message, sent_s))
+
+
+def with_sender(callback: Callable[[Any, float, str], None]) -> Callable[..., None]:
+    """The same with the identity of the publisher too, which is empty before Kilted.
+
+    rclpy tells both only to a callback that requires two arguments.
     """
 
     def hear(message: Any, info: Mapping[str, Any] | None = None) -> None:
         if isinstance(message, tuple):  # The events executor passes both as one argument.
             message, info = message
-        callback(message, 1e-9 * info['source_timestamp'] if info else 0.0)
+        gid = info.get('publisher_gid') if info else None
+        sender = bytes(gid['data']).hex() if gid else ''
+        callback(message, 1e-9 * info['source_timestamp'] if info else 0.0, sender)
 
     hear.__signature__ = inspect.signature(lambda message, info: None)  # type: ignore[attr-defined]
     return hear

@@ -8,6 +8,8 @@ A call is abandoned at its deadline, which leaves the processor to the next rung
 
 A robot serves the picture itself if the teammate refuses it at once, as it does while its second
 copy of the model loads.
+
+A result waits for tf to reach the time of its picture, but no longer than a second.
 """
 
 from __future__ import annotations
@@ -15,6 +17,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 from functools import partial
+from pathlib import Path
 
 from muster_msgs.srv import InferTensors
 from rclpy.node import Node
@@ -23,16 +26,23 @@ from muster.core.types import ConfigurationError, RobotId
 from muster.models.selection.delivery import Delivered, Limit, camera_limit
 from muster.models.selection.signature import BAD_INPUT, InputError
 from muster.models.selection.verdict import Values, is_sound
+from muster.models.serving.ladder_file import RungEntry
 from muster.models.serving.worker_pool import Result
+from muster.models.vision.picture_age import UNKNOWN_DELAY_FACTOR
 from muster.models.vision.pictures import compressed, from_depth
 from muster.ros.base.stamps import node_time
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import WakeTimer
+from muster.ros.inference.camera_geometry import CameraGeometry
 from muster.ros.inference.camera_input import CameraInput, Frame
 from muster.ros.inference.camera_output import CameraOutput
 from muster.ros.inference.model_desk import ModelDesk
 from muster.ros.inference.model_exchange import ModelExchange
 from muster.ros.inference.tensors import from_named, to_named
+from muster.ros.skills.transform_tree import LATE_S, PendingTransformError
+
+RETRY_S = 0.02
+"""[s] between two looks for a transform that is under way."""
 
 
 class CameraFeed:
@@ -61,6 +71,12 @@ class CameraFeed:
         """A roll-out changes neither, since the skills node knows only the robot's own file."""
         self._input = CameraInput(node, file.camera, self.time, self._next)
         self._output = CameraOutput(node, file.ladder, file.camera, self.time)
+        self._geometry = None
+        if file.camera.needs_positions:
+            self._geometry = CameraGeometry(node, file.ladder, file.camera, self.time)
+        self._blindness, self._is_delay_unknown, self._delay_s = '', False, 0.0
+        self._retry: Callable[[], None] = lambda: None
+        self._waiting = WakeTimer(node, lambda: self._retry())
         self._topic_problem, self._frame_problem = self._input.connect(), ''
         self._is_busy = self._is_closed = False
         self._began_at, self._next_at, self._taken_at = -math.inf, -math.inf, self.time()
@@ -69,9 +85,15 @@ class CameraFeed:
     @property
     def problem(self) -> str:
         """What a person has to mend; empty for nothing."""
-        if problem := self._topic_problem or self._frame_problem:
+        if problem := self._topic_problem or self._frame_problem or self._blindness:
             return problem
         topics = self._input.topics
+        if self._delay_s > self._max_age_s and self.is_working:
+            return (
+                f'the pictures on {topics["picture"]} come {self._delay_s:.2g} s late, but '
+                f"max_age_s is {self._max_age_s:g}; turn off the stream's buffering, or "
+                "synchronise the driver's clock"
+            )
         if self.time() - self._taken_at > self._max_age_s:
             wanted = ' with the same stamp on '.join(
                 topics[x] for x in ('picture', 'depth') if x in topics
@@ -95,6 +117,10 @@ class CameraFeed:
         safe_factor = self._desk.respondent.file.safe_speed_factor
         limit, holds_s = camera_limit(self.last, self.time(), self._max_age_s, safe_factor)
         self._ageing.set(holds_s if math.isfinite(holds_s) else None)
+        if self._blindness:
+            return Limit(0.0, f'is blind: {self._blindness}')
+        if self._is_delay_unknown and limit.speed_factor > UNKNOWN_DELAY_FACTOR:
+            return Limit(UNKNOWN_DELAY_FACTOR, 'has pictures of an unknown age')
         return limit
 
     def look_after(self) -> None:
@@ -103,10 +129,12 @@ class CameraFeed:
 
     def close(self) -> None:
         self._is_closed = True
-        for one in (self._due, self._ageing):
+        for one in (self._due, self._ageing, self._waiting):
             one.destroy()
         self._input.close()
         self._output.close()
+        if self._geometry is not None:
+            self._geometry.close()
 
     def _next(self) -> None:
         now = steady_now()
@@ -120,6 +148,7 @@ class CameraFeed:
             if (frame := self._input.take()) is None:
                 return
             self._is_busy, self._began_at, self._taken_at = True, now, frame.taken_at
+            self._delay_s = self.time() - frame.taken_at
             inputs: tuple[Values, ...] = (frame.picture,)
             if frame.depth is not None and len(respondent.signature.inputs) > 1:
                 inputs += (from_depth(frame.depth),)
@@ -178,18 +207,39 @@ class CameraFeed:
     def _deliver(self, frame: Frame, rows: Values, rung: str, robot: str, factor: float) -> None:
         if self._is_closed:
             return
-        file, problem = self._desk.respondent.file, ''
+        file = self._desk.respondent.file
         entry = next((one for one in file.rungs if one.name == rung), None)
+        factor = min(factor, file.speed_factor_of(entry) if entry else file.safe_speed_factor)
         self._output.publish_boxes(frame, rows, file)
+        delivered = Delivered(rung, robot, factor, frame.taken_at)
+        self._place(frame, rows, entry, delivered, self.time() + LATE_S)
+
+    def _place(
+        self, frame: Frame, rows: Values, rung: RungEntry | None, result: Delivered, until: float
+    ) -> None:
+        """Publish the positions of a result. It waits for tf `until` that time."""
+        self._waiting.set(None)
+        file, problem = self._desk.respondent.file, ''
+        pipeline = rung and file.pipeline_of(rung, Path())
         try:
             # An empty list from a blind rung would say that nobody is there.
-            if entry is not None and self._camera.needs_positions and not file.is_blind(entry):
-                self._output.publish_positions(frame, rows, file, self._input.lens())
-            factor = min(factor, file.speed_factor_of(entry) if entry else file.safe_speed_factor)
-            self.last = Delivered(rung, robot, factor, frame.taken_at)
-        except ConfigurationError as error:
+            if self._geometry and rung and pipeline and file.decoder and not file.is_blind(rung):
+                labels = file.decoder.labels
+                reading, things = self._geometry.read(frame, rows, labels, pipeline.preprocess)
+                self._output.publish_positions(frame, reading, things)
+                if self._camera.neighbours:
+                    self._blindness = reading.blindness
+                    self._is_delay_unknown = reading.is_delay_unknown
+            self.last = result
+        except PendingTransformError as error:
+            if self.time() < until:
+                self._retry = partial(self._place, frame, rows, rung, result, until)
+                self._waiting.set(RETRY_S)
+                return
             problem = str(error)
-        self._finish(problem, entry.every if entry else 1)
+        except (ConfigurationError, InputError) as error:
+            problem = self._unusable(error)
+        self._finish(problem, rung.every if rung else 1)
 
     def _unusable(self, why: object) -> str:
         topic = self._input.topics['picture']

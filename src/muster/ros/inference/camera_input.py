@@ -8,7 +8,6 @@ Messages stay serialized until they are used, since a camera is much faster than
 
 from __future__ import annotations
 
-import math
 import struct
 from collections import deque
 from collections.abc import Callable
@@ -25,24 +24,24 @@ from rclpy.subscription import Subscription
 from sensor_msgs.msg import CameraInfo, CompressedImage, Image
 from std_msgs.msg import Header
 
-from muster.core.health.stamp_age import StampAge
-from muster.core.types import ConfigurationError
+from muster.models.vision.lens import Calibration
+from muster.models.vision.picture_age import BUFFER_S, PictureAge
 from muster.models.vision.pictures import Bytes, from_rgb
-from muster.models.vision.positions import Lens
 from muster.models.vision.settings import CameraSource
 from muster.ros.base.images import decode, decode_depth
-from muster.ros.base.stamps import node_time
+from muster.ros.base.stamps import node_time, with_send_time
 
 PAIRED_S = 0.1
 """[s] by which the stamps of a picture and its depth may differ."""
-DRIVER_S = 1.0
-"""[s] No driver takes so long, so stamps that have always been older are of another clock."""
 KEPT_PICTURES = 8
-"""Among which the partner of a late depth picture is looked for."""
+"""Of each kind, among which a picture and its depth are looked for."""
+KEPT_CALIBRATIONS = 64
+"""Changes of the calibration, among which that of a late picture is looked for."""
 _KINDS = {
     'picture': (Image, CompressedImage),
     'depth': (Image,),
     'info': (CameraInfo,),
+    'depth_info': (CameraInfo,),
 }
 
 
@@ -56,6 +55,13 @@ class Frame:
     picture: Bytes
     """As a file."""
     depth: NDArray[np.float32] | None
+    depth_frame: str = ''
+    calibration: Calibration | None = None
+    calibration_frame: str = ''
+    depth_calibration: Calibration | None = None
+    """None unless the depth has one of its own."""
+    has_other_clock: bool = False
+    is_delay_unknown: bool = False
 
 
 @dataclass(frozen=True)
@@ -81,14 +87,19 @@ class CameraInput:
         time: Callable[[], float],
         on_arrival: Callable[[], None],
     ) -> None:
-        self.age = StampAge(DRIVER_S)
+        self.age = PictureAge()
         self._node, self._time, self._on_arrival = node, time, on_arrival
         info = camera.info_topic if camera.needs_positions else ''
         topics = {'picture': camera.topic, 'depth': camera.depth, 'info': info}
+        if info and camera.depth_info_topic != info:
+            topics['depth_info'] = camera.depth_info_topic
         self.topics = {role: node.resolve_topic_name(x) for role, x in topics.items() if x}
         self._subscriptions: dict[str, Subscription[Any]] = {}
         self._pictures: deque[_Arrival] = deque(maxlen=KEPT_PICTURES if camera.depth else 1)
-        self._newest: dict[str, bytes] = {}
+        self._depths: deque[bytes] = deque(maxlen=KEPT_PICTURES)
+        self._is_synchronised = False
+        """The last picture and its depth had the same stamp."""
+        self._infos = {x: deque[bytes](maxlen=KEPT_CALIBRATIONS) for x in ('info', 'depth_info')}
         self._last: _Arrival | None = None
 
     def close(self) -> None:
@@ -97,41 +108,60 @@ class CameraInput:
 
     def connect(self) -> str:
         """Subscribe to the topics that have appeared. Returns what is wrong with any of them."""
-        return '; '.join(filter(None, map(self._connect, self.topics)))
+        problems = {role: self._connect(role) for role in self.topics}
+        problems.pop('depth_info', None)  # An aligned depth needs none.
+        return '; '.join(filter(None, problems.values()))
 
     def take(self) -> Frame | None:
         """Return the newest frame that has not been taken. Raises ConfigurationError for one that
         cannot be read."""
-        depth, pictures = self._newest.get('depth'), list(self._pictures)
-        if 'depth' in self.topics:
-            at = _stamp_s(depth) if depth else math.inf
-            pictures = [one for one in pictures if abs(one.stamp_s - at) <= PAIRED_S]
-        if not pictures:
+        if (pair := self._newest_pair()) is None:
             return None
-        self._pictures.clear()
-        arrival, topic = pictures[-1], self.topics['picture']
+        arrival, depth_data = pair
+        while self._pictures.popleft() is not arrival:
+            pass
         message = deserialize_message(arrival.data, self._subscriptions['picture'].msg_type)
         if isinstance(message, CompressedImage):
             picture = np.frombuffer(message.data, np.uint8)
         else:
-            picture = from_rgb(decode(message, topic))
-        metres = (
-            decode_depth(deserialize_message(depth, Image), self.topics['depth'])
-            if depth
-            else None
+            picture = from_rgb(decode(message, self.topics['picture']))
+        depth = deserialize_message(depth_data, Image) if depth_data else None
+        info, depth_info = (self._info_at(role, arrival.stamp_s) for role in self._infos)
+        return Frame(
+            message.header,
+            arrival.taken_at,
+            picture,
+            decode_depth(depth, self.topics['depth']) if depth else None,
+            depth.header.frame_id if depth else '',
+            info and calibration_from_msg(info),
+            info.header.frame_id if info else '',
+            depth_info and calibration_from_msg(depth_info),
+            bool(self.age.problem),
+            self.age.is_unknown,
         )
-        return Frame(message.header, arrival.taken_at, picture, metres)
 
-    def lens(self) -> Lens:
-        """Raises ConfigurationError without a valid `CameraInfo`."""
-        topic = self.topics['info']
-        if 'info' not in self._newest:
-            raise ConfigurationError(f'nothing has come on {topic}; publish the calibration there')
-        info = deserialize_message(self._newest['info'], CameraInfo)
-        (fx, _, cx, _, fy, cy), width, height = map(float, info.k[:6]), info.width, info.height
-        if not (min(fx, fy, width, height) > 0 and np.isfinite(info.k).all()):
-            raise ConfigurationError(f'{topic} has no focal length or size; calibrate the camera')
-        return Lens(fx / width, fy / height, cx / width, cy / height)
+    def _newest_pair(self) -> tuple[_Arrival, bytes] | None:
+        """If the driver gives both one stamp, wait for the partner rather than take a near one."""
+        if 'depth' not in self.topics:
+            return (self._pictures[-1], b'') if self._pictures else None
+        is_exact = self._is_synchronised and len(self._pictures) < KEPT_PICTURES
+        for picture in reversed(self._pictures) if self._depths else ():
+            gaps = [abs(_stamp_s(one) - picture.stamp_s) for one in self._depths]
+            gap_s = min(gaps)
+            if gap_s <= (0.0 if is_exact else PAIRED_S):
+                self._is_synchronised = not gap_s
+                return picture, self._depths[-1 - gaps[::-1].index(gap_s)]
+        return None
+
+    def _info_at(self, role: str, stamp_s: float) -> Any:
+        """The `CameraInfo` of a picture, or None. A zoom or a new region changes it."""
+        changes = self._infos[role]
+        if not changes:
+            return None
+        earlier = (one for one in reversed(changes) if _stamp_s(one) <= stamp_s)
+        is_near = abs(_stamp_s(changes[-1]) - stamp_s) < BUFFER_S
+        data = next(earlier, changes[-1]) if is_near else changes[-1]
+        return deserialize_message(data, CameraInfo)
 
     def _connect(self, role: str) -> str:
         topic, node = self.topics[role], self._node
@@ -160,24 +190,44 @@ class CameraInput:
             self._subscriptions[role] = node.create_subscription(
                 kinds[min(found & kinds.keys())],
                 topic,
-                partial(self._hear, role),
+                with_send_time(partial(self._hear, role)),
                 QoSProfile(depth=1, reliability=reliability),
                 raw=True,
             )
         return ''
 
-    def _hear(self, role: str, data: bytes) -> None:
-        if role == 'picture':
+    def _hear(self, role: str, data: bytes, sent_s: float) -> None:
+        if role in self._infos:
+            changes = self._infos[role]
+            if not changes or changes[-1][12:] != data[12:]:  # All but the stamp.
+                changes.append(data)
+            return
+        if role == 'depth':
+            self._depths.append(data)
+        else:
             now, stamp_s, last = self._time(), _stamp_s(data), self._last
             if stamp_s and last is not None and data == last.data:
                 return  # The driver repeats its last picture.
-            clock_s = node_time(self._node)
-            self._last = _Arrival(data, stamp_s, now - self.age.age_s(stamp_s, now, clock_s))
+            age_s = self.age.age_s(stamp_s, now, node_time(self._node), sent_s)
+            self._last = _Arrival(data, stamp_s, now - age_s)
             self._pictures.append(self._last)
-        else:
-            self._newest[role] = data
-        if role != 'info':
-            self._on_arrival()
+        self._on_arrival()
+
+
+def calibration_from_msg(info: CameraInfo) -> Calibration:
+    roi = info.roi
+    return Calibration(
+        info.width,
+        info.height,
+        tuple(info.k),
+        tuple(info.p),
+        tuple(info.r),
+        info.distortion_model,
+        tuple(info.d),
+        (info.binning_x, info.binning_y),
+        (roi.x_offset, roi.y_offset, roi.width, roi.height),
+        roi.do_rectify,
+    )
 
 
 def _stamp_s(data: bytes) -> float:

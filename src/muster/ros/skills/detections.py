@@ -2,21 +2,29 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Turns the messages of a robot's detectors into readings: see
-`muster.execution.senses.detections`."""
+`muster.execution.senses.detections`.
+
+A camera ladder is known by the name in its readings. Whatever else comes on `neighbours` is a
+driver's, in any frame. Only an inference node of release 0.6.0 or before sends no readings. While
+such a node lets the robot walk, messages in `base_footprint` are its own.
+"""
 
 from __future__ import annotations
 
+import dataclasses
 import math
 from collections.abc import Callable, Collection, Iterator
 from functools import partial
 from typing import Any
 
 from geometry_msgs.msg import PoseArray
+from muster_msgs.msg import PeopleReading as ReadingMessage
 from muster_msgs.msg import SensedObject, SensedObjects
 from rclpy.node import Node
 from rclpy.publisher import Publisher
 from rclpy.subscription import Subscription
 
+from muster.core.people_reading import PeopleReading
 from muster.core.types import LEVEL_MARK, Pose2D
 from muster.execution.senses.detections import CAMERA_GRACE_S as CAMERA_GRACE_S
 from muster.execution.senses.detections import Detections
@@ -24,6 +32,7 @@ from muster.execution.senses.inputs import Setup
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.skills import CAMERA, HELD
 from muster.ros.base import names, qos
+from muster.ros.base.people_readings import is_copy, reading_from_msg
 from muster.ros.base.stamps import node_time, seconds, with_send_time
 from muster.ros.skills.localisation import FLOOR_FRAME, Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import TransformError, frame_name
@@ -49,6 +58,8 @@ class DetectorTopics(Detections):
         self._looking: Subscription | None = None
         self._sightings: Publisher | None = None
         self._people_input: Subscription | None = None
+        self._readings: Subscription | None = None
+        self._has_readings, self._older_ladder = False, ''
         self._subscribe(PoseArray, names.NEIGHBOURS, partial(self._on_bodies, names.NEIGHBOURS))
         self._subscribe(SensedObjects, names.OBJECTS, self._on_objects)
 
@@ -65,11 +76,26 @@ class DetectorTopics(Detections):
         self, max_age_s: float, has_neighbours: bool, has_sightings: bool, source: str = ''
     ) -> None:
         super().expect_camera(max_age_s, has_neighbours, has_sightings, source)
+        if has_neighbours and self._readings is None:
+            hear = self._on_reading
+            self._readings = self._subscribe(ReadingMessage, names.PEOPLE_READINGS, hear)
         if has_sightings and self._sightings is None:
             node = self._node
             self._sightings = node.create_publisher(SensedObjects, names.SIGHTINGS, qos.SENSORS)
             place = self._guard(self._place_sightings)
             node.create_subscription(SensedObjects, names.CAMERA_SIGHTINGS, place, qos.SENSORS)
+
+    def note_result(self, ladder: str) -> None:
+        """The only ladder that finds people has a result, as its speed limit shows."""
+        self._older_ladder = '' if self._has_readings else ladder
+
+    def hear_camera(self, reading: PeopleReading, stamp_s: float, sent_s: float = 0.0) -> None:
+        named = dataclasses.replace(reading, source=reading.source or self._older_ladder)
+        super().hear_camera(named, stamp_s, sent_s)
+
+    def _on_reading(self, message: ReadingMessage, sent_s: float) -> None:
+        self._has_readings, self._older_ladder = True, ''
+        self.hear_camera(reading_from_msg(message), seconds(message.stamp), sent_s)
 
     def expect_people(self, tells_people: bool, keeps_separation: bool) -> None:
         super().expect_people(tells_people, keeps_separation)
@@ -92,8 +118,10 @@ class DetectorTopics(Detections):
 
     def _on_bodies(self, topic: str, message: PoseArray, sent_s: float) -> None:
         frame, given = frame_name(message.header.frame_id), message.poses
-        has_camera = topic == names.NEIGHBOURS and self.has_camera
-        source = CAMERA if has_camera and frame == FLOOR_FRAME else topic
+        is_like_camera = topic == names.NEIGHBOURS and frame == FLOOR_FRAME
+        if is_like_camera and self.has_camera and is_copy(message):
+            return
+        source = CAMERA if is_like_camera and self._older_ladder else topic
         is_of_body = bool(frame) and frame in (FLOOR_FRAME, self.base_frame)
         is_relative = is_of_body and self._odometry.was_heard
         place = pose_from_msg if is_relative else partial(self._in_map, frame)

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable
+from functools import partial
 from pathlib import Path
 
 from diagnostic_msgs.msg import DiagnosticStatus
+from muster_msgs.msg import BodyLimits
 from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Warn
@@ -40,6 +42,7 @@ class InputWatch:
         self._alerts = InputAlerts(node.get_namespace().rpartition('/')[2], body)
         self._ladders: dict[str, dict[str, str]] = {}
         """What each ladder of the inference node has last reported."""
+        self._node = node
         node.create_subscription(DiagnosticStatus, names.LADDERS, self._on_ladder, qos.SENSORS)
 
     @property
@@ -60,7 +63,7 @@ class InputWatch:
 
     def expect_ladders(self, ladders: Iterable[str], folder: Path) -> None:
         """Impose the safe speed of each of these ladder files whenever its node is silent."""
-        guards: list[str] = []
+        guards: list[LadderFile] = []
         for name in ladders:
             try:
                 file = read_yaml(find_config(name, 'ladders', folder), LadderFile)
@@ -74,14 +77,19 @@ class InputWatch:
                 self._body.handicaps.expect(source, file.safe_speed_factor)
             if camera := file.camera:
                 if camera.neighbours:
-                    guards.append(file.ladder)
+                    guards.append(file)
                     self._body.wait_for(f'{names.INFERENCE_NODE}/{file.ladder}')
-                detections = self._body.detections
-                detections.expect_camera(file.max_age_s, bool(camera.neighbours), camera.sightings)
-        if len(guards) > 1:  # Each would erase the people whom the other has seen.
-            self._body.setting_problem = (
-                f'{" and ".join(guards)} both feed neighbours; let only one ladder do that'
-            )
+                self._body.detections.expect_camera(
+                    file.max_age_s, bool(camera.neighbours), camera.sightings, file.ladder
+                )
+        if len(guards) == 1:
+            hear = partial(self._on_limits, guards[0])
+            self._node.create_subscription(BodyLimits, names.LIMITS, hear, qos.SENSORS)
+
+    def _on_limits(self, file: LadderFile, limits: BodyLimits) -> None:
+        is_own = limits.source == f'{names.INFERENCE_NODE}/{file.ladder}'
+        if is_own and limits.speed_factor > file.safe_speed_factor + 1e-6:
+            self._body.detections.note_result(file.ladder)
 
     def expect_people(self, people: PeopleConfig | None, world: World) -> None:
         """Require a source of people while the team or an area of this site has a separation."""

@@ -42,6 +42,7 @@ class Localisation:
     time : [s] a clock that never jumps.
     timeout_s : [s] age at which a transform expires.
     guard : wraps the callbacks.
+    history_s : [s] for which transforms are kept, for lookups at a stamp.
     """
 
     def __init__(
@@ -52,6 +53,7 @@ class Localisation:
         map_frame: str = MAP,
         timeout_s: Callable[[], float] = lambda: TIMEOUT_S,
         guard: Callable[[Any], Any] = lambda callback: callback,
+        history_s: float = 0.0,
     ) -> None:
         self.map_frame = frame_name(map_frame)
         self._node = node
@@ -60,9 +62,14 @@ class Localisation:
         self._time = time
         self._timeout_s = timeout_s
         self._guard = guard
-        self._tree = TransformTree()
+        self._tree = TransformTree(history_s)
+        self._subscriptions: list[Any] = []
         self._followed: set[str] = set()
         self._message_type: Any = None
+
+    def close(self) -> None:
+        while self._subscriptions:
+            self._node.destroy_subscription(self._subscriptions.pop())
 
     def in_map(self, pose: Pose, frame_id: str) -> Pose2D | None:
         """The pose in the map frame, which an empty `frame_id` stands for. None if not finite.
@@ -93,8 +100,10 @@ class Localisation:
                 remedy += ", or remap muster's tf:=/tf and tf_static:=/tf_static"
             raise TransformError(f'{error}: {remedy}') from None
 
-    def between(self, source: str, target: str) -> Matrix:
+    def between(self, source: str, target: str, stamp_s: float | None = None) -> Matrix:
         """The transform between two frames of the robot. An empty `source` stands for `target`.
+
+        It is the newest, or that at the stamp of a picture.
 
         Raises
         ------
@@ -105,9 +114,12 @@ class Localisation:
         if source != target:
             self._follow_frame(source)
         try:
-            return self._tree.between(source, target, self._time() - self._timeout_s())
+            return self._tree.between(source, target, self._time() - self._timeout_s(), stamp_s)
         except TransformError as error:
-            raise TransformError(f'{error}: publish it on {names.FIXED_TRANSFORMS}') from None
+            remedy = f'publish it on {names.FIXED_TRANSFORMS}'
+            if stamp_s is not None:
+                remedy += f", or on {names.TRANSFORMS} with stamps of the pictures' clock"
+            raise type(error)(f'{error}: {remedy}') from None
 
     def _follow_frame(self, frame: str) -> bool:
         """Subscribe to the topics that a frame may be on. Returns whether `/tf` is among them."""
@@ -128,8 +140,10 @@ class Localisation:
             return
         for topic, profile in ((names.TRANSFORMS, DYNAMIC), (names.FIXED_TRANSFORMS, STATIC)):
             hear = self._guard(partial(self._hear, profile is STATIC))
-            self._node.create_subscription(
-                self._message_type, f'{namespace}/{topic}', hear, profile
+            self._subscriptions.append(
+                self._node.create_subscription(
+                    self._message_type, f'{namespace}/{topic}', hear, profile
+                )
             )
 
     def _hear(self, is_static: bool, message: Any) -> None:

@@ -1,14 +1,18 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The newest transform of each tf frame, and lookups along the tree (no ROS in here).
+"""The transforms of each tf frame, and lookups along the tree (no ROS in here).
 
-`tf2_ros` is not available where ROS comes from wheels, and muster needs no history. A transform's
-age counts from its arrival, so the localiser's clock need not agree with the robot's.
+`tf2_ros` is not available where ROS comes from wheels. A transform's age counts from its arrival,
+so for the newest transforms the localiser's clock need not agree with the robot's.
+
+A lookup at a stamp follows tf2: it interpolates, and never extrapolates. The one exception is a
+transform that keeps coming and does not change. That holds whatever clock stamps it.
 """
 
 from __future__ import annotations
 
+import bisect
 import math
 from dataclasses import dataclass
 from typing import Any
@@ -19,10 +23,18 @@ from numpy.typing import NDArray
 from muster.core.types import MusterError, Pose2D
 
 Matrix = NDArray[np.float64]
+LATE_S = 1.0
+"""[s] for which a lookup may wait for a transform, and the longest gap that is interpolated."""
+AT_REST = 0.02
+"""[m, rad] by which a transform may change, and still count as fixed."""
 
 
 class TransformError(MusterError):
     """Two frames are not connected, or a transform between them has expired."""
+
+
+class PendingTransformError(TransformError):
+    """The stamp of a lookup is a little ahead of the newest transform."""
 
 
 @dataclass(frozen=True)
@@ -33,12 +45,23 @@ class _Edge:
     heard_at: float
     """inf for a static transform."""
 
+    @property
+    def stamp_s(self) -> float:
+        return self.stamp[0] + 1e-9 * self.stamp[1]
+
+    @property
+    def matrix(self) -> Matrix:
+        return _matrix(self.transform.translation, self.transform.rotation)
+
 
 class TransformTree:
-    """Stores `geometry_msgs/TransformStamped` by child frame."""
+    """Stores `geometry_msgs/TransformStamped` by child frame, with `history_s` of the past."""
 
-    def __init__(self) -> None:
+    def __init__(self, history_s: float = 0.0) -> None:
         self._edges: dict[str, _Edge] = {}
+        self._history_s = history_s
+        self._histories: dict[str, list[_Edge]] = {}
+        """In the order of their stamps."""
 
     def add(self, message: Any, now: float, *, is_static: bool = False) -> None:
         """Store a transform. One that is invalid, or repeats the last stamp, renews nothing."""
@@ -53,6 +76,16 @@ class TransformTree:
         if last is not None and not is_static and any(stamp) and stamp == last.stamp:
             heard_at = min(last.heard_at, now)
         self._edges[child] = _Edge(parent, message.transform, stamp, heard_at)
+        if self._history_s and not is_static:
+            self._keep(self._histories.setdefault(child, []), self._edges[child])
+
+    def _keep(self, history: list[_Edge], edge: _Edge) -> None:
+        last = history[-1] if history else edge
+        if edge.parent != last.parent or edge.stamp_s < last.stamp_s - self._history_s:
+            history.clear()  # The tree has changed, or its clock has been set back.
+        bisect.insort(history, edge, key=lambda one: one.stamp)
+        while history[0].heard_at < edge.heard_at - self._history_s:
+            del history[0]
 
     def express(self, pose: Any, source: str, target: str, oldest: float) -> Pose2D:
         """A finite `geometry_msgs/Pose` of frame `source`, on the floor of frame `target`.
@@ -66,15 +99,20 @@ class TransformTree:
         yaw = math.atan2(result[1, 0], result[0, 0])
         return Pose2D(float(result[0, 3]), float(result[1, 3]), yaw)
 
-    def between(self, source: str, target: str, oldest: float) -> Matrix:
-        """The transform that takes points of one frame into another; errors as in `express`."""
+    def between(
+        self, source: str, target: str, oldest: float, stamp_s: float | None = None
+    ) -> Matrix:
+        """The transform that takes points of one frame into another; errors as in `express`.
+
+        It is the newest, or else that at a stamp, which needs a history.
+        """
         up, down = self._ancestors(source), self._ancestors(target)
         shared = next((frame for frame in up if frame in down), None)
         if shared is None:
             end = f' (the chain ends at {up[-1]!r})' if len(up) > 1 else ''
             raise TransformError(f'no transform leads from {source!r} to {target!r}{end}')
-        inverse = np.linalg.inv(self._chain(down[: down.index(shared)], oldest))
-        return np.asarray(inverse @ self._chain(up[: up.index(shared)], oldest))
+        inverse = np.linalg.inv(self._chain(down[: down.index(shared)], oldest, stamp_s))
+        return np.asarray(inverse @ self._chain(up[: up.index(shared)], oldest, stamp_s))
 
     def _ancestors(self, frame: str) -> list[str]:
         frames = [frame]
@@ -82,17 +120,55 @@ class TransformTree:
             frames.append(edge.parent)
         return frames
 
-    def _chain(self, frames: list[str], oldest: float) -> Matrix:
+    def _chain(self, frames: list[str], oldest: float, stamp_s: float | None) -> Matrix:
         """From the first of these frames to the parent of the last."""
         result = np.eye(4)
         for frame in frames:
             edge = self._edges[frame]
-            if edge.heard_at < oldest:
-                raise TransformError(
-                    f'the transform from {frame!r} to {edge.parent!r} has expired'
-                )
-            result = _matrix(edge.transform.translation, edge.transform.rotation) @ result
+            named = f'the transform from {frame!r} to {edge.parent!r}'
+            is_newest = stamp_s is None or edge.heard_at == math.inf
+            history = [] if is_newest else self._histories[frame]
+            matrix = None if is_newest or not stamp_s else _interpolated(history, stamp_s)
+            if matrix is None and edge.heard_at < oldest:
+                raise TransformError(f'{named} has expired')
+            if matrix is None and stamp_s is not None and history:
+                _check_at_rest(named, history, stamp_s)
+            result = (edge.matrix if matrix is None else matrix) @ result
         return result
+
+
+def _interpolated(history: list[_Edge], stamp_s: float) -> Matrix | None:
+    """None if the stamp is not between two transforms that are close in time."""
+    place = bisect.bisect_left(history, stamp_s - 1e-6, key=lambda one: one.stamp_s)
+    if place < len(history) and history[place].stamp_s <= stamp_s + 1e-6:
+        return history[place].matrix
+    if not 0 < place < len(history):
+        return None
+    before, after = history[place - 1 : place + 1]
+    if after.stamp_s - before.stamp_s > LATE_S:
+        return None
+    from scipy.spatial.transform import Rotation  # Only cameras need it.
+
+    share = (stamp_s - before.stamp_s) / (after.stamp_s - before.stamp_s)
+    first, second = before.matrix, after.matrix
+    turn = Rotation.from_matrix(first[:3, :3].T @ second[:3, :3]).as_rotvec()
+    result = first + share * (second - first)
+    result[:3, :3] = first[:3, :3] @ Rotation.from_rotvec(share * turn).as_matrix()
+    return np.asarray(result)
+
+
+def _check_at_rest(named: str, history: list[_Edge], stamp_s: float) -> None:
+    """Raise TransformError unless the newest transform may stand for that at a stamp."""
+    ahead_s = stamp_s - history[-1].stamp_s
+    if 0.0 < ahead_s <= LATE_S:
+        raise PendingTransformError(f'{named} is {ahead_s:.2g} s behind the picture')
+    newest, some = history[-1].matrix, history[:: 1 + len(history) // 50]
+    if any(np.abs(one.matrix - newest).max() > AT_REST for one in some):
+        apart = f'is {abs(ahead_s):.3g} s {"ahead of" if ahead_s > 0 else "behind"} the newest'
+        raise TransformError(
+            f"{named} changes, and is not known at the picture's stamp, which "
+            f'{apart if stamp_s else "is zero"}'
+        )
 
 
 def frame_name(frame_id: str) -> str:

@@ -1,0 +1,193 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds the reading of one frame: looks up where the camera and the robot were, and reads it.
+
+tf is asked for the time of the picture, and is never extrapolated. A depth with a calibration of
+its own is registered with the picture first.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import math
+from collections import deque
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+from nav_msgs.msg import Odometry
+from numpy.typing import NDArray
+from rclpy.node import Node
+from rclpy.serialization import deserialize_message
+
+from muster.core.people_reading import PeopleReading
+from muster.core.types import ConfigurationError, Pose2D
+from muster.models.selection.verdict import Values
+from muster.models.vision.calibration import is_rectified_topic, read_lens
+from muster.models.vision.camera_reader import CameraReader
+from muster.models.vision.lens import Lens
+from muster.models.vision.pictures import open_picture, size_of, to_rgb
+from muster.models.vision.positions import check_optical, mounted, position
+from muster.models.vision.registration import register
+from muster.models.vision.settings import CameraSource, PreprocessEntry
+from muster.ros.base import names, qos
+from muster.ros.base.stamps import node_time, seconds
+from muster.ros.inference.camera_input import Frame
+from muster.ros.skills.localisation import Localisation, pose_from_msg
+from muster.ros.skills.transform_tree import (
+    Matrix,
+    PendingTransformError,
+    TransformError,
+    frame_name,
+)
+
+HISTORY_S, ODOMETRY_S = 10.0, 0.1
+"""[s] for which transforms and odometry are kept, and between two kept messages of the latter."""
+STANDING = 0.03
+"""[m/s, rad/s] Below it, a change of the pose is noise or a correction."""
+Thing = tuple[str, complex]
+"""A label, and a place in the robot's frame."""
+
+
+class CameraGeometry:
+    """For the thread that spins the node. `time` [s] is the clock of a frame's `taken_at`."""
+
+    def __init__(
+        self, node: Node, ladder: str, camera: CameraSource, time: Callable[[], float]
+    ) -> None:
+        self._node, self._camera, self._time = node, camera, time
+        self._reader = CameraReader(ladder, camera)
+        self._localisation = Localisation(node, node.get_namespace(), time, history_s=HISTORY_S)
+        if camera.mount is None:
+            self._localisation.follow(node.get_namespace().rstrip('/'))
+        self._odometry: deque[tuple[float, bytes]] = deque(maxlen=round(HISTORY_S / ODOMETRY_S))
+        self._subscription = node.create_subscription(
+            Odometry, names.ODOMETRY, self._on_odometry, qos.SENSORS, raw=True
+        )
+        self._pose: Pose2D | None = None
+        self._states_speed = False
+
+    def close(self) -> None:
+        self._node.destroy_subscription(self._subscription)
+        self._localisation.close()
+
+    def read(
+        self, frame: Frame, rows: Values, labels: tuple[str, ...], preprocess: PreprocessEntry
+    ) -> tuple[PeopleReading, list[Thing]]:
+        """Return the reading of the ladder's `neighbours`, and the places of all detections.
+
+        Raises
+        ------
+        PendingTransformError
+            tf has not reached the time of the picture yet.
+        ConfigurationError
+            the frame cannot be read rightly.
+        """
+        camera, size = self._camera, size_of(frame.picture)
+        if frame.calibration is None:
+            raise ConfigurationError(
+                f'nothing has come on {self._node.resolve_topic_name(camera.info_topic)}; publish '
+                'the calibration there'
+            )
+        self._check_frames(frame)
+        lens, to_base = self._reader.lens(frame.calibration, size), self._to_base(frame)
+        depth = self._registered(frame, lens, size)
+        named = [labels[int(row[5])] for row in rows]
+        is_person = np.array([one in (camera.neighbours or ('person',)) for one in named], bool)
+        reading = self._reader.read(
+            rows[is_person],
+            frame.calibration,
+            to_base,
+            picture=np.asarray(to_rgb(open_picture(frame.picture))),
+            depth=depth,
+            odometry=self._pose_at(frame.taken_at),
+            others=rows[~is_person],
+            is_delay_unknown=frame.is_delay_unknown,
+            preprocess=preprocess,
+        )
+        people = iter(reading.people)
+        places = (
+            next(people).at if is_placed else complex(*position(row, lens, to_base, depth))
+            for row, is_placed in zip(rows, is_person, strict=True)
+        )
+        return reading, list(zip(named, places, strict=True)) if camera.sightings else []
+
+    def _check_frames(self, frame: Frame) -> None:
+        """The second camera of a stereo pair may name the frame of the first."""
+        own, other = frame_name(frame.header.frame_id), frame_name(frame.calibration_frame)
+        if own and other and own != other and frame.calibration and not frame.calibration.p[3]:
+            raise ConfigurationError(
+                f'{self._camera.info_topic} is for the frame {other!r}, but the pictures have '
+                f'{own!r}; name their own calibration as camera.info, or give both one frame_id'
+            )
+
+    def _to_base(self, frame: Frame) -> Matrix:
+        camera, optical = self._camera, frame_name(frame.header.frame_id)
+        if camera.mount is not None:
+            return mounted(camera.mount)
+        try:
+            to_base = self._between(optical, camera.base_frame, frame)
+        except PendingTransformError:
+            raise
+        except TransformError as error:
+            raise ConfigurationError(f'{error}, or give the camera a `mount`') from None
+        check_optical(to_base, optical, camera.base_frame)
+        return to_base
+
+    def _between(self, source: str, target: str, frame: Frame) -> Matrix:
+        """tf has the camera's clock, or else the robot's."""
+        stamp_s = seconds(frame.header.stamp)
+        own_s = node_time(self._node) - (self._time() - frame.taken_at)
+        if frame.has_other_clock and not frame.is_delay_unknown:
+            try:
+                return self._localisation.between(source, target, own_s)
+            except PendingTransformError:
+                raise
+            except TransformError:
+                pass
+        return self._localisation.between(source, target, stamp_s)
+
+    def _registered(self, frame: Frame, lens: Lens, size: tuple[int, int]) -> NDArray[Any] | None:
+        """Without a calibration of its own, a depth is aligned with the picture."""
+        depth, topic = frame.depth, self._camera.depth
+        calibration = frame.depth_calibration or frame.calibration
+        if depth is None or calibration is None:
+            return None
+        # Drivers call an aligned depth `image_raw` for its encoding, so only `rect` tells.
+        is_rectified = is_rectified_topic(topic) or self._reader.is_rectified
+        if frame.depth_calibration is None and is_rectified == self._reader.is_rectified:
+            return depth
+        try:
+            own = read_lens(calibration, (depth.shape[1], depth.shape[0]), is_rectified)
+        except ConfigurationError as error:
+            if frame.depth_calibration and not frame.depth_calibration.k[0]:
+                return depth  # Its driver has left the calibration to the picture.
+            raise ConfigurationError(f'the camera_info of {topic} {error}') from None
+        to_picture = np.eye(4)
+        source, target = frame_name(frame.depth_frame), frame_name(frame.header.frame_id)
+        if source and target and source != target:
+            # Without tf, the few centimetres between the two lenses are left out.
+            with contextlib.suppress(TransformError):
+                to_picture = self._between(source, target, frame)
+        if own == lens and np.allclose(to_picture, np.eye(4)):
+            return depth
+        return register(depth, own, to_picture, lens, size)
+
+    def _on_odometry(self, data: Any) -> None:
+        now = self._time()
+        if not self._odometry or abs(now - self._odometry[-1][0]) >= ODOMETRY_S:
+            self._odometry.append((now, data))
+
+    def _pose_at(self, taken_at: float) -> Pose2D | None:
+        """The robot's pose then, which stays put while its odometry says that it stands."""
+        if not self._odometry:
+            return None
+        _, data = min(self._odometry, key=lambda one: abs(one[0] - taken_at))
+        message = deserialize_message(data, Odometry)
+        twist = message.twist.twist
+        is_moving = math.hypot(twist.linear.x, twist.linear.y, twist.angular.z) > STANDING
+        self._states_speed |= is_moving
+        if is_moving or not self._states_speed:
+            self._pose = pose_from_msg(message.pose.pose)
+        return self._pose
