@@ -11,6 +11,7 @@ camera:
   topic: camera/image_raw
   depth: camera/depth/image_raw
   mount: {height: 1.26, x: 0.12, pitch: 0.262}  # of a simulated G1
+  fov_deg: [75, 60]
   neighbours: [person]
   max_age_s: 2.5
 rungs:

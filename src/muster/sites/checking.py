@@ -44,6 +44,7 @@ The findings, by their `rule` and severity:
 - `no_walking_policy`: warning. A `dynamic` robot's model has no policy.
 - `team_too_large`: warning. The team has more robots than one leader serves.
 - `skill_unusable`: warning. No robot has what a skill requires.
+- `view_too_short`: warning. A camera that is a robot's only sense of people lets it only creep.
 - `left_out`: warning. An import omits this.
 
 A mission's check gives the line of a wrong place, station, skill or condition, and of a command,
@@ -80,6 +81,7 @@ from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import read_yaml, with_lines
 from muster.runtime.squad_checks import squad_weaknesses, survived_losses
+from muster.sites.camera_view import CameraView
 from muster.sites.document import Element, read_document
 from muster.sites.edition_notes import edition_notes
 from muster.sites.loading import load_site
@@ -125,6 +127,8 @@ class FileReport:
     """Which losses a team survives, for each of its groups."""
     edition_changes: tuple[str, ...] = ()
     """What the newest edition would change for a team."""
+    views: tuple[CameraView, ...] = ()
+    """The floor that each camera ladder with a `mount` sees, and the speed that it allows."""
 
     def count(self, severity: Severity) -> int:
         """The number of findings of one severity."""
@@ -151,17 +155,20 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
     notes: list[str] = []
     survives: list[str] = []
     changes: list[str] = []
+    views: list[CameraView] = []
     try:
         if kind == 'scenario':
             _check_scenario(path, findings)
         elif kind == 'team':
             _check_team(path, findings, notes, survives, changes)
+            findings += _check_views(path, kind, views)
         elif kind == 'robot model':
             findings += _check_model(path)
         elif kind == 'gait':
             load_gait(path)
         elif kind == 'ladder':
             findings += _check_ladder(path)
+            findings += _check_views(path, kind, views)
         elif kind == 'equipment':
             findings += _check_equipment(path, notes)
         else:
@@ -173,7 +180,7 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
     except ConfigurationError as error:
         findings += findings_of(path, error)
     ordered = sorted(dict.fromkeys(findings), key=lambda one: one.severity is Severity.WARNING)
-    remarks = tuple(notes), tuple(survives), tuple(changes)
+    remarks = tuple(notes), tuple(survives), tuple(changes), tuple(views)
     return FileReport(str(path), kind, tuple(ordered), *remarks)
 
 
@@ -327,6 +334,16 @@ def _check_ladder(path: Path, robots: int = 1) -> list[Finding]:
         return list(_in(path, check_ladder(path, robots)))
     except ConfigurationError as error:
         return list(findings_of(path, error))
+
+
+def _check_views(path: Path, kind: str, views: list[CameraView]) -> Iterator[Finding]:
+    team = with_models(read_yaml(path, Team), path) if kind == 'team' else None
+    if team is not None and not any(map(team.ladders_of, team.robots)):
+        return
+    from muster.sites.camera_checks import slow_views, views_of_file, views_of_team
+
+    views += views_of_team(team, path.parent) if team else views_of_file(path.name, path.parent)
+    yield from _in(path, slow_views(views))
 
 
 def _check_equipment(path: Path, notes: list[str], team: Team | None = None) -> list[Finding]:

@@ -42,8 +42,8 @@ def check_people(team: Team, world: World, folder: Path) -> Iterator[Finding]:
     if by_camera and people.view_deg >= 360.0:
         message = (
             'people.view_deg is 360, but a camera is the only source of people for '
-            f'{listed(by_camera)}, so floor that it does not show counts as free; set it to the '
-            "camera's horizontal field of view"
+            f'{listed(by_camera)}, and only the floor that it shows counts as seen; set it to '
+            "the camera's horizontal field of view"
         )
         yield Finding(Severity.WARNING, 'view_too_wide', message)
 

@@ -33,7 +33,8 @@ def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) 
     a robot, places that cannot be reached or left, stacked places without levels, robots that
     start in a wall or off the roadmap, and tasks that no robot can do. A mission is compared
     with the team file among FILES. Each rung of a ladder that takes pictures or has a sample is
-    tried on this computer, which runs the Python files that the ladder names.
+    tried on this computer, which runs the Python files that the ladder names. For a camera
+    that finds people, it draws the floor in view, and states the speed that this allows.
 
     The exit status is 0 if there are at most warnings, and 2 if there is an error.
 
@@ -61,6 +62,9 @@ def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) 
             shown.update((Path(one.file).resolve(), one.message) for one in report.findings)
             for note in (*report.notes, *report.survives, *report.edition_changes):
                 click.echo(f'{click.format_filename(report.file)}: note: {note}', err=True)
+            for view in report.views:
+                head = f'{click.format_filename(report.file)}: note: {view.summary}'
+                click.echo('\n  '.join((head, *view.drawing)), err=True)
             counts = (
                 f'{count} {severity.value}{"s" * (count != 1)}'
                 for severity in Severity

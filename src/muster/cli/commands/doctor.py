@@ -35,6 +35,13 @@ if TYPE_CHECKING:
     'It needs 2 m of free floor, and its muster_robot must not run.',
 )
 @click.option(
+    '--person-at',
+    type=float,
+    metavar='METRES',
+    help='With --robot: instead, verify its camera ladder against one person who stands straight '
+    "ahead, this far from the robot's centre. Its inference node must run.",
+)
+@click.option(
     '--network',
     is_flag=True,
     help='Instead, measure loss and delay between the members of a running team, recommend a '
@@ -99,6 +106,7 @@ def doctor(
     Examples:
       muster doctor --robot g1_1
       muster doctor --robot g1_1 --stop-test
+      muster doctor --robot g1_1 --person-at 1.5
       muster doctor --network --team my_team.yaml
       muster doctor --broker --team my_team.yaml
       muster doctor --print-profile cyclone --team my_team.yaml > cyclone.xml
@@ -233,9 +241,15 @@ def _examine_robot(
     global_tf: bool,
     listen: float | None,
     timeout: float,
+    person_at: float | None = None,
 ) -> list[Finding]:
     if not re.fullmatch(r'[A-Za-z][A-Za-z0-9_]*', robot):
         raise click.UsageError(f'--robot takes a name such as g1_1, not {robot!r}')
+    if person_at is not None and not 0.5 <= person_at <= 10.0:
+        raise click.UsageError(f'--person-at takes 0.5 to 10 metres, not {person_at:g}')
+    if person_at is not None and stop_test:
+        raise click.UsageError('--stop-test would walk towards the person: leave it out')
+    from muster.doctor.robot_camera import examine_camera
     from muster.doctor.robot_stop import SPEED, check_stop
     from muster.doctor.robot_topics import RobotTopics
     from muster.runtime.files.team_file import Coordination
@@ -245,6 +259,9 @@ def _examine_robot(
         raise click.UsageError(f'{robot} is a witness, and has no drivers: leave out --robot')
     coordination = described.coordination if described is not None else Coordination()
     with _session(team) as session:
+        if person_at is not None:
+            echo(f'listening to the camera ladders of {robot} ...', err=True)
+            return examine_camera(session, robot, person_at, timeout, listen or 4.0)
         topics = RobotTopics(session, robot, map_frame, has_global_tf=global_tf)
         echo(f'listening to {topics.namespace} ...', err=True)
         findings = topics.examine(timeout, listen or 4.0)
