@@ -17,6 +17,7 @@ from pathlib import Path
 from .mutant import Edit
 from .operators import draw
 from .screening import Screening
+from .statements import CHOSEN, files_in
 from .survey import Survey
 from .trial import ROOT
 from .workspace import Workspace
@@ -38,7 +39,16 @@ def main() -> int:
     options.add_argument(
         '--longest-s', type=float, default=math.inf, help='leave out tests that take more CPU time'
     )
+    options.add_argument(
+        '--area',
+        action='append',
+        default=[],
+        help='draw from this file or folder below src/muster; may be repeated',
+    )
     given = options.parse_args()
+    os.environ[CHOSEN] = ' '.join(given.area)
+    if not files_in(given.checkout / 'src' / 'muster'):
+        options.error(f'no source file below src/muster begins with {" or ".join(given.area)}')
     if given.count < 1:
         options.error(f'--count is {given.count}, but must be at least 1')
     os.environ.update(OMP_NUM_THREADS='1', OPENBLAS_NUM_THREADS='1')

@@ -22,7 +22,7 @@ from types import CodeType, ModuleType
 
 import pytest
 
-from .statements import AREAS, COMPILED, statements
+from .statements import COMPILED, areas, statements
 
 _BEGAN = pytest.StashKey[float]()
 _reached: set[int] = set()
@@ -61,7 +61,7 @@ class _Finder:
         self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
         spec = PathFinder.find_spec(name, path) if name.startswith('muster.') else None
-        if spec and spec.origin and spec.origin.rpartition('/muster/')[2].startswith(AREAS):
+        if spec and spec.origin and spec.origin.rpartition('/muster/')[2].startswith(areas()):
             spec.loader = _Loader(name, spec.origin)
             return spec
         return None

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import ast
+import os
 import zlib
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -20,6 +21,8 @@ AREAS = (
     'execution/',
     'runtime/backup/',
 )
+CHOSEN = 'MUTANT_AREAS'
+"""The environment variable that names other areas, also to the processes that run the tests."""
 COMPILED = -1
 """In place of a key: a test has run a compiled kernel."""
 
@@ -45,9 +48,14 @@ class Statement:
         }
 
 
+def areas() -> tuple[str, ...]:
+    """The beginnings of the paths below `src/muster` that mutants are drawn from."""
+    return tuple(os.environ.get(CHOSEN, '').split()) or AREAS
+
+
 def files_in(source: Path) -> list[str]:
     names = (path.relative_to(source).as_posix() for path in source.rglob('*.py'))
-    return sorted(name for name in names if name.startswith(AREAS))
+    return sorted(name for name in names if name.startswith(areas()))
 
 
 def statements(
