@@ -9,6 +9,27 @@ from .mutant import Mutant
 
 EXECUTION = (
     Mutant(
+        'takes the fix of another odometry driver',
+        'ros/skills/locator.py',
+        "return sorted(bytes(one.endpoint_gid).hex() for one in found)",
+        "return ['driver'] * len(found)",
+        ('tests/inputs/test_doubt.py',),
+    ),
+    Mutant(
+        'trusts a pose whose covariance has diverged',
+        'ros/skills/locator.py',
+        ' or (before and math.isnan(xx + xy + yy))',
+        '',
+        ('tests/inputs/test_input_table.py',),
+    ),
+    Mutant(
+        'does not hear of a fall',
+        'ros/skills/body.py',
+        'self.posture.is_fallen = message.data',
+        'pass',
+        ('tests/inputs/test_input_table.py',),
+    ),
+    Mutant(
         'keeps a zone after the lease has ended',
         'execution/authority.py',
         'if now < self._word.exclusive_until:',
