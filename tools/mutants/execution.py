@@ -11,7 +11,7 @@ EXECUTION = (
     Mutant(
         'takes the fix of another odometry driver',
         'ros/skills/locator.py',
-        "return sorted(bytes(one.endpoint_gid).hex() for one in found)",
+        'return sorted(bytes(one.endpoint_gid).hex() for one in found)',
         "return ['driver'] * len(found)",
         ('tests/inputs/test_doubt.py',),
     ),
