@@ -170,3 +170,37 @@ def test_exported_text_is_no_formula_and_reads_back_as_it_was(text):
     _, row = csv.reader(io.StringIO(written))
     assert not any(cell.lstrip().startswith(tuple('=+-@')) for cell in row)
     assert Table(written, lambda cells: 'kind' in cells).rows[0].cells[-1] == text
+
+
+@pytest.mark.parametrize(('opening', 'closing'), [('```csv', '```'), ('~~~', '~~~')])
+def test_the_fences_of_markdown_are_no_rows(read, opening, closing):
+    assert read(f'{opening}\n{PLAIN}{closing}\n') == read(f'\n{PLAIN}')
+
+
+def full_width(text):
+    return ''.join(chr(ord(one) + 0xFEE0) for one in text)
+
+
+@pytest.mark.parametrize(
+    ('column', 'cell'),
+    [
+        ('priority', '200'),
+        ('duration', '1,500'),
+        ('duration', '0:05:00'),
+        ('deadline', '90'),
+        ('parameter.count', '12'),
+        ('parameter.height', '-1.5'),
+    ],
+)
+def test_full_width_digits_are_read_as_plain_ones(read, column, cell):
+    def spec(value):
+        return read(f'id,kind,stops,{column}\n1,go_to,a,"{value}"\n')[0].spec(0.0)
+
+    digits_only = ''.join(full_width(one) if one.isdigit() else one for one in cell)
+    assert spec(full_width(cell)) == spec(digits_only) == spec(cell)
+
+
+def test_full_width_digits_in_text_stay_as_they_are(read):
+    code = full_width('007')
+    (order,) = read(f'id,kind,stops,parameter.code\n{code},go_to,a,{code}\n')
+    assert order.key == order.work.parameters['code'] == code

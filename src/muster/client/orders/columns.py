@@ -16,7 +16,7 @@ from typing import Any
 from muster.core.types import MISSION
 from muster.runtime.files.moments import When
 from muster.runtime.files.stops import PLACE_PREFIX, stop_of
-from muster.runtime.files.table import Row, Table, is_error
+from muster.runtime.files.table import Row, Table, is_error, plain_digits
 from muster.runtime.files.units import parse_angle
 
 ALIASES = {
@@ -257,9 +257,9 @@ class Columns:
         """A number or a truth value if it is written as one; `007` stays text."""
         if text.lower() in ('true', 'false'):
             return text.lower() == 'true'
-        if not re.fullmatch(r'-?(?:0|[1-9]\d{0,14})(?:[.,]\d+)?', text):
+        if not re.fullmatch(r'-?(?:0|[1-9]\d{0,14})(?:[.,]\d+)?', plain := plain_digits(text)):
             return str(text)
-        return int(text) if text.lstrip('-').isdigit() else self._table.number(text)
+        return int(plain) if plain.lstrip('-').isdigit() else self._table.number(text)
 
     def _deadline(self, text: str) -> LocalTime:
         start, end = self._time(text).at, self._table.time(self._with_unit(text), is_deadline=True)

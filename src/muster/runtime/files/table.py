@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import csv
 import re
+import unicodedata
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
@@ -27,6 +28,7 @@ _ERROR = re.compile(
     r'|WERT|BEZUG|ZAHL|ÜBERLAUF|VALEUR|NOM|NOMBRE|NUL|VALOR|VALORE|RIF|NOME|WAARDE|VERW|NAAM'
     r'|GETAL|DEEL/0)[!?]|#N/[ABD]|#NV|#GETTING_DATA|Err:\d{3}|#{4,}'
 )
+_FENCE = re.compile(r'(?:`{3,}|~{3,})\s*\w*')
 _GROUPED = re.compile(r'[-+]?[1-9]\d{0,2}([.,])\d{3}')
 _GROUPS = re.compile(r"[-+]?[1-9]\d{0,2}([., '\u00a0\u202f])\d{3}(?:\1\d{3})*(?!\1)([.,]\d+)?")
 _DECIMAL = re.compile(r'[-+]?(?:\d+([.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?', re.IGNORECASE)
@@ -88,11 +90,13 @@ class Table:
             raise too_many
 
     def _body(self, rows: Iterable[Row]) -> Iterator[Row]:
-        """Without the header and its repetitions, and without comments."""
+        """Without the header and its repetitions, comments, and the fences of Markdown."""
         for row in rows:
             is_comment = len(row.cells) == 1 and row.cells[0].startswith('#')
             if is_comment and row.cells[0].strip('#'):
                 is_comment = not is_error(row.cells[0])
+            if len(row.cells) == 1 and _FENCE.fullmatch(row.cells[0]):
+                continue
             if row.line > self.header.line and row.cells != self.header.cells and not is_comment:
                 yield row
 
@@ -100,7 +104,7 @@ class Table:
         """A number with a decimal point or comma, and perhaps separators of thousands."""
         if isinstance(text, Number):
             return float(text)
-        text = text.replace('\u2212', '-')
+        text = plain_digits(text)
         if alone := _GROUPED.fullmatch(text):
             if not self._decimal_mark:
                 raise ValueError(
@@ -116,6 +120,7 @@ class Table:
 
     def duration(self, text: str) -> float:
         """[s] from a number, `5m`, `1,5h` or `0:05:00`."""
+        text = plain_digits(text)
         if ':' in text:
             return parse_duration(text.replace(',', '.'))
         if isinstance(text, Number) or not re.search('[dhmsw]', text, re.IGNORECASE):
@@ -124,6 +129,7 @@ class Table:
 
     def time(self, text: str, is_deadline: bool = False) -> When:
         """As `parse_time`, with the numbers and dates of this table."""
+        text = plain_digits(text)
         at = parse_time(
             text,
             is_deadline=is_deadline,
@@ -137,7 +143,7 @@ class Table:
         return at
 
     def _cells(self) -> Iterator[str]:
-        return (cell for row in self.rows for cell in row.cells)
+        return (plain_digits(cell) for row in self.rows for cell in row.cells)
 
     @cached_property
     def _decimal_mark(self) -> str:
@@ -155,6 +161,15 @@ class Table:
     def _day_is_first(self) -> set[bool]:
         """What the dates say in which a number is too large for a month."""
         return {one for one in map(day_comes_first, self._cells()) if one is not None}
+
+
+def plain_digits(cell: str) -> str:
+    """A cell with ASCII in place of other scripts' digits, full-width signs and the minus sign."""
+    if cell.isascii():
+        return cell
+    cell = re.sub(r'\d', lambda one: str(unicodedata.decimal(one[0])), cell)
+    cell = re.sub('[\uff01-\uff5e]', lambda one: unicodedata.normalize('NFKC', one[0]), cell)
+    return cell.replace('\u2212', '-')
 
 
 def is_error(cell: str) -> bool:
