@@ -87,6 +87,7 @@ def stages_of(root: Path, commit: str) -> dict[str, str]:
             f'scenario-{name}': f'{muster} demo config/scenarios/{name}.yaml --no-view'
             for name in scenarios
         },
+        'endurance': '.venv/bin/python tools/endurance.py --runs "$KEPT"',
         'install-pip': PIP_INSTALLATION,
         'install-colcon': f'{soak} tests/installation/test_colcon.py',
     }
