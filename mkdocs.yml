@@ -129,6 +129,7 @@ nav:
           - Allocators: reference/allocators.md
           - VirtualTeam: reference/testing.md
       - ROS:
+          - ROS tools and viewers: reference/ros-tools.md
           - Topics: reference/topics.md
           - Services: reference/services.md
           - Nav2 and Open-RMF: reference/integrations.md

@@ -5,6 +5,7 @@
 
 import xml.etree.ElementTree as Xml
 from contextlib import closing
+from itertools import groupby
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -51,5 +52,8 @@ def test_every_link_of_the_description_has_its_true_pose(model):
     assert node.create_publisher.call_args_list[0].args[1] == '/r/robot_description'
     described = Xml.fromstring(node.create_publisher().publish.call_args.args[0].data)
     assert {f'r/{link.get("name")}' for link in described.findall('link')} <= by_child.keys()
+    for parent in (described, *described.findall('link')):  # As Rerun's reader demands.
+        runs = [tag for tag, _ in groupby(one.tag for one in parent)]
+        assert len(runs) == len(set(runs))
     meshes = [mesh.get('filename') for mesh in described.iter('mesh')]
     assert meshes and all(Path(one.removeprefix('file://')).is_file() for one in meshes)

@@ -80,4 +80,10 @@ class ViewerPort:
 
 @cache
 def _described(model: RobotModel) -> Xml.Element:
-    return with_file_uris(Xml.fromstring(prepare_description(model, with_meshes=True)))
+    robot = with_file_uris(Xml.fromstring(prepare_description(model, with_meshes=True)))
+    # Rerun's reader refuses a description unless elements of one kind follow each other.
+    for parent in (robot, *robot.iter('link')):
+        parent[:] = sorted(
+            parent, key=lambda one: (one.tag != 'material', one.tag != 'link', one.tag)
+        )
+    return robot
