@@ -30,7 +30,7 @@ MODELS = (
 )
 OF_OTHER_PROGRAMS = ('scrape_configs', 'ros__parameters')
 """Keys of the files of Prometheus and ROS."""
-SECTIONS = {'places.txt': 'places'}
+SECTIONS = {'robots.txt': 'robots', 'places.txt': 'places'}
 """By an example's title: the key under which the reader pastes it."""
 EXAMPLES = [
     pytest.param(block, id=f'{relative(block.page)}:{block.line}')

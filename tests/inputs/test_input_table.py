@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Each row of the guarantees' table of inputs has a module, with a function for each failure."""
+"""Each row of the guarantees' list of inputs has a module, with a function for each failure."""
 
 import importlib
 import re
@@ -15,14 +15,11 @@ pytestmark = [pytest.mark.background, pytest.mark.slow]
 DOCS = Path(__file__).parents[2] / 'docs'
 PAGE = (DOCS / 'reference/guarantees.md').read_text(encoding='utf-8')
 FAILURES = ('never_heard', 'silent', 'stale', 'invalid', 'restarted', 'contradictory')
-_, _, *ROWS = (
-    [cell.strip().replace(' ', '_') for cell in line.strip('|').split('|')]
-    for line in PAGE[PAGE.index('| input | if it') :].partition('\n\n')[0].splitlines()
-)
+INPUTS = re.findall(r'^\*\*(.+)\*\*(.*)\n\n- Missing: ', PAGE, re.M)
 
 
 @pytest.mark.parametrize('failure', FAILURES)
-@pytest.mark.parametrize('source', [row[0] for row in ROWS])
+@pytest.mark.parametrize('source', [name.lower().replace(' ', '_') for name, _ in INPUTS])
 def test_a_failed_input_does_not_count_as_safe(source, failure, tmp_path):
     getattr(importlib.import_module(f'tests.inputs.{source}'), failure)(tmp_path)
 
@@ -34,5 +31,7 @@ def test_every_input_from_the_body_has_a_row():
     reference = (DOCS / 'reference' / 'topics.md').read_text(encoding='utf-8')
     listed = set(re.findall(r'`/<robot>/(\w+)` .*\| body\b[^|]*\| skills', reference))
     assert 'neighbours' in heard & listed
-    missing = (heard | listed) - {x for row in ROWS for x in re.findall(r'`(\w+)`', row[3])}
+    missing = (heard | listed) - {
+        x for _, topics in INPUTS for x in re.findall(r'`(\w+)`', topics)
+    }
     assert not missing, 'add these to the table of inputs in docs/reference/guarantees.md'

@@ -14,8 +14,8 @@ security.md#create-keys: guides/network.md#3-create-a-team-key
 operations.md#change-a-task: guides/shift.md#3-change-a-task
 troubleshooting.md#alerts-and-remedies: reference/alerts.md
 reference/events.md#alerts: reference/alerts.md
-architecture.md#names-in-the-source: contributing/index.md#names-in-the-source
-testing.md#musters-own-tests: contributing/index.md#which-tests-run-on-a-commit
+architecture.md#names-in-the-source: contributing/index.md
+testing.md#musters-own-tests: contributing/index.md
 maintenance.md#monitoring: reference/health.md#diagnostics-of-the-coordinator
 robot-models.md#a-makers-policy-xbot-l-in-an-office: reference/gaits.md#a-makers-policy-xbot-l-in-an-office
 robot-models.md#gaits-from-isaac-lab: reference/gaits.md#gaits-from-isaac-lab
@@ -138,3 +138,15 @@ troubleshooting.md: guides/troubleshooting.md
 tutorial.md: start/tutorial.md
 upgrading.md: reference/upgrading.md
 vehicles.md: reference/vehicles.md
+upgrading.md#upgrading-from-05: reference/upgrading.md#older-releases
+reference/upgrading.md#upgrading-from-05: reference/upgrading.md#older-releases
+upgrading.md#upgrading-from-04: reference/upgrading.md#older-releases
+reference/upgrading.md#upgrading-from-04: reference/upgrading.md#older-releases
+upgrading.md#upgrading-from-03: reference/upgrading.md#older-releases
+reference/upgrading.md#upgrading-from-03: reference/upgrading.md#older-releases
+upgrading.md#upgrading-from-02: reference/upgrading.md#older-releases
+reference/upgrading.md#upgrading-from-02: reference/upgrading.md#older-releases
+upgrading.md#upgrading-from-01: reference/upgrading.md#older-releases
+reference/upgrading.md#upgrading-from-01: reference/upgrading.md#older-releases
+dashboard.md#rviz-and-foxglove: reference/ros-tools.md#viewers
+reference/dashboard.md#rviz-and-foxglove: reference/ros-tools.md#viewers

@@ -210,7 +210,7 @@ MEMBER_ALERTS = {
         'older; raised after 20 s',
         'Upgrade and start the member that ran the old release, or have it leave. Until then '
         'robots of this release stand. A rolling upgrade [goes through '
-        '0.3.0](docs/reference/upgrading.md#upgrading-from-02)',
+        '0.3.0](docs/reference/upgrading.md#older-releases)',
     ),
     'input_incompatible': AlertKind(
         "A node publishes one of the robot's inputs with a type or QoS that cannot be heard",

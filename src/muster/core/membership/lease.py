@@ -7,15 +7,7 @@ A lease runs from *before* the heartbeat that the leader acknowledges was sent, 
 steady clock, so it is never longer than the robot thinks, however slow the network is.
 
 The proof in docs/design/leases.md needs each vote to report when its voter last followed a leader.
-These special cases preserve that:
-
-- The old leader votes: It counts as its own follower until it stepped down.
-- A voter restarted: It reports having followed a leader until its start.
-- Pre-votes: They bind nobody and are ignored.
-- A vote has no duration: Zero is assumed, which is always safe.
-- Membership changed: Under joint consensus, configurations one step apart share a voter. If they
-  are further apart, an intermediate step was committed after the old leader's last confirmed
-  message, and one of the new leader's voters took part and reports that.
+It also lists the special cases.
 """
 
 from __future__ import annotations

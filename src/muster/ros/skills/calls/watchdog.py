@@ -8,22 +8,7 @@ An action server does not notice that its client is gone. The robot keeps sendin
 time until which its goals may run. When that time passes, or the robot's process ends, they are
 cancelled from here. It sends back the name of each action once it can reach the server.
 
-These cases can arise with a user's server.
-
-- The server ignores the cancellation: muster commands zero velocity and repeats the cancellation.
-  The robot keeps the task, so that no other robot gets it, and becomes unfit after
-  `lease_grace_s`. If the robot has also lost its lease, the task is reassigned anyway, which
-  violates I1.
-- muster is killed: A watchdog process cancels its goals at once, and keeps trying for 5 s.
-- muster is frozen: The watchdog cancels them when the lease runs out, or after
-  `coordinator_timeout_s`.
-- muster restarts: Its old task is released. It cancels its earlier goals, and is unfit until they
-  have ended.
-- muster and the watchdog both die: Nothing cancels the goal until muster restarts. A server that
-  must stop even then can watch for silence on `cmd_vel`.
-- The server leaves the ROS graph: Its goal counts as ended.
-
-A goal that succeeds after its attempt was stopped does not complete the task.
+docs/reference/guarantees.md lists the cases that can arise with a user's server.
 """
 
 from __future__ import annotations
