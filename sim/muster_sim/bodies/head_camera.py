@@ -37,6 +37,10 @@ DEPTH_NOISE = 0.005
 """Share of the distance."""
 SIZE = WIDTH, HEIGHT
 """Of the pictures that the shipped detectors take."""
+Optics = tuple[float, float]
+"""[rad] The pitch, and the field of view from top to bottom."""
+OPTICS = PITCH, FIELD_OF_VIEW
+"""With which they were trained."""
 
 
 class HeadCamera:
@@ -65,19 +69,21 @@ class HeadCamera:
         """Free the renderer."""
         self._engine.close()
 
-    def look(self, robot: int, state: Snapshot, size: tuple[int, int] = SIZE) -> Picture:
+    def look(
+        self, robot: int, state: Snapshot, size: tuple[int, int] = SIZE, optics: Optics = OPTICS
+    ) -> Picture:
         """What one robot sees, in a picture of this width and height. It does not see itself."""
-        return self._draw(robot, state, pybullet.ER_NO_SEGMENTATION_MASK, size)[0]
+        return self._draw(robot, state, pybullet.ER_NO_SEGMENTATION_MASK, size, optics)[0]
 
     def look_and_tell(self, robot: int, state: Snapshot) -> tuple[Picture, NDArray[np.int32]]:
         """The same, and whose body each pixel shows (HEIGHT, WIDTH), for those who teach what
         things look like."""
-        return self._draw(robot, state, 0, SIZE)
+        return self._draw(robot, state, 0, SIZE, OPTICS)
 
     def _draw(
-        self, robot: int, state: Snapshot, flags: int, size: tuple[int, int]
+        self, robot: int, state: Snapshot, flags: int, size: tuple[int, int], optics: Optics
     ) -> tuple[Picture, NDArray[np.int32]]:
-        width, height = size
+        (width, height), (pitch, field_of_view) = size, optics
         axes = rotations.matrices(state.orientation[robot : robot + 1])[0]
         eye = state.position[robot] + axes @ self._eyes[robot]
         people = state.people.copy()
@@ -96,10 +102,10 @@ class HeadCamera:
             pybullet.resetBasePositionAndOrientation(
                 body, place, turn.tolist(), physicsClientId=self._client
             )
-        ahead = axes @ np.array((math.cos(PITCH), 0.0, -math.sin(PITCH)))
+        ahead = axes @ np.array((math.cos(pitch), 0.0, -math.sin(pitch)))
         look_at = pybullet.computeViewMatrix(eye.tolist(), (eye + ahead).tolist(), axes[:, 2])
         lens = pybullet.computeProjectionMatrixFOV(
-            math.degrees(FIELD_OF_VIEW), width / height, NEAR_M, FAR_M
+            math.degrees(field_of_view), width / height, NEAR_M, FAR_M
         )
         drawn = pybullet.getCameraImage(
             width,
@@ -124,12 +130,13 @@ def serve(connection: Connection) -> None:
     camera = HeadCamera(*connection.recv())
     detectors: Detectors | None = None
     while True:
-        robot, state, size, is_examined = connection.recv()
-        picture = camera.look(robot, state, size)
+        robot, state, size, optics, is_examined = connection.recv()
+        picture = camera.look(robot, state, size, optics)
         seen = None
         if is_examined:
             detectors = detectors or Detectors()
-            seen = detectors.examine(picture if size == SIZE else camera.look(robot, state))
+            is_usual = size == SIZE and np.allclose(optics, OPTICS, atol=1e-3)
+            seen = detectors.examine(picture if is_usual else camera.look(robot, state))
         connection.send((picture, seen, detectors.take_changes() if detectors else []))
 
 

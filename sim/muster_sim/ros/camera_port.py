@@ -6,6 +6,7 @@ pictures somebody wants, and looked at only where somebody wants to know."""
 
 from __future__ import annotations
 
+import math
 import threading
 from functools import partial
 
@@ -20,8 +21,9 @@ from std_msgs.msg import Header
 from muster.models.vision.pictures import compressed, from_rgb
 from muster.ros.base import names
 from muster.ros.inference.model_news import ModelNews
+from muster.runtime.files.team_file import SimulatedCamera
 from muster.runtime.processes.child_process import ChildProcess
-from muster.skills.pictures import FOCAL, HEIGHT, WIDTH, Picture
+from muster.skills.pictures import Picture
 from muster.skills.sightings import KINDS, PEOPLE, Sighting
 from muster_sim.bodies.robot_model import model_of
 from muster_sim.ros import conversions
@@ -33,6 +35,8 @@ from muster_sim.snapshot import Snapshot
 
 EARLY_S = 1e-6
 """[s] So that rounding does not put a picture off by a tick."""
+NOISE = 3
+"""Of 255, by which a pixel may be brighter or darker."""
 
 
 class CameraPort:
@@ -58,6 +62,7 @@ class CameraPort:
         """The robots whose pictures are to be drawn of `_newest`."""
         self._wakes = threading.Condition()
         self._is_closed = False
+        self._random = np.random.default_rng(setup.seed)
         self._child: ChildProcess | None = None
         qos = qos_profile_sensor_data
         self._ports: list[tuple[Publisher, Publisher, Publisher]] = [
@@ -133,15 +138,21 @@ class CameraPort:
             depth = np.zeros((camera.height, camera.width), np.float32)
             self._publish(robot, state, Picture(np.zeros((*depth.shape, 3), np.uint8), depth))
             return
-        is_examined, size = self._is_examined(robot), (camera.width, camera.height)
-        picture, seen = self._draw(robot, state, size, is_examined and not self._detectors)
-        self._publish(robot, state, picture)
+        is_examined = self._is_examined(robot)
+        picture, seen = self._draw(robot, state, camera, is_examined and not self._detectors)
+        self._publish(robot, state, self._with_noise(picture))
         if seen is not None:
             self._tell(robot, state, seen)
         elif is_examined and self._detectors:
-            if size != (WIDTH, HEIGHT):
-                picture, _ = self._draw(robot, state, (WIDTH, HEIGHT), False)
+            usual = SimulatedCamera(rate_hz=camera.rate_hz)
+            if camera.model_dump() != usual.model_dump():
+                picture, _ = self._draw(robot, state, usual, False)
             self._detectors[robot].examine(picture, partial(self._tell, robot, state))
+
+    def _with_noise(self, picture: Picture) -> Picture:
+        """Without a sensor's noise, a plain floor would look like a driver that has frozen."""
+        noise = self._random.integers(-NOISE, NOISE + 1, (*picture.depth.shape, 1), np.int16)
+        return Picture((picture.color + noise).clip(0, 255).astype(np.uint8), picture.depth)
 
     def _tell(self, robot: int, state: Snapshot, seen: tuple[Sighting, ...]) -> None:
         if names.NEIGHBOURS in self._setup.robots[robot].camera_topics:
@@ -151,7 +162,7 @@ class CameraPort:
         )
 
     def _draw(
-        self, robot: int, state: Snapshot, size: tuple[int, int], is_examined: bool
+        self, robot: int, state: Snapshot, camera: SimulatedCamera, is_examined: bool
     ) -> tuple[Picture, tuple[Sighting, ...] | None]:
         """A picture, and what is seen in it, if it is examined and a detector answers."""
         with self._wakes:
@@ -162,7 +173,9 @@ class CameraPort:
                 setup = self._setup
                 eyes = [model_of(one.model).file.camera for one in setup.robots]
                 self._child.connection.send((setup.world, len(eyes), setup.seed, eyes))
-        self._child.connection.send((robot, state, size, is_examined))
+        size = camera.width, camera.height
+        optics = camera.pitch, math.radians(camera.vertical_fov_deg)
+        self._child.connection.send((robot, state, size, optics, is_examined))
         picture, seen, changes = self._child.connection.recv()
         for change in changes:
             name, at = self._setup.robots[robot].name, conversions.stamp(state.time_s)
@@ -174,7 +187,8 @@ class CameraPort:
         header = Header(stamp=conversions.stamp(state.time_s), frame_id=f'{name}/camera')
         color, depth, info = self._ports[robot]
         height, width = picture.depth.shape
-        focal = FOCAL * height / HEIGHT
+        half_view = math.radians(self._setup.robots[robot].camera.vertical_fov_deg) / 2
+        focal = height / 2 / math.tan(half_view)
         lens = [focal, 0.0, width / 2, 0.0, focal, height / 2, 0.0, 0.0, 1.0]
         info.publish(CameraInfo(header=header, width=width, height=height, k=lens))
         if self._jpegs[robot].get_subscription_count():

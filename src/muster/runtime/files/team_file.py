@@ -163,7 +163,7 @@ G1_NOT_WALKING = {
 
 
 class SimulatedCamera(Strict):
-    """The head camera of a robot in PyBullet. It sees 60 degrees from top to bottom."""
+    """The head camera of a robot in PyBullet."""
 
     model_config = FINITE
 
@@ -173,6 +173,10 @@ class SimulatedCamera(Strict):
     """[pixels]"""
     rate_hz: float = Field(default=5.0, ge=0.1, le=50)
     """Pictures per simulated second, as far as the computer can draw them."""
+    pitch: float = Field(default=0.2618, ge=-1.5, le=1.5)
+    """[rad] Downwards. That of a real G1 is 0.831."""
+    vertical_fov_deg: float = Field(default=60.0, ge=10, le=120)
+    """From the top of the picture to its bottom. That of a real G1 is 42.5."""
 
 
 class RobotEntry(MemberEntry):
