@@ -10,7 +10,7 @@ import math
 import pytest
 from geometry_msgs.msg import Point, Pose, Quaternion, TransformStamped
 
-from muster.ros.skills.transform_tree import TransformError, TransformTree
+from muster.ros.skills.transform_tree import PendingTransformError, TransformError, TransformTree
 
 STEP = Pose(position=Point(x=1.0, y=1.0))
 
@@ -53,3 +53,34 @@ def test_a_loop_of_frames_is_no_chain() -> None:
         tree.add(transform(parent, child, 0.0, 0.0), 0.0)
     with pytest.raises(TransformError):
         tree.express(STEP, 'a', 'map', 0.0)
+
+
+def turning_head(*yaws: float, first_s: int = 100) -> TransformTree:
+    """One transform a second, under a camera that is fixed 1 m ahead in the head."""
+    tree = TransformTree(history_s=10.0)
+    tree.add(transform('head', 'camera', 1.0, 0.0), 0.0, is_static=True)
+    for number, yaw in enumerate(yaws):
+        one = transform('base', 'head', 0.0, 0.0, yaw)
+        one.header.stamp.sec = first_s + number
+        tree.add(one, float(number))
+    return tree
+
+
+@pytest.mark.parametrize(('stamp_s', 'yaw'), [(100.0, 0.0), (100.25, 0.75), (101.5, math.pi)])
+def test_a_lookup_at_a_stamp_interpolates_the_shorter_way(stamp_s: float, yaw: float) -> None:
+    found = turning_head(0.0, 3.0, -3.0).between('camera', 'base', 0.0, stamp_s)
+    assert found[:2, 3] == pytest.approx((math.cos(yaw), math.sin(yaw)))
+
+
+@pytest.mark.parametrize('stamp_s', [0.0, 99.9, 102.1, 5000.0])
+def test_a_transform_that_changes_is_never_extrapolated(stamp_s: float) -> None:
+    with pytest.raises(TransformError) as raised:
+        turning_head(0.0, 0.5, 1.0).between('camera', 'base', 0.0, stamp_s)
+    assert isinstance(raised.value, PendingTransformError) == (stamp_s == 102.1)
+
+
+def test_a_transform_at_rest_holds_on_any_clock_while_it_keeps_coming() -> None:
+    tree = turning_head(0.5, 0.5, 0.5)
+    assert tree.between('camera', 'base', 1.5, 5000.0)[1, 3] == pytest.approx(math.sin(0.5))
+    with pytest.raises(TransformError, match='expired'):
+        tree.between('camera', 'base', 2.5, 5000.0)

@@ -72,7 +72,11 @@ def examine_camera(
 
 def judge_cameras(readings: dict[str, list[PeopleReading]], person_m: float) -> Iterator[Finding]:
     """Of several cameras, one that does not look ahead is left out."""
-    ahead = {name: some for name, some in readings.items() if any(map(_reach_m, some))}
+    ahead = {
+        name: some
+        for name, some in readings.items()
+        if any(x.blindness or _reach_m(x) for x in some)
+    }
     for name, some in (ahead or readings).items():
         yield _judge(f'camera {name}', some, person_m)
 

@@ -24,7 +24,7 @@ from muster.core.types import ConfigurationError
 from muster.execution.skills import TOP_SPEED
 from muster.models.serving.ladder_file import LadderFile
 from muster.models.vision.camera_reader import CameraReader
-from muster.models.vision.floor_view import RANGE_M, floor_seen
+from muster.models.vision.floor_view import RANGE_M
 from muster.models.vision.lens import Calibration
 from muster.models.vision.positions import mounted
 from muster.runtime.files.share import find_config
@@ -37,7 +37,6 @@ from muster.sites.world_checks import Finding, Severity
 
 D435_DEG = 69.4, 42.5
 """The field of view of its colour camera."""
-SIMULATED_DEG = 60.0
 WIDTH = 640
 
 
@@ -55,8 +54,9 @@ class Walker:
     @classmethod
     def of(cls, team: Team, robot: RobotEntry) -> Walker:
         people = PeopleConfig(**team.people.model_dump()) if team.people else PeopleConfig()
-        half = math.tan(math.radians(SIMULATED_DEG) / 2) * robot.camera.width / robot.camera.height
-        fov_deg = math.degrees(2 * math.atan(half)), SIMULATED_DEG
+        drawn = robot.camera
+        half = math.tan(math.radians(drawn.vertical_fov_deg) / 2) * drawn.width / drawn.height
+        fov_deg = math.degrees(2 * math.atan(half)), drawn.vertical_fov_deg
         is_simulated = 'camera' in robot.model_fields_set
         top_speed = robot.max_speed or TOP_SPEED
         body = team.body_of(robot)
@@ -88,16 +88,14 @@ def views_of_file(
     focal = WIDTH / 2 / math.tan(math.radians(across) / 2)
     height = max(1, round(2 * focal * math.tan(math.radians(down) / 2)))
     calibration, to_base = Calibration.pinhole(WIDTH, height, focal), mounted(camera.mount)
-    reader, pipeline = (
-        CameraReader(ladder.ladder, camera),
-        ladder.pipeline_of(ladder.rungs[0], folder),
+    pipeline = ladder.pipeline_of(ladder.rungs[0], folder)
+    still = camera.mount.model_copy(update={'sway': 0.0})
+    seen, shown = (
+        CameraReader('', one).view_of(
+            calibration, to_base, pipeline.preprocess if pipeline else None
+        )
+        for one in (camera, camera.model_copy(update={'visible_m': 0.0, 'mount': still}))
     )
-    try:
-        preprocess = pipeline.preprocess if pipeline else None
-        seen = reader.view_of(calibration, to_base, preprocess)
-    except ConfigurationError:
-        seen = ()
-    shown = floor_seen(reader.lens(calibration), to_base, 0.0, max(map(abs, seen), default=0) * 2)
     source = 'fov_deg' if camera.fov_deg else 'the simulator' if walker.fov_deg else ''
     lens = f'{fov_deg[0]:.0f} by {fov_deg[1]:.0f} degrees'
     lens += f' ({source})' if source else ' (assumed: set camera.fov_deg)'
@@ -120,7 +118,7 @@ def view_of(
     ahead_m, floor_m = _reach_m(seen), _reach_m(shown)
     name = f'{ladder.ladder} on {listed(list(robots))}' if robots else ladder.ladder
     summary = f'{name}: with a lens of {lens}, it detects a person up to {ahead_m:.1f} m ahead'
-    if ahead_m + 0.2 < floor_m < 1.9 * ahead_m:
+    if ahead_m + 0.2 < floor_m:
         summary += f', and shows the floor up to {floor_m:.1f} m'
     if ahead_m < walker.people.sight_m:
         summary += f'. That counts instead of sight_m, which is {walker.people.sight_m:g}'
@@ -130,7 +128,7 @@ def view_of(
     elif speed < top_speed and not WALKS_WHERE_SEEN.applies_in(walker.edition):
         summary += f', which the robot keeps to only from edition {WALKS_WHERE_SEEN.edition} on'
     corners = tuple((round(one.real, 2), round(one.imag, 2)) for one in seen)
-    drawing = draw_floor(seen, shown if floor_m < 1.9 * ahead_m or not ahead_m else ())
+    drawing = draw_floor(seen, shown)
     return CameraView(ladder.ladder, tuple(robots), corners, ahead_m, speed, summary, drawing)
 
 

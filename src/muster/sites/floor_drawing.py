@@ -21,7 +21,7 @@ KEY = 'R robot   # a person is detected   . only their feet show'
 def draw_floor(seen: Sequence[complex], shown: Sequence[complex] = ()) -> tuple[str, ...]:
     """Return lines with the floor on which a person is `seen`, over all that is `shown`."""
     along = [one.real for one in (*seen, *shown, 0j, 1 + 0j)]
-    back, front = math.floor(min(along) + 0.01), math.ceil(max(along) - 0.01)
+    back, front = math.floor(min(along) + 0.2), math.ceil(max(along) - 0.2)
     xs = np.arange(back * COLUMNS_PER_M, front * COLUMNS_PER_M + 1) / COLUMNS_PER_M
     lines = []
     for y in np.linspace(SIDE_M, -SIDE_M, round(2 * SIDE_M * ROWS_PER_M) + 1):

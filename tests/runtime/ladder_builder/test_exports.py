@@ -78,6 +78,18 @@ def test_yolo_names_its_classes_and_size_itself(tmp_path):
     assert (read.preprocess.size, read.preprocess.resize) == ('640x384', 'letterbox')
     assert read.decoder == DecoderEntry(name='yolo', labels=('person', 'cat'), min_score=0.25)
 
+    def with_metadata(**more):
+        onnx.helper.set_model_props(model, metadata | more)
+        onnx.save(model, options.model)
+        read = read_pipeline(options)
+        return read.decoder.name, read.preprocess.resize
+
+    assert with_metadata(head='v10Detect') == ('yolo', 'letterbox')
+    assert with_metadata(head='RTDETRDecoder') == ('ultralytics_rt_detr', 'stretch')
+    assert with_metadata(description='Ultralytics rtdetr-l model')[0] == 'ultralytics_rt_detr'
+    with pytest.raises(ConfigurationError, match=r'head NewDecoder.*--decoder'):
+        with_metadata(head='NewDecoder')
+
 
 @pytest.mark.parametrize(
     ('file', 'text', 'words'),

@@ -39,6 +39,12 @@ EXPORTS = {
     'yolo rows': {'output0': np.array([[*FOUND, [0] * 6]])},
     'detr': queries(lambda p: np.log(np.column_stack((p, 1 - p.sum(axis=1))))),
     'rt_detr': queries(lambda p: np.log(p / (1 - p))),
+    'ultralytics_rt_detr rows': {
+        'output0': np.array([[(0.3, 0.5, 0.2, 0.8, *one[4:]) for one in FOUND]])
+    },
+    'ultralytics_rt_detr scores': {
+        'output0': (anchors()[[0, 2]] / [200, 100, 200, 100, 1, 1, 1])[None]
+    },
 }
 
 
@@ -97,3 +103,19 @@ def test_a_box_in_the_tensor_leads_back_to_its_place_in_the_picture(resize, layo
     rows, columns = np.nonzero(red > 0.5)
     box = np.float32([columns.min(), rows.min(), columns.max() + 1, rows.max() + 1])
     assert prepared.in_picture(box) == pytest.approx([0.35, 0.4, 0.5, 0.6], abs=0.015)
+
+
+@pytest.mark.parametrize(
+    ('decoder', 'tensors', 'cause'),
+    [
+        ('yolo', EXPORTS['ultralytics_rt_detr rows'], 'ultralytics_rt_detr'),
+        ('yolo', EXPORTS['ultralytics_rt_detr scores'], 'needs'),
+        ('yolo', {'output0': (anchors() / [200, 100, 200, 100, 1, 1, 1]).T[None]}, 'shares'),
+        ('yolo', {'output0': np.array([[[60, 50, 40, 80, 0.9, 2]]])}, 'left, top'),
+        ('ultralytics_rt_detr', EXPORTS['yolo rows'], 'pixels'),
+        ('detr', EXPORTS['detr'] | {'pred_boxes': anchors()[None, :3, :4]}, 'pixels'),
+    ],
+)
+def test_boxes_in_another_unit_or_order_are_refused(decoder, tensors, cause):
+    with pytest.raises(ValueError, match=cause):
+        DECODERS[decoder](ModelOutput(tensors, WIDTH, HEIGHT, 3, 0.5))

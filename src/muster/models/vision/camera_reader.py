@@ -115,7 +115,6 @@ class CameraReader:
         self, calibration: Calibration, to_base: Array, preprocess: PreprocessEntry | None = None
     ) -> tuple[complex, ...]:
         """Return the floor of a reading of an empty hall, while the robot walks."""
-        check_optical(to_base)
         lens, range_m = _given(self.lens(calibration), _size(calibration), preprocess)
         sway = self._camera.mount.sway if self._camera.mount else 0.0
         return floor_in_view(Viewpoint(lens, to_base, sway=sway), self._camera.visible_m, range_m)

@@ -27,8 +27,12 @@ NEAREST_M = 0.25
 """From the lens to the centre of a person who touches it."""
 NARROWEST_M, BODY_M, WIDEST_M, TALLEST_M = 0.25, 0.35, 2.0, 2.05
 """The width of a slim person from the side, of most of a body, and of spread arms; a height."""
+HEAD_M = 0.14
+"""The width of a head, which may be all that shows above a picture's lower edge."""
 HAND_M = 0.75
 """The height of a hanging hand, which may be the lowest part that shows at a picture's side."""
+ANKLE_M = 0.1
+"""The height below which a depth may be the floor's."""
 DEPTH_PERCENTILE = 10
 """Of the ranges in a box. It is low, because the background shows there too."""
 TOO_NEAR, HOLES = 0.05, 0.25
@@ -49,8 +53,11 @@ class _Figure:
     """The slopes at which the bearing leaves the box."""
     width: float
     """[m] at a range of 1 m."""
+    beneath: Array
+    """The place in the picture just beyond its lower edge."""
     lacks_feet: bool
     lacks_side: bool
+    lacks_top: bool
 
     def farthest_by_size(self, camera_m: float) -> float:
         """The range beyond which it would be too large for a person."""
@@ -60,13 +67,17 @@ class _Figure:
 
     @property
     def nearest_by_size(self) -> float:
-        return NEAREST_M if self.lacks_side else max(NARROWEST_M / self.width, NEAREST_M)
+        is_head = not self.lacks_top and self.head - self.foot < 2.0 * self.width
+        width_m = HEAD_M if is_head else NARROWEST_M
+        return NEAREST_M if self.lacks_side else max(width_m / self.width, NEAREST_M)
 
 
 def place_person(view: Viewpoint, box: Array, others: Sequence[Array] = ()) -> SeenPerson:
-    """Return where somebody is. The other boxes of the picture may hide their feet."""
-    figure = _figure(view, box, others)
+    """Return where somebody is. They may be right behind another box that hides their feet."""
+    figure = _figure(view, box)
     nearest, farthest, is_measured = _by_feet(view, figure)
+    for other in (one for one in others if within(figure.beneath, one)):
+        nearest, is_measured = min(nearest, _by_feet(view, _figure(view, other))[0]), False
     depth_m, is_trusted = _by_depth(view, box, figure)
     slack_m = AGREE_M + AGREE_SHARE * min(depth_m, farthest)
     if depth_m > farthest + slack_m:
@@ -106,7 +117,8 @@ def _by_depth(view: Viewpoint, box: Array, figure: _Figure) -> tuple[float, bool
     """The range by depth, inf without one, and whether it is surely the person's own."""
     if view.depth is None:
         return math.inf, False
-    ranges = view.ranges(box[:2] + _GRID * (box[2:4] - box[:2]))
+    places = box[:2] + _GRID * (box[2:4] - box[:2])
+    ranges = view.ranges(places)
     if np.mean(ranges == 0.0) > TOO_NEAR:
         return 0.0, False
     is_valid = ranges > 0.0
@@ -117,11 +129,13 @@ def _by_depth(view: Viewpoint, box: Array, figure: _Figure) -> tuple[float, bool
     # With an arm held out, the person's own holes lie beside the middle of a wide box.
     is_wide = figure.width * range_m > 1.0
     holes = max(1 - is_valid[6:18, 6:18].mean(), 2 * (1 - is_valid.mean()) * is_wide)
-    return range_m, bool(holes <= HOLES)
+    heights = view.height + view.directions(places)[1] * np.minimum(ranges, FARTHEST_M)
+    is_upright = np.mean((heights > ANKLE_M) & (ranges < range_m + BODY_M)) > TOO_NEAR
+    return range_m, bool(holes <= HOLES and is_upright)
 
 
-def _figure(view: Viewpoint, box: Array, others: Sequence[Array]) -> _Figure:
-    edges = outline(box)
+def _figure(view: Viewpoint, box: Array) -> _Figure:
+    edges = outline(box)[:, 1:-1]  # A corner belongs to two edges, of which one may be cut.
     bearing, middle = map(float, view.directions((box[:2] + box[2:4]) / 2))
     foot, head = (_end(view, box, bearing, middle, way) for way in (-1.0, 1.0))
     beyond = edges + _OUTWARDS
@@ -129,18 +143,15 @@ def _figure(view: Viewpoint, box: Array, others: Sequence[Array]) -> _Figure:
     if view.dark is not None:
         cell = np.sign(_OUTWARDS) / view.dark.shape[::-1]
         is_cut |= sample(view.dark, beyond) | sample(view.dark, edges + cell)
-    bearings, slopes = view.directions(np.stack((edges[:, 4], beyond[:, 4])))
+    bearings, slopes = view.directions(np.stack((edges[:, 3], beyond[:, 3])))
     lower = int(np.argmin(np.arctan(slopes[1]) - np.arctan(slopes[0])))
     sides = [(lower + 1) % 4, (lower + 3) % 4]
     span = abs(math.remainder(bearings[0, sides[0]] - bearings[0, sides[1]], math.tau))
     below = view.lens.places(view.rays(bearing, math.tan(max(math.atan(foot) - 0.005, -1.57))))
-    lacks_feet = (
-        is_cut[lower].any()
-        or not view.lens.shows(below)
-        or any(within(beyond[lower, 4], one) for one in others)
-    )
+    lacks_feet = is_cut[lower].any() or not view.lens.shows(below)
     width = max(2 * math.tan(min(span, 3.0) / 2), 1e-6)
-    return _Figure(bearing, foot, head, width, bool(lacks_feet), bool(is_cut[sides].any()))
+    lacks = lacks_feet, is_cut[sides].any(), is_cut[(lower + 2) % 4].any()
+    return _Figure(bearing, foot, head, width, beyond[lower, 3], *map(bool, lacks))
 
 
 def _end(view: Viewpoint, box: Array, bearing: float, slope: float, way: float) -> float:

@@ -1,0 +1,101 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A picture that shows nothing is blindness, and a steady delay is a delay."""
+
+import numpy as np
+import pytest
+from tests.runtime.vision.projected import HEIGHT, WIDTH, Camera, pose
+
+from muster.core.types import Pose2D
+from muster.models.vision.picture_age import PictureAge
+
+CAMERA = Camera('d435', pose(pitch=0.3))
+SHAPE = HEIGHT, WIDTH, 3
+
+
+def noisy(level, deviation, seed=0):
+    return np.random.default_rng(seed).normal(level, deviation, SHAPE).clip(0, 255).astype('u1')
+
+
+def read(picture, reader=None, to_base=CAMERA.to_base, **more):
+    reader = reader or CAMERA.reader()
+    return reader.read([], CAMERA.calibration, to_base, picture=picture, **more)
+
+
+def with_caption(picture):
+    picture[4:14, 4:90] = 255
+    return picture
+
+
+@pytest.mark.parametrize(
+    ('picture', 'depth_m', 'cause'),
+    [
+        (noisy(0, 0), None, 'black'),
+        (noisy(1, 1), 3.0, 'black'),
+        (noisy(16, 2), None, 'black'),
+        (with_caption(noisy(3, 2)), None, 'black'),
+        (noisy(255, 1), None, 'white'),
+        (noisy(40, 25), None, 'noise'),
+        (noisy(128, 70), None, 'noise'),
+        (noisy(90, 2), -np.inf, 'at the lens'),
+        (noisy(90, 2), 0.02, 'at the lens'),
+    ],
+)
+def test_a_picture_without_content_shows_no_floor(picture, depth_m, cause):
+    reading = read(picture, depth=depth_m and np.full(SHAPE[:2], depth_m))
+    assert cause in reading.blindness and not reading.floor
+
+
+@pytest.mark.parametrize(('level', 'deviation'), [(35, 3), (90, 0.5), (128, 12), (240, 2)])
+def test_a_plain_wall_is_not_blindness_while_the_robot_walks(level, deviation):
+    reader = CAMERA.reader()
+    for step in range(3):
+        reading = read(noisy(level, deviation, step), reader, odometry=Pose2D(step, 0.0))
+        assert reading.floor and not reading.blindness
+
+
+def test_a_dim_scene_is_not_blindness():
+    assert not read((noisy(12, 1) * np.linspace(1, 3, WIDTH)[:, None]).astype('u1')).blindness
+
+
+@pytest.mark.parametrize(
+    'motion',
+    [
+        {'odometry': Pose2D(0.3, 0.0)},
+        {'odometry': Pose2D(0.0, 0.0, 0.3)},
+        {'to_base': pose(pitch=0.3, yaw=0.3)},
+    ],
+)
+def test_the_same_picture_is_blindness_from_a_motion_until_another_comes(motion):
+    reader, picture, rest = CAMERA.reader(), noisy(90, 3), {'odometry': Pose2D(0.0, 0.0)}
+    assert not any(read(picture, reader, **rest).blindness for _ in range(3))
+    assert 'same' in read(picture, reader, **motion).blindness
+    assert 'same' in read(picture, reader, **rest).blindness
+    assert not read(noisy(90, 3, 1), reader, **motion).blindness
+
+
+@pytest.mark.parametrize(
+    ('behind_s', 'sender_behind_s', 'age_s', 'is_unknown'),
+    [
+        (0.1, 0.0, 0.1, False),
+        (4.0, 0.0, 4.0, False),
+        (4.0, None, 4.0, False),
+        (25.0, 0.0, 25.0, False),
+        (4.2, 4.0, 0.2, False),
+        (5004.0, 5000.0, 4.0, False),
+        (-29.8, -30.0, 0.2, False),
+        (5000.0, 0.0, 0.0, True),
+        (-30.0, None, 0.0, True),
+        (None, 0.0, 0.0, True),
+    ],
+)
+def test_a_steady_delay_is_a_delay_unless_it_is_shown_to_be_a_clock(
+    behind_s, sender_behind_s, age_s, is_unknown
+):
+    age = PictureAge()
+    for now in np.arange(10.0, 12.0, 0.1):
+        clock_s = 1e6 + now
+        stamp_s, sent_s = (0.0 if x is None else clock_s - x for x in (behind_s, sender_behind_s))
+        found_s = age.age_s(stamp_s, now, clock_s, sent_s)
+    assert (found_s, age.is_unknown) == (pytest.approx(age_s, abs=0.01), is_unknown)

@@ -1,0 +1,128 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Every field of `CameraInfo` is read as OpenCV and `image_geometry` do, or refused."""
+
+from dataclasses import replace
+
+import cv2
+import numpy as np
+import pytest
+from scipy.spatial.transform import Rotation
+from tests.runtime.vision.projected import HEIGHT, LENSES, WIDTH, Camera, Person, pose
+
+from muster.core.types import ConfigurationError
+from muster.models.vision.calibration import is_rectified_topic, read_lens
+from muster.models.vision.camera_reader import CameraReader
+from muster.models.vision.settings import CameraSource
+
+RAYS = np.random.default_rng(0).uniform((-0.5, -0.4, 1), (0.5, 0.4, 1), (50, 3))
+RAYS /= np.linalg.norm(RAYS, axis=1, keepdims=True)
+BARREL = Camera('barrel')
+
+
+@pytest.mark.parametrize('zoom', [None, 0.7])
+@pytest.mark.parametrize('name', LENSES)
+def test_a_ray_shows_where_opencv_projects_it(name, zoom):
+    camera = Camera(name, np.eye(4), zoom)
+    lens = read_lens(camera.calibration, (WIDTH, HEIGHT), bool(zoom))
+    places, _ = camera.project(RAYS)
+    assert lens.places(RAYS) == pytest.approx(places, abs=1e-6)
+    assert lens.rays(places) == pytest.approx(RAYS, abs=1e-4)
+
+
+@pytest.mark.parametrize('zoom', [None, 0.7])
+def test_a_region_and_its_binning_move_the_picture(zoom):
+    camera = Camera('barrel', np.eye(4), zoom)
+    calibration = replace(camera.calibration, roi=(40, 60, 240, 120), binning=(2, 4))
+    places = (camera.project(RAYS)[0] * (WIDTH, HEIGHT) - (40, 60)) / (240, 120)
+    lens = read_lens(calibration, (120, 30), bool(zoom))
+    assert lens.places(RAYS) == pytest.approx(places, abs=1e-6)
+
+
+def test_a_region_that_is_to_be_rectified_surrounds_its_rectified_corners():
+    camera = Camera('barrel', np.eye(4), 0.7)
+    calibration = replace(camera.calibration, roi=(40, 60, 240, 120), do_rectify=True)
+    corners = np.array([[[x, y]] for x in (40.0, 280.0) for y in (60.0, 180.0)])
+    pixels = cv2.undistortPoints(corners, camera.k, np.array(camera.d), P=camera.p)[:, 0]
+    near, far = pixels.min(axis=0), pixels.max(axis=0)
+    places = (camera.project(RAYS)[0] * (WIDTH, HEIGHT) - near) / (far - near)
+    assert read_lens(calibration, None, True).places(RAYS) == pytest.approx(places, abs=0.015)
+
+
+def test_the_second_camera_of_a_stereo_pair_is_beside_its_frame():
+    camera, person = Camera('d435', pose(pitch=0.3), 1.0), Person(3 + 0j, radius=0.05)
+    first = camera.to_base.copy()
+    camera.to_base[1, 3] = -0.4
+    p = np.column_stack((camera.p, (-camera.p[0, 0] * 0.4, 0, 0)))
+    reading = camera.reader().read([camera.box(person)], replace(camera.calibration, p=p), first)
+    assert reading.people[0].at == pytest.approx(person.at, abs=0.07)
+    assert reading.eye == pytest.approx(-0.4j)
+
+
+@pytest.mark.parametrize('angle', [-0.06, 0.06])
+@pytest.mark.parametrize('zoom', [None, 0.8])
+@pytest.mark.parametrize('is_frame_rectified', [True, False])
+def test_nobody_is_too_far_whichever_frame_r_leads_from(angle, zoom, is_frame_rectified):
+    r, turn, frame = Rotation.from_rotvec((angle, 0, 0)).as_matrix(), np.eye(4), pose(pitch=0.3)
+    if is_frame_rectified != bool(zoom):
+        turn[:3, :3] = r if is_frame_rectified else r.T
+    camera = Camera('barrel', frame @ turn, zoom)
+    box, calibration = camera.box(Person(4 + 0j)), replace(camera.calibration, r=r)
+    (seen,) = camera.reader().read([box], calibration, frame).people
+    assert abs(seen.at) < 4.0 and abs(seen.farthest or seen.at) > 3.0
+
+
+def test_a_scaled_picture_keeps_its_lens():
+    assert read_lens(BARREL.calibration, (160, 120), False) == read_lens(
+        BARREL.calibration, (WIDTH, HEIGHT), False
+    )
+
+
+@pytest.mark.parametrize(
+    ('fields', 'is_rectified', 'cause'),
+    [
+        ({'k': [0.0] * 9}, True, 'calibrate'),
+        ({'d': [np.nan] * 5}, False, 'calibrate'),
+        ({'k': BARREL.k.T}, False, 'K that is no camera matrix'),
+        ({'k': BARREL.k * [[2], [2], [1]]}, False, 'principal point'),
+        ({'height': 180}, False, '320 x 180'),
+        ({'binning': (2, 1)}, False, '160 x 240'),
+        ({'roi': (100, 0, 320, 240)}, False, 'roi'),
+        ({'distortion_model': 'double_sphere'}, False, 'double_sphere'),
+        ({'distortion_model': ''}, False, 'distortion model'),
+        ({'distortion_model': 'equidistant', 'd': [0.1] * 5}, False, '5 coefficients'),
+        ({'d': [-3.0, 0, 0, 0, 0]}, False, 'folds'),
+        ({'r': np.ones(9)}, True, 'no rotation'),
+        ({'p': [0.0] * 12}, True, 'lacks P'),
+        ({'p': np.column_stack((BARREL.p, (-9000, 0, 0)))}, True, 'baseline'),
+        ({}, None, 'camera.rectified'),
+    ],
+)
+def test_what_cannot_be_read_is_refused_with_its_topic_and_cause(fields, is_rectified, cause):
+    reader = CameraReader('people', CameraSource(topic='head/left', rectified=is_rectified))
+    with pytest.raises(ConfigurationError, match=f'head/camera_info .*{cause}'):
+        reader.lens(replace(BARREL.calibration, **fields), (WIDTH, HEIGHT))
+
+
+def test_the_kind_of_picture_need_not_be_known_if_both_are_alike():
+    camera = Camera('d435', zoom=1.0)
+    camera.p = camera.k
+    assert read_lens(camera.calibration, None, None) == read_lens(camera.calibration, None, True)
+    unknown = replace(camera.calibration, distortion_model='double_sphere', d=[0.3, 0.6])
+    assert read_lens(unknown, None, True) == read_lens(camera.calibration, None, True)
+
+
+@pytest.mark.parametrize(
+    ('topic', 'is_rectified'),
+    [
+        ('camera/image_rect_color/compressed', True),
+        ('infra1/image_rect_raw', True),
+        ('zed/rgb/color/rect/image', True),
+        ('camera/color/image_raw', False),
+        ('camera/image_color', False),
+        ('direct/picture', None),
+    ],
+)
+def test_the_name_of_a_topic_tells_raw_from_rectified(topic, is_rectified):
+    assert is_rectified_topic(topic) is is_rectified
