@@ -55,6 +55,12 @@ def test_a_plain_wall_is_not_blindness_while_the_robot_walks(level, deviation):
         assert reading.floor and not reading.blindness
 
 
+def test_a_cover_on_the_lens_stays_blindness_while_the_robot_brakes():
+    reader, depth = CAMERA.reader(), np.full(SHAPE[:2], -np.inf)
+    for x in range(3):
+        assert read(noisy(90, 2, x), reader, depth=depth, odometry=Pose2D(x, 0.0)).blindness
+
+
 def test_a_dim_scene_is_not_blindness():
     assert not read((noisy(12, 1) * np.linspace(1, 3, WIDTH)[:, None]).astype('u1')).blindness
 

@@ -85,6 +85,15 @@ def test_a_depth_that_contradicts_the_feet_gives_the_nearer_as_a_bound(factor):
     assert seen.is_bound and seen.at == pytest.approx(2.8 * min(factor, 1.0), abs=0.15)
 
 
+def test_a_depth_that_has_frozen_does_not_hold_somebody_at_their_old_place():
+    camera = Camera('d435', pose())
+    reader, depth = camera.reader(), camera.depth(Person(2.5 + 0j))[0]
+    for x in (0.0, 1.0):
+        given = [camera.box(Person(2.5 - x + 0j))], camera.calibration, camera.to_base
+        (seen,) = reader.read(*given, depth=depth, odometry=Pose2D(x, 0.0)).people
+        assert abs(seen.at) < 2.5 - x and seen.is_bound == bool(x)
+
+
 def test_hidden_feet_do_not_place_somebody_behind_their_place():
     camera, crate = Camera('barrel', pose(pitch=0.1), 1.0), Person(2.4 + 0j, 0.3, 0.3)
     (too_tall,) = camera.read(Person(3 + 0j, hidden_m=0.7)).people

@@ -22,7 +22,7 @@ from muster.models.vision.lens import Array
 
 ROWS, COLUMNS = 12, 16
 """Of the grid of blocks in which brightness is averaged."""
-BLACK, DARK, WHITE, PLAIN = 10.0, 24.0, 251.0, 10.0
+BLACK, DARK, WHITE, PLAIN = 10.0, 24.0, 246.0, 10.0
 """Of 255: levels of brightness, and the contrast below which a picture is plain."""
 NOISE = 0.3
 """The share of a plain picture's brightness above which noise drowns whatever it might show."""
@@ -30,40 +30,37 @@ MOVED_M, MOVED_RAD = 0.1, 0.1
 """Motion that changes every real picture, and that a standing robot's odometry does not feign."""
 COVER_M = 0.1
 """The depth of something that lies on the lens."""
+FROZEN = "stays the same while the camera moves; restart the camera's driver"
 
 
-class BlindnessWatch:
-    """Follows the pictures of one camera."""
+class FreezeWatch:
+    """Follows the pictures, or the depths, of one camera."""
 
     def __init__(self) -> None:
-        self.dark: NDArray[np.bool_] | None = None
-        """The blocks of the newest picture that are black; None if there are none."""
         self._checksum: int | None = None
-        self._first: tuple[Array, Pose2D | None] = np.eye(4), None
-        """Where the camera and the robot were when the present picture first came."""
+        self._to_base: Array = np.eye(4)
+        self._odometry: Pose2D | None = None
+        """Where the camera and the robot were when the present pixels first came."""
         self._is_frozen = False
 
-    def check(
-        self,
-        picture: NDArray[np.uint8],
-        depth: NDArray[Any] | None,
-        to_base: Array,
-        odometry: Pose2D | None,
-    ) -> str:
-        """Take the pixels of a picture. Returns why it shows nothing, with the remedy, or ''."""
-        checksum = zlib.crc32(np.ascontiguousarray(picture).data)
+    def is_frozen(self, pixels: NDArray[Any], to_base: Array, odometry: Pose2D | None) -> bool:
+        """Take the next pixels. Returns whether they have stayed the same during motion."""
+        checksum = zlib.crc32(np.ascontiguousarray(pixels).data)
         if checksum != self._checksum:
-            self._checksum, self._first, self._is_frozen = checksum, (to_base, odometry), False
-        self._first = self._first[0], self._first[1] or odometry
-        self._is_frozen |= has_moved(self._first[1], odometry, MOVED_M, MOVED_RAD)
-        self._is_frozen |= bool(np.abs(self._first[0] - to_base).max() > MOVED_RAD)
-        levels, noise = _blocks(picture)
-        self.dark = levels <= BLACK if levels.min() <= BLACK else None
-        if cause := _emptiness(levels, noise, depth):
-            return cause
-        if self._is_frozen:
-            return "stays the same while the camera moves; restart the camera's driver"
-        return ''
+            self._checksum, self._is_frozen = checksum, False
+            self._to_base, self._odometry = to_base.copy(), None
+        self._odometry = self._odometry or odometry
+        self._is_frozen |= has_moved(self._odometry, odometry, MOVED_M, MOVED_RAD)
+        self._is_frozen |= bool(np.abs(self._to_base - to_base).max() > MOVED_RAD)
+        return self._is_frozen
+
+
+def examine(
+    picture: NDArray[np.uint8], depth: NDArray[Any] | None
+) -> tuple[str, NDArray[np.bool_] | None]:
+    """Return why a picture shows nothing, if so, and a grid of its black parts, if it has any."""
+    levels, noise = _blocks(picture)
+    return _emptiness(levels, noise, depth), levels <= BLACK if levels.min() <= BLACK else None
 
 
 def has_moved(then: Pose2D | None, now: Pose2D | None, metres: float, radians: float) -> bool:

@@ -17,7 +17,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.core.types import ConfigurationError, Pose2D
-from muster.models.vision.blindness import BlindnessWatch, has_moved
+from muster.models.vision.blindness import FROZEN, FreezeWatch, examine, has_moved
 from muster.models.vision.calibration import is_rectified_topic, read_lens
 from muster.models.vision.floor_view import PERSON_M, RANGE_M, floor_in_view
 from muster.models.vision.lens import WHOLE, Array, Calibration, Lens, Window
@@ -29,6 +29,8 @@ from muster.models.vision.viewpoint import Viewpoint
 
 LEAST_PIXELS = 32
 """The height in the model's input below which a person is not counted on being detected."""
+CARRIED_M = 0.5
+"""The depth within which a load or a cover may move with the camera, and so never change."""
 WALKS_M, WALKS_RAD = 0.01, 0.02
 """Motion between two pictures that shows a gait."""
 
@@ -38,7 +40,7 @@ class CameraReader:
 
     def __init__(self, source: str, camera: CameraSource) -> None:
         self.source, self._camera = source, camera
-        self._blindness = BlindnessWatch()
+        self._pictures, self._depths = FreezeWatch(), FreezeWatch()
         self._odometry: Pose2D | None = None
 
     @property
@@ -90,9 +92,12 @@ class CameraReader:
         size = size or _size(calibration)
         if depth is not None:
             self._check_depth(depth, size)
+            if self._depths.is_frozen(depth, to_base, odometry):
+                depth = np.where(depth < CARRIED_M, depth, np.nan)
         lens, range_m = _given(lens, size, preprocess)
-        cause = '' if picture is None else self._blindness.check(picture, depth, to_base, odometry)
-        dark = None if picture is None else self._blindness.dark
+        cause, dark = ('', None) if picture is None else examine(picture, depth)
+        if picture is not None and self._pictures.is_frozen(picture, to_base, odometry):
+            cause = cause or FROZEN
         view = Viewpoint(lens, to_base, depth, dark, self._sway(odometry))
         views = [view, *_other_frame(view, calibration)]
         found, things = _boxes(boxes), _boxes(others)

@@ -62,6 +62,8 @@ class TransformTree:
         self._history_s = history_s
         self._histories: dict[str, list[_Edge]] = {}
         """In the order of their stamps."""
+        self._wanted: set[str] = set()
+        """Frames of past lookups. The others, such as a body's many joints, keep little."""
 
     def add(self, message: Any, now: float, *, is_static: bool = False) -> None:
         """Store a transform. One that is invalid, or repeats the last stamp, renews nothing."""
@@ -77,14 +79,18 @@ class TransformTree:
             heard_at = min(last.heard_at, now)
         self._edges[child] = _Edge(parent, message.transform, stamp, heard_at)
         if self._history_s and not is_static:
-            self._keep(self._histories.setdefault(child, []), self._edges[child])
+            self._keep(child, self._edges[child])
 
-    def _keep(self, history: list[_Edge], edge: _Edge) -> None:
+    def _keep(self, child: str, edge: _Edge) -> None:
+        history = self._histories.setdefault(child, [])
+        if history and any(edge.stamp) and edge.stamp == history[-1].stamp:
+            history.pop()
         last = history[-1] if history else edge
         if edge.parent != last.parent or edge.stamp_s < last.stamp_s - self._history_s:
             history.clear()  # The tree has changed, or its clock has been set back.
         bisect.insort(history, edge, key=lambda one: one.stamp)
-        while history[0].heard_at < edge.heard_at - self._history_s:
+        kept_s = self._history_s if child in self._wanted else 2 * LATE_S
+        while history[0].heard_at < edge.heard_at - kept_s:
             del history[0]
 
     def express(self, pose: Any, source: str, target: str, oldest: float) -> Pose2D:
@@ -128,6 +134,7 @@ class TransformTree:
             named = f'the transform from {frame!r} to {edge.parent!r}'
             is_newest = stamp_s is None or edge.heard_at == math.inf
             history = [] if is_newest else self._histories[frame]
+            self._wanted.add(frame)
             matrix = None if is_newest or not stamp_s else _interpolated(history, stamp_s)
             if matrix is None and edge.heard_at < oldest:
                 raise TransformError(f'{named} has expired')

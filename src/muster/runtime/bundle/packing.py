@@ -173,7 +173,7 @@ def _build_messages(content: Path, python: str, environment: Path) -> None:
     _run('muster_msgs cannot be built', program, '-c', BUILDS_MESSAGES)
     for file in filter(Path.is_file, set(environment.rglob('*')) - before):
         inside = file.relative_to(environment)
-        if 'muster_msgs' in str(inside) and inside.parts[0] != 'var':
+        if any(x in str(inside) for x in ('muster_msgs', 'tf2_msgs')) and inside.parts[0] != 'var':
             (content / 'messages' / inside).parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(file, content / 'messages' / inside)
 
