@@ -246,7 +246,7 @@ MEMBER_ALERTS = {
     ),
     'camera_failed': AlertKind(
         'A [camera ladder](docs/reference/cameras.md) cannot use its topic, its pictures or its '
-        'calibration',
+        'calibration, or its pictures show nothing',
         'Mend what it names, in the driver or the ladder file',
     ),
     'input_unstamped': AlertKind(
