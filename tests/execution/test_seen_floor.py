@@ -230,6 +230,20 @@ def test_a_bound_moves_nobody_away_from_where_they_were_measured():
     assert 2 in known(robot) and 1.0 < robot.at.real < 1.5
 
 
+def test_a_vague_bound_is_no_nearer_than_somebody_can_have_walked():
+    robot = among(SkillStep())
+    camera = Camera(robot, people=[3 + 2j])
+    robot.walked(1)
+    camera.fields = {'people': (SeenPerson(0.2 + 0.13j, 3.3 + 2.2j),)}
+    robot.walked(0.5)
+    assert min(map(abs, known(robot))) == approx(abs(3 + 2j) - 0.5 * PEOPLE.speed, abs=0.02)
+    robot.walked(2)
+    assert min(map(abs, known(robot))) < 0.3
+    camera.fields, camera.yaw = {}, -0.5
+    robot.walked()
+    assert known(robot) == [3 + 2j]
+
+
 def test_a_driver_with_a_narrow_view_remembers_too():
     robot = among(SkillStep(path=(pose(9),)), edition=1, people=PeopleConfig(view_deg=90))
     people = [pose(2)]
@@ -279,3 +293,35 @@ def test_an_alert_has_the_remedy_if_no_look_helps():
     assert robot.at.real < 3.4
     robot.senses.forget()
     assert robot.walks() and not robot.alerts
+
+
+def two_drivers(topic):
+    robot = among()
+    robot.senses.require([topic])
+
+    def start(name, *bodies):
+        robot.drivers[name] = lambda: robot.seen.hear_bodies(topic, bodies, robot.now, sender=name)
+
+    start('front', pose(-5))
+    start('rear')
+    assert robot.walked(3) and known(robot) == [-5]
+    return robot, start
+
+
+@pytest.mark.parametrize('topic', ['neighbours', 'people'])
+@pytest.mark.parametrize('remedy', ['restart', 'confirm'])
+def test_drivers_on_one_topic_are_each_watched(topic, remedy):
+    robot, start = two_drivers(topic)
+    del robot.drivers['front']
+    assert robot.stops() and 'one of the drivers' in robot.alerts['sensor_failed'].text
+    start('front again') if remedy == 'restart' else robot.senses.forget()
+    robot.walked(0.25)
+    assert robot.walks() and known(robot) == [] and not robot.alerts
+
+
+def test_a_driver_that_is_replaced_without_a_gap_stops_nobody():
+    robot, start = two_drivers('people')
+    start('front again', pose(-6))
+    robot.walked(0.5)
+    del robot.drivers['front']
+    assert robot.walked(4) == approx(2.0) and known(robot) == [-6]

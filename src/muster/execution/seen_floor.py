@@ -61,11 +61,15 @@ class View:
         for at in self.bodies:
             is_behind = metres > abs(at - eye) + 2 * PERSON_RADIUS_M
             shown &= ~(is_behind & (np.abs(feet(at, eye, points) - at) < PERSON_RADIUS_M))
-        if around.walls is not None:
-            ends = np.column_stack((points.real, points.imag))
-            starts = np.broadcast_to((eye.real, eye.imag), ends.shape)
-            shown &= ~around.walls.hides(starts, ends, around.shut)
-        return shown
+        return shown & ~self.walls_hide(points)
+
+    def walls_hide(self, points: Points) -> Mask:
+        """Return which places lie behind the site's walls, boxes or shut doors."""
+        if self.around.walls is None:
+            return np.zeros(len(points), np.bool_)
+        ends = np.column_stack((points.real, points.imag))
+        starts = np.broadcast_to((self.eye.real, self.eye.imag), ends.shape)
+        return self.around.walls.hides(starts, ends, self.around.shut)
 
     def spare_rad(self, direction: complex) -> float:
         """Return how far a direction lies within its sides; negative outside them."""
@@ -111,7 +115,8 @@ class SeenFloor:
 
 @dataclass(frozen=True)
 class Remembered:
-    """Somebody whom a source saw earlier, and whose place it has not seen free since."""
+    """Somebody whom a source saw earlier, and whose place it has not seen free since; or of whom
+    it sees too little to place them."""
 
     at: complex
     unseen_s: float
@@ -119,3 +124,5 @@ class Remembered:
     """[rad] from the body's heading, in which that source looks."""
     answers_s: float
     """[s] within which it tells what it sees."""
+    is_hidden: bool = False
+    """A wall or a shut door is between, so the body has to walk on in order to see the place."""

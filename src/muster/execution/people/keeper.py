@@ -64,6 +64,8 @@ class PeopleKeeper:
         self.sees_part = config.view_deg < 360.0
         self._config = config
         self._remembered: list[Track] = []
+        self._in_the_open: list[Track] = []
+        """Those of them whom no wall hides. For the others, the rule for blind corners holds."""
         self._avoided: list[complex] = []
         """The remembered people whom routes avoid. The body walks up to others, to look."""
         self._body, self._rules = body, rules
@@ -107,8 +109,13 @@ class PeopleKeeper:
             return view.people
         here, places = complex(view.pose.x, view.pose.y), [one.at for one in view.remembered]
         self._remembered = [Track(at, 0j, at, now) for at in places]
+        self._in_the_open = [
+            Track(one.at, 0j, one.at, now) for one in view.remembered if not one.is_hidden
+        ]
         self._avoided = [
-            x.at for x in view.remembered if x.unseen_s < KEEP_S or abs(x.at - here) < NEAR_M
+            one.at
+            for one in view.remembered
+            if one.unseen_s < KEEP_S or (abs(one.at - here) < NEAR_M and not one.is_hidden)
         ]
         if view.people is None:
             return None
@@ -186,8 +193,8 @@ class PeopleKeeper:
         return no_faster_than(step, speed)
 
     def _speed(self, walk: Walk, age_s: float) -> float:
-        tracks, config = self._people.tracks + self._remembered, self._config
-        speed = contact_speed(walk, tracks, age_s, self._body)
+        tracks, config = self._people.tracks + self._in_the_open, self._config
+        speed = contact_speed(walk, self._people.tracks + self._remembered, age_s, self._body)
         if not config.separation_m:
             return speed
         return min(speed, speed_near_people(walk, tracks, age_s, self._body, config))

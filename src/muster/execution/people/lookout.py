@@ -21,6 +21,7 @@ from muster.core.floor import geometry
 from muster.core.floor.people import CREEP_SPEED
 from muster.core.progress.checker import ProgressChecker
 from muster.core.types import Pose2D
+from muster.execution.people.memory import SAME_M
 from muster.execution.route_follower import TURN_GAIN, TURN_LIMIT
 from muster.execution.route_obstacles import things_ahead
 from muster.execution.seen_floor import Remembered
@@ -62,6 +63,7 @@ class Lookout:
         """The path that the body last wanted to walk."""
         self.waits_for: complex | None = None
         """The place of somebody who holds the body up, and which no look has shown."""
+        self._held_at = 0j
         self._look: _Look | None = None
         self._in_vain: dict[complex, float] = {}
         """When the last look at each place ended."""
@@ -79,11 +81,16 @@ class Lookout:
             trail.clear()  # It was carried, or located anew.
         if self._look is None and (not trail or abs(here - trail[0][0]) >= TRAIL_M):
             trail.appendleft((here, now))
-        places = {one.at for one in view.remembered}
-        self._in_vain = {at: when for at, when in self._in_vain.items() if at in places}
-        if self._look is not None and self._look.person.at not in places:
-            self.rest()
-        if self.waits_for not in places:
+        self._in_vain = {
+            one.at: when for at, when in self._in_vain.items() if (one := _same(at, view))
+        }
+        if self._look is not None:
+            if (person := _same(self._look.person.at, view)) is None:
+                self.rest()
+            else:
+                self._look.person = person
+        has_got_on = abs(here - self._held_at) > NEAR_M
+        if self.waits_for is not None and (has_got_on or _same(self.waits_for, view) is None):
             self.waits_for = None
 
     def follow(self, step: SkillStep, here: Pose2D) -> None:
@@ -126,8 +133,6 @@ class Lookout:
             is_near = abs(at - here) < NEAR_M and geometry.is_within(at, line, IN_WAY_M)
             return is_near or abs(at - here) < slowed_m
 
-        if self.waits_for is not None and abs(self.waits_for - here) > max(2 * NEAR_M, slowed_m):
-            self.waits_for = None
         is_led = view.is_led and bool(step.path) and geometry.length(line) > 2 * TRAIL_M
         wants = bool(command.vx or command.vy or slowed_m or is_led)
         is_idle = not (wants or isinstance(command, Hindered))
@@ -139,10 +144,12 @@ class Lookout:
         others = (abs(at - here) for at in seen if at not in places and is_in_way(at))
         nearest_m = min(others, default=math.inf)
         for one in sorted(view.remembered, key=lambda x: abs(x.at - here)):
-            if one.unseen_s < UNSEEN_S or abs(one.at - here) > nearest_m or not is_in_way(one.at):
+            if not is_in_way(one.at) or (one.is_hidden and abs(one.at - here) > IN_WAY_M):
                 continue
-            if one.at in self._in_vain:
-                self.waits_for = one.at
+            if one.unseen_s < UNSEEN_S or abs(one.at - here) > nearest_m:
+                return
+            if one.at in self._in_vain and self.waits_for is None:
+                self.waits_for, self._held_at = one.at, here
             if now - self._in_vain.get(one.at, -math.inf) > AGAIN_S:
                 self._look = _Look(one, now, now, self._way_back(one.at, here, now))
                 return
@@ -177,3 +184,9 @@ class Lookout:
         if velocity or turn:
             look.moved_at = now
         return Twist2D(velocity.real, velocity.imag, turn)
+
+
+def _same(at: complex, view: BodyView) -> Remembered | None:
+    """The place of somebody who is still partly in view moves a little with every picture."""
+    near = (one for one in view.remembered if abs(one.at - at) < SAME_M)
+    return min(near, key=lambda one: abs(one.at - at), default=None)

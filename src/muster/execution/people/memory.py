@@ -6,6 +6,10 @@
 Somebody on the robot's path, or right beside the robot, is forgotten only when the source sees
 their place free. Anybody else lapses after `KEEP_S`. A bound never replaces a measured place, so
 somebody whose feet leave the picture stays where they were last seen, or nearer.
+
+A bound that reaches up to the camera is vague: a box in a picture's corner tells no more. Such a
+person is no nearer than they can have walked from their last known place. That place is the one
+that is remembered if they then leave the picture.
 """
 
 from __future__ import annotations
@@ -30,6 +34,8 @@ FOLLOWS_S = 1.0
 """[s] of walking at most that may lie between two detections of one person."""
 EDGE_RAD = 0.08
 """At the sides of a view, within which an error of their place could hide somebody."""
+VAGUE_M = 0.3
+"""[m] from a camera within which the near end of a bound tells nothing."""
 NEAREST_M = 0.6
 """[m] from a camera at which it looks for somebody who was too near to be measured."""
 
@@ -42,8 +48,14 @@ class Place:
     spot: complex
     """The place that has to be seen free."""
     seen_at: float
+    """For a vague one, when they began to be vague."""
     kept_at: float
     """When they were last seen, or on the robot's path."""
+    is_vague: bool = False
+    is_known: bool = False
+    """It is vague, and another place holds what was known of this person before."""
+    is_hidden: bool = False
+    """A wall or a shut door hides it from the source."""
     misses: int = 0
     """Readings in a row that have shown the place free."""
 
@@ -61,50 +73,72 @@ class PeopleMemory:
     def update(self, people: Sequence[SeenPerson], view: View, robot: complex) -> None:
         """Take the people of a reading, its view, and where the robot was then."""
         now, way = view.taken_at, [robot, *view.around.way]
-        new = [Place(one, _spot_of(one, view.eye), now, now) for one in people]
+        new = [_place_of(one, view) for one in people]
         lost = [one for one in self.unseen if not any(_replaces(x, one, SAME_M) for x in new)]
-        lost += self._without_successor(new, view)
+        lost += (one for one in self._without_successor(new, view) if not one.is_known)
         self.seen, self.unseen = new, []
-        shown = view.shows(np.array([one.spot for one in lost])).tolist() if lost else []
-        for place, is_shown in zip(lost, shown, strict=True):
-            at, is_measured = place.person.at, not place.person.is_bound
+        spots = np.array([one.spot for one in lost], complex)
+        shown, hidden = (view.shows(spots), view.walls_hide(spots)) if lost else ((), ())
+        for place, is_shown, is_hidden in zip(lost, shown, hidden, strict=True):
+            at, place.is_hidden = place.person.at, bool(is_hidden)
             is_free = is_shown and view.spare_rad(place.spot - view.eye) > EDGE_RAD
-            if is_measured and any(_may_be_at(one, view.eye, at) for one in people):
-                is_free = False
-                place.seen_at = place.kept_at = now
-            elif geometry.is_within(at, way, PATH_M):
+            bounds = [x for x in new if _may_be_at(x, place, view.eye)]
+            if bounds or geometry.is_within(at, way, PATH_M):
                 place.kept_at = now
-            place.misses = place.misses + 1 if is_free else 0
+            if not all(one.is_vague for one in bounds):
+                place.seen_at = now
+            place.misses = place.misses + 1 if is_free and not bounds else 0
             if place.misses < self._misses and now - place.kept_at < KEEP_S:
                 self.unseen.append(place)
+        for place in (one for one in new if one.is_vague):
+            self._narrow(place, view)
 
     def _without_successor(self, new: Sequence[Place], view: View) -> list[Place]:
         """Pair the people of two readings, the nearest first, and return the old ones left."""
         old, free = list(self.seen), list(new)
         pairs = itertools.product(new, self.seen)
         for one, before in sorted(pairs, key=lambda x: abs(x[0].person.at - x[1].person.at)):
-            walked_m = view.around.people.speed * min(one.seen_at - before.seen_at, FOLLOWS_S)
+            walked_m = view.around.people.speed * min(one.kept_at - before.kept_at, FOLLOWS_S)
             if one in free and before in old and _replaces(one, before, SAME_M + walked_m):
                 free.remove(one)
                 old.remove(before)
+                if one.is_vague:
+                    one.seen_at = before.seen_at
         return old
+
+    def _narrow(self, vague: Place, view: View) -> None:
+        """Move the near end of a bound out to where the person can have come since."""
+        eye, person = view.eye, vague.person
+        known = [one for one in self.unseen if _may_be_at(vague, one, eye)]
+        if not known or person.farthest is None or person.farthest == eye:
+            return
+        speed, far_m = view.around.people.speed, abs(person.farthest - eye)
+        metres = min(abs(x.person.at - eye) - speed * (view.taken_at - x.seen_at) for x in known)
+        vague.is_known = True
+        if metres > VAGUE_M:
+            at = eye + (person.farthest - eye) * min(metres / far_m, 1.0)
+            vague.person = SeenPerson(at, person.farthest)
+
+
+def _place_of(person: SeenPerson, view: View) -> Place:
+    eye, now, spot, far = view.eye, view.taken_at, person.at, person.farthest
+    if far is not None and far != eye and abs(spot - eye) < NEAREST_M:
+        spot = eye + (far - eye) * min(NEAREST_M / abs(far - eye), 1.0)
+    return Place(person, spot, now, now, person.is_bound and abs(person.at - eye) < VAGUE_M)
 
 
 def _replaces(new: Place, old: Place, within_m: float) -> bool:
+    """Whether a place is of the same person as an older one, and tells no less."""
     one, before = new.person, old.person
     if before.farthest is None:
         return not one.is_bound and abs(one.at - before.at) <= within_m
     end = one.at if one.farthest is None else one.farthest
-    return geometry.between(before.at, before.farthest, one.at, end) <= within_m
+    is_near = geometry.between(before.at, before.farthest, one.at, end) <= within_m
+    return is_near and (old.is_vague or not new.is_vague)
 
 
-def _may_be_at(person: SeenPerson, eye: complex, at: complex) -> bool:
-    far = person.farthest
-    return far is not None and geometry.is_within(at, (eye, far), SAME_M)
-
-
-def _spot_of(person: SeenPerson, eye: complex) -> complex:
-    if person.farthest in (None, eye) or abs(person.at - eye) >= NEAREST_M:
-        return person.at
-    assert person.farthest is not None
-    return eye + (person.farthest - eye) * min(NEAREST_M / abs(person.farthest - eye), 1.0)
+def _may_be_at(new: Place, old: Place, eye: complex) -> bool:
+    """Whether a bound may be of somebody whose older place tells more."""
+    far = new.person.farthest
+    tells_more = not old.person.is_bound or (new.is_vague and not old.is_vague)
+    return far is not None and tells_more and geometry.is_within(old.person.at, (eye, far), SAME_M)

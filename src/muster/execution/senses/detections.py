@@ -8,7 +8,8 @@ The age of the people is that of the oldest working source, so a slow camera slo
 also has a fast tracker.
 
 Each camera is a source of its own, by the name of its ladder, and states the floor that it shows.
-A driver of `people` has the view that the team file states.
+So is each driver on a topic, where its identity is known. One of `people` has the view that the
+team file states.
 """
 
 from __future__ import annotations
@@ -36,6 +37,7 @@ from muster.execution.senses.inputs import (
 )
 from muster.execution.senses.limited_source import LimitedSource, sector
 from muster.execution.senses.odometry import OdometryTrack
+from muster.execution.senses.senders import Senders
 from muster.execution.skills import CAMERA, SensedPeople, Sight
 
 WATCHED = (NEIGHBOURS, PEOPLE, OBJECTS, IS_HOLDING, CAMERA)
@@ -77,6 +79,8 @@ class Detections:
         """By the name of their watch."""
         self._driver: LimitedSource | None = None
         """That of `people`, if it does not see all round."""
+        self._senders: dict[str, Senders] = {}
+        """By topic."""
         self._around = Surroundings()
         self._held_up_since = math.inf
         """Since when the body has stood because no camera shows floor ahead."""
@@ -124,6 +128,8 @@ class Detections:
         for source in (*self._cameras.values(), self._driver):
             if source is not None:
                 source.forget()
+        for senders in self._senders.values():
+            senders.forget(self._setup.time())
 
     def expect_people(self, tells_people: bool, keeps_separation: bool) -> None:
         """Set whether people are told from other neighbours, anew for each version of the site.
@@ -149,6 +155,7 @@ class Detections:
         sent_s: float = 0.0,
         is_relative: bool = False,
         content: object = None,
+        sender: str = '',
     ) -> None:
         """Take the bodies that `NEIGHBOURS` or `PEOPLE` reports, or a `CAMERA` without a view.
 
@@ -156,6 +163,7 @@ class Detections:
         ----------
         is_relative : they are in the robot's frame, instead of the map. That needs odometry.
         content : the reading as it was sent, if the driver has converted it since.
+        sender : tells the drivers on one topic apart; empty where that is not possible.
         """
         now, watch, seen = self._setup.time(), self.watches[source], tuple(poses)
         if source == CAMERA and is_relative:
@@ -165,9 +173,19 @@ class Detections:
             return
         if source == NEIGHBOURS:
             self.neighbours_at = now
-        watch.hear(content or seen, now, stamp_s, self._odometry.clocks(now), sent_s)
+        news = content or seen, now, stamp_s, self._odometry.clocks(now), sent_s
+        watch.hear(*news)
+        if sender:
+            if source not in self._senders:
+                self._senders = self._senders | {source: Senders()}
+            driver = self._senders[source].heard(sender, now, watch.is_expected)
+            watch = driver.watch
+            watch.hear(*news)
         if is_relative:
             seen = tuple(self.from_base(one, watch.age_s) for one in seen)
+        if sender:
+            driver.bodies = seen
+            seen = _without_doubles(self._senders[source].bodies)
         self._bodies[source] = seen
         if source == PEOPLE and self._around.people.view_deg < 360.0:
             self._remember(seen, watch.age_s)
@@ -250,6 +268,10 @@ class Detections:
         """Return the detectors that have been silent, late or blind for longer than this."""
         now, limit_s = self._setup.time(), self._limit_s
         failed = [name for name, x in self.watches.items() if x.failed_s(now, limit_s) > grace_s]
+        for name, senders in self._senders.items():
+            has_failed = any(x.failed_s(now, limit_s) > grace_s for x in senders.watches)
+            if has_failed and name not in failed:
+                failed.append(name)
         for name, camera in self._cameras.items():
             if now - camera.blind_since >= grace_s and name not in failed:
                 failed.append(name)
@@ -285,9 +307,12 @@ class Detections:
         if not (self._tells_people and (sources := self._sources_of_people(failed))):
             return None
         now, limit_s = self._setup.time(), self._limit_s
+        watches = [self.watches[name] for name in sources]
+        if PEOPLE in sources and PEOPLE in self._senders:
+            watches += self._senders[PEOPLE].watches
         return SensedPeople(
             _without_doubles(map(self._people_of, sources)),
-            max(self.watches[name].reading_age_s(now, limit_s) for name in sources),
+            max(one.reading_age_s(now, limit_s) for one in watches),
         )
 
     def _sources_of_people(self, failed: Collection[str]) -> list[str]:
@@ -373,6 +398,16 @@ class Detections:
             return (
                 'it must keep a separation from people, but has no source of them: publish '
                 f'{topic}, or give it a camera ladder with `neighbours: [person]`'
+            )
+        now, senders = self._setup.time(), self._senders.get(name, Senders())
+        if (
+            0
+            < sum(x.failed_s(now, self._limit_s) > 0 for x in senders.watches)
+            < len(senders.watches)
+        ):
+            return (
+                f'one of the drivers on {topic} is silent or late: restart it, or run '
+                '`muster locate --confirm` if it is gone for good'
             )
         if self.watches[name].age_s <= self._limit_s:
             return f'no new valid data on {topic}: check the driver and its frame'

@@ -105,7 +105,9 @@ class DetectorWatch:
     def failed_s(self, now: float, timeout_s: float) -> float:
         """[s] for which it has been silent or late beyond a timeout; not positive if it works."""
         if self.max_age_s:
-            return self.silent_s(now) + self.age_s - self.max_age_s
+            is_late = self.age_s > self.max_age_s
+            self._late_since = min(self._late_since, self._heard_at) if is_late else math.inf
+            return max(self.silent_s(now) + self.age_s - self.max_age_s, now - self._late_since)
         if self.age_s <= timeout_s:  # Nearly every step ends here.
             self._late_since = math.inf
             return self.silent_s(now) - timeout_s

@@ -124,9 +124,10 @@ class LimitedSource:
         return tuple(Pose2D(at.real, at.imag, 0.0, self._level) for at in places)
 
     def remembered(self, now: float, max_age_s: float) -> Iterator[Remembered]:
-        for one in self._memory.unseen:
-            answers_s = max(max_age_s, ANSWERS_S)
-            yield Remembered(one.person.at, now - one.seen_at, self._bearing, answers_s)
+        """Yield the people whom it no longer sees, or sees too little of."""
+        for one in (*self._memory.unseen, *(x for x in self._memory.seen if x.is_vague)):
+            unseen_s, answers_s = now - one.seen_at, max(max_age_s, ANSWERS_S)
+            yield Remembered(one.person.at, unseen_s, self._bearing, answers_s, one.is_hidden)
 
 
 def _span(rays: Points) -> tuple[float, float]:
