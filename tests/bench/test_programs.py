@@ -133,6 +133,7 @@ SHORT_RUNS = (
         'bench.OPERATOR_S = 10.0',
         ('throughput_vs_calm', 'silent_stalls', 'contacts'),
     ),
+    short_run('sight', '--quick', '', ('walked_into', 'blind_in_silence', 'time_vs_all_seeing')),
     short_run(
         'simulation',
         '--quick --only dynamic tracking camera',

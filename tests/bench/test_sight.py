@@ -1,0 +1,42 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A slice of the rigs of `bench/sight.py`, and whether its judges notice planted faults."""
+
+from dataclasses import replace
+
+import pytest
+import sight
+from sight_rigs import FAILURES, TrueCamera, draw_rig
+from sight_run import Walk
+
+from muster.core.people_reading import SeenPerson
+from muster.models.vision import blindness, camera_reader
+
+pytestmark = pytest.mark.slow
+
+
+def test_a_sound_rig_meets_every_aim(sweep):
+    for seed in sweep([0, 1, 2, 5, 6, 8, 9, 10], soak=[0, 1, 2, 5, 6, 8, 9, 10]):
+        figures = sight.figures_of([sight.play(draw_rig(seed))])
+        assert all(aim.is_met_by(figures[name]) for name, aim in sight.AIMS.items()), figures
+
+
+@pytest.mark.parametrize('failure', FAILURES)
+def test_a_failure_raises_an_alert_before_anybody_is_walked_into(failure):
+    rig = replace(draw_rig(9), failure=failure)
+    result = Walk(rig, 'standing', TrueCamera(rig)).play()
+    assert result.alerts and not (result.touched or result.too_far_m)
+
+
+def test_the_judges_notice_a_person_who_is_placed_too_far(monkeypatch):
+    monkeypatch.setattr(camera_reader, 'place_person', lambda *_: SeenPerson(9 + 0j))
+    rig = replace(draw_rig(9), edition=1)
+    result = Walk(rig, 'standing', TrueCamera(rig)).play()
+    assert result.walked_into and result.too_far_m
+
+
+def test_the_judges_notice_blindness_in_silence(monkeypatch):
+    monkeypatch.setattr(blindness.BlindnessWatch, 'check', lambda *_: '')
+    figures = sight.figures_of([sight.play(replace(draw_rig(9), failure='black', depth='none'))])
+    assert figures['blind_in_silence'] == 2 and figures['walked_into']
