@@ -80,6 +80,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'machines': scenario_file.MachineEntry,
     'moves': scenario_file.Move,
     'sensors': scenario_file.Sensors,
+    'simulated-camera': scenario_file.SimulatedCamera,
     'bodies': scenario_file.BodyEntry,
     'steps': scenario_file.StepEntry,
     'roles': scenario_file.RoleEntry,

@@ -18,6 +18,7 @@ from muster.core.loads import capacity_of
 from muster.core.types import WITNESS_REPORT, Pose2D, RobotId
 from muster.execution.skills import SkillFactory, SkillStep
 from muster.runtime.files.robots.handling import Handling, Mishaps
+from muster.runtime.files.scenario_file import SimulatedCamera
 from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.base import SimulatedBody
@@ -65,6 +66,8 @@ class GivenTeam:
     """Bodies in a world sense each other."""
     has_scanner: bool = field(default=False, kw_only=True)
     """They have a laser scanner."""
+    camera: SimulatedCamera | None = field(default=None, kw_only=True)
+    """By which alone they sense people."""
     pose_error_m: float = 0.0
     pose_lag_s: float = 0.0
     legs: Mapping[RobotId, Legs] = field(default_factory=dict)
@@ -174,6 +177,7 @@ class GivenTeamRun(SimulatedRun):
             world, self.agenda, team.spare_parcels, self._is_there, first.people
         )
         self.terrain.shows_neighbours = team.has_neighbours
+        self.terrain.camera = team.camera
         parcels, configs = self.terrain.parcels, team.configs.items()
         parcels.mishaps = Mishaps(team.handling, self._stream('handling'), self.bites)
         parcels.capacities = {name: capacity_of(one.profile.quantities) for name, one in configs}

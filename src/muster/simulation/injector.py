@@ -20,6 +20,7 @@ from typing import TypeAlias, TypeVar
 from muster.core.site.rules import Lane, lane
 from muster.core.types import Pose2D, RobotId, separation
 from muster.execution.senses.inputs import ODOMETRY
+from muster.execution.skills import CAMERA
 from muster.runtime.faults.failures import INPUT_FAILURES, INPUTS, MEND, Failure, severity_of
 from muster.simulation import faults
 from muster.simulation.bodies.inputs import InputFault
@@ -231,11 +232,14 @@ class FaultInjector:
 
     def _fail_input(self, robot: SimulatedRobot, failure: Failure) -> Repair | None:
         sensor, kind, amount = failure.sensor or INPUTS[0], failure.failure, severity_of(failure)
+        sensor = CAMERA if kind == 'camera_turned' else sensor
         fault = InputFault(
             is_silent=kind == 'input_silent',
             is_frozen=kind == 'input_frozen',
             delay_s=amount if kind == 'input_late' else 0.0,
             clock_behind_s=amount if kind == 'input_other_clock' else 0.0,
+            turned_rad=amount if kind == 'camera_turned' else 0.0,
+            on_effect=partial(self.shared.bites.update, [f'readings spoilt: {sensor}']),
         )
         name, body = ODOMETRY if sensor == INPUTS[0] else sensor, robot.body
         repair = body.fail_input(name, fault) if isinstance(body, KinematicBody) else None

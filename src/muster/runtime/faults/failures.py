@@ -247,6 +247,7 @@ INPUTS = (
     'is_fallen',
     'is_sitting',
     'level',
+    'camera',
 )
 """The inputs of a body that can fail in virtual time; the first is the usual one."""
 INPUT_KINDS = (
@@ -263,6 +264,11 @@ INPUT_KINDS = (
         "An input is stamped by a clock that is behind the robot's",
         severity=Severity('offset', 's', usual=600.0, most=1e9),
         takes=SENSOR,
+    ),
+    FailureKind(
+        'camera_turned',
+        "The head with a scenario's `sensors.camera` looks to the left, and reports that",
+        severity=Severity('angle', 'rad', usual=1.3, most=3.1),
     ),
 )
 """These exist only in virtual time."""

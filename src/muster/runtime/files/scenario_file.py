@@ -343,6 +343,25 @@ class BodyEntry(BatteryTraits):
     """[W] Flowing in at a dock."""
 
 
+class SimulatedCamera(Strict):
+    """A camera without depth, whose pictures are 4:3. By default it has the mount of the guide."""
+
+    model_config = ConfigDict(allow_inf_nan=False)
+
+    height: float = Field(default=1.26, ge=0.3, le=2.5)
+    """[m] Above the floor."""
+    x: float = Field(default=0.12, ge=-0.5, le=0.5)
+    """[m] Ahead of the robot's centre."""
+    pitch: float = Field(default=0.262, ge=-0.5, le=1.4)
+    """[rad] Downwards."""
+    view_deg: float = Field(default=75.0, ge=30, le=140)
+    """From side to side."""
+    period_s: float = Field(default=0.4, ge=0.1, le=2)
+    """[s] Between two pictures."""
+    delay_s: float = Field(default=0.2, ge=0, le=2)
+    """[s] From a picture to its result."""
+
+
 class Sensors(Strict):
     """What all robots of a rehearsal sense."""
 
@@ -356,6 +375,8 @@ class Sensors(Strict):
     """[s] By which each pose is late."""
     scanner: bool = False
     """The robots have a laser scanner that sees all round, and stop before what it shows."""
+    camera: SimulatedCamera | None = None
+    """The robots sense people only by this camera, which is computed without rendering."""
 
     def describe(self) -> str:
         """A sentence for a run's summary."""
@@ -364,7 +385,8 @@ class Sensors(Strict):
         others = (
             'but no robots, people or' if self.only_odometry else 'and nearby robots, people and'
         )
-        return f'The robots sensed their own pose {error}{lag}, {others} obstacles.'
+        camera = ' People were sensed only by a camera.' if self.camera else ''
+        return f'The robots sensed their own pose {error}{lag}, {others} obstacles.{camera}'
 
 
 class Scenario(Strict):

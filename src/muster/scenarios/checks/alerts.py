@@ -28,7 +28,7 @@ from muster.scenarios.checks.causes import (
 )
 from muster.scenarios.checks.finding import FALSE_ALERT, JAM, Finding
 from muster.scenarios.checks.neglect import Neglect
-from muster.scenarios.checks.truth import IMMOBILE, STALE_S, Fact, Truth
+from muster.scenarios.checks.truth import IMMOBILE, STALE_S, UNSEEN_S, Fact, Truth
 from muster.scenarios.checks.waits import StatedWaits
 from muster.scenarios.virtual.observer import VirtualObserver
 from muster.simulation.referees.exemptions import Exemption
@@ -148,6 +148,10 @@ class Alerts:
             case 'slow_disk':
                 is_slow = truth.held(name, Fact.SLOW_DISK, within_s=SLOW_DISK_S + STALE_S)
                 return only_if(is_slow, code, LEADER)
+            case 'person_unseen':  # Its person may have left long ago.
+                has_met = truth.has_person_stood(truth.tracks[name].pose, AT_PLACE_M, UNSEEN_S)
+                is_held_up = truth.held(name, Fact.STALLED, Fact.STANDING)
+                return only_if(has_met and is_held_up, name, PERSON)
             case 'clock_differs':
                 return only_if(truth.orders.has('set_time'), code)
             case _ if not truth.run.has_crew:

@@ -282,7 +282,9 @@ class Truth:
         # A body that was carried off but doubts nothing has no excuse.
         is_carried_off = name in self.orders.taken_from and (not check or bool(check.problem))
         # Many faults of an input leave a robot able to work. The checker of I7 judges which.
-        is_impaired = any(x.withholds_news for x in body.input_faults) and bool(body.unfit_reason)
+        is_blind = body.sensors.camera is not None and body.sensors.camera.is_black
+        lacks_news = is_blind or any(x.withholds_news for x in body.input_faults)
+        is_impaired = lacks_news and bool(body.unfit_reason)
         return {
             Fact.SILENT: not robot.is_up or robot.is_stalled,
             Fact.NO_RADIO: not robot.has_radio,
@@ -291,7 +293,7 @@ class Truth:
             Fact.FALLEN: body.has_fallen,
             Fact.STOPPED: body.is_stopped,
             Fact.DEFECTIVE: bool(body.defects) or not body.battery.level or is_impaired,
-            Fact.INPUT_FAILED: bool(body.input_faults),
+            Fact.INPUT_FAILED: bool(body.input_faults) or is_blind,
             Fact.DISPLACED: self._has_restarted_at_an_origin(name) or is_carried_off,
             Fact.OFF_THE_FLOOR: name in self.orders.in_workshop,
             Fact.AT_WORK: work is not None,

@@ -146,6 +146,7 @@ class Rehearsal:
                 team,
                 has_neighbours=not scenario.sensors.only_odometry,
                 has_scanner=scenario.sensors.scanner,
+                camera=scenario.sensors.camera,
                 pose_error_m=scenario.sensors.pose_error_m,
                 pose_lag_s=scenario.sensors.pose_lag_s,
             )

@@ -31,6 +31,8 @@ class Feature(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """Of the seeds that draw it."""
     needs: tuple[str, ...] = ()
     excludes: tuple[str, ...] = ()
+    is_drawn_apart: bool = False
+    """It has random numbers of its own, so the seeds without it mean what they did before."""
     robots: int = 2
     """The smallest team for it."""
     shows: tuple[str, ...] = ()
@@ -59,9 +61,12 @@ BASICS = FEATURES.pop('basics')
 def features_of(seed: int, robots: int | None = None) -> tuple[str, ...]:
     """Return the features that a seed draws, in the order of the table."""
     rng, drawn = random.Random(f'{seed}/shift/features'), set[str]()
-    for name, row in rng.sample(list(FEATURES.items()), len(FEATURES)):
+    apart = [one for one in FEATURES.items() if one[1].is_drawn_apart]
+    together = [one for one in FEATURES.items() if not one[1].is_drawn_apart]
+    for name, row in (*rng.sample(together, len(together)), *apart):
         more = drawn | {name, *row.needs}
-        if rng.random() < row.share and row.robots <= (robots or row.robots) and _agree(more):
+        own = random.Random(f'{seed}/shift/features/{name}') if row.is_drawn_apart else rng
+        if own.random() < row.share and row.robots <= (robots or row.robots) and _agree(more):
             drawn = more
     return tuple(name for name in FEATURES if name in drawn)
 

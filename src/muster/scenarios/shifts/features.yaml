@@ -287,6 +287,47 @@ detectors:
       robot: $robot
       duration_s: {any: [2, 6, 15]}
       when: $moment
+cameras:
+  is_drawn_apart: true
+  needs: [neighbours, people]
+  excludes: [detectors]  # These robots have no `people`.
+  share: 0.04
+  shift:
+    sensors:
+      camera:
+        any:
+          - {}
+          - {height: 1.26, x: 0.05, pitch: 0.831, view_deg: 55}
+          - {height: 1.6, pitch: 0.5, view_deg: 90, period_s: 0.2, delay_s: 0.4}
+camera failures:
+  is_drawn_apart: true
+  needs: [neighbours, people, cameras]
+  share: 0.06
+  shows: ['readings spoilt: camera', cameras lost]
+  events:
+    - any:
+        - {failure: {any: [input_silent, input_late, input_frozen, input_other_clock]}, sensor: camera, robot: $robot,
+           duration_s: {any: [2, 6, 15]}, when: $moment}
+        - {failure: {any: [camera_blackout, camera_turned]}, robot: $robot, duration_s: {any: [4, 15, 45]}, when: $moment}
+failing sightings:
+  is_drawn_apart: true
+  share: 0.06
+  shows: ['readings spoilt: sightings']
+  work: {steps: [{kind: inspect, stops: [$a], parameters: {find: dock}, optional: true}, {kind: go_to, stops: [$a]}]}
+  events:  # Either robot may get that work.
+    - {at: 0.5, failure: {any: [input_silent, input_frozen]}, sensor: sightings, robot: robot_1, duration_s: 60}
+    - {at: 0.5, failure: {any: [input_late, input_other_clock]}, sensor: sightings, robot: robot_2, duration_s: 60}
+failing scanner:
+  is_drawn_apart: true
+  share: 0.05
+  shows: ['readings spoilt: scan']
+  shift: {sensors: {scanner: true}}
+  events:
+    - failure: {any: [input_silent, input_late, input_frozen, input_other_clock]}
+      sensor: scan
+      robot: $robot
+      duration_s: {any: [2, 6, 15]}
+      when: $moment
 kill with a load:
   needs: [parcels]
   shows: [crashes]

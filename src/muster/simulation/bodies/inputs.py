@@ -23,10 +23,14 @@ class InputFault:
     delay_s: float = 0.0
     clock_behind_s: float = 0.0
     """By which the clock of its stamps is behind that of the robot."""
+    turned_rad: float = 0.0
+    """By which a camera looks to the left of where it should."""
+    on_effect: Callable[[], object] = lambda: None
+    """Called for each reading that the fault concerns."""
 
     @property
     def withholds_news(self) -> bool:
-        return self.is_silent or self.is_frozen or self.delay_s > 0.0
+        return self.is_silent or self.is_frozen or self.delay_s > 0.0 or bool(self.turned_rad)
 
 
 class Input(Generic[Reading]):
@@ -55,6 +59,8 @@ class Input(Generic[Reading]):
             under_way.clear()
             hear(reading, stamp_s)
             return
+        for one in faults:
+            one.on_effect()
         if self._last is None or not any(one.is_frozen for one in faults):
             self._last = reading, stamp_s - sum(one.clock_behind_s for one in faults)
         if not any(one.is_silent for one in faults):

@@ -17,6 +17,7 @@ from typing import Any
 
 import numpy as np
 
+from muster.core.floor.people import PeopleConfig
 from muster.core.types import Pose2D, RobotId
 from muster.execution.safeguards.range_memory import Cloud, Mask
 from muster.execution.senses.detections import Detections
@@ -30,6 +31,8 @@ from muster.execution.senses.inputs import (
 )
 from muster.execution.senses.ranges import RangeInputs, RangeReading, RangeSettings
 from muster.execution.senses.senses import Senses
+from muster.execution.skills import CAMERA
+from muster.simulation.bodies.camera import Camera
 from muster.simulation.bodies.inputs import Input
 from muster.simulation.bodies.terrain import Terrain
 
@@ -58,6 +61,10 @@ class Sensors:
             IS_HOLDING: self._holding,
             SCAN: self._scan,
         }
+        self.camera: Camera | None = None
+        if terrain.camera is not None:
+            self.camera = Camera(terrain.camera, terrain, terrain.stated or PeopleConfig())
+            self.inputs[CAMERA] = self.camera.input
         self._sources = False, False
         """Whether the robot senses neighbours, and people."""
         self._pictured_s: float | None = None
@@ -69,6 +76,8 @@ class Sensors:
 
     def has_input(self, name: str) -> bool:
         """False for a detector that the robot lacks."""
+        if name == CAMERA:
+            return self.camera is not None
         if name == PEOPLE:
             return self._terrain.people_near(self._robot) is not None
         return self._terrain.shows_neighbours or name != NEIGHBOURS
@@ -86,6 +95,9 @@ class Sensors:
         named = zip((NEIGHBOURS, PEOPLE, IS_HOLDING), (*sources, self.senses_holding), strict=True)
         senses.detections.require([OBJECTS, *(name for name, is_there in named if is_there)])
         senses.detections.expect_people(sources[1], False)
+        if self.camera is not None:
+            self.camera.connect(senses.detections)
+            senses.detections.expect_people(self._terrain.stated is not None, False)
 
     def detect(self, now: float, is_needed: bool, can_see: bool) -> None:
         """Send a reading of each detector. Unless they are needed, they report only people and
@@ -96,6 +108,10 @@ class Sensors:
             self._declare(sources)
         held = terrain.parcels.all_held_by(robot)
         is_needed = is_needed or bool(held)
+        if self.camera is not None:
+            self.camera.is_black = not can_see
+            self.camera.step(now, terrain.bodies[robot].pose)
+            is_needed = is_needed or bool(self.camera.sensed)
         if people is not None:
             self._people.send(self._hear_people, people.poses, now - people.age_s, now)
         if terrain.shows_neighbours:

@@ -15,6 +15,7 @@ from muster.core.floor.people import PeopleConfig
 from muster.core.types import Pose2D, RobotId, separation
 from muster.execution.skills import FALLEN, SHUT, Ranges, SensedPeople, Sight
 from muster.runtime.files.floor import floor_of
+from muster.runtime.files.scenario_file import SimulatedCamera
 from muster.runtime.files.world_file import DOCK, Box, World
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.building import TICK_S, Building, distance_to
@@ -75,6 +76,9 @@ class Terrain:
         """Grows whenever something solid comes or goes."""
         self.shows_neighbours = True
         """False for robots that have only odometry."""
+        self.camera: SimulatedCamera | None = None
+        """Of robots that sense people in no other way."""
+        self.stated = people
         self._agenda = agenda
         self._is_there = is_there
         self.obstacles: list[Pose2D] = []
@@ -137,13 +141,13 @@ class Terrain:
         ]
         if self.obstacles:
             near += (at for at in self._outlines() if separation(here, at) <= SENSING_M)
-        if self.people and self.people_sensor is None:
+        if self.people and self.people_sensor is None and self.camera is None:
             near += self._people_for(robot, SENSING_M)
         return tuple(near)
 
     def people_near(self, robot: RobotId) -> SensedPeople | None:
         """The people whom a robot senses; None if it cannot tell them from other things."""
-        if self.people_sensor is None or not self.shows_neighbours:
+        if self.people_sensor is None or self.camera is not None or not self.shows_neighbours:
             return None
         then_s, seen = self.people_sensor.read(robot, self._agenda.now)
         return SensedPeople(tuple(seen.values()), self._agenda.now - then_s)
@@ -216,7 +220,7 @@ class Terrain:
             robots = np.array([(at.x, at.y) for at in near]).reshape(-1, 2)
             self._people.tick(now, robots, [at.level for at in near])
             self.people.update(self._walker_poses())
-        if self.people_sensor is not None:
+        if self.people_sensor is not None and self.camera is None:
             self.people_sensor.look(now, poses, self.people, self.building.shut.values())
 
     def _transfer(self, transfer: Transfer) -> None:

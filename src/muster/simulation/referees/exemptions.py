@@ -58,3 +58,5 @@ class Exemption(enum.Enum):
     PERSON_STEPPED_IN = 'I22: a person turned into the way of a robot too late (encounters)'
     PERSON_TOO_FAST = 'I22: a person was faster than the team file states (encounters)'
     SEPARATION_BEGAN = 'I22: the separation of an area had only just begun to apply (encounters)'
+
+    POSE_UNKNOWN = 'I23: a robot walked while its odometry had a fault (looks)'

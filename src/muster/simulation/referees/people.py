@@ -222,6 +222,8 @@ class PeopleChecker(Checker):
             at, twist = body.pose, body.legs.velocity
             velocity = complex(twist.vx, twist.vy) * cmath.rect(1.0, at.yaw)
             sensed = sensor.read(name, now)[1] if run.terrain.shows_neighbours else {}
+            if (camera := body.sensors.camera) is not None:
+                sensed = camera.sensed
             motions[name] = Motion(at, velocity, sensed, self.separation_m(at))
         self.encounters.see(now, motions, dict(run.terrain.people))
 

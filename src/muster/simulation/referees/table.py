@@ -32,6 +32,7 @@ from muster.simulation.referees.machines import MachineChecker
 from muster.simulation.referees.people import PeopleChecker
 from muster.simulation.referees.places import PlaceChecker
 from muster.simulation.referees.rules import RuleChecker
+from muster.simulation.referees.sight import SightChecker, judged_bodies
 from muster.simulation.referees.stops import StopChecker
 from muster.simulation.vehicles.referee import VehicleReferee
 
@@ -142,6 +143,13 @@ INVARIANTS = (
         PeopleChecker,
         needs_given_team=True,
         left_out=_without_people,
+    ),
+    Invariant(
+        'I23',
+        'A robot walks only where it has looked',
+        SightChecker,
+        needs_given_team=True,
+        left_out=lambda run: None if judged_bodies(run) else '',
     ),
 )
 """The numbered invariants of the guarantees page."""

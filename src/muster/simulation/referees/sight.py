@@ -1,0 +1,76 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Checks I23 by true poses and velocities, and by the record of where each camera truly looked.
+
+A body that is faster than it may creep, and is not told to slow down to that, must be able to stop
+on floor where a recent picture would have shown a person. Nothing that the robot believes is read.
+"""
+
+from __future__ import annotations
+
+import cmath
+import math
+
+from muster.core.editions import WALKS_WHERE_SEEN
+from muster.core.floor.config import FloorConfig
+from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M
+from muster.core.floor.sight import SEEN_S
+from muster.core.types import Pose2D
+from muster.execution.senses.inputs import ODOMETRY
+from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.referees.checker import Checker, Report, Run, bodies_of
+from muster.simulation.referees.exemptions import Exemption
+from muster.simulation.referees.people import STILL_SPEED
+
+PERIOD_S = 0.2
+STEP_S = 0.4
+"""[s] for which a command may stay in force."""
+
+
+def judged_bodies(run: Run) -> list[KinematicBody]:
+    """Return the bodies that I23 binds."""
+    return [
+        body
+        for name, body in bodies_of(run).items()
+        if body.sensors.camera is not None
+        and WALKS_WHERE_SEEN.applies_in(run.robots[name].config.edition.number)
+    ]
+
+
+class SightChecker(Checker):
+    """Looks only at robots that have a camera."""
+
+    def __init__(self, run: Run, report: Report) -> None:
+        super().__init__(run, report)
+        self.judged = 0
+        """How often it has judged a body that walked."""
+        self._judged = judged_bodies(run)
+        if self._judged:
+            run.agenda.after(PERIOD_S, self._check)
+
+    def _check(self) -> None:
+        self._run.agenda.after(PERIOD_S, self._check)
+        for body in self._judged:
+            command, true = body.last.command, body.legs.velocity
+            speed = min(math.hypot(command.vx, command.vy), math.hypot(true.vx, true.vy))
+            if speed <= CREEP_SPEED + STILL_SPEED or not body.is_commanded_to_walk():
+                continue
+            if not body.inputs[ODOMETRY].faults:
+                self._judge(body, speed)
+            elif (crowd := self._run.traffic.crowd) is not None:
+                crowd.exemptions[Exemption.POSE_UNKNOWN] += 1
+
+    def _judge(self, body: KinematicBody, speed: float) -> None:
+        camera, here, command = body.sensors.camera, body.pose, body.last.command
+        assert camera is not None
+        self.judged += 1
+        size = self._run.robots[body.robot].config.body or FloorConfig()
+        bearing = here.yaw + math.atan2(command.vy, command.vx) + command.wz * size.reaction_s / 2
+        since = self._run.agenda.now - SEEN_S - STEP_S
+        for metres in (PERSON_RADIUS_M, max(size.stopping_m(speed), PERSON_RADIUS_M)):
+            at = complex(here.x, here.y) + cmath.rect(size.radius_m + metres, bearing)
+            if not camera.has_shown(Pose2D(at.real, at.imag, 0.0, here.level), since):
+                text = f'towards ({at.real:.2f}, {at.imag:.2f}), where it has not looked'
+                self._report(body.robot, f'{body.robot} walks at {speed:.2f} m/s {text}')
+                return

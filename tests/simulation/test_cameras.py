@@ -1,0 +1,87 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Robots whose sense of people is a simulated camera, and the checker of I23."""
+
+import pytest
+from pytest import approx
+from tests.simulation.test_failing_inputs import alerts, unfit_reason, walked, write_scenario
+
+from muster.execution import limits
+from muster.execution.seen_floor import View
+from muster.scenarios.shifts.features import exercised, features_of
+from muster.scenarios.shifts.generator import draw_shift
+from muster.scenarios.shifts.run import run_shift
+from muster.simulation.referees.referee import InvariantViolationError
+from muster.testing import VirtualTeam
+
+pytestmark = pytest.mark.slow
+
+G1 = {'x': 0.05, 'pitch': 0.831, 'view_deg': 55}
+
+
+def with_camera(folder, camera=G1, edition=2, yaw=0.0):
+    robots = [{'name': 'r1', 'start': [0, 0, yaw]}]
+    sensors = {'sensors': {'camera': camera}}
+    file = write_scenario(folder, sensors, edition=edition, people={}, robots=robots)
+    return VirtualTeam(scenario=file, strict=True)
+
+
+def set_out(team):
+    team.client.submit('go_to', ['b'])
+    team.run_until(lambda: team.pose('r1').x > 1.5)
+
+
+@pytest.mark.parametrize(
+    'failure', ['camera_blackout', 'camera_turned', 'input_silent', 'input_frozen', 'input_late']
+)
+def test_a_failed_camera_stops_the_robot_with_an_alert_until_it_is_mended(tmp_path, failure):
+    more = {'sensor': 'camera'} if failure.startswith('input') else {}
+    with with_camera(tmp_path, edition=1) as team:
+        set_out(team)
+        team.inject(failure, 'r1', **more, **({'severity': 4} if 'late' in failure else {}))
+        team.run(7)
+        assert walked(team, 8) == approx(0, abs=0.1) and 'sensor_failed' in alerts(team)
+        team.run(25)
+        assert 'camera' in unfit_reason(team)
+        team.inject('mend', 'r1')
+        team.run_until(lambda: team.pose('r1').x > 6)
+        assert 'sensor_failed' not in alerts(team)
+
+
+def test_a_camera_with_another_clock_slows_the_robot(tmp_path):
+    with with_camera(tmp_path) as team:
+        set_out(team)
+        team.inject('input_other_clock', 'r1', sensor='camera')
+        team.run(3)
+        assert 0.5 < walked(team, 10) < 1.6 and 'input_unstamped' in alerts(team)
+
+
+PLANTED = {
+    'no limit': (limits, 'seen_speed', lambda *_: 9.0),
+    'a message counts as free floor': (View, 'shows', lambda view, points: points == points),
+}
+
+
+@pytest.mark.parametrize('fault', PLANTED)
+def test_the_checker_catches_a_robot_that_walks_where_it_has_not_looked(
+    tmp_path, monkeypatch, fault
+):
+    with with_camera(tmp_path, yaw=1.5) as team:
+        set_out(team)
+    monkeypatch.setattr(*PLANTED[fault])
+    with (
+        pytest.raises(InvariantViolationError, match='I23'),
+        with_camera(tmp_path, yaw=1.5) as team,
+    ):
+        set_out(team)
+    with with_camera(tmp_path, edition=1, yaw=1.5) as team:
+        set_out(team)
+
+
+@pytest.mark.sweep
+@pytest.mark.parametrize('feature', ['camera failures', 'failing sightings', 'failing scanner'])
+def test_a_drawn_failure_of_a_sense_takes_effect(feature):
+    seed = next(one for one in range(1000) if feature in features_of(one))
+    result = run_shift(draw_shift(seed, None, 15.0))
+    assert not result.violation and exercised([feature], result)
