@@ -91,3 +91,12 @@ def test_a_source_is_needed_for_as_long_as_an_area_has_a_separation():
         assert 'no source' in robot.flaw
         robot.inputs.expect_people(None, World.model_validate(hall(2, 1)))
         assert not robot.flaw
+
+
+def test_a_second_driver_on_the_topic_does_not_erase_the_people_of_the_first():
+    with lone_robot(people=PeopleConfig()) as robot:
+        ((hear, _),) = robot.node.listeners['people']
+        for gid, poses in ((b'front', [Pose(position=Point(x=3.0))]), (b'rear', [])):
+            info = {'source_timestamp': 0, 'publisher_gid': {'data': gid}}
+            hear(robot.stamped(PoseArray(poses=poses)), info)
+        assert xs_of(robot.body.view(robot.now).people.poses) == [3.0]

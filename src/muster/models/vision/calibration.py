@@ -25,6 +25,8 @@ COEFFICIENTS = {'plumb_bob': (4, 5, 8), 'rational_polynomial': (8,), 'equidistan
 """The lengths of D for each model of `sensor_msgs/distortion_models.hpp`."""
 SAME_RAD = 0.02
 """Within which the raw and the rectified picture of a lens need not be told apart."""
+LARGEST = 1e7
+"""No entry of a real calibration is larger."""
 _RECTIFIED = re.compile(r'(^|[/_])(rect|rectified|undistorted)($|[/_])')
 _RAW = re.compile(r'(^|[/_])raw($|[/_])|(^|/)image(_color|_mono)?(/compressed)?$')
 _AGAIN = 'calibrate the camera again'
@@ -108,8 +110,8 @@ def _rectified_region(calibration: Calibration, raw: Lens) -> Window:
     )
     corners = whole.places(raw.rays(outline(WHOLE)[::2, ::8].reshape(4, 2)))
     pixels = corners * (calibration.width, calibration.height)
-    if not np.isfinite(pixels).all():
-        raise ConfigurationError('has a roi that is too wide to rectify; name the raw picture')
+    if not (np.ptp(pixels, axis=0) > 2).all():
+        raise ConfigurationError('has a roi that cannot be rectified; name the raw picture')
     (left, top), (right, bottom) = np.ceil(pixels.min(axis=0)), np.floor(pixels.max(axis=0))
     return float(left), float(top), float(right), float(bottom)
 
@@ -155,9 +157,9 @@ def _check_size(calibration: Calibration, region: Window, size: tuple[int, int] 
 
 def _check_matrices(calibration: Calibration) -> None:
     k, p, r = calibration.k, calibration.p, np.reshape(calibration.r, (3, 3))
-    is_finite = all(map(math.isfinite, (*k, *p, *calibration.r, *calibration.d)))
+    is_finite = all(abs(one) < LARGEST for one in (*k, *p, *calibration.r, *calibration.d))
     if not (is_finite and min(k[0], k[4], calibration.width, calibration.height) > 0):
-        raise ConfigurationError('has no focal length or size; calibrate the camera')
+        raise ConfigurationError('has no valid focal length or size; calibrate the camera')
     for name, (fx, skew, cx, shear, fy, cy, *last) in (('K', k), ('P', _projection(calibration))):
         if min(fx, fy) <= 0 or max(abs(skew), abs(shear)) > 0.01 * fx or any(last[:2]):
             raise ConfigurationError(f'has a {name} that is no camera matrix; {_AGAIN}')

@@ -64,6 +64,7 @@ class Viewpoint:
         """Return the ranges that the depth gives: NaN if invalid, and 0 if too near to measure."""
         if self.depth is None:
             return np.full(places.shape[:-1], np.nan)
+        places = np.nan_to_num(places)
         depths, rays = sample(self.depth, places).astype(float), self.lens.rays(places)
         level = np.linalg.norm(rays @ self.to_base[:2, :3].T, axis=-1).clip(1e-6)
         ranges = np.where(depths > 0.0, depths, np.nan) * level / rays[..., 2].clip(1e-3)

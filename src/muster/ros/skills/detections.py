@@ -33,7 +33,7 @@ from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.skills import CAMERA, HELD
 from muster.ros.base import names, qos
 from muster.ros.base.people_readings import is_copy, reading_from_msg
-from muster.ros.base.stamps import node_time, seconds, with_send_time
+from muster.ros.base.stamps import node_time, seconds, with_send_time, with_sender
 from muster.ros.skills.localisation import FLOOR_FRAME, Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import TransformError, frame_name
 
@@ -60,12 +60,16 @@ class DetectorTopics(Detections):
         self._people_input: Subscription | None = None
         self._readings: Subscription | None = None
         self._has_readings, self._older_ladder = False, ''
-        self._subscribe(PoseArray, names.NEIGHBOURS, partial(self._on_bodies, names.NEIGHBOURS))
+        self._subscribe_bodies(names.NEIGHBOURS)
         self._subscribe(SensedObjects, names.OBJECTS, self._on_objects)
 
     def _subscribe(self, kind: type, topic: str, hear: Callable[[Any, float], None]) -> Any:
         callback = with_send_time(self._guard(hear))
         return self._node.create_subscription(kind, topic, callback, qos.SENSORS)
+
+    def _subscribe_bodies(self, topic: str) -> Any:
+        callback = with_sender(self._guard(partial(self._on_bodies, topic)))
+        return self._node.create_subscription(PoseArray, topic, callback, qos.SENSORS)
 
     def require(self, inputs: Collection[str]) -> None:
         super().require(inputs)
@@ -105,8 +109,7 @@ class DetectorTopics(Detections):
     def _listen_for_people(self) -> None:
         """A team whose files do not ask for people may use a topic of that name otherwise."""
         if self._people_input is None:
-            hear = partial(self._on_bodies, names.PEOPLE)
-            self._people_input = self._subscribe(PoseArray, names.PEOPLE, hear)
+            self._people_input = self._subscribe_bodies(names.PEOPLE)
 
     def look(self, looks: bool) -> None:
         super().look(looks)
@@ -116,7 +119,7 @@ class DetectorTopics(Detections):
             self._node.destroy_subscription(self._looking)
             self._looking = None
 
-    def _on_bodies(self, topic: str, message: PoseArray, sent_s: float) -> None:
+    def _on_bodies(self, topic: str, message: PoseArray, sent_s: float, sender: str) -> None:
         frame, given = frame_name(message.header.frame_id), message.poses
         is_like_camera = topic == names.NEIGHBOURS and frame == FLOOR_FRAME
         if is_like_camera and self.has_camera and is_copy(message):
@@ -131,7 +134,7 @@ class DetectorTopics(Detections):
             return
         content = [(one.position.x, one.position.y, one.orientation.z) for one in given]
         stamp_s = seconds(message.header.stamp)
-        self.hear_bodies(source, poses, stamp_s, sent_s, is_relative, content)
+        self.hear_bodies(source, poses, stamp_s, sent_s, is_relative, content, sender)
 
     def _in_map(self, frame: str, pose: Any) -> Pose2D | None:
         try:
