@@ -27,7 +27,7 @@ def with_send_time(callback: Callable[[Any, float], None]) -> Callable[..., None
 
 
 def with_sender(callback: Callable[[Any, float, str], None]) -> Callable[..., None]:
-    """The same with the identity of the publisher too, which is empty before Kilted.
+    """The same with the identity of the publisher too, or an empty one. Kilted tells it.
 
     rclpy tells both only to a callback that requires two arguments.
     """
