@@ -212,6 +212,15 @@ def test_a_place_behind_a_teammate_is_not_seen_free():
     assert known(robot) == []
 
 
+def test_somebody_behind_a_wall_is_remembered_but_keeps_no_robot_from_coming_to_look():
+    world = street(walls=[{'start': (1.2, 0.45), 'end': (1.2, 3)}])
+    robot = among(SkillStep(path=(pose(9),)), 1, PeopleConfig(1.0), world=world)
+    camera = Camera(robot, people=[1.6 + 0.9j])
+    robot.walked(1)
+    camera.people, robot.skill.wish = [], walk(9)
+    assert robot.walked(1) > 0.1 and known(robot) == [1.6 + 0.9j]
+
+
 def test_somebody_who_walks_through_the_view_leaves_no_trail():
     robot = among(SkillStep())
     camera = Camera(robot)
@@ -246,7 +255,7 @@ def test_a_vague_bound_is_no_nearer_than_somebody_can_have_walked():
 
 def test_a_driver_with_a_narrow_view_remembers_too():
     robot = among(SkillStep(path=(pose(9),)), edition=1, people=PeopleConfig(view_deg=90))
-    people = [pose(2)]
+    people = [pose(2), pose(3 + 2j)]
     robot.drivers['people'] = lambda: robot.seen.hear_bodies('people', people, robot.now)
     robot.walked(1)
     robot.yaw = 2.0

@@ -3,6 +3,9 @@
 
 """Robots whose sense of people is a simulated camera, and the checker of I23."""
 
+import json
+from itertools import accumulate
+
 import pytest
 from pytest import approx
 from tests.simulation.test_failing_inputs import alerts, unfit_reason, walked, write_scenario
@@ -20,10 +23,12 @@ pytestmark = pytest.mark.slow
 G1 = {'x': 0.05, 'pitch': 0.831, 'view_deg': 55}
 
 
-def with_camera(folder, camera=G1, edition=2, yaw=0.0):
+def with_camera(folder, camera=G1, edition=2, yaw=0.0, walls=()):
     robots = [{'name': 'r1', 'start': [0, 0, yaw]}]
     sensors = {'sensors': {'camera': camera}}
     file = write_scenario(folder, sensors, edition=edition, people={}, robots=robots)
+    world = folder / 'world.yaml'
+    world.write_text(json.dumps(json.loads(world.read_text()) | {'walls': walls}))
     return VirtualTeam(scenario=file, strict=True)
 
 
@@ -55,6 +60,31 @@ def test_a_camera_with_another_clock_slows_the_robot(tmp_path):
         team.inject('input_other_clock', 'r1', sensor='camera')
         team.run(3)
         assert 0.5 < walked(team, 10) < 1.6 and 'input_unstamped' in alerts(team)
+
+
+@pytest.mark.parametrize('edition', [1, 2])
+@pytest.mark.parametrize('camera', [{}, G1, {'height': 2.4, 'pitch': 0.3, 'view_deg': 55}])
+def test_a_robot_that_is_led_gets_past_a_standing_person(tmp_path, camera, edition):
+    with with_camera(tmp_path, camera, edition) as team:
+        team.place_person('ann', (6, 0))
+        set_out(team)
+        team.run_until(lambda: team.pose('r1').x > 9)
+        assert team.encounters['nearest_m'] > 0.55 and not alerts(team)
+
+
+def test_a_robot_creeps_back_on_granted_floor_to_see_that_somebody_has_left(tmp_path):
+    """In this aisle it cannot go round. Its high camera shows nobody nearer than 1.2 m."""
+    walls = [{'start': [3, y], 'end': [9, y]} for y in (-0.7, 0.7)]
+    with with_camera(tmp_path, {'height': 2.4, 'pitch': 0.3}, walls=walls) as team:
+        set_out(team)
+        team.run_until(lambda: team.pose('r1').x > 4.5)
+        team.place_person('ann', (6.3, 0))
+        team.run(2)
+        team.remove_person('ann')
+        track = []
+        team.run_until(lambda: track.append(team.pose('r1').x) or track[-1] > 9)
+        assert max(a - b for a, b in zip(accumulate(track, max), track, strict=True)) > 0.3
+        assert not alerts(team)
 
 
 PLANTED = {

@@ -4,8 +4,8 @@
 """Remembers the people whom one source no longer sees.
 
 Somebody on the robot's path, or right beside the robot, is forgotten only when the source sees
-their place free. Anybody else lapses after `KEEP_S`. A bound never replaces a measured place, so
-somebody whose feet leave the picture stays where they were last seen, or nearer.
+their place free. Anybody else lapses after a stated time. A bound never replaces a measured
+place, so somebody whose feet leave the picture stays where they were last seen, or nearer.
 
 A bound that reaches up to the camera is vague: a box in a picture's corner tells no more. Such a
 person is no nearer than they can have walked from their last known place. That place is the one
@@ -61,14 +61,19 @@ class Place:
 
 
 class PeopleMemory:
-    """Serves one source. `misses` is the number of readings in a row that must show a place free,
-    because a detector may overlook somebody once."""
+    """Serves one source.
 
-    def __init__(self, misses: int = 1) -> None:
+    Parameters
+    ----------
+    misses : readings in a row that must show a place free. A detector may overlook somebody once.
+    keep_s : for which somebody off the path is remembered.
+    """
+
+    def __init__(self, misses: int = 1, keep_s: float = KEEP_S) -> None:
         self.seen: list[Place] = []
         """Those in the newest reading."""
         self.unseen: list[Place] = []
-        self._misses = misses
+        self._misses, self._keep_s = misses, keep_s
 
     def update(self, people: Sequence[SeenPerson], view: View, robot: complex) -> None:
         """Take the people of a reading, its view, and where the robot was then."""
@@ -88,7 +93,7 @@ class PeopleMemory:
             if not all(one.is_vague for one in bounds):
                 place.seen_at = now
             place.misses = place.misses + 1 if is_free and not bounds else 0
-            if place.misses < self._misses and now - place.kept_at < KEEP_S:
+            if place.misses < self._misses and now - place.kept_at <= self._keep_s:
                 self.unseen.append(place)
         for place in (one for one in new if one.is_vague):
             self._narrow(place, view)

@@ -24,6 +24,7 @@ from muster.core.health.handicaps import Handicap
 from muster.core.health.stamp_age import OTHER_CLOCK, StampAge
 from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.core.types import Pose2D, separation
+from muster.execution.people.memory import PeopleMemory
 from muster.execution.safeguards.pose_check import Shift
 from muster.execution.seen_floor import Ahead, Remembered, SeenFloor, Surroundings
 from muster.execution.senses.detector_watch import PERIOD_S, SLOWEST, DetectorWatch
@@ -101,7 +102,8 @@ class Detections:
             name, watch = _camera_name(source), DetectorWatch()
             watch.is_expected, watch.max_age_s = True, max_age_s
             self.watches = self.watches | {name: watch}  # Other threads read both.
-            self._cameras = self._cameras | {name: LimitedSource(CAMERA_MISSES if source else 1)}
+            memory = PeopleMemory(CAMERA_MISSES if source else 1)
+            self._cameras = self._cameras | {name: LimitedSource(memory)}
             driver = self.watches[NEIGHBOURS]
             driver.is_required |= driver.is_expected
             driver.is_expected &= driver.was_heard
@@ -191,10 +193,11 @@ class Detections:
             self._remember(seen, watch.age_s)
 
     def _remember(self, seen: Sequence[Pose2D], age_s: float) -> None:
-        """Follow the people of a driver that does not see all round."""
-        stated, driver = self._around.people, self._driver or LimitedSource()
+        """Follow the people on the path for a driver that does not see all round."""
         if not self._odometry.was_heard or not (seen or self._driver):
             return
+        stated = self._around.people
+        driver = self._driver or LimitedSource(PeopleMemory(keep_s=0.0))
         robot = self._odometry.pose_before(age_s)
         origin, turn = complex(robot.x, robot.y), cmath.rect(1.0, -robot.yaw)
         people = tuple(SeenPerson((complex(at.x, at.y) - origin) * turn) for at in seen)

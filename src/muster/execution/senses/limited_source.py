@@ -35,9 +35,9 @@ def sector(half_rad: float, metres: float) -> tuple[complex, ...]:
 
 
 class LimitedSource:
-    """A camera, or a driver that does not see all round. See `PeopleMemory` for `misses`."""
+    """A camera, or a driver that does not see all round."""
 
-    def __init__(self, misses: int = 1) -> None:
+    def __init__(self, memory: PeopleMemory) -> None:
         self.newest: View | None = None
         self.reading = PeopleReading('')
         """The newest, in the robot's frame."""
@@ -45,7 +45,7 @@ class LimitedSource:
         self.width_rad = 0.0
         """Of the part of its view that is centred on the body's heading."""
         self.blind_since = math.inf
-        self._memory = PeopleMemory(misses)
+        self._memory = memory
         self._views: deque[View] = deque()
         self._bearing, self._level = 0.0, ''
         self._shown_from: Pose2D | None = None
