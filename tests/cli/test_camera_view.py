@@ -24,7 +24,13 @@ def check(folder, camera, people, *options):
     sizes = {'preprocess': {'size': '320x240'}, 'period_s': 0.2, 'deadline_s': 0.2}
     write_picture_ladder(folder, camera=camera, **sizes)
     robots = [{'name': 'r1', 'start': [0, 0, 0], 'ladders': ['people.yaml']}]
-    team = {'team': 't', 'world': 'w.yaml', 'robots': robots, 'skills': {'go_to': {}}}
+    team = {
+        'team': 't',
+        'edition': 2,
+        'world': 'w.yaml',
+        'robots': robots,
+        'skills': {'go_to': {}},
+    }
     (folder / 'w.yaml').write_text(yaml.safe_dump(hall(2, 2)))
     (folder / 't.yaml').write_text(yaml.safe_dump(team | {'people': {'view_deg': 60, **people}}))
     return CliRunner().invoke(cli, ['check', str(folder / 't.yaml'), *options])

@@ -127,23 +127,29 @@ def view_of(
         summary += f' at a separation of {walker.people.separation_m:g} m'
     elif speed < top_speed and not WALKS_WHERE_SEEN.applies_in(walker.edition):
         summary += f', which the robot keeps to only from edition {WALKS_WHERE_SEEN.edition} on'
+    if speed <= CREEP_SPEED:
+        summary += '. That is no useful speed'
     corners = tuple((round(one.real, 2), round(one.imag, 2)) for one in seen)
     drawing = draw_floor(seen, shown)
     return CameraView(ladder.ladder, tuple(robots), corners, ahead_m, speed, summary, drawing)
 
 
-def slow_views(views: Sequence[CameraView]) -> Iterator[Finding]:
-    """Warn of robots whose best camera allows no more than a creep."""
+def slow_views(views: Sequence[CameraView], team: Team) -> Iterator[Finding]:
+    """Warn of robots whose best camera holds them to a creep. The note of the view suffices in
+    an edition that lets them walk faster."""
+    is_kept = WALKS_WHERE_SEEN.applies_in(team.edition) or (
+        team.people and team.people.separation_m
+    )
     for view in views:
-        peers = [x for x in views if {*x.robots} & {*view.robots} or x is view]
-        if max(one.speed for one in peers) <= CREEP_SPEED:
+        best = max(one.speed for one in views if {*one.robots} & {*view.robots})
+        if best <= (CREEP_SPEED if is_kept else 0.0):
             effect = f'only {view.speed:.2f} m/s' if view.speed else 'no walking'
             yield Finding(
                 Severity.WARNING,
                 'view_too_short',
-                f'the camera of {view.ladder} allows no useful speed: it detects a person up to '
-                f'{view.reach_m:.1f} m ahead, which allows {effect}; point it ahead and further '
-                'up, shorten period_s and deadline_s, or add a sensor that publishes `people`',
+                f'the camera of {view.ladder} detects a person up to {view.reach_m:.1f} m ahead, '
+                f'which allows {effect}; point it ahead and further up, shorten period_s and '
+                'deadline_s, or add a sensor that publishes `people`',
             )
 
 

@@ -343,7 +343,7 @@ def _check_views(path: Path, kind: str, views: list[CameraView]) -> Iterator[Fin
     from muster.sites.camera_checks import slow_views, views_of_file, views_of_team
 
     views += views_of_team(team, path.parent) if team else views_of_file(path.name, path.parent)
-    yield from _in(path, slow_views(views))
+    yield from _in(path, slow_views(views, team) if team else ())
 
 
 def _check_equipment(path: Path, notes: list[str], team: Team | None = None) -> list[Finding]:
