@@ -28,6 +28,8 @@ DELIVERY = (
     command('office', 'ingest'),
 )
 
+BEFORE_TABLE = SUPPORTED - Feature.LOAD_TABLE - Feature.LOAD_MOVES
+
 
 def move(name, source, goal, **rules):
     return step('pick', source, parcel=name), step('drop', goal, **rules)
@@ -40,7 +42,7 @@ def route(*machines):
 
 @pytest.mark.parametrize('is_upgraded', [False, True])
 def test_a_stored_tote_outlasts_its_task_and_is_archived_when_it_has_left(is_upgraded):
-    line = Line(SUPPORTED - Feature.LOAD_TABLE * is_upgraded, belt={'capacity': 2}, a={}, b={})
+    line = Line(BEFORE_TABLE if is_upgraded else SUPPORTED, belt={'capacity': 2}, a={}, b={})
     line.shows('belt', 'T1', 'T2')
     line.run(line.submit(*move('T1', 'belt', 'a')))
     assert [one.event for one in shown_loads(line.ledger)[0].history] == ['picked', 'delivered']
@@ -309,7 +311,7 @@ def test_one_robot_serves_any_routes_without_a_deadlock_or_an_overfilled_machine
     ('later', 'features', 'amount'),
     [
         ([step('go_to', 'y'), step('drop', 'y')], SUPPORTED, 1),
-        ([step('drop', 'y')], SUPPORTED - Feature.LOAD_TABLE, 2),
+        ([step('drop', 'y')], BEFORE_TABLE, 2),
         ([step('drop')], SUPPORTED, 2),
         ([step('own_grasp', 'a'), step('drop', 'y')], SUPPORTED, 2),
         ([step('pick', 'a'), step('drop', 'y')], SUPPORTED, 2),

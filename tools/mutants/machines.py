@@ -25,7 +25,7 @@ MACHINES = (
     Mutant(
         'commands a machine at which a robot works',
         'core/ledger/jobs/exclusion.py',
-        'if is_command and _may_be_occupied(state, name):',
+        'if is_command and _may_be_occupied(state, name, task):',
         'if False:',
         ('tests/jobs/test_exclusion.py',),
     ),

@@ -124,6 +124,13 @@ WALKS_WHERE_SEEN = Change(
     effect='A robot that senses people only by cameras creeps unless it can stop on seen floor',
     reason='Otherwise it walks at full speed round corners, sideways and backwards',
 )
+STRICT_HANDS = Change(
+    edition=2,
+    scope=Scope.ROBOT,
+    effect='Your own skills grip at a station only in a step that names it as `station`, and a '
+    'robot that recognises loads must see room at a station, and the container of an `into`',
+    reason='Otherwise a machine can start while hands are in it, and loads can be stacked',
+)
 
 CHANGES: tuple[Change, ...] = (
     LEAVE_KEEPS_FLOOR,
@@ -132,6 +139,7 @@ CHANGES: tuple[Change, ...] = (
     DELAY_COUNTS,
     DROPS_STAY_COUNTED,
     SIMULATED_LIMITS,
+    STRICT_HANDS,
     WALKS_WHERE_SEEN,
 )
 """Rows are appended. Once an edition is released, its rows never change."""

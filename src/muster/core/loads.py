@@ -33,6 +33,8 @@ UNNAMED = 'unnamed load'
 """As `SkillStep.carries`, a load that the robot cannot recognise. It is named after its task."""
 LAST_SEEN = 'parcel_last_seen'
 """The parameter in which the ledger gives a skill a `LastSeen`."""
+ACCESS = 'station_access'
+"""The parameter in which the ledger gives a body an `Access`. No skill gets it."""
 TRANSFERS = TO_ROBOT, FROM_ROBOT = 'to_robot', 'from_robot'
 """The values of `Step.transfer` with which a robot must stand at the machine."""
 FIRST_PICKED = 'first_picked'
@@ -57,11 +59,17 @@ class LoadEvent:
     """An operator says that it lies at a place, or has left the site."""
     REPORTED = 'reported'
     """No robot has moved it, but a station, a vehicle or a mission has named it."""
+    SEEN, ABSENT = 'seen', 'absent'
+    """A robot has seen it at a station, or has looked for it there in vain."""
+    BARRED_TAKE, BARRED_PUT = 'barred take', 'barred put'
+    """A step has to grasp or release at a station where it is not admitted."""
 
 
 IN_HANDS = (LoadEvent.PICKED, LoadEvent.CARRIED)
 UNDER_WAY = (*IN_HANDS, LoadEvent.LOST, LoadEvent.LEFT, LoadEvent.MISSING)
 """The events after which a load has yet to be delivered."""
+FINDINGS = (LoadEvent.SEEN, LoadEvent.ABSENT, LoadEvent.BARRED_TAKE, LoadEvent.BARRED_PUT)
+"""The events that move nothing, and belong to no history. Their `step` is the one that ran."""
 
 
 class LastSeen(msgspec.Struct, frozen=True):
@@ -72,6 +80,59 @@ class LastSeen(msgspec.Struct, frozen=True):
     """Its delivery was interrupted, so the robot looks here before it tries the first stop."""
     time: float = 0.0
     """[s] team time."""
+    is_in_hands: bool | msgspec.UnsetType = msgspec.UNSET
+    """A robot was last known to hold it, and may still do so."""
+
+
+class Access(msgspec.Struct, frozen=True, omit_defaults=True):
+    """What the ledger adds to a step for the body's hands. Most steps need nothing."""
+
+    admitted: tuple[str, ...] = ()
+    """The stations at which it may work, besides its stops."""
+    source: str = ''
+    """The station that has its load, if that is not its first stop."""
+    container: str = ''
+    """Into which it is to drop."""
+    is_recognisable: bool = False
+    """A robot of the team has recognised that container, or is to pick it."""
+    packed: tuple[str, ...] = ()
+    """Loads that take no room at its destination, because they are in a container."""
+    removed: tuple[str, ...] = ()
+    """Loads that robots have put there, and that the station has reported as gone."""
+    was_full: bool = False
+    """An earlier attempt has seen the destination full."""
+
+
+NO_ACCESS = Access()
+
+
+class _Granted(msgspec.Struct, rename={'access': ACCESS}):
+    access: Access = NO_ACCESS
+
+
+def access_in(parameters: str) -> Access:
+    """Return what the ledger has added to a step's parameters."""
+    if ACCESS not in parameters:
+        return NO_ACCESS
+    try:
+        return msgspec.json.decode(parameters, type=_Granted).access
+    except (msgspec.DecodeError, RecursionError):
+        return NO_ACCESS  # A user's skill may take any text.
+
+
+def with_access(parameters: str, access: Access = NO_ACCESS) -> str:
+    """Return a step's parameters with this access in place of any other."""
+    if access == access_in(parameters):
+        return parameters
+    try:
+        given = json.loads(parameters or '{}')
+    except (ValueError, RecursionError):
+        return parameters  # The skill says what is wrong with them.
+    if not isinstance(given, dict):
+        return parameters
+    given.pop(ACCESS, None)
+    given |= {} if access == NO_ACCESS else {ACCESS: msgspec.to_builtins(access)}
+    return json.dumps(given) if given else ''
 
 
 class _Hint(msgspec.Struct, rename={'last_seen': LAST_SEEN}):
@@ -87,7 +148,9 @@ def last_seen(spec: TaskSpec) -> LastSeen | None:
 
 
 def split_hint(spec: TaskSpec) -> tuple[TaskSpec, LastSeen | None]:
-    """Return a task without the position that the ledger has added, and that position."""
+    """Return a task without what the ledger has added, and the position of its load."""
+    if ACCESS in spec.parameters:
+        spec = msgspec.structs.replace(spec, parameters=with_access(spec.parameters))
     try:
         hint = last_seen(spec) if LAST_SEEN in spec.parameters else None
     except ConfigurationError:
@@ -96,6 +159,14 @@ def split_hint(spec: TaskSpec) -> tuple[TaskSpec, LastSeen | None]:
         return spec, None
     given = {key: one for key, one in json.loads(spec.parameters).items() if key != LAST_SEEN}
     return msgspec.structs.replace(spec, parameters=json.dumps(given)), hint
+
+
+def hint_for_skill(spec: TaskSpec) -> LastSeen | None:
+    """Return where a skill is to look for its load, besides its first stop."""
+    seen, access = split_hint(spec)[1], access_in(spec.parameters)
+    if access.source:
+        return LastSeen((Stop(access.source),), True, seen.time if seen else 0.0)
+    return seen
 
 
 def in_words(report: Cargo) -> str:
@@ -224,6 +295,11 @@ def _drops_in_a_row(steps: Sequence[Step]) -> int:
         elif step.kind not in _KEEPS_HANDS and (not step.command or step.transfer in TRANSFERS):
             break
     return count
+
+
+def takes_from_hands(step: Step) -> bool:
+    """Return whether a step is a command that takes the load of the waiting robot."""
+    return step.transfer == FROM_ROBOT or (step.command == 'ingest' and not step.transfer)
 
 
 def most_held(steps: Sequence[Step]) -> int:

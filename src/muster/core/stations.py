@@ -22,6 +22,10 @@ ALIVE = '_alive'
 is in doubt."""
 SENT_AS = 'sent_as'
 """The value of the report `sent` that becomes `StationCommand.sent_as`."""
+ANYBODY = ('',)
+"""The occupants of a station until the leader has looked where the robots are."""
+OCCUPIED_M = 1.0
+"""[m] from a station within which a robot occupies it."""
 OUT_OF_SERVICE = ('faulty', 'unknown')
 Action = Literal['take', 'put', 'use']
 
@@ -95,6 +99,10 @@ class Station(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """How many robots in a row have found no load here."""
     sensed: int | None = None
     """The newest count of a controller that may have stopped unnoticed."""
+    surplus: int = 0
+    """The number of loads beyond its capacity."""
+    occupants: tuple[str, ...] = ()
+    """The robots that remain after work was interrupted here, or `ANYBODY`."""
 
     @property
     def count(self) -> int | None:
@@ -160,10 +168,12 @@ class Visit(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     is_over: bool = False
     turn: int = 0
     """If set, its task began without this claim, and gets it before tasks with a later turn."""
+    is_sensed: bool = False
+    """The station has reported this move before the robot."""
 
     @property
     def is_retrieval(self) -> bool:
-        """A clean-up takes its mission's load from where that lies, whichever stop it names."""
+        """It takes a load from where that lies, whichever stop the step names."""
         return self.action == 'take' and self.stop < 0
 
     @property

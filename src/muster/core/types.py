@@ -199,6 +199,8 @@ class Cargo(_Sparse, frozen=True):
     """The place at which the event happened, if any."""
     is_assumed: bool = False
     """The robot has not seen which load it was."""
+    is_kept: bool = False
+    """With the event `carried`: its attempt is over, and the robot has yet to set it down."""
 
     def __str__(self) -> str:
         where = f' was left at {self.left_at}' if self.left_at else f'{CARRIED}{self.robot}'
@@ -1024,6 +1026,8 @@ class Duty(_Sparse, frozen=True):
     """The committed emergency stops."""
     edition: int = FIRST_EDITION
     """The edition that the team's rules follow."""
+    occupied: tuple[str, ...] = ()
+    """Stations whose commands wait until a robot has left."""
 
     @property
     def is_shut_down(self) -> bool:

@@ -59,6 +59,7 @@ class WaitKind(str, enum.Enum):
     STATION = 'station'
     OUTCOME = 'outcome'
     PERSON = 'person'
+    LOAD = 'load'
     OTHER = 'other'
 
     @classmethod
@@ -95,6 +96,7 @@ _WORDS = {
     WaitKind.RADIO: 'permission to enter {by}, which has no radio',
     WaitKind.STATION: '{by}, which is {detail}',
     WaitKind.OUTCOME: 'somebody to say whether {detail} was done',
+    WaitKind.LOAD: '{by} to set {detail} down',
     WaitKind.ROBOT: 'a robot',
     WaitKind.SKILL: 'its skill {by}, which reports no progress',
 }

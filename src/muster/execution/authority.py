@@ -18,7 +18,13 @@ from dataclasses import dataclass
 
 from msgspec import structs
 
-from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute, SwitchSite
+from muster.core.coordinator.base.effects import (
+    ClearZone,
+    GrantFloor,
+    Reroute,
+    RuleHands,
+    SwitchSite,
+)
 from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
 from muster.core.waits import Wait
@@ -43,6 +49,7 @@ class Authority:
         """Closed and blocked lanes, as the coordinator last told."""
         self.floor: GrantFloor | None = None
         """None unless the team controls its floor."""
+        self.hands = RuleHands()
         self.recovery = DEFAULT_TABLE
         self.suspends = False
         """A lapsed lease suspends an attempt, and the coordinator decides when that ends. The
@@ -75,6 +82,13 @@ class Authority:
     def reroute(self, effect: Reroute) -> None:
         """The coordinator says which lanes are closed or blocked."""
         self.conditions = effect.conditions
+
+    def rule_hands(self, effect: RuleHands) -> None:
+        """The coordinator says where the hands need admission, and what they should hold."""
+        self.hands = effect
+
+    def has_lease(self, now: float) -> bool:
+        return now < self._word.exclusive_until
 
     def switch_site(self, effect: SwitchSite) -> None:
         """The coordinator has taken another version of the site."""

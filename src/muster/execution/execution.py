@@ -15,11 +15,12 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 from numbers import Real
+from typing import Protocol
 
 import msgspec
 
 from muster.core.coordinator.base.config import DRIVE
-from muster.core.loads import UNNAMED, split_hint
+from muster.core.loads import UNNAMED, hint_for_skill
 from muster.core.site.renames import renamed_spec, renamed_stop
 from muster.core.types import Cargo, Outcome, Pose2D, Stop, TaskId, TaskSpec
 from muster.core.waits import Wait, WaitKind
@@ -39,6 +40,16 @@ class Limits:
     """Age of the odometry."""
     coordinator_timeout_s: float
     """Silence of the coordinator."""
+
+
+class HandGuard(Protocol):
+    """Keeps a skill's hands from where they may not work."""
+
+    def before_skill(self, work: Execution, view: BodyView) -> SkillStep | None:
+        """Return the step that takes the place of the skill's, if any."""
+
+    def after_skill(self, step: SkillStep, work: Execution, view: BodyView) -> SkillStep:
+        """Return what is allowed of the skill's step."""
 
 
 class Execution:
@@ -68,13 +79,14 @@ class Execution:
         """The body retreats, or has not yet returned from a retreat."""
         self.path: tuple[Pose2D, ...] | None = None
         """As its skill last reported; None before the skill's first step."""
+        self.hand_guard: HandGuard | None = None
         self._suspended_at: float | None = None
         self._suspended_s = 0.0
-        self._blind_at: float | None = None
-        """[s] of the last step, if the camera ladder had no fresh result then."""
+        self._skipped_at: float | None = None
+        """[s] of the last step, if the skill had to wait for its camera or its hands then."""
         self._has_retreated = False
         self._skill = skill
-        self._last_seen = split_hint(spec)[1]
+        self._last_seen = hint_for_skill(spec)
         self._authority = authority
         self._limits = limits
 
@@ -164,10 +176,10 @@ class Execution:
             self._suspended_at = None
             if self._has_retreated:  # The skill must find its route from where the body now is.
                 self._has_retreated, body = False, replace(body, is_led=True, is_held=True)
-        if self._blind_at is not None:
-            self._suspended_s += max(0.0, body.now_s - self._blind_at)
+        if self._skipped_at is not None:
+            self._suspended_s += max(0.0, body.now_s - self._skipped_at)
         is_blind = CAMERA in body.silent_input.split(', ') and not self.is_suspended
-        self._blind_at = body.now_s if is_blind else None
+        self._skipped_at = body.now_s if is_blind else None
         if body.is_fallen:
             detail = f'fell while {self.last.activity}'
             return self._end(Outcome.ROBOT_FAILED, detail, Trouble.FELL)
@@ -191,6 +203,14 @@ class Execution:
                 progress=last.progress, carries=last.carries, load=load, looks=last.looks
             )
             return kept.waiting(Wait(WaitKind.LEADER))
+        if (guard := self.hand_guard) is None:
+            return self._step_skill(body)
+        if (held := guard.before_skill(self, body)) is not None:
+            self._skipped_at = body.now_s  # The skill's time stands still.
+            return held
+        return guard.after_skill(self._step_skill(body), self, body)
+
+    def _step_skill(self, body: BodyView) -> SkillStep:
         if seconds := self._suspended_s:
             body = replace(body, now_s=body.now_s - seconds, suspended_s=seconds)
         body = replace(

@@ -292,6 +292,7 @@ class SkillExecutor:
         self.dead_man = DeadMan(spec, DriveBounds(self.world, body)) if is_driven else None
         skill = self.dead_man or self._skill_for(spec)
         self.execution = Execution(task_id, attempt, spec, skill, self._authority, limits)
+        self._parts.loads.begin(self.execution)
         self._standstill = Standstill(spec.kind)
         self._return.begin(self.execution, self._first_stop(spec))
         return self.execution
@@ -302,6 +303,10 @@ class SkillExecutor:
         stop, world = spec.stops[0], self.world
         at = world.pose_of(stop.place) if stop.place in world.places else stop.pose
         return structs.replace(at, level=world.level_of(at.level))
+
+    def freeze_hands(self, is_frozen: bool) -> None:
+        """Set whether an emergency stop keeps the hands as they are."""
+        self._parts.loads.is_frozen = is_frozen
 
     def stop(self, reason: str) -> None:
         """End the attempt under way, if there is one, at the next step."""

@@ -70,7 +70,7 @@ class Safeguards:
         self.max_speed = math.inf if max_speed is None else max_speed
         self.zone_guard = ZoneGuard(zones, spots or routes_of(world).spots)
         self.building = BuildingAccess(world, zones)
-        self.loads = LoadKeeper(world, zones)
+        self.loads = LoadKeeper(world, zones, authority)
         self.rules = RuleKeeper(world, self.body)
         self.pose_check = PoseCheck(self.body)
         self.floor_guard = (
@@ -159,4 +159,5 @@ class Situation:
         if view.is_holding:  # A skill may be shown fewer rules than are in force.
             view = replace(view, conditions=parts.authority.conditions)
         is_paused = parts.authority.standstill is not None
+        parts.loads.stations.follow_lease(self.attempt, self.now)
         return parts.loads.let(step, view, self.attempt, is_in_lift, is_paused)

@@ -27,6 +27,7 @@ from muster.core.coordinator.base.effects import (
     Reply,
     Report,
     Reroute,
+    RuleHands,
     Search,
     Send,
     StartTask,
@@ -524,6 +525,8 @@ class SimulatedRobot:
                     self.shared.broker.command(self.name, effect.vehicle, effect.command)
                 case Reroute():
                     self.body.reroute(effect)
+                case RuleHands():
+                    self.body.rule_hands(effect)
                 case SwitchSite():
                     self.body.switch_site(effect)
                     if self._codec is not None and isinstance(effect.site.world, World):

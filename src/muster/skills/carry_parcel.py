@@ -38,6 +38,7 @@ from muster.skills.handling.identity import (
     Spot,
     caught_load,
     free_load_at,
+    may_be_held,
     standing_place,
     with_assumption,
     without_room,
@@ -155,7 +156,7 @@ class CarryParcel:
         at = self._locate(body)
         if at is None:
             return self._look(body)
-        if body.recognises_loads and self._is_delivered(at):
+        if body.recognises_loads and self._is_delivered(at) and not may_be_held(at, body):
             return self._done(f'{self._parcel} lies at {self._place_name} already')
         self._target = at
         self._search.interrupt()

@@ -51,6 +51,7 @@ STAMPS = {
     r'^tasks.(submitted|awarded|started|ended)_at': 'history',
     r'^(time_steps|recoveries|learned.errors|duty.sites)': 'history',
     r'^(tasks.loads|tasks.cargo|loads|alerts|acknowledgements)': 'history, which keeps its order',
+    r'^tasks.findings': 'its time is read only as it arrives',
     r'^stated.at': 'it is compared only with the corrections',
     r'^stations.command.issued_at': 'it identifies the command; `clock_shift_s` moves',
     r'^duty.crossings.since': "it is of a robot's steady clock",

@@ -38,7 +38,7 @@ def loads(name: str | None, as_json: bool) -> None:
         for one in load.history if name else load.history[-1:]:
             event, ago = one.event + ' (assumed)' * one.is_assumed, duration_text(now - one.time)
             by = one.robot or ('' if one.event == 'reported' else 'operator')
-            now_at = load.whereabouts if one is load.history[-1] else ''
+            now_at = load.summary if one is load.history[-1] else ''
             cells = load.name, event, one.where, by, one.task_id, ago, now_at
             table.add_row(*map(Text, cells))
     print_rich(table)

@@ -17,12 +17,17 @@ from typing import Any
 import msgspec
 
 from muster.core.ledger.commands import NoteCargo
+from muster.core.ledger.features import Feature
 from muster.core.ledger.loads import history as load_history
+from muster.core.ledger.loads.access import with_step_access
+from muster.core.ledger.loads.findings import is_new_finding
 from muster.core.ledger.loads.table import Location
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import (
     CARRY,
+    DROP,
+    FINDINGS,
     FIRST_PICKED,
     LAST_SEEN,
     PARCEL,
@@ -51,6 +56,8 @@ REPEATED_S = 30.0
 
 def is_news(task: Task | None, cargo: Cargo) -> bool:
     """Whether the ledger has yet to learn this about a task's parcel."""
+    if cargo.event in FINDINGS:
+        return task is not None and is_new_finding(task, cargo)
     return task is not None and (
         _is_newest(task, cargo) or load_history.is_unrecorded(task, cargo)
     )
@@ -110,9 +117,11 @@ def spec_for_attempt(state: LedgerState, task: Task) -> TaskSpec:
     parcel, it gets the last known position."""
     spec = task.spec
     if spec.steps:
-        steps = tuple(_step_for_attempt(state, task, index) for index in range(len(spec.steps)))
+        steps = tuple(_granted_step(state, task, index) for index in range(len(spec.steps)))
         return msgspec.structs.replace(spec, steps=steps)
-    return _with_last_seen(state, _with_names(state, task))
+    spec = _with_last_seen(state, _with_names(state, task))
+    parameters = with_step_access(state, task, 0, spec.parameters)
+    return msgspec.structs.replace(spec, parameters=parameters)
 
 
 def _with_last_seen(state: LedgerState, spec: TaskSpec) -> TaskSpec:
@@ -131,6 +140,8 @@ def _with_last_seen(state: LedgerState, spec: TaskSpec) -> TaskSpec:
         return spec
     is_in_place = report.event == LoadEvent.DELIVERED and spec.stops[0] == Stop(report.place)
     if not is_in_place and (hint := load_history.hint_from(report)) is not None:
+        if known.location == Location.ROBOT and state.all_have(Feature.LOAD_MOVES):
+            hint = msgspec.structs.replace(hint, is_in_hands=True)
         given[LAST_SEEN] = msgspec.to_builtins(hint)
     return msgspec.structs.replace(spec, parameters=json.dumps(given))
 
@@ -160,15 +171,24 @@ def _with_names(state: LedgerState, task: Task) -> TaskSpec:
     return msgspec.structs.replace(spec, parameters=json.dumps(given | added))
 
 
+def _granted_step(state: LedgerState, task: Task, index: int) -> Step:
+    step = _step_for_attempt(state, task, index)
+    if step.kind not in (*FETCHERS, DROP):
+        return step
+    parameters = with_step_access(state, task, index, step.parameters)
+    return msgspec.structs.replace(step, parameters=parameters)
+
+
 def _step_for_attempt(state: LedgerState, task: Task, index: int) -> Step:
     step = task.spec.steps[index]
     if step.transfer == FIRST_PICKED:
         return _with_first_picked(task, index)
     if step.kind not in FETCHERS:
         return step
-    cargo = _taken_in(task, index)
+    cargo = taken_in(task, index)
     alone = msgspec.structs.replace(task, spec=step_spec(task.spec, step, index), cargo=cargo)
-    return msgspec.structs.replace(step, parameters=spec_for_attempt(state, alone).parameters)
+    parameters = _with_last_seen(state, _with_names(state, alone)).parameters
+    return msgspec.structs.replace(step, parameters=parameters)
 
 
 def _with_first_picked(task: Task, index: int) -> Step:
@@ -177,7 +197,7 @@ def _with_first_picked(task: Task, index: int) -> Step:
     pick = first_picked(steps, index)
     if pick is None:
         return step
-    taken = _taken_in(task, pick)
+    taken = taken_in(task, pick)
     name = taken.name if taken is not None else named_load(steps[pick].parameters)
     try:
         given = json.loads(step.parameters or '{}')
@@ -188,7 +208,7 @@ def _with_first_picked(task: Task, index: int) -> Step:
     return msgspec.structs.replace(step, parameters=json.dumps(given | {PARCEL: name}))
 
 
-def _taken_in(task: Task, index: int) -> Cargo | None:
+def taken_in(task: Task, index: int) -> Cargo | None:
     """Return the parcel that a step took up in an earlier attempt. A mission that goes back over
     a finished delivery, by `restart_from`, fetches a new one."""
     if task.cargo is not None and task.cargo.step == index:
@@ -213,18 +233,19 @@ def recent_notes(state: LedgerState, now: float) -> tuple[tuple[TaskId, Cargo], 
     return tuple(
         (task.id, one)
         for task in state.tasks.values()
-        if task.loads or task.cargo is not None
+        if task.loads or task.findings or task.cargo is not None
         for one in _recent_of(task, now)
     )
 
 
 def _recent_of(task: Task, now: float) -> Iterator[Cargo]:
     is_recent = not task.state.is_final or now < task.ended_at + REPEATED_S
-    if is_recent and task.cargo is not None and task.state is not TaskState.DONE:
-        yield task.cargo
+    yield from (one for one in task.findings or () if is_recent)
     if task.loads and (is_recent or now < task.loads[-1].time + REPEATED_S):
         newest = load_history.newest_of(task)
         yield from (x for x in task.loads if x is newest[x.name] or now < x.time + FRESH_S)
+    if is_recent and task.cargo is not None and task.state is not TaskState.DONE:
+        yield task.cargo
 
 
 def _parcels_of_others(state: LedgerState, task: Task) -> Iterator[str]:

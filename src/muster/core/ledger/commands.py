@@ -605,6 +605,8 @@ class ReviewStations(msgspec.Struct, frozen=True, tag='review_stations'):
 
     at: float
     configs: dict[str, StationConfig] | None = None
+    occupants: dict[str, tuple[RobotId, ...]] | msgspec.UnsetType = msgspec.UNSET
+    """By station: those of its occupants that are still there."""
 
 
 class FireSchedule(msgspec.Struct, frozen=True, tag='fire_schedule'):

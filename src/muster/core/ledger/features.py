@@ -107,6 +107,9 @@ class Feature(enum.IntFlag):
     count is in doubt, and robots that were killed together count as restarted."""
     EDITIONS = enum.auto()
     """The command `SetEdition`."""
+    LOAD_MOVES = enum.auto()
+    """Stations count the moves in the table of loads, and tasks claim where that has their loads.
+    Also `Task.findings`, `Cargo.is_kept` and `Station.occupants`."""
 
 
 _ALL = sum(Feature)

@@ -122,14 +122,14 @@ class Ledger(LedgerState):
             self.work_digests[result.response.request_id] = work_digest(command)
         if result.is_routine:
             forgetting.note_renewal(self, str(request_id), work_digest(command))
-        if self.changed_jobs or self.needs_job_review:
+        if self.changed_jobs or self.needs_job_review or self.loads.has_moves:
             result = with_jobs(self, result)
         if self.vehicles:
             result = with_meetings(self, result, getattr(command, 'at', 0.0))
         if self.stations:
             schedules.count_failures(self, result)
         result = missions.with_cleanups(self, result)
-        return with_jobs(self, result) if self.changed_jobs else result
+        return with_jobs(self, result) if self.changed_jobs or self.loads.has_moves else result
 
     def contents(self) -> LedgerContents:
         """Return the stored fields, without the optional ones that are empty."""

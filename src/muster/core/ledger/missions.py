@@ -198,6 +198,8 @@ def needs_team_ledger(state: LedgerState, task: Task) -> bool:
     steps, progress = task.spec.steps, task.progress
     if any(one.kind == MEET for one in steps) or task.found_empty or task.id in state.duty.holds:
         return True
+    if task.findings:
+        return True
     if progress is None or not state.all_have(Feature.JOBS):
         return False
     is_decided = progress.action is not None or has_rules(task.spec)
@@ -264,6 +266,12 @@ def next_attempt(
     if state is not None and is_by_robot and state.all_have(Feature.JOBS):
         spec = replace(spec, steps=with_deliveries_done(spec.steps, done))
     return from_step(spec, first_open_step(spec.steps, restart_point(spec.steps, done))), kept
+
+
+def restart_after_hand_overs(state: LedgerState, task: Task) -> None:
+    """A load was handed over after its attempt had ended, so the next one need not fetch it."""
+    spec, progress = next_attempt(task, None, state)
+    state.move(task, task.state, spec=spec, progress=progress)
 
 
 def with_cleanups(state: LedgerState, result: Applied) -> Applied:

@@ -140,6 +140,8 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """The team time from which it ages, after a move to a squad or a correction of the clock."""
     loads: tuple[Cargo, ...] | msgspec.UnsetType = msgspec.UNSET
     """The events of the loads that it has moved, oldest first; see `Client.loads`."""
+    findings: tuple[Cargo, ...] | msgspec.UnsetType = msgspec.UNSET
+    """What its robots have found at stations; see `muster.core.loads.FINDINGS`."""
 
     @property
     def revision(self) -> str:

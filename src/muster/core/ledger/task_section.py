@@ -74,8 +74,10 @@ def _rename(state: LedgerState, names: Names) -> None:
         if progress is not None and progress.action is not None:
             progress = replace(progress, action=renamed_step(progress.action, names))
         loads = task.loads and tuple(renamed_cargo(one, names) for one in task.loads)
-        if (progress, loads) != (task.progress, task.loads) and state.all_have(Feature.SECTIONS):
-            state.move(task, task.state, progress=progress, loads=loads)
+        findings = task.findings and tuple(renamed_cargo(one, names) for one in task.findings)
+        is_changed = (progress, loads, findings) != (task.progress, task.loads, task.findings)
+        if is_changed and state.all_have(Feature.SECTIONS):
+            state.move(task, task.state, progress=progress, loads=loads, findings=findings)
 
 
 def _interrupt(state: LedgerState, backup: Backup) -> None:

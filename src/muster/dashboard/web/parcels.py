@@ -58,7 +58,7 @@ class Parcels:
             f'#{one.name}': {
                 'name': one.name,
                 'history': msgspec.to_builtins(list(one.history)),
-                'now': one.whereabouts,
+                'now': one.summary,
             }
             for one in loads
         }

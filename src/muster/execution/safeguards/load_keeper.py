@@ -17,6 +17,7 @@ same, muster learns that from `is_holding`, and has the robot set it down.
 
 from __future__ import annotations
 
+import math
 from functools import cache
 
 from msgspec import structs
@@ -24,13 +25,16 @@ from msgspec import structs
 from muster.core.coordinator.base.events import Load
 from muster.core.coordinator.execution.right_of_way import way_out_of
 from muster.core.coordinator.execution.unloading import LET_GO, SET_DOWN
+from muster.core.loads import FINDINGS, HANDLING
 from muster.core.progress.checker import ProgressChecker
 from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.types import Cargo, Outcome, Pose2D, TaskId, separation
+from muster.execution.authority import Authority
 from muster.execution.execution import Execution
 from muster.execution.safeguards.load_spots import LoadSpots
 from muster.execution.safeguards.load_tracker import LoadTracker
+from muster.execution.safeguards.station_guard import StationGuard
 from muster.execution.skills import BodyView, SkillStep
 from muster.execution.values import replace
 from muster.runtime.files.world_file import World
@@ -43,14 +47,22 @@ PATIENCE_S, HEADWAY_M = 15.0, 1.0
 """[s] for which a body may get on by less than so many metres. If it is walking, it then tries
 another spot. If it is not sent anywhere, as without a leader, it sets the load down where it is,
 because the robot that takes its task over could not take the load out of its hands."""
+SENSES_S = 2.0
+"""[s] in which a new process hears from the hands."""
 ERRANDS = (LET_GO, SET_DOWN, way_out_of(''))
 
 
 class LoadKeeper:
     """Of one body."""
 
-    def __init__(self, world: World, zones: Zones) -> None:
+    def __init__(self, world: World, zones: Zones, authority: Authority | None = None) -> None:
         self.tracker = LoadTracker(world)
+        self._authority = authority or Authority()
+        self.stations = StationGuard(self._authority, self.tracker)
+        self.is_frozen = False
+        """An emergency stop keeps the hands as they are."""
+        self._inherits_at: float | None = None
+        """[s] at which the hands count as empty, if they have not said otherwise by then."""
         self.load = Load()
         """For the coordinator. Replaced as a whole, so any thread may read it."""
         self._is_bare = False
@@ -62,7 +74,7 @@ class LoadKeeper:
     @property
     def cargo(self) -> tuple[TaskId, Cargo] | None:
         """The newest report of a parcel. It has a position only if the parcel was left."""
-        if not (reports := self.tracker.reports):
+        if not (reports := [x for x in self.tracker.reports if x[1].event not in FINDINGS]):
             return None
         task, cargo = reports[-1]
         return task, cargo if cargo.left_at else structs.replace(cargo, at=None)
@@ -75,6 +87,28 @@ class LoadKeeper:
         self._site = cache(lambda: LoadSpots(world, zones))
         self._looked: tuple[Pose2D, RouteConditions, bool] | None = None
         self._chosen: tuple[Pose2D, RouteConditions, Pose2D | None] | None = None
+
+    def begin(self, execution: Execution) -> None:
+        """Take a new step or attempt."""
+        execution.hand_guard = self.stations
+        self.stations.begin(execution, execution.task_id.startswith(ERRANDS))
+
+    def _inherit(self, view: BodyView, execution: Execution | None) -> bool:
+        """Take over the loads of an earlier process. Return whether they are to be set down."""
+        inherited = self._authority.hands.inherited
+        if not inherited or self._inherits_at == math.inf or view.silent_input:
+            return False
+        if self._inherits_at is None:
+            self._inherits_at = view.now_s + SENSES_S
+        if not view.is_holding and view.now_s < self._inherits_at:
+            return False
+        self._inherits_at = math.inf
+        if execution is not None and execution.spec.kind in HANDLING:
+            return False  # Its skill sees to what the hands hold, and reports that.
+        kept = [x.is_kept for task, x in inherited if self.tracker.inherit(task, x, view)]
+        if any(kept):
+            self.tracker.keep(view)
+        return any(kept)
 
     def let(
         self,
@@ -108,7 +142,7 @@ class LoadKeeper:
         cargo = execution.cargo if execution is not None else None
         is_owed = self.load.is_owed and not (step.carries or step.grip)
         gives_up = ends_early and (step.grip is False or not view.is_holding)
-        gives_up |= self.tracker.adopt_catch(view)
+        gives_up |= self.tracker.adopt_catch(view) | self._inherit(view, execution)
         if not is_owed and (gives_up or task.startswith(LET_GO)):
             is_owed, self._avoided, self._chosen = True, [], None
             self._is_bare = cargo is None
@@ -118,7 +152,8 @@ class LoadKeeper:
                 self.tracker.give_up(view, names_places=not self._is_bare)
             self.load = Load()
             return step
-        is_misplaced = is_in_lift or not self._is_clear(view)
+        is_closed = self.stations.closed_for_release(view)
+        is_misplaced = is_in_lift or is_closed or not self._is_clear(view)
         if not (is_owed or step.grip is False):
             self.load = Load(is_misplaced, needs_drop=view.has_own_hands)
             return step
@@ -129,6 +164,8 @@ class LoadKeeper:
             return replace(step, grip=None)
         is_shared = execution is not None and execution.spec.robots_needed > 1
         has_failed = step.outcome is Outcome.ROBOT_FAILED or view.is_fallen or view.fault
+        if is_owed and not is_shared and (is_closed or self._stays_closed(view)):
+            return self._hold_on(step, view, bool(task), is_paused, is_misplaced)
         if is_owed and not (is_at_work or is_shared or has_failed):
             spot = self._spot(view, bool(task), is_paused) if is_misplaced else None
             if spot is not None or step.command.vx or step.command.vy:
@@ -144,6 +181,24 @@ class LoadKeeper:
             return step
         self.tracker.give_up(view, names_places=not self._is_bare)
         return replace(step, grip=False, grip_target='')
+
+    def _stays_closed(self, view: BodyView) -> bool:
+        return self.is_frozen and self._authority.hands.keeps_reports and not view.is_fallen
+
+    def _hold_on(
+        self,
+        step: SkillStep,
+        view: BodyView,
+        is_walking: bool,
+        is_paused: bool,
+        is_misplaced: bool,
+    ) -> SkillStep:
+        """Keep a load that was given up, for however long it takes."""
+        spot = self._spot(view, is_walking, True) if is_misplaced else None
+        if self.is_frozen or is_paused or view.fault or spot is None:
+            self.tracker.keep(view)
+        self.load = Load(is_misplaced, True, spot)
+        return replace(step, grip=None)
 
     def _is_clear(self, view: BodyView) -> bool:
         looked = self._looked
@@ -163,9 +218,11 @@ class LoadKeeper:
         is_elsewhere = chosen and not is_walking and _has_moved(chosen[0], view)
         if chosen is None or chosen[1] != conditions or is_elsewhere:
             site, source = self._site(), self.cargo[1].source if self.cargo else None
-            spot = site.nearest(here, conditions, True, self._avoided, source)
-            if spot is None and not site.is_clear(here, conditions, is_strict=False):
-                spot = site.nearest(here, conditions, False, self._avoided, source)
+            rules = self._avoided, source, self.stations.stations()
+            spot = site.nearest(here, conditions, True, *rules)
+            is_closed = self.stations.closed_for_release(view)
+            if spot is None and (is_closed or not site.is_clear(here, conditions, False)):
+                spot = site.nearest(here, conditions, False, *rules)
             chosen = self._chosen = here, conditions, spot
         return chosen[2]
 

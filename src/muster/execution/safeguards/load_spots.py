@@ -11,6 +11,8 @@ That walk is shown as `set_down@ROBOT`. The robot gives its task back only when 
 - The robot falls, its body fails, or it carries the load with a partner: On the spot.
 - It cannot set out for 15 s, as without a leader or under `muster pause --hold`: On the spot. A
   robot that is paused by name keeps it.
+- It is at a station that is full, or to which it is not admitted: It keeps the load until it has
+  left, unless it falls.
 - It is in a lift: It keeps the load until it is outside. Only a fall or the end of its process
   leaves one in a cabin.
 """
@@ -38,6 +40,8 @@ CLEAR_M = 1.9
 lies up to 0.6 m from the body."""
 AREA_M = 1.5
 """[m] likewise from forbidden floor, so that a robot may stand beside the load."""
+STATION_M = 1.6
+"""[m] likewise from stations, so that the load does not count as lying in one."""
 NARROW_M = 2.0
 """[m] of width below which a load blocks a passage."""
 REACH_M = (12.0, 60.0)
@@ -93,6 +97,7 @@ class LoadSpots:
         is_strict: bool,
         avoided: Collection[Pose2D],
         source: Stop | None,
+        stations: Collection[Pose2D] = (),
     ) -> Pose2D | None:
         """The nearest clear spot on a lane of the same level, if there is one within reach.
 
@@ -113,6 +118,8 @@ class LoadSpots:
             if separation(here, at) >= min(best_m, reach_m):
                 break
             if any(separation(at, other) < AVOIDED_M for other in avoided):
+                continue
+            if any(separation(at, one) < STATION_M for one in stations):
                 continue
             if self._zones.at(at) or not self.is_clear(at, conditions, is_strict, SPARE_M):
                 continue

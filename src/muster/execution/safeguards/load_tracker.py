@@ -25,6 +25,7 @@ from muster.core.loads import (
     TRAIL_M,
     UNNAMED,
     LoadEvent,
+    access_in,
     last_seen,
     named_load,
 )
@@ -34,6 +35,7 @@ from muster.core.types import (
     ConfigurationError,
     Outcome,
     Pose2D,
+    Stop,
     TaskId,
     separation,
 )
@@ -45,6 +47,8 @@ from muster.runtime.routes import roadmap_of
 
 HANDS_M = 0.3
 """[m] ahead of a robot at which a load that it cannot recognise is taken to be."""
+OWN_M = 0.6
+"""[m] from a place within which a load is its own, even if another place is nearer."""
 WALKING_M_S = 0.15
 """[m/s] from which a load that leaves the hands was not meant to."""
 MOST_REPORTS = 32
@@ -86,24 +90,70 @@ class LoadTracker:
         self._handed_over: list[_Tracked] = []
         self._taken_by: Execution | None = None
         self._grasp: _Grasp | None = None
+        self._was_closing = False
         self._counted: tuple[tuple[TaskId, int], int] = ('', 0), 0
+        self._seen_before: Mapping[str, Pose2D] = {}
+        """The loads in sight when the hands last began to close."""
         self.take_world(world)
 
     def take_world(self, world: World) -> None:
         """Go by another version of the site."""
-        self._world, self._places = world, roadmap_of(world).places
+        self._world, self.places = world, roadmap_of(world).places
 
     @property
     def is_holding(self) -> bool:
         """A load was taken up, and nothing has shown that it left the hands."""
         return any(one.lies_at is None for one in self._loads.values())
 
+    @property
+    def holds_named_load(self) -> bool:
+        return any(self.is_in_hands(x) and not x.startswith(UNNAMED) for x in self._loads)
+
+    def is_in_hands(self, name: str) -> bool:
+        return name in self._loads and self._loads[name].lies_at is None
+
+    def place_of_load(self, attempt: tuple[TaskId, int]) -> str | None:
+        """Return the place of an attempt's newest load; None if it has no load."""
+        loads = (
+            x.cargo for x in reversed(self._loads.values()) if (x.task, x.cargo.attempt) == attempt
+        )
+        return next((one.place for one in loads), None)
+
+    def report_finding(self, execution: Execution, event: str, name: str, station: str) -> None:
+        """Tell the ledger one of the `FINDINGS`."""
+        step = execution.spec.first_step
+        cargo = Cargo(name, '', execution.attempt, Stop(), step=step)
+        at = self.places.get(station) or execution.spec.stops[-1].pose
+        self._report(_Tracked(execution.task_id, cargo), event, at, station)
+
+    def inherit(self, task: TaskId, cargo: Cargo, view: BodyView) -> bool:
+        """Take a load that an earlier process held. Return whether it is still in the hands."""
+        name, last = cargo.name, cargo.at or view.pose
+        if name in self._loads:  # A new attempt has found it there.
+            return False
+        load = _Tracked(task, replace(cargo, is_kept=False))
+        if is_in_hands(view, name) and (view.is_holding or not cargo.is_kept):
+            self._loads[name] = load
+            return True
+        if name in view.objects or separation(last, view.pose) < TRAIL_M + LIES_AT_M:
+            load.cargo = replace(load.cargo, is_assumed=name not in view.objects)
+            self._leave(load, view, self.places)
+        else:  # Somebody has moved the robot, so only the last report says where to look.
+            self._report(load, LoadEvent.CARRIED, last)
+        return False
+
+    def keep(self, view: BodyView) -> None:
+        """Record that the loads stay in the hands for now, although they were given up."""
+        for name, load in self._loads.items():
+            if load.lies_at is None and not load.cargo.is_kept:
+                self._report(load, LoadEvent.CARRIED, self._position(name, view), is_kept=True)
+
     def handed_over(self, execution: Execution) -> tuple[str, ...]:
         """Return `BodyView.handed_over`. From now on, the robot no longer owes these loads."""
         spec = execution.spec
         if spec.kind != DROP or not (self._handed_over or self._loads):
             return ()
-        goals = [self._places.get(stop.place, stop.pose) for stop in spec.stops]
+        goals = [self.places.get(stop.place, stop.pose) for stop in spec.stops]
 
         def is_received(load: _Tracked) -> bool:
             at = load.taken_at
@@ -117,7 +167,7 @@ class LoadTracker:
 
     def _hand_over(self, load: _Tracked) -> None:
         assert load.lies_at is not None and load.taken_at is not None
-        metres, place = _nearest(load.taken_at, self._places)
+        metres, place = nearest_place(load.taken_at, self.places)
         self._report(load, LoadEvent.RELEASED, load.lies_at, place if metres < LIES_AT_M else '')
         self._handed_over.append(self._loads.pop(load.cargo.name))
 
@@ -131,6 +181,9 @@ class LoadTracker:
 
     def follow(self, step: SkillStep, view: BodyView, execution: Execution | None) -> None:
         """Note what a step takes up, and what has left the hands or moved on."""
+        if not view.is_holding or (step.grip and not self._was_closing):
+            self._seen_before = view.objects
+        self._was_closing = bool(step.grip)
         if execution is not None and (self._loads or execution.cargo is not None):
             self._take_up(step, view, execution)
         is_shared = execution is not None and execution.spec.robots_needed > 1
@@ -149,7 +202,8 @@ class LoadTracker:
                 load.lies_at = at
                 self._note_gone(load, view, execution)
             elif separation(at, load.cargo.at or at) > TRAIL_M:
-                self._report(load, LoadEvent.CARRIED, replace(at, yaw=round(view.pose.yaw, 2)))
+                at = replace(at, yaw=round(view.pose.yaw, 2))
+                self._report(load, LoadEvent.CARRIED, at, is_kept=load.cargo.is_kept)
 
     def follow_grasp(self, step: SkillStep, view: BodyView, execution: Execution | None) -> bool:
         """Remember a grasp, which may outlast its step. Return whether it is cut short now."""
@@ -180,11 +234,11 @@ class LoadTracker:
         if known and not name:
             return False
         task, spec = grasp.execution.task_id, grasp.execution.spec
-        metres, nearest = _nearest(view.pose, loads_in_sight(view))
+        metres, nearest = nearest_place(view.pose, loads_in_sight(view))
         name = name or grasp.target or (nearest if metres < LIES_AT_M else f'{UNNAMED} of {task}')
         cargo = Cargo(name, '', grasp.execution.attempt, spec.stops[0], step=spec.first_step)
         load = self._loads[name] = _Tracked(task, replace(cargo, is_assumed=name not in view.held))
-        self._report(load, LoadEvent.PICKED, self._position(name, view))
+        self._report_grasp(load, view)
         self._grasp = None
         return not known
 
@@ -194,13 +248,13 @@ class LoadTracker:
             if target in ('', name) and load.lies_at is None:
                 load.is_released = _belongs(load, execution)
                 if not load.is_released:
-                    self._leave(load, view, self._places)
+                    self._leave(load, view, self.places)
 
     def give_up(self, view: BodyView, names_places: bool) -> None:
         """Record all loads as left where they are."""
         for load in self._loads.values():
             if not load.is_released:
-                self._leave(load, view, self._places if names_places else {})
+                self._leave(load, view, self.places if names_places else {})
 
     def finish(self, last: SkillStep, view: BodyView, execution: Execution) -> None:
         """Record what a step that has ended has delivered, or has looked for in vain."""
@@ -216,9 +270,10 @@ class LoadTracker:
             is_gone = load.lies_at is not None or not (view.senses_holding or last.carries)
             if last.outcome is not Outcome.SUCCEEDED:
                 if is_own and load.lies_at is not None:
-                    self._leave(self._loads.pop(name), view, self._places)
+                    self._leave(self._loads.pop(name), view, self.places)
             elif load.is_released or is_dropped or (is_own and is_gone):
-                is_assumed = load.cargo.is_assumed or name not in view.objects
+                box = access_in(spec.parameters).container or name
+                is_assumed = load.cargo.is_assumed or not view.objects.keys() >= {name, box}
                 load.cargo = replace(load.cargo, is_assumed=is_assumed)
                 place = spec.stops[-1].place if spec.stops else ''
                 at = self._position(name, view)
@@ -237,7 +292,7 @@ class LoadTracker:
             if _belongs(load, execution) or task.startswith(LET_GO):
                 continue
             if load.lies_at is not None:
-                self._leave(self._loads.pop(name), view, self._places)
+                self._leave(self._loads.pop(name), view, self.places)
             elif execution.spec.kind == DROP:
                 load.task, load.cargo = task, replace(load.cargo, attempt=execution.attempt)
         name = cargo.name if cargo is not None and step.carries == UNNAMED else step.carries
@@ -255,7 +310,20 @@ class LoadTracker:
         load = self._loads[name]
         load.lies_at, load.taken_at, load.is_released = None, None, False
         self._handed_over = []
-        self._report(load, LoadEvent.PICKED, self._position(name, view))
+        self._report_grasp(load, view)
+
+    def _report_grasp(self, load: _Tracked, view: BodyView) -> None:
+        """The place is where the load lay, which its station counts by."""
+        at, source = self._position(load.cargo.name, view), load.cargo.source.place
+        lay_at = self._seen_before.get(load.cargo.name)
+        metres, place = nearest_place(lay_at or at, self.places)
+        if source in self.places and not load.cargo.event:
+            off_m = separation(lay_at or at, self.places[source])
+            # A skill that has not seen the load may report it only after it has walked on.
+            is_unseen = lay_at is None and metres >= LIES_AT_M and not view.recognises_loads
+            if is_unseen or (off_m < OWN_M and metres > OWN_M / 2):
+                metres, place = 0.0, source
+        self._report(load, LoadEvent.PICKED, at, place if metres < LIES_AT_M else '')
 
     def _note_gone(self, load: _Tracked, view: BodyView, execution: Execution | None) -> None:
         """A person or a skill of the user's may empty the hands of a robot that stands at a stop.
@@ -265,7 +333,7 @@ class LoadTracker:
         if load.is_released or (spec is not None and spec.robots_needed > 1):
             return
         stop = spec.stops[-1] if spec is not None and spec.stops else None
-        goal = view.pose if stop is None else self._places.get(stop.place, stop.pose)
+        goal = view.pose if stop is None else self.places.get(stop.place, stop.pose)
         is_walking = math.hypot(view.velocity.vx, view.velocity.vy) > WALKING_M_S
         is_handled = execution is not None and (execution.cargo or execution.spec.kind == DROP)
         if is_walking or view.is_fallen or separation(view.pose, goal) > LIES_AT_M:
@@ -283,16 +351,28 @@ class LoadTracker:
             self._report(load, LoadEvent.LEFT, load.lies_at, left_at=_where(load.lies_at, places))
 
     def _report(
-        self, load: _Tracked, event: str, at: Pose2D, place: str = '', left_at: str = ''
+        self,
+        load: _Tracked,
+        event: str,
+        at: Pose2D,
+        place: str = '',
+        left_at: str = '',
+        is_kept: bool = False,
     ) -> None:
         attempt, number = (load.task, load.cargo.attempt), load.cargo.number
         if event != LoadEvent.CARRIED:
             number = 1 + max(number, self._counted[1] if self._counted[0] == attempt else 0)
             self._counted = attempt, number
-        metres, nearest = _nearest(at, self._places)
+        metres, nearest = nearest_place(at, self.places)
         place = place or (nearest if metres < LIES_AT_M and event != LoadEvent.MISSING else '')
         load.cargo = replace(
-            load.cargo, event=event, number=number, at=at, place=place, left_at=left_at
+            load.cargo,
+            event=event,
+            number=number,
+            at=at,
+            place=place,
+            left_at=left_at,
+            is_kept=is_kept,
         )
         self.reports = (*self.reports, (load.task, load.cargo))[-MOST_REPORTS:]
 
@@ -303,6 +383,13 @@ class LoadTracker:
         # Perception may still have a load on the level where a ride began.
         level = here.level if view.is_holding else seen.level
         return Pose2D(round(seen.x, 2), round(seen.y, 2), 0.0, self._world.level_of(level))
+
+
+def hands_of(view: BodyView) -> Pose2D:
+    """Return where a body holds a load, and would set it down."""
+    here = view.pose
+    x, y = here.x + HANDS_M * math.cos(here.yaw), here.y + HANDS_M * math.sin(here.yaw)
+    return Pose2D(x, y, 0.0, here.level)
 
 
 def loads_in_sight(view: BodyView) -> dict[str, Pose2D]:
@@ -327,12 +414,12 @@ def _belongs(load: _Tracked, execution: Execution | None) -> bool:
     return attempt == (load.task, load.cargo.attempt)
 
 
-def _nearest(at: Pose2D, places: Mapping[str, Pose2D]) -> tuple[float, str]:
+def nearest_place(at: Pose2D, places: Mapping[str, Pose2D]) -> tuple[float, str]:
     return min(((separation(at, x), name) for name, x in places.items()), default=(math.inf, ''))
 
 
 def _where(at: Pose2D, places: Mapping[str, Pose2D]) -> str:
     """Return a position as `muster submit` takes it, and the nearest place."""
     position = f'{at.x:.1f},{at.y:.1f}' + (f'{LEVEL_MARK}{at.level}' if at.level else '')
-    metres, name = _nearest(at, places)
+    metres, name = nearest_place(at, places)
     return f'{position} ({metres:.1f} m from {name})' if math.isfinite(metres) else position

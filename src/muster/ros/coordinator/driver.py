@@ -218,6 +218,7 @@ class Driver:
             effects.ClearZone: authority.clear,
             effects.GrantFloor: authority.grant_floor,
             effects.Reroute: authority.reroute,
+            effects.RuleHands: authority.rule_hands,
             effects.SwitchSite: authority.switch_site,
             effects.Search: self._searcher.submit,
             effects.Allocate: self._searcher.submit,

@@ -18,6 +18,7 @@ from muster.core.coordinator.radio.crossings import TOO_FEW
 from muster.core.coordinator.radio.service import spot_name
 from muster.core.floor.messages import Immobility, Obstruction
 from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE
+from muster.core.ledger.jobs.exclusion import OCCUPIED
 from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.task import Task
 from muster.core.progress.obstructions import wait_for
@@ -48,7 +49,7 @@ BACKS_OFF_M = 8.0
 SENSED_M = 1.5
 """[m] within which a teammate or a person may count as an obstacle."""
 OF_ITS_TASK = {WaitKind.PARTNER, WaitKind.CONFIRMATION, WaitKind.HELP}
-OF_ITS_TASK |= {WaitKind.STATION, WaitKind.OUTCOME}
+OF_ITS_TASK |= {WaitKind.STATION, WaitKind.OUTCOME, WaitKind.LOAD}
 STATES = {
     Condition.SILENT: (Fact.SILENT, Fact.CUT_OFF),
     Condition.HAS_LEFT: (Fact.DISMISSED,),
@@ -178,6 +179,8 @@ class Causes:
                 return mates & {by}
             case WaitKind.STATION:
                 return self._of_station(task, wait)
+            case WaitKind.LOAD:
+                return only_if(truth.run.terrain.parcels.all_held_by(by), by)
             case WaitKind.OUTCOME:
                 return only_if(truth.held(task.id, Fact.UNREPORTED), task.id)
             case WaitKind.CONFIRMATION:
@@ -247,7 +250,9 @@ class Causes:
                 key: sum(x.amount for x in job.visits if x.wanted in (name, station.config.group))
                 for key, job in ledger.job_records.items()
             }
-            if wait.detail not in (IN_USE, RUNNING):
+            if wait.detail == OCCUPIED:
+                found |= only_if(station.occupants, name, *station.occupants)
+            elif wait.detail not in (IN_USE, RUNNING):
                 is_short = min(station.available, station.room) < amounts.get(task.id, 1)
                 is_out = station.state in OUT_OF_SERVICE or wait.detail == NOT_THERE
                 found |= only_if(is_short or is_out, *names)

@@ -17,6 +17,7 @@ from muster.core.coordinator.base.effects import (
     ClearZone,
     GrantFloor,
     Reroute,
+    RuleHands,
     StartTask,
     StopTask,
     SwitchSite,
@@ -119,6 +120,9 @@ class SimulatedBody(abc.ABC):
 
     def reroute(self, effect: Reroute) -> None:  # noqa: B027
         """Take note of closed and blocked lanes."""
+
+    def rule_hands(self, effect: RuleHands) -> None:  # noqa: B027
+        """Take note of the rules for the hands. Only a body with an executor has any."""
 
     def switch_site(self, effect: SwitchSite) -> None:  # noqa: B027
         """Work on another version of the site. Only a body with an executor needs to know."""

@@ -23,6 +23,7 @@ from muster.core.coordinator.base.effects import (
     ClearZone,
     GrantFloor,
     Reroute,
+    RuleHands,
     StartTask,
     StopTask,
     SwitchSite,
@@ -214,6 +215,9 @@ class ExecutorBody(SimulatedBody):
     def reroute(self, effect: Reroute) -> None:
         self._authority.reroute(effect)
         self._traffic.told(self.robot, effect.conditions)
+
+    def rule_hands(self, effect: RuleHands) -> None:
+        self._authority.rule_hands(effect)
 
     def switch_site(self, effect: SwitchSite) -> None:
         self._authority.switch_site(effect)

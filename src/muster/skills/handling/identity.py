@@ -56,8 +56,7 @@ class Spot:
 
 def free_load_at(spot: Spot, body: BodyView, taken: Container[str]) -> str:
     """Return the nearest load at a spot that is neither taken nor in somebody's hands, or ''."""
-    fallen = [at for name, at in body.objects.items() if name.startswith(FALLEN)]
-    upright = [x for x in body.neighbours if all(separation(x, at) > SAME_M for at in fallen)]
+    upright = _upright_neighbours(body)
     lying = (
         (separation(at, spot.pose), name)
         for name, at in loads_in_sight(body).items()
@@ -66,6 +65,19 @@ def free_load_at(spot: Spot, body: BodyView, taken: Container[str]) -> str:
         and all(separation(at, other) > IN_HANDS_M for other in upright)
     )
     return min(lying, default=(0.0, ''))[1]
+
+
+def may_be_held(load: Pose2D, body: BodyView) -> bool:
+    """Return whether the load that a task is after may still be in a teammate's hands."""
+    if body.last_seen is None or not body.last_seen.is_in_hands:
+        return False
+    is_near = any(separation(load, other) <= IN_HANDS_M for other in _upright_neighbours(body))
+    return is_near or not body.senses_others
+
+
+def _upright_neighbours(body: BodyView) -> list[Pose2D]:
+    fallen = [at for name, at in body.objects.items() if name.startswith(FALLEN)]
+    return [x for x in body.neighbours if all(separation(x, at) > SAME_M for at in fallen)]
 
 
 def caught_load(

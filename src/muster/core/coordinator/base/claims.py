@@ -151,6 +151,7 @@ def _key(claim: Claim) -> _Key:
             return type(claim), task_id, 0
         case NoteCargo(cargo=cargo):
             report = f'{cargo.step} {cargo.repeat} {cargo.left_at} {cargo.number} {cargo.event}'
+            report += ' kept' * cargo.is_kept
             return type(claim), f'{claim.task_id} {report}', cargo.attempt
         case NoteStep(progress=progress):
             return type(claim), f'{claim.task_id} {progress.step}', claim.attempt

@@ -26,7 +26,7 @@ from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.history import Archive
 from muster.core.remedies import Remedy
 from muster.core.site.rules import RouteConditions
-from muster.core.types import GroupId, Response, RobotId, Severity, TaskId, TaskSpec
+from muster.core.types import Cargo, GroupId, Response, RobotId, Severity, TaskId, TaskSpec
 from muster.core.vehicles.messages import VehicleCommand
 from muster.core.waits import Wait
 
@@ -124,6 +124,24 @@ class Reroute(msgspec.Struct, frozen=True):
     """The body is to plan its routes under these conditions from now on."""
 
     conditions: RouteConditions
+
+
+class RuleHands(msgspec.Struct, frozen=True):
+    """The body's hands are to follow these rules from now on."""
+
+    stations: dict[str, int] = {}
+    """With their capacities. Empty until the ledger can admit a robot wherever it must work."""
+    named: tuple[str, ...] = ()
+    """The stations that the running step names as its `station`."""
+    busy: tuple[str, ...] = ()
+    """The stations that are known to have an open command."""
+    is_strict: bool = False
+    """The team file has `STRICT_HANDS`."""
+    keeps_reports: bool = False
+    """The ledger takes `Cargo.is_kept`."""
+    inherited: tuple[tuple[TaskId, Cargo], ...] = ()
+    """The loads that the ledger has in these hands from an earlier process. `Cargo.is_kept` says
+    here that a load is to be set down."""
 
 
 class SwitchSite(msgspec.Struct, frozen=True):
@@ -236,6 +254,7 @@ Effect: TypeAlias = (
     | GrantFloor
     | TellVehicle
     | Reroute
+    | RuleHands
     | SwitchSite
     | Reply
     | Report

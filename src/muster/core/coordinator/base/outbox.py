@@ -24,6 +24,7 @@ from muster.core.coordinator.base.effects import (
     Reply,
     Report,
     Reroute,
+    RuleHands,
     Search,
     StartTask,
     StopTask,
@@ -82,6 +83,9 @@ class Outbox:
         self._body.append(effect)
 
     def reroute(self, effect: Reroute) -> None:
+        self._body.append(effect)
+
+    def rule_hands(self, effect: RuleHands) -> None:
         self._body.append(effect)
 
     def switch_site(self, effect: SwitchSite) -> None:

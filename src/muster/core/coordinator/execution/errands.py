@@ -20,6 +20,7 @@ from muster.core.coordinator.execution.make_room import MakeRoom
 from muster.core.coordinator.execution.mission import MissionRun
 from muster.core.coordinator.execution.right_of_way import RightOfWay
 from muster.core.coordinator.execution.standing.idling import Idling
+from muster.core.coordinator.execution.standing.station_exit import StationExit
 from muster.core.coordinator.execution.standing.station_waits import StationWaits
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.unloading import Unloading
@@ -58,6 +59,7 @@ class Errands:
         self.waiting = Waiting(config, replica, state, self.departure, self._open_errands)
         self.unloading = Unloading(config, ledger, state.claims, replica.incarnation)
         self.stations = StationWaits(config, ledger)
+        self._exit = StationExit(config, ledger, replica.incarnation)
         self._way_ahead = WayAhead(config, replica.incarnation, ledger)
         self._config, self._ledger, self._alone = config, ledger, alone
         self._chosen: Task | None = None
@@ -108,6 +110,8 @@ class Errands:
             errands[Errand.SET_DOWN] = []
         if state.whereabouts.is_inside and self.way.should_step_out(None):
             errands[Errand.WAY_OUT] = []
+        if (goal := self._exit.goal(state.report.pose)) is not None:
+            errands[Errand.WAY_OUT] = [goal]
         if docks := state.charging.wanted_docks:
             errands[Errand.CHARGE] = docks
         if (home := state.way_home.goal(state.report.pose)) is not None:
@@ -248,10 +252,16 @@ class Errands:
         return state.has_lease and not (is_paused or is_busy)
 
     def must_leave_zone(self) -> bool:
-        return self.way.should_step_out(None if self.unloading.is_busy else self._chosen)
+        if self.way.should_step_out(None if self.unloading.is_busy else self._chosen):
+            return True
+        # The walk to a spot for its load leads away from the station too.
+        return not self.unloading.is_busy and self._exit.goal(self.state.report.pose) is not None
 
     def leave_zone(self) -> Running | None:
-        return self.way.step_out(self.state.report.pose, self.now.work)
+        here, now = self.state.report.pose, self.now.work
+        if self.way.should_step_out(None if self.unloading.is_busy else self._chosen):
+            return self.way.step_out(here, now)
+        return self._exit.set_out(here, now)
 
     def let_go(self) -> Running | None:
         """A stopped body moves no hands, so it is asked again after its release."""

@@ -22,6 +22,7 @@ from muster.core.coordinator.planning.meeting_spots import step_for_body
 from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import NoteStep
+from muster.core.loads import takes_from_hands
 from muster.core.missions import (
     CUT_SHORT,
     STEP_ERROR,
@@ -54,6 +55,8 @@ class MissionRun:
 
     def __init__(self, running: Running, state: WorkState) -> None:
         self.running = running
+        self.lost_load = ''
+        """A load that an earlier step has picked, and that has slipped from the hands."""
         self._config, self._ledger = state.config, state.replica.ledger
         self._claims, self._outbox = state.claims, state.outbox
         self._steps = running.spec.steps
@@ -222,6 +225,11 @@ class MissionRun:
     def _advance(self, detail: str, result: TaskResult | None = None) -> SkillEnded | None:
         if self._index + 1 == len(self._steps):
             return msgspec.structs.replace(self._end(Outcome.SUCCEEDED, detail), result=result)
+        following = self._steps[self._index + 1]
+        if self.lost_load and takes_from_hands(following) and not following.status:
+            # The next attempt fetches it. Once the step is noted, the command may be issued.
+            detail = f'{self._words()}: lost {self.lost_load} on the way'
+            return msgspec.structs.replace(self._end(Outcome.TASK_FAILED, detail), result=result)
         self._index += 1
         self.running.has_worked = False  # The ledger keeps the steps that are done.
         self._waits_since, self._action, self._failures = None, None, 0

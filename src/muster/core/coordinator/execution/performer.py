@@ -30,6 +30,7 @@ from muster.core.coordinator.execution.bidding import Bidding
 from muster.core.coordinator.execution.charging import RAN_LOW
 from muster.core.coordinator.execution.errands import Errands
 from muster.core.coordinator.execution.gate import Gate
+from muster.core.coordinator.execution.hand_rules import HandRules
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.mission import MissionRun
 from muster.core.coordinator.execution.work_state import LEAVES as LEAVES
@@ -95,6 +96,7 @@ class Performer:
         self.room, self.departure, self.waiting = errands.room, errands.departure, errands.waiting
         self.standby = self._backlog.standby
         self._gate = Gate(self.state, self.lease, errands.way, errands.tools)
+        self._hand_rules = HandRules(self.state)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._claimed: tuple[object, DescribeRobot] = None, self._description
         self._described_at = -1
@@ -312,7 +314,10 @@ class Performer:
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
             self._see_to_help(self.state.running, work_now)
+        self._hand_rules.tick(self._step)
         mission, must_return = self._errands.mission, self._errands.must_return()
+        if mission is not None:
+            mission.lost_load = self._unloading.lost(mission.running, mission.step)
         if mission is not None and not must_return and (end := mission.tick(work_now)) is not None:
             self._end_mission(mission, end, work_now)
         may_retreat = not self._config.radio.retreat_m or activities.may_retreat(self._errands)

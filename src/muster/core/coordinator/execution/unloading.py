@@ -21,7 +21,7 @@ from muster.core.ledger.cargo import without_event
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
-from muster.core.loads import HANDLING, IN_HANDS, LIES_AT_M, PICK, LoadEvent, open_picks
+from muster.core.loads import FINDINGS, HANDLING, IN_HANDS, LIES_AT_M, PICK, LoadEvent, open_picks
 from muster.core.missions import DROP
 from muster.core.stations import steps_of
 from muster.core.types import (
@@ -58,7 +58,9 @@ class Unloading:
         self.is_busy = False
         """The load is still to be set down."""
         self._config, self._ledger, self._claims = config, ledger, claims
+        self._heard: tuple[tuple[TaskId, Cargo], ...] = ()
         self._reports: tuple[tuple[TaskId, Cargo], ...] = ()
+        """Those without the findings."""
         self._name = f'{SET_DOWN}{config.me}.{incarnation}'
         self._walks = 0
         self._awaited_until = self._opening_until = self._next_at = -math.inf
@@ -83,14 +85,21 @@ class Unloading:
                 return one
         return None
 
+    def lost(self, mission: Running, step: int) -> str:
+        """Return a load that a mission owes at a step, counted from 1, and has lost."""
+        newest = {one.name: one for task, one in self._reports if task == mission.task_id}
+        lost = (one for one in newest.values() if one.event == LoadEvent.LOST)
+        return next((x.name for x in lost if x.attempt == mission.attempt and x.step < step), '')
+
     def carried(self, reports: tuple[tuple[TaskId, Cargo], ...], repeat: int, now: float) -> None:
         """Pass on those of the body's reports that are new; `now` is team time."""
-        if reports == self._reports:
+        if reports == self._heard:
             return
         for task_id, cargo in reports:
-            if (task_id, cargo) not in self._reports:
+            if (task_id, cargo) not in self._heard:
                 self._note(task_id, replace(cargo, time=now) if cargo.event else cargo, repeat)
-        self._reports = reports
+        self._heard = reports
+        self._reports = tuple(one for one in reports if one[1].event not in FINDINGS)
 
     def ended_early(self, running: Running, now: float) -> None:
         """An attempt is over without success. Call it before its end is claimed."""

@@ -34,7 +34,7 @@ from muster.core.coordinator.requests.reception import Reception
 from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
 from muster.core.coordinator.requests.spelling import Spelling
 from muster.core.coordinator.status.occurrences import due_occurrences
-from muster.core.coordinator.status.stations import due_review
+from muster.core.coordinator.status.stations import due_review, given_up_loads
 from muster.core.learning.model import MAX_ROBOTS, Update
 from muster.core.learning.own_models import StepResult, Training
 from muster.core.learning.rounds import ROUND_S, Aggregator
@@ -219,6 +219,8 @@ class LeaderTerm(abc.ABC):
             self._replica.propose('blockers', SetBlockers(blockers, now.node))
         if review := due_review(self._config, self._ledger, now.node):
             self._replica.propose('stations', review)
+        for load in given_up_loads(self._ledger, lambda: self._heard_robots(now)):
+            self._replica.propose(f'load {load.cargo.name}', load)
         for one in due_occurrences(self._ledger, self._config, now.node):
             self._replica.propose(f'schedule {one.name} {one.after}', one)
         for ladder, rollout in self._ledger.rollouts.by_ladder.items():

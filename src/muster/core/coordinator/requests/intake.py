@@ -38,6 +38,7 @@ from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.hand_over.parts import parts_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
+from muster.core.loads import with_default_transfers
 from muster.core.missions import CHARGE, from_step, step_spec
 from muster.core.step_checks import NESTED_FOLLOW_UPS, has_follow_ups
 from muster.core.time_steps import EARLIEST_DATE, LATEST_DATE
@@ -142,7 +143,7 @@ def _objections(
 ) -> Iterator[str]:
     yield from label_flaws(spec)
     if config.stations or spec.steps:
-        yield from station_flaws(spec, config.stations)
+        yield from station_flaws(with_default_transfers(spec), config.stations)
     if spec.once or spec.keeps_load:
         yield 'once: only a step has such rules; submit a mission with this task as its step'
     if any(step.kind == MEET for steps in step_lists(spec).values() for step in steps):

@@ -154,9 +154,11 @@ def _priced(offer: Offer, crew: Sequence[RobotId]) -> PricedOffer:
 
 # What a task waits for
 
+OF_JOBS = (WaitKind.STATION, WaitKind.OUTCOME, WaitKind.LOAD)
+
 
 def _awaited(ledger: LedgerState, task: Task, now: float) -> Iterator[Wait]:
-    if (wait := ledger.job_wait(task.id)) and wait.kind in (WaitKind.STATION, WaitKind.OUTCOME):
+    if (wait := ledger.job_wait(task.id)) and wait.kind in OF_JOBS:
         yield wait
     if awaits_confirmation(task):
         yield Wait(WaitKind.CONFIRMATION)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import lru_cache
 from itertools import islice
 
@@ -15,6 +16,7 @@ from muster.core.ledger.loads.table import LoadRecord as LoadRecord
 from muster.core.ledger.state import LedgerState
 from muster.core.loads import UNDER_WAY
 
+Holders = frozenset[tuple[str, str]]
 MOST_LOADS, MOST_STORED = 200, 2000
 """That are shown with their history, and further ones in stations with their last entry. The
 leader sends the whole list on every change."""
@@ -23,18 +25,31 @@ leader sends the whole list on every change."""
 def shown_loads(ledger: LedgerState) -> tuple[LoadRecord, ...]:
     """Return the loads that are under way, and then the others, each with the newest first."""
     table = table_of(ledger)
-    return _records(table, table.version)
+    return _records(table, table.version, frozenset(_in_doubt(ledger, table)))
+
+
+def _in_doubt(ledger: LedgerState, table: LoadTable) -> Iterator[tuple[str, str]]:
+    """Yield the holders that may have lost a load: a station that has reported fewer, and a robot
+    that has not said what became of the load of an attempt which is over."""
+    for name, station in ledger.stations.items():
+        if station.available + station.surplus < table.count_at(name):
+            yield Location.STATION, name
+    for row in table.under_way.values():
+        task, report = ledger.tasks.get(row.task_id), row.report
+        is_attended = task is not None and task.is_held and task.includes(report.attempt)
+        if row.location == Location.ROBOT and not (is_attended or report.is_kept):
+            yield Location.ROBOT, row.holder
 
 
 @lru_cache(maxsize=4)
-def _records(table: LoadTable, version: int) -> tuple[LoadRecord, ...]:
+def _records(table: LoadTable, version: int, doubted: Holders) -> tuple[LoadRecord, ...]:
     rows = sorted(table.rows.values(), key=_order)
     stored = (
         x for x in rows[MOST_LOADS:] if table.containers_of(x)[-1].location == Location.STATION
     )
     return (
-        *(_record(table, row, MOST_ENTRIES) for row in rows[:MOST_LOADS]),
-        *(_record(table, row, 1) for row in islice(stored, MOST_STORED)),
+        *(_record(table, row, MOST_ENTRIES, doubted) for row in rows[:MOST_LOADS]),
+        *(_record(table, row, 1, doubted) for row in islice(stored, MOST_STORED)),
     )
 
 
@@ -43,7 +58,11 @@ def _order(row: LoadRow) -> tuple[bool, float]:
     return last.event not in UNDER_WAY, -last.time
 
 
-def _record(table: LoadTable, row: LoadRow, entries: int) -> LoadRecord:
+def _record(table: LoadTable, row: LoadRow, entries: int, doubted: Holders) -> LoadRecord:
     history = row.history[-entries:] or (LoadEntry.of(row.task_id, row.report),)
     contents = tuple(one.name for one in table.held_by(Location.LOAD, row.name))
-    return LoadRecord(row.name, history, row.at, row.location, row.holder, contents)
+    is_assumed = any(
+        one.report.is_assumed or (one.location, one.holder) in doubted
+        for one in table.containers_of(row)
+    )
+    return LoadRecord(row.name, history, row.at, row.location, row.holder, contents, is_assumed)

@@ -5,14 +5,20 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Collection, Iterator
+
+from msgspec.structs import replace
 
 from muster.core.alerts import Subject
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.ledger.commands import ReviewStations
+from muster.core.floor.geometry import segments, to_segment
+from muster.core.floor.messages import Hold
+from muster.core.ledger.commands import NoteCargo, ReviewStations
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.claims import IN_USE, ClaimTable
+from muster.core.ledger.jobs.exclusion import OCCUPIED
 from muster.core.ledger.jobs.reports import has_expired, is_command_overdue
 from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.ledger import Ledger
@@ -20,8 +26,15 @@ from muster.core.ledger.task import Task
 from muster.core.missions import step_in_words
 from muster.core.progress.alerts import OUTCOME_UNKNOWN, STATION_BLOCKED, Line
 from muster.core.remedies import Remedy
-from muster.core.stations import OUT_OF_SERVICE, Station, StationStatus, members_of
-from muster.core.types import StepStatus
+from muster.core.stations import (
+    ANYBODY,
+    OCCUPIED_M,
+    OUT_OF_SERVICE,
+    Station,
+    StationStatus,
+    members_of,
+)
+from muster.core.types import Pose2D, RobotId, StepStatus
 from muster.core.waits import Wait, WaitKind
 
 MOST_MISSES = 2
@@ -35,7 +48,7 @@ def station_statuses(ledger: Ledger) -> tuple[StationStatus, ...]:
     table = ClaimTable(ledger)
     waiting: Counter[str] = Counter()
     for _, wait, count in ledger.job_records.waits():
-        if wait.blocked_by and wait.detail != RUNNING:
+        if wait.kind is WaitKind.STATION and wait.detail != RUNNING:
             waiting[wait.blocked_by] += count
     return tuple(
         StationStatus(
@@ -62,6 +75,8 @@ def due_review(config: CoordinatorConfig, ledger: Ledger, at: float) -> ReviewSt
         return None
     if (configs := ledger.wanted_stations(config.stations)) != ledger.station_configs():
         return ReviewStations(at, configs)
+    if occupants := dict(_changed_occupants(config, ledger)):
+        return ReviewStations(at, occupants=occupants)
     is_due = any(has_expired(x, at) or is_command_overdue(x, at) for x in ledger.stations.values())
     is_due = is_due or bool(ledger.job_records.starting_by(at))
     is_due = is_due or any(
@@ -70,6 +85,45 @@ def due_review(config: CoordinatorConfig, ledger: Ledger, at: float) -> ReviewSt
         if job.wait is not None and job.wait.kind is WaitKind.START_TIME
     )
     return ReviewStations(at) if is_due else None
+
+
+def _changed_occupants(
+    config: CoordinatorConfig, ledger: Ledger
+) -> Iterator[tuple[str, tuple[RobotId, ...]]]:
+    """A robot remains at a station for as long as it holds floor there."""
+    for name, station in ledger.stations.items():
+        if not station.occupants:
+            continue
+        at = config.roadmap.places.get(name)
+        suspects = ledger.floor if station.occupants == ANYBODY else station.occupants
+        holds = ((x, ledger.floor.get(x)) for x in suspects if x not in ledger.vehicles)
+        there = tuple(sorted(x for x, hold in holds if at and hold and _is_at(hold, at)))
+        if there != station.occupants:
+            yield name, there
+
+
+def _is_at(hold: Hold, station: Pose2D) -> bool:
+    point = complex(station.x, station.y)
+    return any(
+        to_segment(point, a, b) < OCCUPIED_M + strip.room_m
+        for strip in hold.strips
+        if strip.level == station.level
+        for a, b in segments(strip.line)
+    )
+
+
+def given_up_loads(
+    ledger: Ledger, heard: Callable[[], Collection[RobotId]]
+) -> Iterator[NoteCargo]:
+    """Yield the reports by which tasks stop waiting for lost robots to set their loads down."""
+    for row in ledger.loads.under_way.values():
+        if not (row.report.is_kept and row.task_id in ledger.tasks):
+            continue
+        if row.holder not in heard() if ledger.is_of_units else not ledger.is_present(row.holder):
+            report = replace(
+                row.report, is_kept=False, time=math.nextafter(row.report.time, math.inf)
+            )
+            yield NoteCargo(row.task_id, row.holder, report)
 
 
 class StationAlerts:
@@ -100,7 +154,9 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
     for task_id, wait, _ in ledger.job_records.waits():
         if wait.kind is WaitKind.OUTCOME:
             yield _about_outcome(ledger.tasks[task_id])
-        elif wait.blocked_by and wait.detail not in (IN_USE, RUNNING):
+        elif wait.kind is WaitKind.STATION and wait.detail == OCCUPIED:
+            yield _about_occupants(wait.blocked_by, ledger)
+        elif wait.kind is WaitKind.STATION and wait.detail not in (IN_USE, RUNNING):
             awaited[wait.blocked_by] = wait
     for name, wait in awaited.items():
         first = next(iter(members_of(name, ledger.station_configs())), name)
@@ -118,6 +174,16 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
         if entry.failures > MOST_MISSES:
             text = f'the tasks of the standing order {name} keep failing; see `muster tasks`'
             yield Line(STATION_BLOCKED, text, subject=Subject('schedule', name))
+
+
+def _about_occupants(name: str, ledger: Ledger) -> Line:
+    robots = ledger.stations[name].occupants
+    text = (
+        f'a command waits until {" and ".join(robots)} has left {name}, where its work was '
+        'interrupted; let it go on, or move it away and run `muster floor clear`'
+    )
+    remedies = (Remedy(f'I have moved {x} away', 'clear_floor', {'robot': x}) for x in robots)
+    return Line(STATION_BLOCKED, text, tuple(remedies), subject=Subject('station', name))
 
 
 def _command_remedies(name: str, station: Station) -> tuple[Remedy, ...]:

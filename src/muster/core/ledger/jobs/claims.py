@@ -14,8 +14,7 @@ before it, and there is still no cycle. It lifts no load before it has claimed t
 - A load that a mission puts into a machine is kept for that mission's next pick there.
 - A mission that names a group several times stays with one station, until it repeats a pick or a
   drop.
-- Clean-up steps claim and wait like any others. Their first pick claims the station on which the
-  mission's load lies.
+- Clean-up steps claim and wait like any others.
 - A pick after a command does not need its load in advance, because the command may produce it.
 - Steps with a condition claim their stations too. An `optional` step claims nothing in advance,
   and fails if its station is not ready.
@@ -34,11 +33,12 @@ from collections.abc import Collection, Iterable, Sequence
 from msgspec.structs import replace
 
 from muster.core.ledger.features import Feature
+from muster.core.ledger.loads.table import Location
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import TRANSFERS, open_picks
+from muster.core.loads import TRANSFERS, LoadEvent, open_picks
 from muster.core.stations import OUT_OF_SERVICE, Visit, members_of, steps_of
-from muster.core.types import Step, StepStatus, TaskId
+from muster.core.types import Step, StepStatus, TaskId, TaskState
 from muster.core.waits import Wait, WaitKind
 
 IN_USE = 'in use'
@@ -52,6 +52,7 @@ class ClaimTable:
     def __init__(self, state: LedgerState) -> None:
         self._state = state
         self._configs = state.station_configs()
+        self._follows_moves = state.all_have(Feature.LOAD_MOVES)
         self._visits: dict[str, dict[TaskId, list[Visit]]] = defaultdict(dict)
         self._turns: dict[TaskId, list[Visit]] = {}
         """The visits that wait for their turn."""
@@ -154,7 +155,7 @@ class ClaimTable:
                 is_elsewhere = task.cargo is not None and bool(task.cargo.left_at)
                 ignores_stock = visit.is_begun and step is None and not is_elsewhere
             obstacles = []
-            for name in self._candidates(visit, earlier):
+            for name in self._candidates(task, visit, earlier):
                 obstacle = self.obstacle(task.id, name, visit, earlier, ignores_stock)
                 if not obstacle and self._turns and self._is_promised(task.id, name, visit):
                     obstacle = IN_USE
@@ -194,9 +195,10 @@ class ClaimTable:
             return ''
         own = [one for one in earlier if one.station == name]
         needs = _peak([*own, replace(visit, is_counted=False)], visit.action)
-        free = station.available if visit.action == 'take' else station.room
-        if visit.action == 'put':
-            free = min(free, station.config.capacity - sum(map(_deposited, others)))
+        if visit.action == 'take':
+            free = station.available - self._strays(name, visit)
+        else:
+            free = min(station.room, station.config.capacity - sum(map(_deposited, others)))
         if needs and needs > free - sum(_peak(one, visit.action) for one in others):
             moves = {x.action for one in rivals for x in one if not x.is_over} - {
                 'use',
@@ -208,13 +210,32 @@ class ClaimTable:
         knows_names = visit.action == 'take' and needs and len(station.loads) == station.count
         return NOT_THERE if knows_names and not {*visit.loads} <= {*station.loads} else ''
 
-    def _candidates(self, visit: Visit, earlier: Sequence[Visit]) -> list[str]:
+    def _candidates(self, task: Task, visit: Visit, earlier: Sequence[Visit]) -> list[str]:
         """A mission stays with one member of a group, until it repeats a pick or a drop there."""
         before = [one for one in earlier if one.wanted == visit.wanted and one.station]
         if before and (visit.action == 'use' or before[-1].action != visit.action):
             return [before[-1].station]
         members = members_of(visit.wanted, self._configs)
-        return sorted(members, key=lambda name: (name != visit.station, len(self._visits[name])))
+        lacking: set[str] = set()
+        if visit.action == 'take' and visit.loads and self._follows_moves:
+            row = self._state.loads.outermost(visit.loads[0])
+            if row is not None and row.location == Location.STATION and row.holder in members:
+                return [row.holder]
+            lacking = {x.place for x in task.findings or () if x.event == LoadEvent.ABSENT}
+        return sorted(
+            members, key=lambda x: (x in lacking, x != visit.station, len(self._visits[x]))
+        )
+
+    def _strays(self, name: str, visit: Visit) -> int:
+        """Count the loads that ended tasks have left in a station, and only named picks take."""
+        state = self._state
+        rows = state.loads.under_way.values() if self._follows_moves and not visit.loads else ()
+        return sum(
+            (one.location, one.holder) == (Location.STATION, name)
+            and one.report.source.place != name
+            and state.state_of(one.task_id) in (TaskState.CANCELLED, TaskState.FAILED)
+            for one in rows
+        )
 
     def _add(self, task_id: TaskId, visits: Sequence[Visit]) -> None:
         self._turns.pop(task_id, None)
@@ -245,7 +266,7 @@ def _awaits_turn(visit: Visit) -> bool:
 def _at(visit: Visit, station: str) -> Visit:
     if visit.station == station:
         return visit
-    return replace(visit, station=station, is_begun=False, is_counted=False)
+    return replace(visit, station=station, is_begun=False, is_counted=False, is_sensed=False)
 
 
 def _peak(visits: Iterable[Visit], action: str) -> int:

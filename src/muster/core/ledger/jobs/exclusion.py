@@ -13,6 +13,9 @@ the ledger fails, shows its final state at once, but keeps its stations until th
 empty, it has fallen, or 60 s have passed without an emergency stop. The same goes for a robot at
 the load's destination. A stopped robot that keeps a task for this reason raises `robot_stuck`.
 
+A robot that has picked a load stays admitted to its source until it has walked off, so that it may
+put the load back. After interrupted work, no command begins until the robot has left the station.
+
 A robot does not retreat while its mission is at a command, because that would lead it back to the
 machine.
 """
@@ -21,13 +24,19 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from msgspec.structs import replace
+
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.claims import IN_USE
-from muster.core.ledger.state import LedgerState
+from muster.core.ledger.state import JobRecord, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import CARRY, PICK, named_load
-from muster.core.stations import Visit, steps_of
+from muster.core.loads import CARRY, DROP, PICK, named_load, open_picks
+from muster.core.stations import ANYBODY, Visit, steps_of
+from muster.core.types import TaskState
 from muster.core.waits import Wait, WaitKind
+
+OCCUPIED = 'occupied'
+"""The detail of a command's wait for a robot that remains at its station."""
 
 
 def wait_for_access(
@@ -44,34 +53,87 @@ def wait_for_access(
             is_command and (command.task_id, command.step) == (task.id, index + 1)
         ):
             return Wait(WaitKind.STATION, name, IN_USE)
-        if is_command and _may_be_occupied(state, name):
+        if is_command and _may_be_occupied(state, name, task):
             return Wait(WaitKind.STATION, name, IN_USE)
+    return wait_for_occupants(state, task, index, visits)
+
+
+def wait_for_occupants(
+    state: LedgerState, task: Task, index: int, visits: Sequence[Visit]
+) -> Wait | None:
+    """Return the wait of a command for robots whose work was interrupted at its station."""
+    own = task.progress.robot if task.progress is not None and task.is_held else None
+    for visit in (x for x in visits if x.step == index and steps_of(task.spec)[index].command):
+        station = state.stations.get(visit.station)
+        if station is not None and any(one != own for one in station.occupants):
+            detail = IN_USE if station.occupants == ANYBODY else OCCUPIED
+            return Wait(WaitKind.STATION, visit.station, detail)
     return None
 
 
-def _may_be_occupied(state: LedgerState, name: str) -> bool:
+def follow_admissions(state: LedgerState, task: Task, job: JobRecord) -> tuple[str, ...]:
+    """Return `JobRecord.admitted`, and mark the stations at which work has been interrupted."""
+    if not state.all_have(Feature.LOAD_MOVES):
+        return ()
+    if task.state is TaskState.EXECUTING:
+        return tuple(_admitted_to(state, task, job.visits))
+    if task.id in state.stopping:
+        return job.admitted
+    for name in job.admitted if task.state is not TaskState.DONE else ():
+        # Only the floor's records show where the robots are.
+        if name in state.stations and state.floor and task.robot not in state.vehicles:
+            state.stations[name] = replace(state.stations[name], occupants=ANYBODY)
+    return ()
+
+
+def _may_be_occupied(state: LedgerState, name: str, asking: Task) -> bool:
     tasks = (*state.held_tasks(), *map(state.tasks.__getitem__, state.stopping))
-    return any(name in _admitted_to(state, one) for one in tasks if one.id in state.job_records)
+    jobs, follows_moves = state.job_records, state.all_have(Feature.LOAD_MOVES)
+    # A mission may command beside its own robot.
+    others = (x for x in tasks if x.id in jobs and not (follows_moves and x.id == asking.id))
+    return any(name in _admitted_to(state, one, jobs[one.id].visits) for one in others)
 
 
-def _admitted_to(state: LedgerState, task: Task) -> list[str]:
+def _admitted_to(state: LedgerState, task: Task, visits: Sequence[Visit]) -> list[str]:
     """Return the stations at which a task's robot may work without asking the ledger again."""
-    visits, progress, cargo = state.job_records[task.id].visits, task.progress, task.cargo
+    progress, cargo = task.progress, task.cargo
     if not task.spec.steps:
         is_carrying = task.is_held and cargo is not None and task.includes(cargo.attempt)
-        ahead = [one for one in visits if not (is_carrying and one.is_over)]
-        return _stations_of_step(state, task, 0, ahead)
-    if progress is None or progress.action is None or not task.includes(progress.attempt):
+        if not is_carrying:
+            return _stations_of_step(state, task, 0, visits)
+        ahead = _stations_of_step(state, task, 0, [x for x in visits if not x.is_over], first=1)
+        return [*ahead, *_sources_in_reach(state, task, 0, visits)]
+    if progress is None or not task.includes(progress.attempt):
         return []
-    return [] if progress.action.command else _stations_of_step(state, task, progress.step, visits)
+    picks = open_picks(task.spec.steps, progress.step)
+    sources = [name for pick in picks for name in _sources_in_reach(state, task, pick, visits)]
+    if progress.action is None or progress.action.command:
+        return sources
+    return [*sources, *_stations_of_step(state, task, progress.step, visits)]
+
+
+def _sources_in_reach(
+    state: LedgerState, task: Task, pick: int, visits: Sequence[Visit]
+) -> list[str]:
+    """Return the stations of a pick, unless its load is known to have left them."""
+    if not state.all_have(Feature.LOAD_MOVES) or task.robot in state.vehicles:
+        return []
+    reports = [x for x in task.loads or () if x.step == pick and task.includes(x.attempt)]
+    stations = _stations_of_step(state, task, pick, visits)
+    if reports:
+        return [name for name in stations if name == reports[-1].place]
+    # The report of the grasp may be overtaken by that of the next step.
+    return stations if task.progress is not None and task.progress.step == pick + 1 else []
 
 
 def _stations_of_step(
-    state: LedgerState, task: Task, index: int, visits: Sequence[Visit]
+    state: LedgerState, task: Task, index: int, visits: Sequence[Visit], first: int = 0
 ) -> list[str]:
-    """Finished visits count, because a takeover repeats a pick. So does the station on which a
-    named load lies, because the robot fetches it from there."""
+    """Finished visits count, because a takeover repeats a pick. So do the station on which a named
+    load lies, and the stops from `first` on, at which the hands need no further word."""
     step = steps_of(task.spec)[index]
     load = named_load(step.parameters) if step.kind in (PICK, CARRY) else ''
     named = {one.station or one.wanted for one in visits if one.step == index}
+    if step.kind in (PICK, DROP, CARRY) and state.all_have(Feature.LOAD_MOVES):
+        named.update(stop.place for stop in step.stops[first:])
     return [name for name, one in state.stations.items() if name in named or load in one.loads]

@@ -29,7 +29,8 @@ from muster.core.ledger.cargo import is_handed_over
 from muster.core.ledger.commands import ConfirmTask, ReviewStations
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs.steps import wait_for_outcome
-from muster.core.ledger.jobs.stock import MOST_NAMES, attribute_change
+from muster.core.ledger.jobs.stock import attribute_change
+from muster.core.ledger.loads.counts import MOST_NAMES, follow_moves
 from muster.core.ledger.loads.holders import follow_station
 from muster.core.ledger.loads.transfers import note_late_transfer
 from muster.core.ledger.missions import (
@@ -88,6 +89,7 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
         valid_until=request.valid_s and at + request.valid_s,
         valid_s=request.valid_s,
         misses=old.misses if available else 0,
+        surplus=0 if room else old.surplus,
     )
     if state.all_have(Feature.LONG_RUNS):
         new = _with_unseen_drops(old, new, request, state.all_have(Feature.FEWER_GUESSES))
@@ -95,6 +97,7 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
     if old.config.is_reported and new.count is not None:
         attribute_change(state, request.name, new.available - old.available or old.room - new.room)
     follow_station(state, request.name, old.loads)
+    follow_moves(state, counted_at=request.name)
     if state.all_have(Feature.LONG_RUNS) and _only_renews(old, new, request):
         return Applied(response=Response(request.request_id, True), is_routine=True)
     state.needs_job_review = True
@@ -279,6 +282,9 @@ def review_stations(state: LedgerState, command: ReviewStations) -> Applied:
             k: _defined(state.stations.get(k), x) for k, x in command.configs.items()
         }
         state.changed_jobs.update(dict.fromkeys(task.id for task in state.open_tasks()))
+    for name, robots in (command.occupants or {}).items():
+        if name in state.stations:
+            state.stations[name] = replace(state.stations[name], occupants=robots)
     state.needs_job_review, changes = True, []
     for name, station in tuple(state.stations.items()):
         if has_expired(station, command.at):

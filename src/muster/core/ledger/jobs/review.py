@@ -11,13 +11,19 @@ from collections.abc import Collection, Iterable
 from msgspec.structs import replace
 
 from muster.core.ledger.features import Feature
-from muster.core.ledger.jobs import lines
+from muster.core.ledger.jobs import lines, stock
 from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable
-from muster.core.ledger.jobs.exclusion import wait_for_access
+from muster.core.ledger.jobs.exclusion import (
+    OCCUPIED,
+    follow_admissions,
+    wait_for_access,
+    wait_for_occupants,
+)
 from muster.core.ledger.jobs.reports import abandon_command, set_outcome
 from muster.core.ledger.jobs.steps import apply_conditions, begin_step, pass_step, wait_for_outcome
-from muster.core.ledger.jobs.stock import follow_visits
 from muster.core.ledger.jobs.table import Ticket
+from muster.core.ledger.jobs.visits import follow_visits, wait_for_load
+from muster.core.ledger.loads.counts import follow_moves
 from muster.core.ledger.loads.transfers import follow_transfers
 from muster.core.ledger.missions import end_step, set_step_status, step_change
 from muster.core.ledger.receipts import task_number
@@ -34,14 +40,16 @@ from muster.core.waits import Wait, WaitKind
 def with_jobs(state: LedgerState, result: Applied) -> Applied:
     """Return a command's result with all that follows from it for stations and steps."""
     changes = []
+    follow_moves(state)
     while state.changed_jobs or state.needs_job_review:
         changed, state.changed_jobs = state.changed_jobs, {}
         for task_id in changed:
             changes += _follow_transfers(state, state.tasks[task_id])
             changes += _follow_task(state, state.tasks[task_id])
         is_whole, state.needs_job_review = state.needs_job_review, False
-        if state.job_records or state.duty.holds:
+        if state.job_records or state.duty.holds or state.duty.occupied:
             changes += _Review(state, is_whole).run(changed)
+        follow_moves(state)
     return replace(result, changes=(*result.changes, *changes)) if changes else result
 
 
@@ -63,15 +71,21 @@ def _follow_transfers(state: LedgerState, task: Task) -> list[Change]:
 
 def _follow_task(state: LedgerState, task: Task) -> list[Change]:
     job = state.job_records.get(task.id)
-    visits = follow_visits(state, task, job.visits if job else ())
+    follow = follow_visits if state.all_have(Feature.LOAD_MOVES) else stock.follow_visits
+    visits = follow(state, task, job.visits if job else ())
+    admitted = follow_admissions(state, task, replace(job or JobRecord(), visits=visits))
     has_moved = job is not None and (visits != job.visits or bool(task.found_empty))
     state.needs_job_review |= has_moved or task.state.is_final
     if not task.state.is_final:
-        if job or visits or has_rules(task.spec):
-            state.job_records[task.id] = replace(job or JobRecord(), visits=visits)
-        return []
+        is_waiting = wait_for_load(state, task) is not None
+        if job or visits or has_rules(task.spec) or is_waiting:
+            job = replace(job or JobRecord(), visits=visits, admitted=admitted)
+            state.job_records[task.id] = job
+        return _stop_for_load(state, state.tasks[task.id]) if is_waiting else []
     if task.id in state.stopping:
-        state.job_records[task.id] = JobRecord(visits, aboard=job.aboard if job else {})
+        state.job_records[task.id] = JobRecord(
+            visits, aboard=job.aboard if job else {}, admitted=admitted
+        )
     else:
         state.job_records.pop(task.id, None)
     if (task.spec.on_cancel or task.spec.on_failure) and state.all_have(Feature.KEPT_CLAIMS):
@@ -79,6 +93,19 @@ def _follow_task(state: LedgerState, task: Task) -> list[Change]:
         cleanups = (one.id for one in state.index.labelled(CLEANUP_OF, task.id))
         state.changed_jobs.update(dict.fromkeys(cleanups))
     return _give_up_commands(state, task) if job else []
+
+
+def _stop_for_load(state: LedgerState, task: Task) -> list[Change]:
+    """End an attempt that has set out for a load which another robot turns out to hold."""
+    wait = wait_for_load(state, task)
+    if wait is None or not task.is_held or task.trouble:
+        return []
+    row = state.loads.rows[wait.detail]
+    if row.task_id == task.id and task.includes(row.report.attempt):
+        return []  # That is the attempt which has taken it up.
+    trouble = f'{wait.blocked_by} still holds {wait.detail}'
+    state.move(task, task.state, trouble=trouble)
+    return [Change('task_troubled', task.id, task.attempt, task.robot, trouble)]
 
 
 def _give_up_commands(state: LedgerState, task: Task) -> list[Change]:
@@ -141,7 +168,16 @@ class _Review:
                 self._line_up(task.id, before, self._ticket)
         if self._holds != state.duty.holds:
             state.change_duty(holds=self._holds)
+        if (occupied := self._occupied()) != state.duty.occupied:
+            state.change_duty(occupied=occupied)
         return self._changes
+
+    def _occupied(self) -> tuple[str, ...]:
+        state = self._state
+        if not any(one.occupants for one in state.stations.values()):
+            return ()
+        waits = (wait for _, wait, _ in state.job_records.waits())
+        return tuple(sorted({one.blocked_by for one in waits if one.detail == OCCUPIED}))
 
     def _is_still_blocked(self, task_id: TaskId) -> bool:
         """Return whether the first station of a task is as empty or as faulty as it was, so that
@@ -201,7 +237,7 @@ class _Review:
     def _admit(self, task: Task) -> Wait | None:
         """Claim the stations of a task that no robot has, or return what it waits for."""
         job, has_begun = self._state.job_records[task.id], self._has_begun(task)
-        if wait := wait_for_outcome(self._state, task):
+        if wait := wait_for_outcome(self._state, task) or self._wait_for_robot(task, job):
             return wait
         is_new = not has_begun and not any(one.station for one in job.visits)
         may_line_up = is_new and self._state.all_have(Feature.LONG_RUNS)
@@ -243,6 +279,14 @@ class _Review:
             configs = self._state.station_configs()
             self._reserved.update(x for one in job.visits for x in members_of(one.wanted, configs))
         return bound
+
+    def _wait_for_robot(self, task: Task, job: JobRecord) -> Wait | None:
+        """Return the wait for a robot that holds the task's load, or remains at its machine."""
+        state = self._state
+        if task.is_interrupted:
+            return None
+        first = task.spec.first_step
+        return wait_for_load(state, task) or wait_for_occupants(state, task, first, job.visits)
 
     def _other_wait(self, task: Task) -> Wait | None:
         """A task that could not begin anyway takes no station away from others."""
@@ -293,7 +337,7 @@ class _Review:
     def _begin(self, task: Task, index: int, bound: tuple[Visit, ...]) -> None:
         state = self._state
         visits = tuple(
-            replace(one, is_begun=True, is_counted=False)
+            replace(one, is_begun=True, is_counted=False, is_sensed=False)
             if one.step == index and not one.is_over and (one.action == 'put' or not one.is_begun)
             else one
             for one in bound
@@ -373,7 +417,7 @@ class _Review:
             self._changes.append(
                 Change('outcome_unknown', task.id, task.attempt, robot, wait.detail)
             )
-        elif wait.kind is WaitKind.STATION and before is None:
+        elif wait.kind in (WaitKind.STATION, WaitKind.LOAD) and before is None:
             self._changes.append(
                 Change('task_blocked', task.id, task.attempt, robot, wait.activity)
             )

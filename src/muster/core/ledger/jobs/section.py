@@ -57,7 +57,7 @@ SECTION = Section(
     fields=(
         *fields(KEPT, 'stations', 'overtakers'),
         Field('job_records', KEPT, JobTable.stored, JobTable),
-        *fields(LOST, 'stopping', 'duty.holds'),
+        *fields(LOST, 'stopping', 'duty.holds', 'duty.occupied'),
     ),
     rules={ConfirmTask: reports.confirm, ReviewStations: reports.review_stations},
     renamed=None,

@@ -33,6 +33,7 @@ from muster.core.loads import (
     is_needless_drop,
     named_load,
     open_picks,
+    takes_from_hands,
 )
 from muster.core.missions import replayed_step, step_in_words
 from muster.core.stations import StationCommand, Visit
@@ -71,7 +72,7 @@ def apply_conditions(state: LedgerState, task: Task, index: int, at: float) -> l
         is_needless = step.kind == DROP and lacks_load
         if not is_needless and all(holds(one, steps, task.result) for one in step.when):
             _inputs(task, step)
-            flaw = _container_flaw(state, task, step)
+            flaw = _container_flaw(state, task, step) or _hand_over_flaw(state, task, index)
             return end_step(state, task, index, StepStatus.FAILED, at, detail=flaw) if flaw else []
     except MissingValueError as error:
         return end_step(state, task, index, StepStatus.FAILED, at, detail=str(error))
@@ -156,6 +157,18 @@ def _container_flaw(state: LedgerState, task: Task, step: Step) -> str:
     if box is None or box.location != Location.STATION or box.holder == step.stops[-1].place:
         return ''
     return f'{box.name} is in {box.holder}; fetch it first, or run `muster load found`'
+
+
+def _hand_over_flaw(state: LedgerState, task: Task, index: int) -> str:
+    """A machine cannot take a load that a person has taken from the robot first."""
+    steps = task.spec.steps
+    if not (state.all_have(Feature.LOAD_MOVES) and takes_from_hands(steps[index])):
+        return ''
+    picks = [n for n in range(index) if steps[n].kind == PICK]
+    is_served = any(x.command or x.kind == DROP for x in steps[max(picks, default=0) : index])
+    if picks and steps[picks[-1]].is_handed_over and not (is_served or open_picks(steps, index)):
+        return 'its load was taken from the robot before the command; submit the delivery again'
+    return ''
 
 
 def _issue(state: LedgerState, name: str, task: Task, index: int, step: Step, at: float) -> Change:

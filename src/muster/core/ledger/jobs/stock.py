@@ -1,10 +1,9 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Follows each task's visits, and counts the loads that it takes from and puts on stations.
+"""Counts loads by the steps of tasks, as the ledger does until a team has `LOAD_MOVES`.
 
-A station counts a load that an ended task has left on it, and follows `muster load found` and
-`muster load removed`.
+Logs of earlier releases need these rules to replay to the same state. `visits` has today's.
 """
 
 from __future__ import annotations
@@ -15,19 +14,18 @@ from msgspec.structs import replace
 from muster.core.ledger.cargo import note
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
+from muster.core.ledger.jobs.visits import with_loads
+from muster.core.ledger.loads.counts import MOST_NAMES
 from muster.core.ledger.loads.history import newest_of, table_of
-from muster.core.ledger.loads.table import Location
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.state import Applied, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import IN_HANDS, UNNAMED, LoadEvent, in_words, picks_to_drop
+from muster.core.loads import IN_HANDS, LoadEvent, in_words
 from muster.core.stations import Action, Visit, steps_of, visits_of
 from muster.core.types import Cargo, StepStatus, TaskState
 
 UNPLANNED = (LoadEvent.LEFT, LoadEvent.LOST, LoadEvent.FOUND, LoadEvent.REMOVED)
 UNDONE = (TaskState.CANCELLED, TaskState.FAILED)
-MOST_NAMES = 64
-"""The ledger keeps the names of so many loads at one station."""
 
 
 def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> tuple[Visit, ...]:
@@ -47,7 +45,7 @@ def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> t
         elif status in (StepStatus.SKIPPED, StepStatus.FAILED):
             visit = replace(visit, is_over=True)
         elif not visit.is_over:
-            visit = _with_load(replace(visit, amount=_amount(state, visit, planned)), task)
+            visit = with_loads(state, task, visit, planned)
             has_lifted = task.cargo is not None and task.cargo.step == visit.step
             has_lifted &= not (visit.is_retrieval and _inherited_load(task))
             places = (one.place for one in newest_of(task).values() if one.name in visit.loads)
@@ -62,15 +60,6 @@ def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> t
         state.move(task, task.state, found_empty=msgspec.UNSET)
         visits = [x if x.is_over else replace(x, is_begun=False, is_counted=False) for x in visits]
     return tuple(visits)
-
-
-def _amount(state: LedgerState, visit: Visit, planned: Visit) -> int:
-    """A part that is taken out of a container leaves the station as full as it was."""
-    if visit.action != 'take' or not planned.loads:
-        return planned.amount
-    row = state.loads.rows.get(planned.loads[0])
-    is_packed = row is not None and row.location == Location.LOAD
-    return 0 if is_packed or (visit.is_begun and not visit.amount) else planned.amount
 
 
 def _inherited_load(task: Task) -> Cargo | None:
@@ -95,7 +84,8 @@ def note_cargo(state: LedgerState, command: NoteCargo) -> Applied:
     """Record a report of a load. Count a grasp that is heard of after its task lost its claims."""
     task, cargo = state.tasks.get(command.task_id), command.cargo
     source = state.stations.get(name := cargo.source.place)
-    if task and source and task.state in UNDONE and state.all_have(Feature.KEPT_CLAIMS):
+    is_due = state.all_have(Feature.KEPT_CLAIMS) and not state.all_have(Feature.LOAD_MOVES)
+    if task and source and task.state in UNDONE and is_due:
         is_first = task.cargo is None and cargo.name not in newest_of(task)
         is_uncounted = task.id not in state.job_records and not source.config.is_reported
         result = note(state, command)
@@ -127,24 +117,15 @@ def count_move(state: LedgerState, report: Cargo, source: str = '') -> None:
 def attribute_change(state: LedgerState, name: str, change: int) -> None:
     """A sensor reports a move before the robot does. Keep that move from being counted twice."""
     action, left = 'put' if change > 0 else 'take', abs(change)
+    is_marked = state.all_have(Feature.LOAD_MOVES)
     for task_id, job in state.job_records.active().items():
         visits = list(job.visits)
         for position, visit in enumerate(visits):
             is_open = visit.is_begun and not (visit.is_counted or visit.is_over)
             if left > 0 and is_open and (visit.station, visit.action) == (name, action):
-                visits[position], left = replace(visit, is_counted=True), left - visit.amount
+                visits[position] = replace(visit, is_counted=True, is_sensed=is_marked)
+                left -= visit.amount
                 state.job_records[task_id] = replace(job, visits=tuple(visits))
-
-
-def _with_load(visit: Visit, task: Task) -> Visit:
-    cargo = task.cargo
-    if not task.spec.steps and task.state is TaskState.EXECUTING:
-        visit = replace(visit, is_begun=visit.action == 'take' or cargo is not None)
-    if visit.loads or not visit.is_begun:
-        return visit
-    held = picks_to_drop(task.spec.steps, visit.step) if visit.action == 'put' else ()
-    moved = (name for name, one in newest_of(task).items() if one.step in (visit.step, *held))
-    return replace(visit, loads=tuple(name for name in moved if not name.startswith(UNNAMED)))
 
 
 def _finish(state: LedgerState, visit: Visit) -> Visit:

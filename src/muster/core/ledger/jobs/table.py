@@ -54,6 +54,8 @@ class JobRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """The loads that machines have put on its robot, by step."""
     is_pinned: bool = False
     """The ledger has set `spec.robot`, because of those loads."""
+    admitted: tuple[str, ...] = ()
+    """The stations at which its robot may be working."""
     ticket: Ticket | None = None
     has_own_wait: bool = False
     """It stands in a line, and waits for something else than the task at the front."""
@@ -138,6 +140,14 @@ class JobTable(MutableMapping[TaskId, JobRecord]):
         """Return the tasks of a line that may be next for any of some loads."""
         parts = (x for name in names for x in self._named.get((line, name), {}).values())
         return [head for part in parts for head in part.heads]
+
+    def naming(self, name: str) -> list[TaskId]:
+        """Return the tasks that are to move a load at a station, apart from the parked ones."""
+        lines = (one for one in self._lines if one not in _PARKED)
+        parts = (x for line in lines for x in self._named.get((line, name), {}).values())
+        found = {one for part in parts for _, one in part.by_age}
+        found.update(k for k in self._active if any(name in x.loads for x in self[k].visits))
+        return sorted(found, key=self._positions.__getitem__)
 
     def successors_of(self, task_id: TaskId) -> list[TaskId]:
         parts = self._named.get((FOR_TASKS, task_id), {}).values()

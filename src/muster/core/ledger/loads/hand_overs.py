@@ -18,8 +18,9 @@ from muster.core.types import Cargo, Step, separation
 
 
 def handed_over(state: LedgerState, task: Task) -> list[Cargo]:
-    """Return the hand-overs of a mission's present attempt that its steps do not show yet."""
-    if task.progress is None or not (task.is_held and state.all_have(Feature.LOAD_TABLE)):
+    """Return the hand-overs of a mission's newest attempt that its steps do not show yet."""
+    is_open = not task.state.is_final if state.all_have(Feature.LOAD_MOVES) else task.is_held
+    if task.progress is None or not (is_open and state.all_have(Feature.LOAD_TABLE)):
         return []
     return [
         one

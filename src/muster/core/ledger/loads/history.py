@@ -95,6 +95,7 @@ def table_from_tasks(state: LedgerState) -> LoadTable:
     table, reports = LoadTable(), [(x, one) for x in state.tasks.values() for one in x.loads or ()]
     for task, report in sorted(reports, key=lambda pair: pair[1].time):
         _enter(state, table, task, report)
+    table.take_moves()
     return table
 
 
@@ -105,8 +106,7 @@ def add_report(state: LedgerState, task: Task, report: Cargo, **fields: Any) -> 
     if state.all_have(Feature.LOAD_TABLE):
         for name in sorted(before.keys() - newest_of(task).keys()):
             if name.startswith(UNNAMED) and (row := table.rows.get(name)) is not None:
-                table.remove(name)
-                table.put(replace(row, report=replace(row.report, name=report.name)))
+                table.put(replace(row, report=replace(row.report, name=report.name)), name)
         _enter(state, table, task, report)
     return task
 
@@ -154,6 +154,8 @@ def _enter(state: LedgerState, table: LoadTable, task: Task, report: Cargo) -> N
 def _location_of(state: LedgerState, task: Task, report: Cargo) -> tuple[str, str]:
     if report.event in IN_HANDS:
         return Location.ROBOT, report.robot
+    if report.event == LoadEvent.LOST and state.all_have(Feature.LOAD_MOVES):
+        return location_at(state, in_words(report))
     if report.event in _LOCATIONS:
         return _LOCATIONS[report.event], in_words(report)
     if report.event == LoadEvent.DELIVERED:

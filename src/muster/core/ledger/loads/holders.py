@@ -32,7 +32,7 @@ def follow_station(state: LedgerState, name: str, before: tuple[str, ...]) -> No
             # A robot may report a drop before the station's sensor does.
             if row.name not in station.loads and not _is_being_put(state, row.task_id, name):
                 table.locate(row.name, Location.GONE, name, at)
-    new = [one for one in station.loads if one not in before and _may_lie_in(state, one, name)]
+    new = [one for one in station.loads if one not in before and may_lie_in(state, one, name)]
     for one in new:
         table.locate(one, Location.STATION, name, at)
     _note_product(state, name)
@@ -71,7 +71,7 @@ def _is_being_put(state: LedgerState, task_id: str, station: str) -> bool:
     return any((one.station, one.action) == (station, 'put') for one in visits)
 
 
-def _may_lie_in(state: LedgerState, load: str, station: str) -> bool:
+def may_lie_in(state: LedgerState, load: str, station: str) -> bool:
     """A sensor also sees a load in the hands of a robot, or in a container."""
     row = state.loads.outermost(load)
     task = state.tasks.get(row.task_id) if row is not None else None

@@ -44,7 +44,7 @@ def archive_loads(state: LedgerState, dropped: Iterable[Task]) -> list[Change]:
             (gone if has_left or is_squad else loose).append(row)
     rows = [x for row in gone + loose[:-MOST_LOOSE] for x in (row, *table.contents_of(row.name))]
     for row in rows:
-        table.remove(row.name)
+        table.discard(row.name)
     starts = range(0, 0 if is_squad else len(rows), LOADS_PER_EVENT)
     return [_change(rows[start : start + LOADS_PER_EVENT]) for start in starts]
 

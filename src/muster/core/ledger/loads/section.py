@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.features import Feature
 from muster.core.ledger.jobs import stock
+from muster.core.ledger.loads.findings import note_finding
 from muster.core.ledger.loads.hand_overs import note_hand_overs
 from muster.core.ledger.loads.history import (
     add_report,
@@ -19,10 +20,11 @@ from muster.core.ledger.loads.history import (
     with_entry,
 )
 from muster.core.ledger.loads.table import LoadRow, LoadTable, Location
+from muster.core.ledger.missions import restart_after_hand_overs
 from muster.core.ledger.requests import accept, reject, rule
 from muster.core.ledger.section import KEPT, Backup, Correction, Field, Names, Scope, Section
 from muster.core.ledger.state import Applied, Change, LedgerState
-from muster.core.loads import HANDLING, IN_HANDS, LoadEvent
+from muster.core.loads import FINDINGS, HANDLING, IN_HANDS, LoadEvent
 from muster.core.missions import GO_TO
 from muster.core.site.renames import renamed_cargo
 from muster.core.types import Cargo, FindLoad, RemoveLoad, TaskState
@@ -33,6 +35,8 @@ _CARRIERS = (Location.ROBOT, Location.VEHICLE, Location.LOAD)
 
 def note_cargo(state: LedgerState, command: NoteCargo) -> Applied:
     """Record a robot's report of a load."""
+    if command.cargo.event in FINDINGS:
+        return note_finding(state, command)
     result, task = stock.note_cargo(state, command), state.tasks.get(command.task_id)
     if (
         command.cargo.event != LoadEvent.RELEASED
@@ -44,7 +48,9 @@ def note_cargo(state: LedgerState, command: NoteCargo) -> Applied:
     step = task.spec.steps[task.progress.step]
     if step.is_skill and step.kind not in (GO_TO, *HANDLING):
         return result  # If a user's skill is repeated, it needs its load again.
-    return Applied((*result.changes, *note_hand_overs(state, task)))
+    if (changes := note_hand_overs(state, task)) and task.state is TaskState.PENDING:
+        restart_after_hand_overs(state, state.tasks[task.id])
+    return Applied((*result.changes, *changes))
 
 
 @rule.register(FindLoad)
@@ -88,7 +94,8 @@ def place_load(request: FindLoad | RemoveLoad, state: LedgerState, at: float) ->
         where = location_at(state, place) if place else (Location.GONE, '')
         state.loads.put(with_entry(row, row.task_id, report, where))
         state.changed_jobs.update({task.id: None} if task else {})
-    if (task is None or task.state.is_final) and state.all_have(Feature.LOAD_TABLE):
+    is_by_visits = state.all_have(Feature.LOAD_TABLE) and not state.all_have(Feature.LOAD_MOVES)
+    if (task is None or task.state.is_final) and is_by_visits:
         stock.count_move(state, report, row.holder if row.location == Location.STATION else '')
         state.needs_job_review = True
     change = Change('load_located', detail=detail, data={'parcel': name, 'where': place})
@@ -125,6 +132,7 @@ def _doubt_hands(state: LedgerState, backup: Backup) -> None:
     for row in list(state.loads.under_way.values()):
         if row.location == Location.ROBOT and row.report.at is not None:
             state.loads.locate(row.name, Location.UNKNOWN, '', state.last_stamp)
+    state.loads.take_moves()  # No station counts them.
 
 
 SECTION = Section(

@@ -77,6 +77,8 @@ class LoadRecord(msgspec.Struct, frozen=True):
     """The name of that place, station, robot, vehicle or load. Otherwise, where it was last."""
     contents: tuple[str, ...] = ()
     """The loads that are in it."""
+    is_assumed: bool = False
+    """Nobody has seen that it is there, or something has cast doubt on it since."""
 
     @property
     def whereabouts(self) -> str:
@@ -84,6 +86,11 @@ class LoadRecord(msgspec.Struct, frozen=True):
         alone, before_holder = _WORDS.get(self.location, (self.location, self.location))
         words = f'{before_holder} {self.holder}' if self.holder else alone
         return f'{words}, with {", ".join(self.contents)}' if self.contents else words
+
+    @property
+    def summary(self) -> str:
+        """The same for people, which also says if it is only assumed."""
+        return self.whereabouts + ' (assumed)' * (self.is_assumed and bool(self.whereabouts))
 
 
 class LoadRow(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -109,6 +116,10 @@ class LoadRow(msgspec.Struct, frozen=True, omit_defaults=True):
         return self.report.event != LoadEvent.REPORTED
 
 
+Move = tuple[LoadRow | None, LoadRow | None]
+"""A load's row before and after a change."""
+
+
 class LoadTable:
     """The rows are in the order of their last change, and so is each index."""
 
@@ -118,8 +129,21 @@ class LoadTable:
         self.version = 0
         """Grows with each change in this process."""
         self._by_holder: dict[tuple[str, str], dict[str, LoadRow]] = {}
+        self._moves: list[Move] = []
         for row in rows:
-            self.put(row)
+            self._add(row)
+
+    @property
+    def has_moves(self) -> bool:
+        return bool(self._moves)
+
+    def take_moves(self) -> list[Move]:
+        """Return the changes since the last call. Each command of the ledger ends with one."""
+        moves, self._moves = self._moves, []
+        return moves
+
+    def count_at(self, station: str) -> int:
+        return len(self._by_holder.get((Location.STATION, station), ()))
 
     def stored(self) -> tuple[LoadRow, ...]:
         return tuple(self.rows.values())
@@ -147,14 +171,23 @@ class LoadTable:
             found.extend(self.held_by(Location.LOAD, row.name) if row.name != name else ())
         return found
 
-    def put(self, row: LoadRow) -> None:
-        self.remove(row.name)
+    def put(self, row: LoadRow, former_name: str = '') -> None:
+        """Replace a load's row. With `former_name`, the load was known by another name."""
+        before = self.discard(former_name or row.name)
+        if former_name and (namesake := self.discard(row.name)) is not None:
+            self._moves.append((namesake, None))
+        self._moves.append((before, row))
+        self._add(row)
+
+    def _add(self, row: LoadRow) -> None:
         self.rows[row.name] = row
         self._by_holder.setdefault((row.location, row.holder), {})[row.name] = row
         if row.report.event in UNDER_WAY:
             self.under_way[row.name] = row
 
-    def locate(self, name: str, location: str, holder: str, at: float) -> None:
+    def locate(
+        self, name: str, location: str, holder: str, at: float, is_assumed: bool = False
+    ) -> None:
         """Record where a load is by the word of something that is no robot or operator."""
         row = self.rows.get(name)
         if row is not None and row.was_moved:
@@ -164,9 +197,14 @@ class LoadTable:
         else:
             place = holder if location in (Location.PLACE, Location.STATION) else ''
             report = Cargo(name, '', 0, Stop(), event=LoadEvent.REPORTED, time=at, place=place)
-            self.put(LoadRow(location, holder, report))
+            self.put(LoadRow(location, holder, replace(report, is_assumed=is_assumed)))
 
     def remove(self, name: str) -> None:
+        """Record that a load has left, and keep nothing of it."""
+        self._moves.append((self.discard(name), None))
+
+    def discard(self, name: str) -> LoadRow | None:
+        """Return a load's row and forget it. That is no move."""
         self.version += 1
         self.under_way.pop(name, None)
         if (row := self.rows.pop(name, None)) is not None:
@@ -174,3 +212,4 @@ class LoadTable:
             del others[name]
             if not others:
                 del self._by_holder[row.location, row.holder]
+        return row

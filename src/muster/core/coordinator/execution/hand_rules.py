@@ -1,0 +1,62 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Tells a body which stations there are, and which loads the ledger has in its hands."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from muster.core.coordinator.base.effects import RuleHands
+from muster.core.coordinator.execution.work_state import WorkState
+from muster.core.editions import STRICT_HANDS
+from muster.core.ledger.features import Feature
+from muster.core.ledger.loads.table import Location
+from muster.core.stations import members_of
+from muster.core.types import Cargo, TaskId, TaskState
+
+
+class HandRules:
+    """Serves one robot, for the life of its process."""
+
+    def __init__(self, state: WorkState) -> None:
+        self._state = state
+        self._told = RuleHands()
+        self._basis: object = None
+        self._inherited: tuple[tuple[TaskId, Cargo], ...] | None = None
+        """None until the first lease, which shows that the robot's copy of the ledger is new."""
+
+    def tick(self, step: int) -> None:
+        """Send the rules if they have changed. `step` is that of the mission, from 1, or 0."""
+        state, running = self._state, self._state.running
+        config, ledger = state.config, state.replica.ledger
+        station = running.spec.steps[step - 1].station if running is not None and step else ''
+        basis = state.replica.applied_index, station, state.has_lease
+        if basis == self._basis or not ledger.all_have(Feature.LOAD_MOVES):
+            return
+        self._basis = basis
+        if self._inherited is None and state.has_lease:
+            self._inherited = self._in_hands()
+        rules = RuleHands(
+            stations={name: one.capacity for name, one in config.stations.items()},
+            named=tuple(members_of(station, config.stations)),
+            busy=tuple(name for name, one in ledger.stations.items() if one.open_command),
+            is_strict=STRICT_HANDS.applies_in(config.edition.number),
+            keeps_reports=True,
+            inherited=self._inherited or (),
+        )
+        if rules != self._told:
+            self._told = rules
+            state.outbox.rule_hands(rules)
+
+    def _in_hands(self) -> tuple[tuple[TaskId, Cargo], ...]:
+        """A task that is done has meant the robot to keep its load. One that a machine has put on
+        the robot has no position, and is not in the hands."""
+        ledger = self._state.replica.ledger
+        rows = ledger.loads.held_by(Location.ROBOT, self._state.config.me)
+        tasks = ((x, ledger.tasks.get(x.task_id)) for x in rows if x.report.at is not None)
+        return tuple(
+            (task.id, replace(row.report, is_kept=task.state is not TaskState.DONE))
+            for row, task in tasks
+            if task is not None and task.spec.robots_needed == 1
+        )

@@ -1,0 +1,79 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Corrects the table of loads by what robots find at stations while they work there."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from muster.core.ledger.commands import NoteCargo
+from muster.core.ledger.loads.counts import MOST_NAMES, follow_moves, has_unknown
+from muster.core.ledger.loads.holders import may_lie_in
+from muster.core.ledger.loads.table import Location
+from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.ledger.task import Task
+from muster.core.loads import LoadEvent
+from muster.core.types import Cargo
+
+MOST_FINDINGS = 32
+"""That one task keeps."""
+
+
+def is_new_finding(task: Task, report: Cargo) -> bool:
+    """Return whether a task lacks a finding. Reports may come twice, and in any order."""
+    known = [_order(one) for one in task.findings or ()]
+    is_forgotten = len(known) >= MOST_FINDINGS and _order(report) < known[0]
+    return not is_forgotten and _order(report) not in known
+
+
+def note_finding(state: LedgerState, command: NoteCargo) -> Applied:
+    """Keep a finding with its task, whose claims follow from it, and correct the table."""
+    task, report = state.tasks.get(command.task_id), command.cargo
+    if task is None or not is_new_finding(task, report):
+        return Applied()
+    findings = sorted((*(task.findings or ()), report), key=_order)[-MOST_FINDINGS:]
+    state.move(task, task.state, findings=tuple(findings))
+    row = state.loads.rows.get(report.name)
+    if report.place not in state.stations or (row is not None and row.report.time > report.time):
+        return Applied()
+    is_listed = row is not None and (row.location, row.holder) == (Location.STATION, report.place)
+    if report.event == LoadEvent.SEEN and may_lie_in(state, report.name, report.place):
+        _enter_sighting(state, report)
+        detail, where = f'{report.robot} sees {report.name} at {report.place}', report.place
+    elif report.event == LoadEvent.ABSENT and is_listed:
+        _enter_absence(state, report)
+        detail, where = f'{report.robot} does not find {report.name} at {report.place}', ''
+    else:
+        return Applied()
+    data = {'parcel': report.name, 'where': where}
+    return Applied((Change('load_located', detail=detail, data=data),))
+
+
+def _enter_sighting(state: LedgerState, report: Cargo) -> None:
+    """The load may be one that the station has counted without its name."""
+    name, table = report.place, state.loads
+    is_counted = has_unknown(state, name)
+    table.locate(report.name, Location.STATION, name, report.time)
+    follow_moves(state, counted_at=name if is_counted else '')
+    if is_counted:
+        station = state.stations[name]
+        others = tuple(one for one in station.loads if one != report.name)
+        station = replace(station, loads=(*others, report.name)[-MOST_NAMES:])
+        room = min(station.room, station.config.capacity - table.count_at(name))
+        state.stations[name] = station.with_stock(station.available, room)
+        state.needs_job_review = True
+
+
+def _enter_absence(state: LedgerState, report: Cargo) -> None:
+    """A station with a sensor knows its count better than the table does."""
+    name = report.place
+    state.loads.locate(report.name, Location.UNKNOWN, name, report.time)
+    if (station := state.stations[name]).config.is_reported:
+        follow_moves(state, counted_at=name)
+        others = tuple(one for one in station.loads if one != report.name)
+        state.stations[name], state.needs_job_review = replace(station, loads=others), True
+
+
+def _order(report: Cargo) -> tuple[int, int]:
+    return report.attempt, report.number

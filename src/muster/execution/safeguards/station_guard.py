@@ -1,0 +1,306 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Lets hands work only at the stations to which their robot is admitted (invariant I21).
+
+A pick, a drop or a delivery is admitted to its stops, and to what the ledger adds as `Access`. If
+it must work at another station, it reports that and ends without using a retry. The ledger then
+claims that station for the next attempt. It also ends if it sees that its destination is full, or
+lacks its container.
+
+The ledger knows nothing of the hands of any other skill, unless the step names its `station`.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+
+from muster.core.coordinator.base.config import DRIVE, WALK
+from muster.core.coordinator.base.effects import RuleHands
+from muster.core.ledger.hand_over.parts import REACH
+from muster.core.loads import (
+    CARRY,
+    DROP,
+    LIES_AT_M,
+    NO_ACCESS,
+    PICK,
+    UNNAMED,
+    LoadEvent,
+    access_in,
+    named_load,
+)
+from muster.core.types import Outcome, Pose2D, TaskId, separation
+from muster.core.waits import Wait, WaitKind
+from muster.execution.authority import Authority
+from muster.execution.execution import Execution
+from muster.execution.safeguards.load_tracker import (
+    OWN_M,
+    LoadTracker,
+    hands_of,
+    loads_in_sight,
+    nearest_place,
+)
+from muster.execution.skills import BodyView, SkillStep, Trouble
+from muster.execution.values import replace
+
+MOVERS = (PICK, DROP, CARRY)
+"""The kinds of work for which the ledger claims stations."""
+LOOK_S = 5.0
+"""[s] for which a robot looks for a container."""
+MOST_NAMES = 4096
+WITH_LOAD_M = 0.25
+"""[m] from a carried load within which another one travels in it."""
+
+
+class StationGuard:
+    """Serves one body. Call `before_skill` and then `after_skill` in each step."""
+
+    def __init__(self, authority: Authority, tracker: LoadTracker) -> None:
+        self._authority, self._tracker = authority, tracker
+        self._work: Execution | None = None
+        """The newest step of a task, as opposed to an errand."""
+        self._attempt: tuple[TaskId, int] = '', 0
+        self._access = NO_ACCESS
+        self._admitted: set[str] = set()
+        self._sources: set[str] = set()
+        """Where the attempt has picked. It may put a load back until that has left the station."""
+        self._target = ''
+        self._contents: set[str] = set()
+        self._recognised: dict[str, None] = {}
+        """The loads that the robot has seen at its work."""
+        self._hindered_since = math.inf
+
+    @property
+    def _rules(self) -> RuleHands:
+        return self._authority.hands
+
+    def begin(self, work: Execution, is_errand: bool) -> None:
+        """Take a new step or attempt. An errand inherits what the attempt before it may do."""
+        if is_errand:
+            return
+        spec, attempt = work.spec, (work.task_id, work.attempt)
+        if attempt != self._attempt:
+            self._attempt, self._sources, self._contents = attempt, set(), set()
+        self._work, self._access = work, access_in(spec.parameters)
+        self._target, self._hindered_since = '', math.inf
+        stops = [stop.place for stop in spec.stops if spec.kind in MOVERS]
+        self._admitted = {*stops, *self._access.admitted}
+        if spec.kind in (PICK, CARRY):
+            self._target = named_load(spec.parameters)
+            self._sources |= self._admitted
+
+    def barred_at(self, at: Pose2D) -> str:
+        """Return the station at a point if the hands may not work there, or else nothing."""
+        rules, places = self._rules, self._tracker.places
+        if not rules.stations:
+            return ''
+        metres, name = nearest_place(at, places)
+        if metres >= LIES_AT_M or name not in rules.stations or name in self._open_to_hands():
+            return ''
+        # The load of a place may lie nearer to a station beside it.
+        own = (places.get(one) for one in self._admitted)
+        return (
+            ''
+            if any(x and metres > OWN_M / 2 and separation(at, x) < OWN_M for x in own)
+            else name
+        )
+
+    def closed_for_release(self, view: BodyView) -> bool:
+        """Return whether a load that was given up must not be set down here."""
+        if not self._rules.stations or view.is_fallen:
+            return False
+        at = hands_of(view)
+        metres, name = nearest_place(at, self._tracker.places)
+        is_full = metres < LIES_AT_M and bool(self._obstacles_at(name, view))
+        return is_full or bool(self.barred_at(at))
+
+    def stations(self) -> list[Pose2D]:
+        """Return where the stations are."""
+        places = self._tracker.places
+        return [places[name] for name in self._rules.stations if name in places]
+
+    def _open_to_hands(self) -> set[str]:
+        last = self._tracker.place_of_load(self._attempt)
+        return {*self._admitted, *self._rules.named, *self._sources.intersection([last])}
+
+    # Before the skill is stepped
+
+    def before_skill(self, work: Execution, view: BodyView) -> SkillStep | None:
+        """Return the step that takes the place of the skill's, if its hands must not go on."""
+        if work is not self._work or work.spec.kind not in MOVERS or work.running:
+            return None
+        if not view.objects.keys() <= self._recognised.keys():
+            names = self._recognised | dict.fromkeys(view.objects)
+            self._recognised = dict.fromkeys([*names][-MOST_NAMES:])
+        if view.is_holding:
+            self._note_contents(view)
+        target = self._target
+        is_held = target in view.held or self._tracker.is_in_hands(target)
+        at = None if is_held or (view.is_holding and not view.held) else view.objects.get(target)
+        if at is not None and (station := self.barred_at(at)):
+            self._tracker.report_finding(work, LoadEvent.SEEN, target, station)
+            return self._bar(work, LoadEvent.BARRED_TAKE, station)
+        if work.spec.kind == PICK or not (view.is_holding and work.spec.stops):
+            return None
+        return self._check_destination(work, view)
+
+    def _note_contents(self, view: BodyView) -> None:
+        """Away from stations, what lies at the carried load can only be in it."""
+        seen = view.objects
+        carried = [at for name, at in seen.items() if self._tracker.is_in_hands(name)]
+        if carried and all(separation(view.pose, at) > 2 * LIES_AT_M for at in self._goals()):
+            near = (
+                x for x, at in seen.items() for y in carried if separation(at, y) < WITH_LOAD_M
+            )
+            self._contents = set(near)
+
+    def _goals(self) -> list[Pose2D]:
+        stops = self._work.spec.stops[-1:] if self._work is not None else ()
+        return [self._tracker.places.get(stop.place, stop.pose) for stop in stops]
+
+    def _check_destination(self, work: Execution, view: BodyView) -> SkillStep | None:
+        (goal,), place = self._goals(), work.spec.stops[-1].place
+        goal = _on_level(goal, view.pose)
+        is_opening = work.last.grip is False or REACH in work.spec.parameters
+        if is_opening or separation(view.pose, goal) > LIES_AT_M or not view.recognises_loads:
+            return None
+        box = self._access.container
+        if box and self._lacks_container(box, goal, view):
+            return self._without_container(work, box, place, view.now_s)
+        if not box and (loads := self._obstacles_at(place, view)):
+            return self._without_room(work, loads, place, view.now_s)
+        self._hindered_since = math.inf
+        return None
+
+    def _lacks_container(self, box: str, goal: Pose2D, view: BodyView) -> bool:
+        """Some robots recognise their parts, but no container."""
+        at = view.objects.get(box)
+        can_tell = self._rules.is_strict or self._access.is_recognisable or box in self._recognised
+        return can_tell and (at is None or separation(at, goal) > LIES_AT_M)
+
+    def _obstacles_at(self, station: str, view: BodyView) -> list[str]:
+        """Return the loads that the robot sees in a station, if they fill it."""
+        access, places, tracker = self._access, self._tracker.places, self._tracker
+        capacity = self._rules.stations.get(station)
+        if capacity is None or station not in places:
+            return []
+        unseen = {*view.held, *self._contents, *access.packed}
+        unseen.update(() if self._rules.is_strict else access.removed)
+        lying = [
+            name
+            for name, at in loads_in_sight(view).items()
+            if name not in unseen
+            and not tracker.is_in_hands(name)
+            and _lies_in(at, station, places)
+            and all(separation(at, other) > OWN_M for other in view.neighbours)
+        ]
+        # A load that the tracker has no name for is among those in sight.
+        is_own_seen = not (view.held or tracker.holds_named_load)
+        return sorted(lying) if len(lying) - is_own_seen >= capacity else []
+
+    def _without_container(self, work: Execution, box: str, place: str, now: float) -> SkillStep:
+        self._hindered_since = min(self._hindered_since, now)
+        if now - self._hindered_since < LOOK_S:
+            return SkillStep(progress=work.last.progress, activity=f'looking for {box}')
+        self._tracker.report_finding(work, LoadEvent.ABSENT, box, place)
+        detail = f'the container {box} does not lie at {place or "the stop"}; bring it there'
+        return _ended(work, Outcome.TASK_FAILED, detail)
+
+    def _without_room(
+        self, work: Execution, loads: list[str], place: str, now: float
+    ) -> SkillStep:
+        """A conveyor or a person may be about to take a load away, so the robot waits at first."""
+        self._hindered_since = min(self._hindered_since, now)
+        if now - self._hindered_since < LOOK_S:
+            return SkillStep(progress=work.last.progress, activity=f'waiting for room at {place}')
+        for name in loads:
+            self._tracker.report_finding(work, LoadEvent.SEEN, name, place)
+        detail = f'{place} is full: it holds {", ".join(loads)}'
+        # If the station has denied that since, further attempts could go on for ever.
+        return _ended(
+            work, Outcome.TASK_FAILED if self._access.was_full else Outcome.STOPPED, detail
+        )
+
+    def _bar(self, work: Execution, event: str, station: str) -> SkillStep:
+        self._tracker.report_finding(work, event, UNNAMED, station)
+        return _ended(work, Outcome.STOPPED, f'it must first be admitted to {station}')
+
+    # After the skill was stepped
+
+    def after_skill(self, step: SkillStep, work: Execution, view: BodyView) -> SkillStep:
+        """Return the step without a grip that is not admitted."""
+        if work is not self._work:
+            return step
+        if step.outcome is None and step.grip is not None and self._rules.stations:
+            step = self._allow_grip(step, work, view)
+        if step.grip_target and not view.is_holding:
+            self._target = step.grip_target
+        if step.trouble is Trouble.NOT_FOUND and work.cargo is None:
+            self._note_absence(work, view)
+        if step.outcome is Outcome.SUCCEEDED:  # The ledger ends the admission with the step.
+            self._admitted = set()
+        elif work.spec.kind == CARRY and self._has_walked_off():
+            self._admitted -= self._sources - self._destinations(work)
+            self._sources = set()
+        return step
+
+    def _has_walked_off(self) -> bool:
+        last = self._tracker.place_of_load(self._attempt)
+        return bool(self._sources) and last is not None and last not in self._sources
+
+    def _destinations(self, work: Execution) -> set[str]:
+        return {work.spec.stops[-1].place, *self._access.admitted} - {self._access.source}
+
+    def _allow_grip(self, step: SkillStep, work: Execution, view: BodyView) -> SkillStep:
+        if not (step.grip or view.is_holding):  # Empty hands that open move nothing.
+            return step
+        at = view.objects.get(step.grip_target) if step.grip else None
+        station = self.barred_at(at or hands_of(view))
+        if not station or (step.grip and view.is_holding and not step.grip_target):
+            return step
+        kind = work.spec.kind
+        if kind in MOVERS:
+            is_delivery = not step.grip and (kind == DROP or bool(step.carries))
+            event = LoadEvent.BARRED_PUT if is_delivery else LoadEvent.BARRED_TAKE
+            return replace(self._bar(work, event, station), grip=None)
+        if kind in (WALK, DRIVE) or step.path:
+            return replace(step, grip=None)
+        if self._rules.is_strict and work.spec.robots_needed == 1:
+            detail = f'{kind} grips at {station}: make it a step with `station: {station}`'
+            return _ended(work, Outcome.TASK_FAILED, detail, Trouble.NOT_POSSIBLE)
+        if station in self._rules.busy:
+            wait = Wait(WaitKind.STATION, station, 'running a command')
+            return replace(step, grip=None).waiting(wait)
+        return step
+
+    def _note_absence(self, work: Execution, view: BodyView) -> None:
+        name = named_load(work.spec.parameters)
+        looked = {work.spec.stops[0].place, self._access.source} if work.spec.stops else set()
+        for station in sorted(looked & self._rules.stations.keys()):
+            if name and view.recognises_loads and work.spec.kind in (PICK, CARRY):
+                self._tracker.report_finding(work, LoadEvent.ABSENT, name, station)
+
+    def follow_lease(self, work: Execution | None, now: float) -> None:
+        """Once an attempt is over, its admission lasts only as long as the robot's lease."""
+        is_over = work is not self._work or work is None or work.last.outcome is not None
+        needs_lease = self._work is not None and self._work.spec.exclusive
+        if is_over and needs_lease and not self._authority.has_lease(now):
+            self._admitted, self._sources = set(), set()
+
+
+def _on_level(at: Pose2D, here: Pose2D) -> Pose2D:
+    """A stop that is given by coordinates may name no level."""
+    return at if at.level else Pose2D(at.x, at.y, at.yaw, here.level)
+
+
+def _lies_in(at: Pose2D, station: str, places: Mapping[str, Pose2D]) -> bool:
+    return separation(at, places[station]) < OWN_M and nearest_place(at, places)[1] == station
+
+
+def _ended(
+    work: Execution, outcome: Outcome, detail: str, trouble: Trouble = Trouble.NONE
+) -> SkillStep:
+    if outcome is Outcome.TASK_FAILED and not trouble:
+        trouble = Trouble.OTHER
+    return SkillStep(progress=work.last.progress, outcome=outcome, detail=detail, trouble=trouble)
