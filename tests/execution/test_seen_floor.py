@@ -239,6 +239,23 @@ def test_a_bound_moves_nobody_away_from_where_they_were_measured():
     assert 2 in known(robot) and 1.0 < robot.at.real < 1.5
 
 
+def test_a_robot_that_has_walked_into_a_bound_has_that_person_before_it():
+    robot = among(edition=1)
+    Camera(robot)
+    assert robot.walked(4) == approx(2.0)
+    del robot.drivers['front']
+    late = PeopleReading('front', (SeenPerson(0.4 + 0j, 2 + 0j),))
+    robot.seen.hear_camera(late, robot.now - 1.5)
+    assert robot.walked(0.25) == 0 and 2.0 < known(robot)[0].real < 2.3
+
+
+def test_with_i23_a_robot_stops_short_of_somebody_whom_its_team_calls_an_obstacle():
+    robot = among(people=None)
+    Camera(robot, people=[3])
+    robot.walked(10)
+    assert 2.0 < robot.at.real < 2.4 and robot.steps[-1].wait.kind == 'obstacle'
+
+
 def test_a_vague_bound_is_no_nearer_than_somebody_can_have_walked():
     robot = among(SkillStep())
     camera = Camera(robot, people=[3 + 2j])

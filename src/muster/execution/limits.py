@@ -29,7 +29,7 @@ from muster.execution.pilot import STANDING
 from muster.execution.safeguards.dead_man import path_for_doors
 from muster.execution.safeguards.obstacle_stop import OBSTACLE, stop_before_obstacles
 from muster.execution.situation import Situation, Source
-from muster.execution.skills import CAMERA, SkillStep, Twist2D
+from muster.execution.skills import CAMERA, SensedPeople, SkillStep, Twist2D
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.execution.steering import Steering
 from muster.execution.values import replace
@@ -243,13 +243,24 @@ def _handicap(step: SkillStep, situation: Situation) -> Limited:
 
 def _seen_floor(step: SkillStep, situation: Situation) -> Limited:
     """This row comes last, so that no other slows a creeping body to less than it can walk."""
-    seen, command = situation.view.seen_floor, step.command
-    if seen is None or not (command.vx or command.vy):
+    if (seen := situation.view.seen_floor) is None:
         return step, ''
+    if seen.is_binding and situation.parts.people is None:
+        step = _short_of_people(step, SensedPeople(seen.people, seen.age_s), situation)
+    if not ((command := step.command).vx or command.vy):
+        return step, 'its camera shows somebody in its way'
     if speed := seen_speed(command, situation.view.pose, seen, situation.parts.body):
         return no_faster_than(step, speed), 'it has not seen the floor on which it would stop'
     situation.lacks_view = True
     return no_faster_than(step, 0.0).waiting(NO_VIEW), 'its camera shows no floor ahead'
+
+
+def _short_of_people(step: SkillStep, people: SensedPeople, situation: Situation) -> SkillStep:
+    """Floor on which somebody stands or walks is not free, also where they count as obstacles."""
+    keeper, view = situation.parts.bystanders, replace(situation.view, people=people)
+    keeper.see(view, situation.site_now, False)
+    step = keeper.limit(step, view, situation.parts.world)
+    return step.waiting(OBSTACLE) if step.wait is PERSON else step
 
 
 WORK = (Source.SKILL, Source.PLANNED_ROUTE, Source.WALK_BACK)

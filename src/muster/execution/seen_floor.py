@@ -18,6 +18,7 @@ import numpy as np
 from muster.core.floor.people import PERSON_RADIUS_M, PeopleConfig
 from muster.core.floor.sight import Mask, inside
 from muster.core.segments import Points, feet
+from muster.core.types import Pose2D
 from muster.runtime.files.floor import Floor
 from muster.runtime.files.site_entries import Box
 
@@ -111,6 +112,10 @@ class SeenFloor:
     """Of the widest view that is centred on the body's heading."""
     is_binding: bool
     """The team's edition has invariant I23."""
+    people: tuple[Pose2D, ...] = ()
+    """Those whom the cameras see or remember, also in a team that calls them obstacles."""
+    age_s: float = 0.0
+    """Of the oldest among the newest views."""
 
 
 @dataclass(frozen=True)

@@ -90,6 +90,8 @@ class Safeguards:
         self.limited_roadmap = roadmap_of(world) if world.speed_limits else None
         config = people_on(world, self._people_config)
         self.people = PeopleKeeper(config, self.body, self.rules) if config else None
+        self.bystanders = PeopleKeeper(PeopleConfig(), self.body, self.rules)
+        """Takes the place of `people` for invariant I23, where that is None."""
 
     def take_world(self, world: World, zones: Zones) -> None:
         """Go by another version of the site, apart from its zones, doors and lifts."""

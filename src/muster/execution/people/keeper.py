@@ -28,6 +28,7 @@ from muster.execution.people.speed import (
     contact_speed,
     speed_near_people,
     speed_within_sight,
+    unsure_by_age,
 )
 from muster.execution.people.tracks import PeopleTracks, Track
 from muster.execution.safeguards.obstacle_stop import LEAST_SPEED
@@ -62,7 +63,7 @@ class PeopleKeeper:
         self.stated = config
         """What the team file says."""
         self.sees_part = config.view_deg < 360.0
-        self._config = config
+        self._config, self._has_camera = config, False
         self._remembered: list[Track] = []
         self._in_the_open: list[Track] = []
         """Those of them whom no wall hides. For the others, the rule for blind corners holds."""
@@ -96,7 +97,7 @@ class PeopleKeeper:
         self._now, self._people_go_first, team = now, people_go_first, self.stated
         stops_m = self._body.stopping_m(view.top_speed)
         metres = max(team.separation_m, self._rules.separation_m(view.pose, stops_m))
-        degrees = team.view_deg
+        degrees, self._has_camera = team.view_deg, view.seen_floor is not None
         if view.seen_floor is not None:
             degrees = min(degrees, max(math.degrees(view.seen_floor.width_rad), LEAST_VIEW_DEG))
         if (metres, degrees) != (self._config.separation_m, self._config.view_deg):
@@ -194,7 +195,9 @@ class PeopleKeeper:
 
     def _speed(self, walk: Walk, age_s: float) -> float:
         tracks, config = self._people.tracks + self._in_the_open, self._config
-        speed = contact_speed(walk, self._people.tracks + self._remembered, age_s, self._body)
+        seen = self._people.tracks
+        seen = unsure_by_age(seen, age_s) if self._has_camera else seen
+        speed = contact_speed(walk, seen + self._remembered, age_s, self._body)
         if not config.separation_m:
             return speed
         return min(speed, speed_near_people(walk, tracks, age_s, self._body, config))

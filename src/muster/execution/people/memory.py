@@ -22,6 +22,7 @@ import numpy as np
 
 from muster.core.floor import geometry
 from muster.core.people_reading import SeenPerson
+from muster.core.segments import foot
 from muster.execution.seen_floor import View
 
 KEEP_S = 15.0
@@ -59,6 +60,15 @@ class Place:
     misses: int = 0
     """Readings in a row that have shown the place free."""
 
+    def nearest_from(self, robot: complex) -> complex:
+        """Return the nearest place at which the person can be. A robot that has walked into a
+        bound since the picture has them before it."""
+        near, far = self.person.at, self.person.farthest
+        if far is None or far == near or not geometry.is_within(robot, (near, far), SAME_M):
+            return near
+        ahead = robot + (far - near) / abs(far - near) * VAGUE_M / 2
+        return foot(ahead, near, far)
+
 
 class PeopleMemory:
     """Serves one source.
@@ -82,6 +92,10 @@ class PeopleMemory:
         lost = [one for one in self.unseen if not any(_replaces(x, one, SAME_M) for x in new)]
         lost += (one for one in self._without_successor(new, view) if not one.is_known)
         self.seen, self.unseen = new, []
+        for place in lost:
+            if (at := place.nearest_from(robot)) != place.person.at:
+                place.person = SeenPerson(at, place.person.farthest)
+                place.spot = _place_of(place.person, view).spot
         spots = np.array([one.spot for one in lost], complex)
         shown, hidden = (view.shows(spots), view.walls_hide(spots)) if lost else ((), ())
         for place, is_shown, is_hidden in zip(lost, shown, hidden, strict=True):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import cmath
 import math
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M, PeopleConfig, separating_speed
@@ -60,6 +60,16 @@ def contact_speed(walk: Walk, tracks: Sequence[Track], age_s: float, body: Floor
         if not any(_meets(*way, speed, stop_s, body) for way in ways):
             return speed
     return 0.0
+
+
+def unsure_by_age(tracks: Sequence[Track], age_s: float) -> list[Track]:
+    """Add to the scatter of those who walk what they can have strayed since their picture."""
+    return [
+        replace(
+            one, scatter_m=one.scatter_m + SWERVE * age_s * (abs(one.velocity) > WALKING_SPEED)
+        )
+        for one in tracks
+    ]
 
 
 def _meets(

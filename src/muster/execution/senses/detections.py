@@ -204,7 +204,7 @@ class Detections:
         floor = sector(math.radians(stated.view_deg) / 2, stated.sight_m)
         reading = PeopleReading(PEOPLE, people, floor)
         driver.hear(reading, robot, self._setup.time() - age_s, self._around)
-        self._driver = driver if driver.poses() else None
+        self._driver = driver if driver.poses(robot) else None
 
     def hear_camera(self, reading: PeopleReading, stamp_s: float, sent_s: float = 0.0) -> None:
         """Take the result of one picture. It counts as silence before the first odometry, with a
@@ -224,7 +224,9 @@ class Detections:
             reading = dataclasses.replace(reading, people=nearer)
         others = self._bodies.get(NEIGHBOURS, ())
         camera.hear(reading, robot, now - watch.age_s, self._around, others)
-        self._bodies[name] = camera.poses()
+        self._bodies[
+            name
+        ] = ()  # It was heard. Where its people are depends on where the robot is.
 
     def hear_invalid(self, source: str, usable: Sequence[Pose2D], is_relative: bool) -> None:
         """Take a reading with a body that cannot be placed, which counts as silence. For people,
@@ -322,8 +324,10 @@ class Detections:
         return [x for x in (PEOPLE, *self._cameras) if x in self._bodies and x not in failed]
 
     def _people_of(self, name: str) -> tuple[Pose2D, ...]:
-        if name == PEOPLE and self._driver is not None:
-            return self._bodies[name] + self._driver.poses(with_seen=False)
+        if name in self._cameras:
+            return self._cameras[name].poses(self._odometry.pose)
+        if self._driver is not None:
+            return self._bodies[name] + self._driver.poses(self._odometry.pose, with_seen=False)
         return self._bodies[name]
 
     def remembered(self) -> tuple[Remembered, ...]:
@@ -335,7 +339,7 @@ class Detections:
             one
             for name, source in sources.items()
             if source is not None
-            for one in source.remembered(now, self.watches[name].max_age_s)
+            for one in source.remembered(self._odometry.pose, now, self.watches[name].max_age_s)
         )
 
     def seen_floor(self) -> SeenFloor | None:
@@ -349,7 +353,9 @@ class Detections:
         views = sorted((x for one in cameras for x in one.views(now)), key=lambda x: -x.taken_at)
         newest = tuple(one.newest for one in cameras if one.newest is not None)
         width_rad = max(one.width_rad for one in cameras)
-        return SeenFloor(tuple(views), newest, self._ahead, width_rad, is_binding)
+        people = _without_doubles(map(self._people_of, self._cameras))
+        age_s = max((now - one.taken_at for one in newest), default=0.0)
+        return SeenFloor(tuple(views), newest, self._ahead, width_rad, is_binding, people, age_s)
 
     @property
     def _ahead(self) -> Ahead:

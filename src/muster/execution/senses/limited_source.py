@@ -117,17 +117,20 @@ class LimitedSource:
         """Yield those whose floor still counts as seen, newest first."""
         return (one for one in self._views if now - one.taken_at <= SEEN_S)
 
-    def poses(self, with_seen: bool = True) -> tuple[Pose2D, ...]:
+    def poses(self, robot: Pose2D, with_seen: bool = True) -> tuple[Pose2D, ...]:
         """Return where the people are whom it sees, and then those whom it remembers."""
-        memory = self._memory
-        places = (one.person.at for one in (*(memory.seen if with_seen else ()), *memory.unseen))
+        memory, here = self._memory, complex(robot.x, robot.y)
+        places = (
+            x.nearest_from(here) for x in (*(memory.seen if with_seen else ()), *memory.unseen)
+        )
         return tuple(Pose2D(at.real, at.imag, 0.0, self._level) for at in places)
 
-    def remembered(self, now: float, max_age_s: float) -> Iterator[Remembered]:
+    def remembered(self, robot: Pose2D, now: float, max_age_s: float) -> Iterator[Remembered]:
         """Yield the people whom it no longer sees, or sees too little of."""
         for one in (*self._memory.unseen, *(x for x in self._memory.seen if x.is_vague)):
             unseen_s, answers_s = now - one.seen_at, max(max_age_s, ANSWERS_S)
-            yield Remembered(one.person.at, unseen_s, self._bearing, answers_s, one.is_hidden)
+            at = one.nearest_from(complex(robot.x, robot.y))
+            yield Remembered(at, unseen_s, self._bearing, answers_s, one.is_hidden)
 
 
 def _span(rays: Points) -> tuple[float, float]:
