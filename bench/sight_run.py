@@ -216,7 +216,7 @@ class Walk:
 
     def _was_shown_in_time(self) -> bool:
         """Whether a sound camera would have shown the person while the robot could still stop: at
-        any time if they have stood since, and otherwise for long enough to tell their course."""
+        any time if they have stood since, and otherwise walking, for `LEARNS_S`."""
         rig, speed = self._rig, max(one.speed for one in self.history[-20:])
         due = self.now - rig.period_s - rig.delay_s - BODY.reaction_s - speed / BODY.deceleration
 
@@ -228,7 +228,8 @@ class Walk:
         if any(is_shown(one) for one in early if one.person == self.history[-1].person):
             return True
         watched = [one for one in early if one.now >= due - LEARNS_S - rig.period_s]
-        return len(watched) > 1 and all(map(is_shown, watched))
+        has_set_off = len(watched) > 1 and watched[0].person != watched[1].person
+        return has_set_off and all(map(is_shown, watched))
 
     def _sense(self, number: int) -> None:
         rig, seen, stamp_s = self._rig, self.senses.detections, CLOCK_S + self.now
