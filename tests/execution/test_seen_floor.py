@@ -221,6 +221,14 @@ def test_somebody_behind_a_wall_is_remembered_but_keeps_no_robot_from_coming_to_
     assert robot.walked(1) > 0.1 and known(robot) == [1.6 + 0.9j]
 
 
+def test_a_separation_keeps_no_robot_from_a_place_beyond_the_reach_of_its_camera():
+    robot = among(people=PeopleConfig(1.0))
+    camera = Camera(robot, far_m=2.2, people=[1.9])
+    assert robot.walked(2) < 0.1
+    camera.people, camera.far_m = [], 1.7
+    assert robot.walked(8) > 0.9 and known(robot) == []
+
+
 def test_somebody_who_walks_through_the_view_leaves_no_trail():
     robot = among(SkillStep())
     camera = Camera(robot)

@@ -12,15 +12,19 @@ import cmath
 import enum
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import partial
 
 import numpy as np
 
 from muster.core.floor.people import PERSON_RADIUS_M, PeopleConfig
-from muster.core.floor.sight import Mask, inside
+from muster.core.floor.sight import Mask, inside, reach_m
 from muster.core.segments import Points, feet
 from muster.core.types import Pose2D
 from muster.runtime.files.floor import Floor
 from muster.runtime.files.site_entries import Box
+
+LEAST_REACH_M = 1.5
+"""[m] that a source is taken to reach, although something right before it shortens its view."""
 
 
 @dataclass(frozen=True)
@@ -71,6 +75,13 @@ class View:
         ends = np.column_stack((points.real, points.imag))
         starts = np.broadcast_to((self.eye.real, self.eye.imag), ends.shape)
         return self.around.walls.hides(starts, ends, self.around.shut)
+
+    def needs_walk(self, points: Points) -> Mask:
+        """Return which places no turn brings into view: those behind walls or out of its reach."""
+        metres = reach_m(
+            partial(inside, self.corners), self.eye, self.axis, self.around.people.sight_m
+        )
+        return self.walls_hide(points) | (np.abs(points - self.eye) > max(metres, LEAST_REACH_M))
 
     def spare_rad(self, direction: complex) -> float:
         """Return how far a direction lies within its sides; negative outside them."""
@@ -130,4 +141,4 @@ class Remembered:
     answers_s: float
     """[s] within which it tells what it sees."""
     is_hidden: bool = False
-    """A wall or a shut door is between, so the body has to walk on in order to see the place."""
+    """The body has to walk on in order to see the place: it is too far, or behind a wall."""

@@ -66,7 +66,7 @@ class PeopleKeeper:
         self._config, self._has_camera = config, False
         self._remembered: list[Track] = []
         self._in_the_open: list[Track] = []
-        """Those of them whom no wall hides. For the others, the rule for blind corners holds."""
+        """Those of them whom a look would show. The rules for unseen floor cover the others."""
         self._avoided: list[complex] = []
         """The remembered people whom routes avoid. The body walks up to others, to look."""
         self._body, self._rules = body, rules

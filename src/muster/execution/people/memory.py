@@ -56,7 +56,7 @@ class Place:
     is_known: bool = False
     """It is vague, and another place holds what was known of this person before."""
     is_hidden: bool = False
-    """A wall or a shut door hides it from the source."""
+    """No turn would show it to the source."""
     misses: int = 0
     """Readings in a row that have shown the place free."""
 
@@ -97,7 +97,7 @@ class PeopleMemory:
                 place.person = SeenPerson(at, place.person.farthest)
                 place.spot = _place_of(place.person, view).spot
         spots = np.array([one.spot for one in lost], complex)
-        shown, hidden = (view.shows(spots), view.walls_hide(spots)) if lost else ((), ())
+        shown, hidden = (view.shows(spots), view.needs_walk(spots)) if lost else ((), ())
         for place, is_shown, is_hidden in zip(lost, shown, hidden, strict=True):
             at, place.is_hidden = place.person.at, bool(is_hidden)
             is_free = is_shown and view.spare_rad(place.spot - view.eye) > EDGE_RAD
