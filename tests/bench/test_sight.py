@@ -11,7 +11,7 @@ from sight_rigs import FAILURES, TrueCamera, draw_rig
 from sight_run import Walk
 
 from muster.core.people_reading import SeenPerson
-from muster.models.vision import blindness, camera_reader
+from muster.models.vision import camera_reader
 
 pytestmark = pytest.mark.slow
 
@@ -37,6 +37,9 @@ def test_the_judges_notice_a_person_who_is_placed_too_far(monkeypatch):
 
 
 def test_the_judges_notice_blindness_in_silence(monkeypatch):
-    monkeypatch.setattr(blindness.BlindnessWatch, 'check', lambda *_: '')
+    read = camera_reader.CameraReader.read
+    monkeypatch.setattr(
+        camera_reader.CameraReader, 'read', lambda *a, picture, **more: read(*a, **more)
+    )
     figures = sight.figures_of([sight.play(replace(draw_rig(9), failure='black', depth='none'))])
     assert figures['blind_in_silence'] == 2 and figures['walked_into']
