@@ -114,7 +114,8 @@ def _judge(name: str, readings: Sequence[PeopleReading], person_m: float) -> Fin
     if readings[-1].is_delay_unknown:
         remedy = "stamp them with the time of exposure, on the robot's clock"
         return Finding(name, False, f'{detail}, but their age is unknown', remedy)
-    return Finding(name, True, detail)
+    widest = max(readings, key=lambda one: max(map(abs, one.floor), default=0.0))
+    return Finding(name, True, '\n'.join((detail, *draw_floor(widest.floor))))
 
 
 def _missed(

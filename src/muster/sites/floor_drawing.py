@@ -15,7 +15,7 @@ from muster.core.floor.sight import inside
 COLUMNS_PER_M, ROWS_PER_M = 8, 2
 SIDE_M = 2.0
 """To either side of the robot, within which the floor is drawn."""
-KEY = 'R robot   # a person is detected   . only their feet show'
+KEY, SHOWN_KEY = 'R robot   # a person is detected', '   . only their feet show'
 
 
 def draw_floor(seen: Sequence[complex], shown: Sequence[complex] = ()) -> tuple[str, ...]:
@@ -32,4 +32,4 @@ def draw_floor(seen: Sequence[complex], shown: Sequence[complex] = ()) -> tuple[
         if (marks != ' ').any():
             lines.append(f'{y:+.1f} m |{"".join(marks)}'.rstrip())
     scale = ''.join(f'{metres:<{COLUMNS_PER_M}}' for metres in range(back, front + 1))
-    return (*lines, f'{"":8}{scale.rstrip()} m', f'{"":8}{KEY}')
+    return (*lines, f'{"":8}{scale.rstrip()} m', f'{"":8}{KEY}{SHOWN_KEY * bool(shown)}')
