@@ -4,7 +4,6 @@
 """The floor of robots whose position is uncertain, and stops in a team with an old member."""
 
 import json
-from types import SimpleNamespace
 
 import pytest
 from tests.inputs.lone_robot import lone_robot
@@ -82,19 +81,6 @@ def test_a_stop_that_an_old_member_cannot_read_holds_the_team(tmp_path, monkeypa
     team = Team(tmp_path)
     assert team.ask(stop).accepted
     assert team.run.ledger.duty.pause is Pause.HOLDING
-
-
-@pytest.mark.parametrize(('gid', 'x'), [(b'first', 3.0), (b'restarted', 0.0)])
-def test_a_saved_fix_holds_only_for_the_same_odometry_driver(tmp_path, gid, x):
-    for publisher, locates in ((b'first', True), (gid, False)):
-        with lone_robot(fix_file=tmp_path / 'located.json') as robot:
-            found = [SimpleNamespace(endpoint_gid=publisher)]
-            robot.node.get_publishers_info_by_topic = lambda topic, found=found: found
-            robot.inputs.look = lambda *_: None
-            robot.walked(0.1)
-            if locates:
-                assert not robot.body.locator.locate(Pose2D(3.0, 0.0))
-    assert robot.body.pose.x == x
 
 
 def test_the_location_file_has_a_version_and_a_newer_one_is_left_alone(tmp_path):

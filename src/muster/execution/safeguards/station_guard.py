@@ -65,6 +65,8 @@ class StationGuard:
         self._admitted: set[str] = set()
         self._sources: set[str] = set()
         """Where the attempt has picked. It may put a load back until that has left the station."""
+        self._origin: str | None = None
+        """The place of the newest grasp."""
         self._target = ''
         self._contents: set[str] = set()
         self._recognised: dict[str, None] = {}
@@ -88,7 +90,8 @@ class StationGuard:
         self._admitted = {*stops, *self._access.admitted}
         if spec.kind in (PICK, CARRY):
             self._target = named_load(spec.parameters)
-            self._sources |= self._admitted
+            self._sources = {*stops[:1], *self._access.admitted}
+            self._origin = None
 
     def barred_at(self, at: Pose2D) -> str:
         """Return the station at a point if the hands may not work there, or else nothing."""
@@ -128,7 +131,10 @@ class StationGuard:
 
     def before_skill(self, work: Execution, view: BodyView) -> SkillStep | None:
         """Return the step that takes the place of the skill's, if its hands must not go on."""
-        if work is not self._work or work.spec.kind not in MOVERS or work.running:
+        if work is not self._work:
+            return None
+        self._follow_load(work)
+        if work.spec.kind not in MOVERS or work.running:
             return None
         if not view.objects.keys() <= self._recognised.keys():
             names = self._recognised | dict.fromkeys(view.objects)
@@ -240,17 +246,22 @@ class StationGuard:
             self._note_absence(work, view)
         if step.outcome is Outcome.SUCCEEDED:  # The ledger ends the admission with the step.
             self._admitted = set()
-        elif work.spec.kind == CARRY and self._has_walked_off():
-            self._admitted -= self._sources - self._destinations(work)
-            self._sources = set()
         return step
 
-    def _has_walked_off(self) -> bool:
+    def _follow_load(self, work: Execution) -> None:
+        """The ledger ends the admission to a source when the load is reported elsewhere."""
         last = self._tracker.place_of_load(self._attempt)
-        return bool(self._sources) and last is not None and last not in self._sources
-
-    def _destinations(self, work: Execution) -> set[str]:
-        return {work.spec.stops[-1].place, *self._access.admitted} - {self._access.source}
+        if self._origin is None and (
+            work.cargo is not None or work.spec.kind not in (PICK, CARRY)
+        ):
+            self._origin = last
+        if self._sources and None not in (last, self._origin) and last != self._origin:
+            if work.spec.kind == CARRY:
+                self._admitted -= self._sources - {
+                    work.spec.stops[-1].place,
+                    *self._access.admitted,
+                }
+            self._sources = set()
 
     def _allow_grip(self, step: SkillStep, work: Execution, view: BodyView) -> SkillStep:
         if not (step.grip or view.is_holding):  # Empty hands that open move nothing.

@@ -101,7 +101,10 @@ def _admitted_to(state: LedgerState, task: Task, visits: Sequence[Visit]) -> lis
         is_carrying = task.is_held and cargo is not None and task.includes(cargo.attempt)
         if not is_carrying:
             return _stations_of_step(state, task, 0, visits)
-        ahead = _stations_of_step(state, task, 0, [x for x in visits if not x.is_over], first=1)
+        # The body cannot tell which of the stations beyond its stops it is done with.
+        keeps_others = state.all_have(Feature.LOAD_MOVES)
+        unfinished = [x for x in visits if not x.is_over or (keeps_others and x.stop < 0)]
+        ahead = _stations_of_step(state, task, 0, unfinished, first=1)
         return [*ahead, *_sources_in_reach(state, task, 0, visits)]
     if progress is None or not task.includes(progress.attempt):
         return []

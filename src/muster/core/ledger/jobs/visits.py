@@ -193,10 +193,10 @@ def _unstated(state: LedgerState, task: Task) -> Iterator[Visit]:
     steps, place = steps_of(task.spec), ''
     for index, step in enumerate(steps):
         place = step.stops[-1].place if step.stops else place
-        if step.kind == DROP and not (step.stops or step.into) and place in state.stations:
-            if picks := picks_to_drop(steps, index):
-                amount = 1 if named_load(step.parameters) else len(picks)
-                yield Visit(step=index, action='put', wanted=place, amount=amount)
+        is_here = step.kind == DROP and not (step.stops or step.into) and place in state.stations
+        if is_here and (picks := picks_to_drop(steps, index)):
+            amount = 1 if named_load(step.parameters) else len(picks)
+            yield Visit(step=index, action='put', wanted=place, amount=amount)
     for one in task.findings or ():
         if one.place not in state.stations or one.step >= len(steps) or not steps[one.step].stops:
             continue

@@ -1,0 +1,266 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Stations count what the table of loads has in them, and tasks claim where that is."""
+
+import pytest
+from msgspec.structs import replace
+from tests.jobs.line import Line, command, step
+
+from muster.core.coordinator.status.loads import shown_loads
+from muster.core.hierarchy.restored_ledger import restored_ledger
+from muster.core.ledger import commands as c
+from muster.core.ledger.cargo import spec_for_attempt
+from muster.core.ledger.features import SUPPORTED, Feature
+from muster.core.loads import access_in
+from muster.core.types import Cargo, FindLoad, Pose2D, ReportStation, Stop, TaskSpec, TaskState
+from muster.core.waits import WaitKind
+
+FULL, REPORTED = {'count': 1}, {'is_reported': True}
+
+
+def move(name, source, goal, **rules):
+    return step('pick', source, parcel=name), step('drop', goal, **rules)
+
+
+def counts(line):
+    return {name: one.count for name, one in line.ledger.stations.items()}
+
+
+def claims(line, task):
+    visits = line.ledger.job_records[task].visits
+    return [(one.action, one.station) for one in visits if one.station and not one.is_over]
+
+
+def reach(line, task, index):
+    """Go on until the robot has begun a step."""
+    tasks = line.ledger.tasks
+    while tasks[task].state is not TaskState.EXECUTING or tasks[task].progress.step < index:
+        assert line.advance(task)
+
+
+def report(line, task, name, event, place='', source='', **fields):
+    at, attempt = next(line.clock), fields.pop('attempt', line.ledger.tasks[task].attempt)
+    fields = {'event': event, 'number': int(at), 'time': at, 'place': place} | fields
+    line.apply(c.NoteCargo(task, 'r', Cargo(name, 'r', attempt, Stop(source), **fields)))
+
+
+def access(line, task, index):
+    return access_in(
+        spec_for_attempt(line.ledger, line.ledger.tasks[task]).steps[index].parameters
+    )
+
+
+def stray(line, place):
+    """Leave T at a place, for a task that is cancelled."""
+    reach(line, task := line.submit(*move('T', 'a', 'yard')), 1)
+    line.order(c.CancelTask, task)
+    report(line, task, 'T', 'left', place, 'a', left_at=place)
+    line.stop(task)
+
+
+@pytest.mark.parametrize('event', ['left', 'lost'])
+def test_a_load_counts_where_it_lies_while_its_task_is_open(event):
+    line = Line(a=FULL, b={})
+    reach(line, task := line.submit(*move('', 'a', 'b')), 1)
+    assert counts(line) == {'a': 0, 'b': 0}
+    report(line, task, f'load of {task}', event, 'a')
+    assert counts(line) == {'a': 1, 'b': 0}
+    line.stop(task)
+    other = line.submit(*move('', 'a', 'yard'))
+    assert claims(line, task) == [('take', 'a'), ('put', 'b')] and line.ledger.job_wait(other)
+    assert line.run(task).state is TaskState.DONE
+    assert counts(line) == {'a': 0, 'b': 1}
+
+
+def test_the_station_that_a_load_has_truly_left_is_the_emptied_one():
+    line = Line(a=FULL, b=FULL)
+    reach(line, task := line.submit(*move('T', 'a', 'yard')), 0)
+    report(line, task, 'T', 'picked', 'b', 'a')
+    assert counts(line) == {'a': 1, 'b': 0}
+
+
+@pytest.mark.parametrize('events', [('carried', 'picked'), ('left', 'picked'), ('picked', 'left')])
+def test_reports_are_counted_once_in_any_order(events):
+    line = Line(a={'capacity': 3, 'count': 2})
+    reach(line, task := line.submit(*move('T', 'a', 'yard')), 0)
+    for event in events:
+        place, number = ('a', 1) if event == 'picked' else ('aisle', 2)
+        report(line, task, 'T', event, place, 'a', number=number, time=50.0 + number)
+    assert counts(line) == {'a': 1}
+
+
+def test_a_station_with_a_load_too_many_stays_full_until_both_have_left():
+    line = Line(a=FULL, b={})
+    stray(line, 'aisle')
+    line.ask(ReportStation, 'b', 'full')
+    line.ask(FindLoad, 'T', 'b')
+    line.ask(FindLoad, 'T', 'a')
+    assert counts(line) == {'a': 1, 'b': 1}
+
+
+@pytest.mark.parametrize(('place', 'claimed'), [('aisle', []), ('b', [('take', 'b')])])
+def test_an_order_for_a_stray_load_does_not_wait_for_its_empty_source(place, claimed):
+    line = Line(a=FULL, b={}, out={})
+    stray(line, place)
+    task = line.submit(*move('T', 'a', 'out'))
+    assert claims(line, task) == [*claimed, ('put', 'out')] and not line.ledger.job_wait(task)
+    assert access(line, task, 0).admitted == tuple(name for _, name in claimed)
+
+
+def test_a_waiting_order_is_called_when_its_load_goes_astray():
+    line = Line(a=FULL, out={})
+    reach(line, first := line.submit(*move('T', 'a', 'yard')), 1)
+    second = line.submit(*move('T', 'a', 'out'))
+    assert line.ledger.job_wait(second).detail == 'empty'
+    line.order(c.CancelTask, first)
+    report(line, first, 'T', 'left', 'aisle', left_at='aisle')
+    assert not line.ledger.job_wait(second)
+
+
+def test_a_pick_of_any_load_does_not_count_on_the_stray_load_of_another_source():
+    line = Line(a=FULL, b={})
+    stray(line, 'b')
+    assert line.ledger.job_wait(line.submit(*move('', 'b', 'yard'))).detail == 'empty'
+
+
+@pytest.mark.parametrize('source', [REPORTED, {}])
+def test_an_order_waits_for_a_load_that_something_is_to_bring_to_its_first_stop(source):
+    line = Line(a={}, b=source)
+    line.shows('a', 'T')
+    line.shows('b')
+    if not source:
+        line.submit(*move('T', 'a', 'b'))
+    assert line.ledger.job_wait(line.submit(*move('T', 'b', 'yard'))).blocked_by == 'b'
+
+
+def test_a_named_load_is_claimed_in_the_member_of_the_group_that_has_it():
+    slot = {'count': 1, 'group': 'rack'}
+    line = Line(a=slot, b=slot, d=slot)
+    pick = replace(step('pick', parcel='T'), stops=(Stop('a', group='rack'),))
+    reach(line, task := line.submit(pick, step('drop', 'yard')), 0)
+    for event, place, claimed in (('absent', 'a', 'b'), ('seen', 'd', 'd')):
+        report(line, task, 'T', event, place)
+        line.stop(task)
+        assert claims(line, task) == [('take', claimed)]
+        reach(line, task, 0)
+    assert counts(line) == {'a': 1, 'b': 1, 'd': 1}
+
+
+def test_no_order_takes_a_load_out_of_a_running_machine():
+    line = Line(press={})
+    line.run(line.submit(*move('T', 'in', 'press'), command('press')))
+    line.answer('press', 'sent')
+    task = line.order(c.SubmitTask, replace(TaskSpec(kind='carry_parcel'), **CARRY_T))
+    assert line.ledger.job_wait(task).blocked_by == 'press'
+    line.answer('press', 'done')
+    line.run('task_0001')
+    assert claims(line, task) == [('take', 'press')]
+
+
+CARRY_T = {'stops': (Stop('shelf'), Stop('yard')), 'parameters': '{"parcel": "T"}'}
+
+
+def test_no_command_begins_while_a_robot_may_put_its_load_back():
+    line = Line(press={'capacity': 2, 'count': 1})
+    reach(line, task := line.submit(*move('T', 'press', 'yard')), 1)
+    line.run(line.submit(command('press')))
+    assert line.ledger.stations['press'].command is None
+    report(line, task, 'T', 'carried', 'aisle')
+    assert line.ledger.stations['press'].open_command
+
+
+@pytest.mark.parametrize(('event', 'action'), [('barred put', 'put'), ('barred take', 'use')])
+def test_the_next_attempt_claims_a_station_at_which_the_hands_were_barred(event, action):
+    line = Line(press={})
+    reach(line, task := line.submit(*move('T', 'in', 'yard')), 1)
+    report(line, task, 'unnamed load', event, 'press', step=1)
+    line.stop(task)
+    assert claims(line, task) == [(action, 'press')]
+    assert access(line, task, 1).admitted == ('press',) and not access(line, task, 0).admitted
+
+
+def test_an_order_cannot_admit_itself():
+    line = Line(press={})
+    forged = replace(step('pick', 'in'), parameters='{"station_access": {"admitted": ["press"]}}')
+    assert not access(line, line.submit(forged), 0).admitted
+
+
+@pytest.mark.parametrize('count', [0, 1])
+def test_a_load_that_a_robot_sees_is_counted_once(count):
+    line = Line(b={'capacity': 2, 'count': count})
+    reach(line, task := line.submit(*move('T', 'in', 'b')), 1)
+    report(line, task, 'U', 'seen', 'b', step=1)
+    assert (counts(line), line.ledger.stations['b'].loads) == ({'b': 1}, ('U',))
+    assert access(line, task, 1).was_full
+
+
+@pytest.mark.parametrize(('source', 'count'), [({}, 0), (REPORTED, 1)])
+def test_a_load_that_is_not_where_the_table_has_it_is_unknown(source, count):
+    line = Line(a=source)
+    line.shows('a', 'T')
+    reach(line, task := line.submit(*move('T', 'a', 'yard')), 0)
+    report(line, task, 'T', 'absent', 'a')
+    assert (line.where['T'], counts(line)) == (('unknown', 'a'), {'a': count})
+
+
+def test_loads_are_assumed_once_their_station_has_reported_fewer():
+    line = Line(a={'capacity': 3})
+    line.shows('a', 'T', 'U')
+    assert not any(one.is_assumed for one in shown_loads(line.ledger))
+    line.ask(ReportStation, 'a', 'ready', 1)
+    assert [one.is_assumed for one in shown_loads(line.ledger)] == [True, True]
+    line.shows('a', 'U')
+    assert [(one.name, one.is_assumed) for one in shown_loads(line.ledger)] == [('U', False)]
+
+
+def test_a_task_waits_for_the_robot_that_has_kept_its_load():
+    line = Line()
+    reach(line, task := line.submit(*move('T', 'in', 'yard')), 1)
+    line.stop(task)
+    assert shown_loads(line.ledger)[0].is_assumed and line.advance(task)
+    report(line, task, 'T', 'carried', is_kept=True, attempt=1)
+    assert 'still holds T' in line.ledger.tasks[task].trouble
+    line.stop(task)
+    assert line.ledger.job_wait(task).kind is WaitKind.LOAD
+    assert not shown_loads(line.ledger)[0].is_assumed
+    report(line, task, 'T', 'left', 'aisle', left_at='aisle', attempt=1)
+    assert line.run(task).state is TaskState.DONE
+
+
+def test_a_load_keeps_its_row_when_a_robot_recognises_it():
+    line = Line(a={})
+    reach(line, task := line.submit(*move('', 'in', 'yard')), 0)
+    report(line, task, f'unnamed load of {task}', 'left', 'a', left_at='a')
+    report(line, task, 'T', 'picked', 'a')
+    assert (line.where, counts(line)) == ({'T': ('robot', 'r')}, {'a': 0})
+    assert [one.event for one in shown_loads(line.ledger)[0].history] == ['left', 'picked']
+
+
+def test_a_container_is_where_its_part_was_dropped_and_comes_back_empty():
+    line = Line(table={})
+    line.run(line.submit(*move('gear', 'in', 'bench', into='box')))
+    line.run(line.submit(*move('bolt', 'in', 'table', into='box')))
+    assert line.where['box'] == ('station', 'table') and counts(line) == {'table': 1}
+    line.shows('table')
+    assert line.where['gear'] == ('load', 'box')
+    line.shows('table', 'box')
+    assert line.where['gear'] == line.where['bolt'] == ('gone', 'table')
+
+
+@pytest.mark.parametrize(('event', 'location'), [('carried', 'unknown'), ('left', 'place')])
+def test_a_restore_doubts_only_what_was_in_the_hands(event, location):
+    line = Line()
+    reach(line, task := line.submit(*move('T', 'in', 'yard')), 1)
+    report(line, task, 'T', event, 'aisle', at=Pose2D(1.0, 0.0))
+    assert restored_ledger(line.ledger, (), 99.0).loads.rows['T'].location == location
+
+
+def test_an_upgrade_keeps_the_counts_and_the_work_under_way():
+    line = Line(SUPPORTED - Feature.LOAD_MOVES, a={'capacity': 3, 'count': 3}, b={'capacity': 2})
+    line.run(line.submit(*move('T', 'a', 'b')))
+    reach(line, task := line.submit(*move('U', 'a', 'b')), 1)
+    line.apply(c.EnableFeatures(SUPPORTED, 50.0))
+    assert counts(line) == {'a': 1, 'b': 1}
+    line.run(task)
+    assert counts(line) == {'a': 1, 'b': 2}

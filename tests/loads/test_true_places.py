@@ -1,0 +1,82 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Whole teams whose orders, tables and robots disagree about where a load is."""
+
+import pytest
+from tests.virtual_plant import RACK, step, write_plant
+
+from muster.core.types import TaskState
+from muster.testing import VirtualTeam
+
+pytestmark = pytest.mark.parametrize('squads', ['aa', 'ab'])
+CYCLE = step('command', station='press', command='cycle')
+
+
+def plant(folder, squads, loads, stations, **handling):
+    file = write_plant(folder, squads, stations=stations)
+    return VirtualTeam(file, loads=loads, handling=handling, strict=True)
+
+
+def counts(team):
+    return {one.name: one.count for one in team.client.stations()}
+
+
+def is_near(team, load, x, y):
+    at = team.locate_load(load).pose
+    return abs(complex(at.x - x, at.y - y)) < 0.4
+
+
+def test_a_named_tote_empties_the_slot_that_had_it(tmp_path, squads):
+    rack = {name: one | {'count': 1} for name, one in RACK.items()}
+    with plant(tmp_path, squads, {'A': 'slot_1', 'B': 'slot_2'}, rack) as team:
+        pick = step('pick', 'rack', parameters={'parcel': 'B'})
+        task = team.client.submit_mission([pick, step('drop', 'bin')], retries=0).wait(200)
+        assert task.state is TaskState.DONE and counts(team) == {'slot_1': 1, 'slot_2': 0}
+
+
+def test_a_delivery_to_the_coordinates_of_a_running_machine_waits(tmp_path, squads):
+    with plant(tmp_path, squads, {'T': 's1'}, {'press': {}}) as team:
+        team.client.submit_mission([CYCLE], robot='r2')
+        team.run_until(lambda: team.client.stations()[0].command)
+        number = team.client.stations()[0].command.number
+        team.client.report_command('press', number, 'sent')
+        order = team.client.submit('carry_parcel', ['s1', '4,-2'])
+        team.run(50)
+        assert team.locate_load('T').place != 'press'
+        assert team.client.task(order.id).state is TaskState.PENDING
+        team.client.report_command('press', number, 'done')
+        assert order.wait(100).state is TaskState.DONE and counts(team) == {'press': 1}
+
+
+def test_a_tote_that_nobody_has_reported_is_not_covered_by_another(tmp_path, squads):
+    with plant(tmp_path, squads, {'T': 's1', 'U': 'press'}, {'press': {}}, sight_m=4) as team:
+        order = team.client.submit('carry_parcel', ['s1', 'press'], parameters={'parcel': 'T'})
+        team.run_until(lambda: 'station_blocked' in [x.code for x in team.client.alerts()], 120)
+        assert team.locate_load('T').place != 'press' and counts(team) == {'press': 1}
+        team.remove_load('U')
+        team.client.report_station('press', 'empty')
+        assert order.wait(100).state is TaskState.DONE and team.locate_load('T').place == 'press'
+
+
+def test_a_robot_that_restarts_in_a_machine_holds_up_its_command_until_it_has_left(
+    tmp_path, squads
+):
+    with plant(tmp_path, squads, {'T': 's1'}, {'press': {}}, release_s=2) as team:
+        order = team.client.submit('carry_parcel', ['s1', 'press'], robot='r1')
+        team.run_until(lambda: is_near(team, 'T', 4, -2))
+        team.client.estop('r1')
+        team.switch_off('r1')
+        team.run(1)
+        team.switch_on('r1')
+        team.run(10)
+        order.cancel()
+        team.client.submit_mission([CYCLE], robot='r2')
+        team.run(45)
+        assert team.locate_load('T').carrier == 'r1' and not team.client.stations()[0].command
+        assert [(x.holder, x.is_assumed) for x in team.client.loads()] == [('r1', False)]
+        assert 'station_blocked' in [one.code for one in team.client.alerts()]
+        team.client.release_estop('r1')
+        team.run_until(lambda: team.client.stations()[0].command, 60)
+        team.run_until(lambda: not team.locate_load('T').carrier, 60)
+        assert team.locate_load('T').place != 'press' and counts(team) == {'press': 0}
