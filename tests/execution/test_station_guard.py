@@ -216,14 +216,18 @@ def test_a_robot_that_can_recognise_a_container_checks_it(rules, is_recognisable
     robot.skill.wish = SkillStep(outcome=Outcome.SUCCEEDED)
     assert (robot.until_end().outcome is Outcome.TASK_FAILED) == fails
     assert (('absent', 'box', 'b') in robot.reports) == fails
+    assert not fails or robot.executor.whereabouts.load.is_misplaced
     assert fails or robot.executor.cargo[1].is_assumed == (not lying)
 
 
-def test_a_named_load_that_is_not_found_is_reported_as_absent():
-    robot = Hands()
+@pytest.mark.parametrize(('at', 'lying'), [(PRESS - 0.3, ''), (PRESS - 0.3, 'U'), (A, '')])
+def test_a_named_load_that_is_not_found_is_reported_as_absent(at, lying):
+    robot = Hands(at)
+    robot.sees(**dict.fromkeys(lying, PRESS))
     gives_up = SkillStep(outcome=Outcome.TASK_FAILED, trouble=Trouble.NOT_FOUND)
-    robot.begin('pick', 'a', gives_up, parcel='T', source='b')
-    assert robot.reports == [('absent', 'T', 'b')]
+    robot.begin('pick', 'a', gives_up, parcel='T', source='b', admitted=('b',))
+    is_empty = at != A and not lying
+    assert robot.reports == [('absent', x, 'b') for x in ('T', 'unnamed load')[: 1 + is_empty]]
     assert robot.seen.last_seen.spots == (Stop('b'),)
 
 

@@ -264,3 +264,22 @@ def test_an_upgrade_keeps_the_counts_and_the_work_under_way():
     assert counts(line) == {'a': 1, 'b': 1}
     line.run(task)
     assert counts(line) == {'a': 1, 'b': 2}
+
+
+def test_a_named_load_that_is_missing_corrects_the_count_and_is_sought_again():
+    line = Line(a=FULL)
+    reach(line, task := line.submit(*move('T', 'a', 'yard')), 0)
+    for name in ('T', 'unnamed load'):
+        report(line, task, name, 'absent', 'a')
+    line.stop(task)
+    assert counts(line) == {'a': 0} and task in line.ledger.waiting_ids()
+
+
+@pytest.mark.parametrize('drops', [(), (step('drop', 'yard'),)])
+def test_a_load_that_is_taken_from_a_robot_with_several_is_with_its_receiver(drops):
+    line = Line()
+    picks = step('pick', 'in', parcel='T'), step('pick', 'in', parcel='U')
+    reach(line, task := line.submit(*picks, step('confirm'), *drops), 2)
+    report(line, task, 'T', 'released', 'in', is_kept=True)
+    assert line.where['T'] == ('handed_over', 'in')
+    assert line.ledger.tasks[task].spec.steps[0].is_handed_over == (not drops)

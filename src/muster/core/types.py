@@ -200,7 +200,8 @@ class Cargo(_Sparse, frozen=True):
     is_assumed: bool = False
     """The robot has not seen which load it was."""
     is_kept: bool = False
-    """With the event `carried`: its attempt is over, and the robot has yet to set it down."""
+    """With the event `carried`: its attempt is over, and the robot has yet to set it down. With
+    `released`: its mission still owes it to a drop, if it has one."""
 
     def __str__(self) -> str:
         where = f' was left at {self.left_at}' if self.left_at else f'{CARRIED}{self.robot}'

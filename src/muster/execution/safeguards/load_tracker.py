@@ -166,10 +166,14 @@ class LoadTracker:
         return tuple(load.cargo.name for load in filter(is_received, self._handed_over))
 
     def _hand_over(self, load: _Tracked) -> None:
+        self._report_release(load)
+        self._handed_over.append(self._loads.pop(load.cargo.name))
+
+    def _report_release(self, load: _Tracked, is_kept: bool = False) -> None:
         assert load.lies_at is not None and load.taken_at is not None
         metres, place = nearest_place(load.taken_at, self.places)
-        self._report(load, LoadEvent.RELEASED, load.lies_at, place if metres < LIES_AT_M else '')
-        self._handed_over.append(self._loads.pop(load.cargo.name))
+        place = place if metres < LIES_AT_M else ''
+        self._report(load, LoadEvent.RELEASED, load.lies_at, place, is_kept=is_kept)
 
     def owed_by(self, execution: Execution, view: BodyView) -> dict[str, Pose2D | None]:
         """Return `BodyView.loads`. A drop also takes on what another task has picked."""
@@ -342,10 +346,13 @@ class LoadTracker:
             load.taken_at = view.pose
             if view.most_loads == 1:
                 self._hand_over(load)
+            else:
+                self._report_release(load, is_kept=True)
 
     def _leave(self, load: _Tracked, view: BodyView, places: Mapping[str, Pose2D]) -> None:
         name = load.cargo.name
-        if load.cargo.event != LoadEvent.LEFT:
+        is_with_receiver = load.cargo.event == LoadEvent.RELEASED and name not in view.objects
+        if load.cargo.event != LoadEvent.LEFT and not is_with_receiver:
             if load.lies_at is None or name in view.objects:
                 load.lies_at = self._position(name, view)
             self._report(load, LoadEvent.LEFT, load.lies_at, left_at=_where(load.lies_at, places))

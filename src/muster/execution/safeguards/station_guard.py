@@ -69,6 +69,7 @@ class StationGuard:
         """The place of the newest grasp."""
         self._target = ''
         self._contents: set[str] = set()
+        self._seen_empty: set[str] = set()
         self._recognised: dict[str, None] = {}
         """The loads that the robot has seen at its work."""
         self._hindered_since = math.inf
@@ -85,7 +86,7 @@ class StationGuard:
         if attempt != self._attempt:
             self._attempt, self._sources, self._contents = attempt, set(), set()
         self._work, self._access = work, access_in(spec.parameters)
-        self._target, self._hindered_since = '', math.inf
+        self._target, self._hindered_since, self._seen_empty = '', math.inf, set()
         stops = [stop.place for stop in spec.stops if spec.kind in MOVERS]
         self._admitted = {*stops, *self._access.admitted}
         if spec.kind in (PICK, CARRY):
@@ -115,8 +116,11 @@ class StationGuard:
             return False
         at = hands_of(view)
         metres, name = nearest_place(at, self._tracker.places)
-        is_full = metres < LIES_AT_M and bool(self._obstacles_at(name, view))
-        return is_full or bool(self.barred_at(at))
+        if metres >= LIES_AT_M or name not in self._rules.stations:
+            return False
+        # A part that is meant for a container has no claim on the station's room.
+        is_for_container = bool(self._access.container) and name in self._admitted
+        return is_for_container or bool(self._obstacles_at(name, view) or self.barred_at(at))
 
     def stations(self) -> list[Pose2D]:
         """Return where the stations are."""
@@ -141,6 +145,8 @@ class StationGuard:
             self._recognised = dict.fromkeys([*names][-MOST_NAMES:])
         if view.is_holding:
             self._note_contents(view)
+        elif self._target:
+            self._note_emptiness(view)
         target = self._target
         is_held = target in view.held or self._tracker.is_in_hands(target)
         at = None if is_held or (view.is_holding and not view.held) else view.objects.get(target)
@@ -291,6 +297,17 @@ class StationGuard:
         for station in sorted(looked & self._rules.stations.keys()):
             if name and view.recognises_loads and work.spec.kind in (PICK, CARRY):
                 self._tracker.report_finding(work, LoadEvent.ABSENT, name, station)
+                if station in self._seen_empty:
+                    self._tracker.report_finding(work, LoadEvent.ABSENT, UNNAMED, station)
+
+    def _note_emptiness(self, view: BodyView) -> None:
+        """A robot can tell that a station is empty only while it stands before it."""
+        places = self._tracker.places
+        for name in self._sources & self._rules.stations.keys() & places.keys():
+            if separation(view.pose, places[name]) < LIES_AT_M:
+                near = (separation(at, places[name]) for at in loads_in_sight(view).values())
+                is_empty = min(near, default=math.inf) >= LIES_AT_M
+                (self._seen_empty.add if is_empty else self._seen_empty.discard)(name)
 
     def follow_lease(self, work: Execution | None, now: float) -> None:
         """Once an attempt is over, its admission lasts only as long as the robot's lease."""

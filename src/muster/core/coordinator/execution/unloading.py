@@ -76,6 +76,7 @@ class Unloading:
         newest = {one.name: one for task, one in self._reports if task == mission.task_id}
         for one in reversed(newest.values()):
             is_owed = one.event in (*IN_HANDS, LoadEvent.LOST) if one.event else one.step in picks
+            is_owed |= one.is_kept
             if (
                 is_owed
                 and one.attempt == mission.attempt
@@ -177,7 +178,7 @@ class Unloading:
 
     def _note(self, task_id: TaskId, cargo: Cargo, repeat: int) -> None:
         kept = cargo if self._ledger.all_have(Feature.LOAD_HISTORY) else without_event(cargo)
-        if kept is not None:
+        if kept is not None and (self._ledger.all_have(Feature.LOAD_MOVES) or not kept.is_kept):
             me, at = self._config.me, kept.at if self._ledger.all_have(Feature.QUEUES) else None
             self._claims.make(
                 NoteCargo(task_id, me, replace(kept, robot=me, repeat=repeat, at=at))

@@ -19,7 +19,7 @@ import msgspec
 from msgspec.structs import replace
 
 from muster.core.ledger.cargo import taken_in
-from muster.core.ledger.loads.counts import change_stock, follow_moves, take_unknown
+from muster.core.ledger.loads.counts import change_stock, follow_moves, note_miss, take_unknown
 from muster.core.ledger.loads.history import newest_of
 from muster.core.ledger.loads.table import LoadRow, Location
 from muster.core.ledger.missions import steps_done
@@ -47,7 +47,7 @@ _NOT_PERFORMED = (StepStatus.SKIPPED, StepStatus.FAILED)
 def follow_visits(state: LedgerState, task: Task, known: tuple[Visit, ...]) -> tuple[Visit, ...]:
     """Return a task's visits as they are now, and enter the moves that nobody has reported."""
     if task.found_empty:
-        _note_miss(state, task.found_empty)
+        note_miss(state, task.found_empty)
         task = state.move(task, task.state, found_empty=msgspec.UNSET)
         unbegun = {'is_begun': False, 'is_counted': False, 'is_sensed': False}
         known = tuple(one if one.is_over else replace(one, **unbegun) for one in known)
@@ -125,11 +125,17 @@ def _takes(
         return [*(x for x in stated if x.key in keys), *(x for x in before if x.is_retrieval)]
     name = load_of(task, index)
     row = state.loads.outermost(name) if name and not _is_moved_before(task, index) else None
-    if row is None or (row.report.is_assumed and not row.was_moved):
+    sources = members_of(stated[0].wanted, state.station_configs()) if stated else []
+    if row is None or row.location == Location.UNKNOWN:
+        # A named load that is missing uses the task's retries, and does not wait for stock.
+        lacking = {
+            x.place for x in task.findings or () if (x.event, x.name) == (LoadEvent.ABSENT, name)
+        }
+        return [] if sources and lacking.issuperset(sources) else stated
+    if row.report.is_assumed and not row.was_moved:
         return stated
     is_own = row.task_id == task.id and row.report.event in UNDER_WAY
     is_lifted = any(one.is_over and not one.is_retrieval for one in before)
-    sources = members_of(stated[0].wanted, state.station_configs()) if stated else []
     if row.location == Location.STATION and row.holder in sources and not is_lifted:
         return stated
     is_needed = is_lifted or _may_be_at(state, task, row, sources)
@@ -293,18 +299,3 @@ def _assume_put(state: LedgerState, task: Task, visit: Visit) -> None:
             table.locate(load, Location.STATION, name, at, is_assumed=True)
     elif not visit.is_counted:
         change_stock(state, name, visit.amount)
-
-
-def _note_miss(state: LedgerState, name: str) -> None:
-    """A robot has found no load that it may take. Those of interrupted tasks are not free."""
-    if (station := state.stations.get(name)) is None:
-        return
-    table = state.loads
-    for row in table.held_by(Location.STATION, name):
-        if row.name not in table.under_way:
-            table.locate(row.name, Location.GONE, name, state.last_stamp)
-    follow_moves(state, counted_at=name)
-    names = [one.name for one in table.held_by(Location.STATION, name)]
-    listed = tuple(one for one in names if not one.startswith(UNNAMED))
-    station = replace(station, misses=station.misses + 1, surplus=0, loads=listed)
-    state.stations[name] = station.with_stock(len(names), station.config.capacity - len(names))

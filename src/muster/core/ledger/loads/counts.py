@@ -52,6 +52,21 @@ def take_unknown(state: LedgerState, name: str) -> None:
         _remove_rows(state, name)
 
 
+def note_miss(state: LedgerState, name: str) -> None:
+    """A robot has found no load that it may take. Those of interrupted tasks are not free."""
+    if (station := state.stations.get(name)) is None:
+        return
+    table = state.loads
+    for row in table.held_by(Location.STATION, name):
+        if row.name not in table.under_way:
+            table.locate(row.name, Location.GONE, name, state.last_stamp)
+    follow_moves(state, counted_at=name)
+    names = [one.name for one in table.held_by(Location.STATION, name)]
+    listed = tuple(one for one in names if not one.startswith(UNNAMED))
+    station = replace(station, misses=station.misses + 1, surplus=0, loads=listed)
+    state.stations[name] = station.with_stock(len(names), station.config.capacity - len(names))
+
+
 def has_unknown(state: LedgerState, name: str, apart_from: int = 0) -> bool:
     """Return whether a station may hold a load that the table does not have there. So many
     rows are left out, because the station has yet to count them."""

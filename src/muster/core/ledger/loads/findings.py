@@ -8,12 +8,12 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from muster.core.ledger.commands import NoteCargo
-from muster.core.ledger.loads.counts import MOST_NAMES, follow_moves, has_unknown
+from muster.core.ledger.loads.counts import MOST_NAMES, follow_moves, has_unknown, note_miss
 from muster.core.ledger.loads.holders import may_lie_in
 from muster.core.ledger.loads.table import Location
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.loads import LoadEvent
+from muster.core.loads import UNNAMED, LoadEvent
 from muster.core.types import Cargo
 
 MOST_FINDINGS = 32
@@ -36,6 +36,11 @@ def note_finding(state: LedgerState, command: NoteCargo) -> Applied:
     state.move(task, task.state, findings=tuple(findings))
     row = state.loads.rows.get(report.name)
     if report.place not in state.stations or (row is not None and row.report.time > report.time):
+        return Applied()
+    if (report.event, report.name) == (LoadEvent.ABSENT, UNNAMED):  # It has seen no load at all.
+        if not state.stations[report.place].config.is_reported:
+            note_miss(state, report.place)
+            state.needs_job_review = True
         return Applied()
     is_listed = row is not None and (row.location, row.holder) == (Location.STATION, report.place)
     if report.event == LoadEvent.SEEN and may_lie_in(state, report.name, report.place):

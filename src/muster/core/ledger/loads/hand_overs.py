@@ -55,6 +55,8 @@ def _ends_delivery(steps: Sequence[Step], report: Cargo) -> bool:
     if steps[report.step].kind != PICK or steps[report.step].is_handed_over:
         return False
     drop = delivery_of(steps, report.step)
+    if report.is_kept:
+        return drop is None
     if drop is None or any(one.kind == PICK for one in steps[report.step + 1 : drop]):
         return True
     return all(

@@ -116,7 +116,7 @@ def with_entry(
 ) -> LoadRow:
     """Return a load's row after its newest report."""
     history, at = (row.history, row.at) if row is not None else ((), None)
-    if report.event != LoadEvent.CARRIED:
+    if report.event != LoadEvent.CARRIED and not report.is_kept:
         entries = sorted((*history, LoadEntry.of(task_id, report)), key=lambda one: one.time)
         history, at = tuple(entries[-MOST_ENTRIES:]), report.at
     return LoadRow(*where, report, task_id, history, at)
