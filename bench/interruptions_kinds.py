@@ -19,7 +19,7 @@ from muster.client import NoTeamError, RefusedError
 from muster.core.missions import as_asked
 from muster.core.operations.table import OPERATIONS
 from muster.core.types import Step, Stop, TaskSpec
-from muster.runtime.faults.failures import FAILURES, INPUT_FAILURES, MEND
+from muster.runtime.faults.failures import FAILURES, MEND
 from muster.scenarios.checks.orders import ENDS
 from muster.scenarios.shifts.requests import Subjects, draw_arguments
 from muster.simulation.referees.referee import InvariantViolationError
@@ -31,7 +31,7 @@ INPUTS = {
     'input_frozen': 'objects',
     'input_other_clock': 'objects',
 }
-"""The input that each of these failures strikes."""
+"""The input that each of these failures strikes. `bench/sight.py` plays those of cameras."""
 REFUSALS = (
     'would lose its floor',
     'cannot hear of that',
@@ -252,7 +252,7 @@ NAMED = (
     Interruption('power_cut', '', lambda plant: cut_power(plant, *plant.simulation.robots)),
     Interruption('fall', 'push', fall),
     Interruption('low_battery', 'battery_fault', run_low),
-    *(Interruption(x, x, partial(fail_input, name=x, sensor=INPUTS[x])) for x in INPUT_FAILURES),
+    *(Interruption(x, x, partial(fail_input, name=x, sensor=INPUTS[x])) for x in INPUTS),
 )
 LEFT_OUT = {
     'it ends an interruption, or answers an alert': (
