@@ -37,6 +37,7 @@ class ProgressChecker(Checker):
         self.notes: list[str] = []
         self.truth, checks = truth, truth.run.checks
         checks.attach(self, 'I15', 'I16')
+        checks.stock.alerted = observer.subjects
         if has_own_times:
             truth.omit('I15 and I16', 'because the team file changes the times of recovery')
         causes = Causes(truth)

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from msgspec.structs import asdict
 
 from muster.client.ros.squads import with_crews, with_robots
-from muster.core.alerts import OpenAlert, renewed
+from muster.core.alerts import OpenAlert, Subject, renewed
 from muster.core.coordinator.base.effects import Effect, Report, Warn
 from muster.core.coordinator.base.views import Board, Controls, RobotView, TeamView
 from muster.core.coordinator.floor_service import OF_THE_FLOOR
@@ -63,6 +63,10 @@ class VirtualObserver:
 
     def by_subject(self, robot: RobotId, code: str) -> tuple[OpenAlert, ...]:
         return self._by_subject[robot, code] if (robot, code) in self.alerts else ()
+
+    def subjects(self) -> set[Subject]:
+        """Return what the open alerts are about."""
+        return {one.cause.subject for key in self.alerts for one in self.by_subject(*key)}
 
     def hear_records(self, listener: Callable[[Record], None]) -> None:
         self._listeners.append(listener)

@@ -18,6 +18,7 @@ import json
 import math
 import random
 from collections.abc import Callable, Mapping, Sequence
+from typing import Literal, NamedTuple
 
 from msgspec.structs import replace
 
@@ -40,6 +41,20 @@ FETCHING = ('carry_parcel', PICK)
 DELIVERING = ('carry_parcel', DROP)
 FACING = 0.4
 """[rad] by which a robot may look past the vehicle that it loads or unloads."""
+
+
+class TrueMove(NamedTuple):
+    """A parcel for one robot has changed hands, or a person has moved it."""
+
+    how: Literal['grasp', 'release', 'slip', 'fall', 'person']
+    """It falls from hands that open without a command."""
+    robot: RobotId
+    """Whose hands it has entered or left, if anybody's."""
+    name: str
+    before: Pose2D | None
+    """Where it lay. None if it was held, in a container or not on the site."""
+    after: Pose2D | None
+    """Where it lies now, in the same way."""
 
 
 def is_reached_over(robot: Pose2D, vehicle: Pose2D) -> bool:
@@ -74,6 +89,7 @@ class Parcels:
         self.mishaps = Mishaps(Handling(), random.Random(0))
         self.on_taken: Callable[[RobotId, str], None] = lambda robot, name: None
         """Called before a parcel leaves the spot where it lay, without a robot for a person."""
+        self.on_moved: Callable[[TrueMove], None] = lambda move: None
         self.is_scripted = False
         """A scenario or a test supplies the parcels, so no spare ones appear."""
         self.capacities: Mapping[RobotId, int] = {}
@@ -115,6 +131,7 @@ class Parcels:
     def put(self, name: str, at: Pose2D | None) -> None:
         """Do as a person who brings or moves a parcel, or takes it off the site (None)."""
         self.on_taken('', name)
+        before, robot = self.lying_at(name), min(self.holders_of(name), default='')
         self._free(name)
         self.riding.pop(name, None)
         self.inside.pop(name, None)
@@ -123,6 +140,16 @@ class Parcels:
         else:
             self.poses[name] = at
         self._move_contents()
+        self.on_moved(TrueMove('person', robot, name, before, at))
+
+    def lying_at(self, name: str) -> Pose2D | None:
+        """Return where a parcel lies by itself, as opposed to in hands, on a deck or in a box."""
+        is_borne = name in self.inside or name in self.riding or self.holders_of(name)
+        return None if is_borne else self.poses.get(name)
+
+    def is_spare(self, name: str) -> bool:
+        """Return whether a parcel appears and vanishes as tasks need it."""
+        return name in self._supplied
 
     def seen_from(self, here: Pose2D) -> dict[str, Pose2D]:
         """Return the parcels that a robot recognises from where it stands."""
@@ -223,9 +250,11 @@ class Parcels:
         in_reach = {name: self.poses[name] for _, name, side in near if not side}
         if name := self.mishaps.caught(here, in_reach, aim):
             self.on_taken(robot, name)
+            before = self.lying_at(name)
             self._held[robot], self._holders[robot] = [*held, name], here
             self.riding.pop(name, None)
             self.inside.pop(name, None)
+            self.on_moved(TrueMove('grasp', robot, name, before, None))
             self.follow(robot, here)
         return True
 
@@ -261,6 +290,9 @@ class Parcels:
             lying = {one: at for one, at in self.poses.items() if not self.holders_of(one)}
             if box := handling.container_for(name, self.poses[name], lying):
                 self.inside[name], self.poses[name] = box, lying[box]
+        if name not in self._ends_m:
+            how: Literal['release', 'fall'] = 'release' if is_told else 'fall'
+            self.on_moved(TrueMove(how, robot, name, None, self.lying_at(name)))
 
     def _free(self, name: str) -> None:
         for robot in self.holders_of(name):
@@ -275,6 +307,7 @@ class Parcels:
                 self._follow_pair(robot, here, name)
             elif self.mishaps.slips(separation(self._holders[robot], here)):
                 self._free(name)
+                self.on_moved(TrueMove('slip', robot, name, None, self.poses[name]))
             else:
                 x, y = here.x + HELD_M * math.cos(here.yaw), here.y + HELD_M * math.sin(here.yaw)
                 self.poses[name] = Pose2D(x, y, here.yaw, here.level)

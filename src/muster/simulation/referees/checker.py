@@ -9,7 +9,8 @@ from collections.abc import Callable, Sequence
 from typing import Protocol
 
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import GroupId, Pose2D, RobotId, Stop, TaskId
+from muster.core.loads import LIES_AT_M
+from muster.core.types import GroupId, Pose2D, RobotId, Stop, TaskId, separation
 from muster.execution.skills import SkillStep
 from muster.runtime.files.world_file import World
 from muster.simulation.agenda import Agenda
@@ -87,6 +88,15 @@ def poses_of(stops: Sequence[Stop], body: KinematicBody) -> list[Pose2D]:
         for one in stops
         if not one.place or one.place in world.places
     ]
+
+
+def place_at(run: Run, at: Pose2D | None) -> str:
+    """Return the nearest place if a load at this pose lies there, or else nothing."""
+    if at is None:
+        return ''
+    places = run.terrain.parcels.places.items()
+    metres, name = min((separation(at, pose), name) for name, pose in places)
+    return name if metres <= LIES_AT_M else ''
 
 
 def is_on_the_spot(step: SkillStep) -> bool:

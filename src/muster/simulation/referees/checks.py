@@ -20,6 +20,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.types import GroupId, Request, RobotId
 from muster.execution.skills import SkillStep
 from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.bodies.parcels import TrueMove
 from muster.simulation.referees.checker import Run, bodies_of
 from muster.simulation.referees.deliveries import DeliveryChecker
 from muster.simulation.referees.judge import Judge
@@ -27,6 +28,7 @@ from muster.simulation.referees.people import PeopleChecker
 from muster.simulation.referees.places import PlaceChecker
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.referees.rules import RuleChecker
+from muster.simulation.referees.stock import StockChecker
 from muster.simulation.referees.table import FURTHER_RULES, INVARIANTS, Build, Invariant
 
 STRICT_VARIABLE = 'MUSTER_STRICT'
@@ -60,6 +62,7 @@ class Checks:
     def _subscribe(self, run: Run) -> None:
         run.referee.on_began, run.referee.on_committed = self._began, self._agreed
         run.shared.on_request = self._requested
+        run.terrain.parcels.on_moved = self._load_moved
         for body in bodies_of(run).values():
             body.watch.on_step = partial(self._skill_stepped, body)
             body.watch.on_end = partial(self._work_ended, body)
@@ -79,6 +82,10 @@ class Checks:
     @property
     def places(self) -> PlaceChecker:
         return self.judge(PlaceChecker)
+
+    @property
+    def stock(self) -> StockChecker:
+        return self.judge(StockChecker)
 
     @property
     def rules(self) -> RuleChecker:
@@ -142,6 +149,10 @@ class Checks:
     def _requested(self, request: Request) -> None:
         for judge in self._judges:
             judge.requested(request)
+
+    def _load_moved(self, move: TrueMove) -> None:
+        for judge in self._judges:
+            judge.load_moved(move)
 
     def _skill_stepped(self, body: KinematicBody, step: SkillStep) -> None:
         if (work := body.work) is not None:

@@ -5,6 +5,10 @@
 
 The checker reads what was ordered, and sees the hands and the loads themselves. It reads nothing
 that robots report of loads.
+
+A load that a robot holds is not delivered, nor is one in a container that a robot holds. A drop
+with `into` must leave its load inside that container. A command that takes a load from a robot
+must find one in its hands.
 """
 
 from __future__ import annotations
@@ -12,13 +16,24 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
 
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import StartTask
+from muster.core.ledger.commands import Command
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
-from muster.core.loads import CARRY, DROP, HANDLING, LIES_AT_M, PICK, delivered_by
+from muster.core.loads import (
+    CARRY,
+    DROP,
+    FROM_ROBOT,
+    HANDLING,
+    LIES_AT_M,
+    PICK,
+    delivered_by,
+    open_picks,
+)
 from muster.core.missions import CLEANUP_OF
 from muster.core.types import Outcome, Pose2D, RobotId, Step, TaskId, TaskState, separation
 from muster.execution.skills import SkillStep
@@ -43,6 +58,10 @@ class _Seen:
     """By step that has reported a delivery; empty if that was true."""
     drops: dict[int, str] = field(default_factory=dict)
     """The same for drops without a stop."""
+    fetched: dict[int, str] = field(default_factory=dict)
+    """The load that each step has taken up last."""
+    further: dict[int, str] = field(default_factory=dict)
+    """Faults of containers and of commands, by step. Like `drops`, they fail only a strict run."""
 
 
 class DeliveryChecker(Checker):
@@ -57,6 +76,8 @@ class DeliveryChecker(Checker):
         self._moved_by: dict[str, TaskId] = {}
         self._received_at: dict[str, Pose2D] = {}
         """Where a person has taken each load from a robot's hands."""
+        self._commands: dict[str, int] = {}
+        """The number of each station's newest command."""
 
     def _taken(self, robot: RobotId, name: str) -> None:
         """A robot is about to lift a load for its work, or a person is."""
@@ -67,6 +88,26 @@ class DeliveryChecker(Checker):
         if work is not None:
             self._received_at.pop(name, None)
             self._tasks[work.task_id].origins.setdefault(name, self._parcels.poses[name])
+            self._tasks[work.task_id].fetched[work.spec.first_step] = name
+
+    def decided(self, command: Command | None, ledger: Ledger) -> None:
+        for name, station in ledger.stations.items() if self._tasks else ():
+            issued = station.open_command
+            if issued is not None and issued.number > self._commands.get(name, 0):
+                self._commands[name] = issued.number
+                if issued.task_id in self._tasks and issued.task_id in ledger.tasks:
+                    self._check_transfer(ledger.tasks[issued.task_id], issued.step - 1, name)
+
+    def _check_transfer(self, task: Task, index: int, station: str) -> None:
+        """A repeated command may find that its first request has taken the load."""
+        seen, steps = self._tasks[task.id], task.spec.steps
+        step = steps[index]
+        takes = step.transfer == FROM_ROBOT or (step.command == 'ingest' and not step.transfer)
+        loads = [seen.fetched[x] for x in open_picks(steps, index) if x in seen.fetched]
+        if takes and loads and seen.further.get(index) != '':
+            is_held = any(map(self._parcels.holders_of, loads))
+            fault = f'no robot held {" or ".join(loads)} when {station} got {step.command}'
+            seen.further[index] = '' if is_held else fault
 
     def work_ended(self, body: KinematicBody, work: StartTask, last: SkillStep) -> None:
         spec = work.spec
@@ -97,12 +138,12 @@ class DeliveryChecker(Checker):
         for task in [tasks[x] for x in self._tasks if x in tasks and tasks[x].state.is_final]:
             seen = self._tasks.pop(task.id)
             faults, drops = seen.faults, seen.drops
-            if task.state is TaskState.DONE and (faults or drops):
-                self._run.shared.bites['deliveries checked'] += len(faults) + len(drops)
-                if wrong := '; '.join(filter(None, drops.values())):
-                    self._report(task.id, f'{task.id} is done, but {wrong}')
+            if task.state is TaskState.DONE:
+                self._run.shared.bites.update(['deliveries checked'] * (len(faults) + len(drops)))
                 if wrong := '; '.join(filter(None, faults.values())):
                     self._run.shared.referee.fail('I17', f'{task.id} is done, but {wrong}')
+                if wrong := '; '.join(filter(None, [*drops.values(), *seen.further.values()])):
+                    self._report(task.id, f'{task.id} is done, but {wrong}')
 
     def _faults(self, task: Task, index: int, goal: Pose2D) -> Iterator[str]:
         parcels, seen, spec = self._parcels, self._tasks[task.id], task.spec
@@ -115,6 +156,7 @@ class DeliveryChecker(Checker):
         # A body that cannot recognise loads promises only that it brings one from the source.
         knows_names = parcels.mishaps.handling.recognises_loads
         is_inherited = bool(task.hand_over) or CLEANUP_OF in spec.labels
+        seen.further.pop(index, None)
         for pick in (one for one in picks if one in seen.sources):
             name = ordered_load(steps[pick]) if knows_names else ''
             source = None if is_inherited else seen.sources[pick]
@@ -125,6 +167,8 @@ class DeliveryChecker(Checker):
             if arrived := sorted(wanted & there):
                 there.remove(arrived[0])
                 seen.delivered.add(arrived[0])
+                if fault := self._container_fault(task, steps[index], arrived[0], goal):
+                    seen.further[index] = fault
             elif pick != picks[-1] and any(not self._moved_by.get(x, True) for x in wanted):
                 continue  # A person has taken it, and the mission went on to pick another.
             else:
@@ -133,6 +177,23 @@ class DeliveryChecker(Checker):
             for other in sorted(wanted - there - seen.delivered) if arrived else ():
                 if self._is_abandoned(task, other):
                     yield f'it took up {other} first, and delivered {arrived[0]} in its place'
+
+    def _container_fault(self, task: Task, step: Step, name: str, goal: Pose2D) -> str:
+        """Of a container that the simulation treats as any other load, only the place is known."""
+        parcels, handling = self._parcels, self._parcels.mishaps.handling
+        if holders := parcels.holders_of(parcels.inside.get(name, '')):
+            return f'{holders[0]} holds the container of {name}'
+        if not (step.into and handling.recognises_loads):
+            return ''
+        named = (n for n, one in enumerate(task.spec.steps) if one.name == step.into)
+        box = self._tasks[task.id].fetched.get(next(named, -1), step.into)
+        if any(fnmatchcase(box, one) for one in handling.containers):
+            is_inside = parcels.inside.get(name) == box
+        elif box in parcels.poses:
+            is_inside = parcels.lies_within(box, goal, LIES_AT_M + self._run.pose_error_m)
+        else:
+            is_inside = box not in self._moved_by
+        return '' if is_inside else f'{name} is not inside {box}'
 
     def _is_abandoned(self, task: Task, name: str) -> bool:
         parcels = self._parcels

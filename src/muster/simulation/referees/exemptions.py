@@ -60,3 +60,5 @@ class Exemption(enum.Enum):
     SEPARATION_BEGAN = 'I22: the separation of an area had only just begun to apply (encounters)'
 
     POSE_UNKNOWN = 'I23: a robot walked while its odometry had a fault (looks)'
+
+    UNSENSED_CHANGE = 'I24: nobody could yet have sensed a change of a load or a station (changes)'

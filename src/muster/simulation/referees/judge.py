@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from muster.core.types import GroupId, Request, RobotId
     from muster.execution.skills import SkillStep
     from muster.simulation.bodies.kinematic import KinematicBody
+    from muster.simulation.bodies.parcels import TrueMove
 
 
 class Judge:
@@ -28,6 +29,9 @@ class Judge:
 
     def work_ended(self, body: KinematicBody, work: StartTask, last: SkillStep) -> None:
         """A body has ended a task, a step of a mission, or an errand."""
+
+    def load_moved(self, move: TrueMove) -> None:
+        """Hands have taken or lost a load, or a person has moved one."""
 
     def agreed(self, group: GroupId, command: Command | None, ledger: Ledger) -> None:
         """A squad, or a group above the squads, has committed an entry."""

@@ -33,6 +33,7 @@ from muster.simulation.referees.people import PeopleChecker
 from muster.simulation.referees.places import PlaceChecker
 from muster.simulation.referees.rules import RuleChecker
 from muster.simulation.referees.sight import SightChecker, judged_bodies
+from muster.simulation.referees.stock import StockChecker
 from muster.simulation.referees.stops import StopChecker
 from muster.simulation.vehicles.referee import VehicleReferee
 
@@ -151,6 +152,7 @@ INVARIANTS = (
         needs_given_team=True,
         left_out=lambda run: None if judged_bodies(run) else '',
     ),
+    Invariant('I24', 'Loads are booked where they are', StockChecker, needs_given_team=True),
 )
 """The numbered invariants of the guarantees page."""
 
