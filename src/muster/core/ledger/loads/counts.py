@@ -117,7 +117,20 @@ def _count(
     if after is not None and (source := _source_of(before, after)) != left:
         _count_unlisted(state, source, after)
     if after is not None and came not in ('', left, counted_at):
-        _book(state, came, 'put', after)
+        if _is_counted_container(state, came, before, after):
+            _list(state, came, after.name, has_arrived=True)
+        else:
+            _book(state, came, 'put', after)
+
+
+def _is_counted_container(
+    state: LedgerState, name: str, before: LoadRow | None, after: LoadRow
+) -> bool:
+    """A drop has shown a container to be in a station that had counted it without its name."""
+    is_new = before is None or before.location in (*Location.OFF_SITE, Location.UNKNOWN)
+    station = state.stations[name]
+    had_unknown = station.available + station.surplus >= state.loads.count_at(name)
+    return is_new and had_unknown and bool(state.loads.held_by(Location.LOAD, after.name))
 
 
 def _count_departure(
