@@ -546,6 +546,10 @@ class LedgerState:
         is_founded = self.is_of_units or self.members
         return {name for name in self.floor if is_founded and not self._is_in_team(name)}
 
+    def has_left(self, name: RobotId) -> bool:
+        """Return whether a robot has belonged to the team, and does so no more."""
+        return (self.is_of_units or name in self.roster) and not self._is_in_team(name)
+
     def _is_in_team(self, name: RobotId) -> bool:
         is_member = name not in self.duty.left if self.is_of_units else name in self.members
         return is_member or name in self.vehicles

@@ -210,6 +210,9 @@ def _of_robots(
             cause = robots.hindered.get(name)  # the monitor has taken some time to find it
             after_s = config.recovery.other.alert_s - STALL_S * (cause is not None)
             yield _about_robot(name, cause, ledger), after_s
+    elif task.spec.robot and ledger.has_left(task.spec.robot):
+        text = f'{task.id} needs {task.spec.robot}, which has left the team; amend or cancel it'
+        yield _about_task(task, text, 'Cancel', 'cancel'), config.recovery.other.alert_s
     elif is_untaken:
         whys = '; '.join(f'{x} {why}' for x, why in list(explanation.refusals.items())[:4])
         text = f'no robot takes {task.id}: {whys or "none of them bids"}; amend or cancel it'

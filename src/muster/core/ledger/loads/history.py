@@ -189,6 +189,9 @@ def unattended(state: LedgerState) -> Iterator[tuple[Task, Cargo]]:
         report = row.report
         is_kept = task.state is TaskState.DONE and report.event in IN_HANDS
         is_at_source = bool(report.place) and report.place == report.source.place
+        # A robot that has left the team will never say whether it has put the load back.
+        if row.location == Location.ROBOT and state.all_have(Feature.LOAD_MOVES):
+            is_at_source &= not state.has_left(row.holder)
         is_attended = task.state is TaskState.EXECUTING and report.event != LoadEvent.MISSING
         if not (is_attended or is_kept or is_at_source):
             yield task, report
