@@ -189,7 +189,7 @@ class StockChecker(Checker):
         """Yield each load or station that differs, how, and whether nobody could know."""
         unsensed = self._unsensed
         for name, record in records.items():
-            is_sure = name in self._known and not getattr(record, 'is_assumed', False)
+            is_sure = name in self._known and not record.is_assumed
             if is_sure and not self._agrees(record):
                 text = f'{name} is listed as "{record.whereabouts}", but {self._in_words(name)}'
                 box = record.holder if record.location == Location.LOAD else name

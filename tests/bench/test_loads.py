@@ -1,0 +1,28 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A slice of the drawn jobs with loads."""
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+PROGRAM = Path(__file__).parents[2] / 'bench' / 'loads.py'
+ONCE_FAILED = {
+    3: 'two loads for two slots were refused',
+    13: 'a named load was counted out of the wrong slot',
+    16: 'a part was dropped into a container that was gone',
+    23: 'a load was stacked on one that a person had brought',
+    36: 'a container was counted a second time under its name',
+    48: 'a load that was put back was not counted',
+}
+
+
+def test_the_seeds_that_have_failed_pass():
+    command = [sys.executable, PROGRAM, '--json', '--jobs', '1', '--only', *map(str, ONCE_FAILED)]
+    finished = subprocess.run(command, capture_output=True, text=True)
+    assert finished.returncode == 0, finished.stderr
+    report = json.loads(finished.stdout.splitlines()[-1])
+    assert report['figures']['runs'] == len(ONCE_FAILED)
+    assert report['ends']['DONE'] and report['struck']
