@@ -41,6 +41,7 @@ from muster.runtime.files.world_file import World
 from muster.scenarios.shifts.cases import draw_case
 from muster.simulation.faults import BodyFault, Crash, Partition
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.run import REAL_SKILLS
 from muster.skills.pick_drop import Drop, Pick
 
@@ -138,7 +139,7 @@ class Shift:
         return self.run.robots[robot].body.pose
 
 
-def shift(script, squads=1, world=None, **rules):
+def shift(script, squads=1, world=None, edition=1, **rules):
     world, names = world or hall(), list(STARTS)[: 3 * squads]
     starts = {name: STARTS[name] for name in names}
     robots = [
@@ -146,7 +147,7 @@ def shift(script, squads=1, world=None, **rules):
         for rank, (name, at) in enumerate(starts.items())
     ]
     kinds = {'go_to': {}, 'try': {'stops': (0, 0)}, 'pick': {}, 'drop': {'stops': (0, 1)}}
-    fields = {'robots': robots, 'skills': kinds, 'help': rules}
+    fields = {'robots': robots, 'skills': kinds, 'help': rules, 'edition': edition}
     team = Team.model_validate({'team': 't', 'world': 'hall', **fields})
     configs = {name: coordinator_config(team, world, name) for name in names}
     skills = {**REAL_SKILLS, 'try': script, 'pick': Pick, 'drop': Drop}
@@ -269,6 +270,45 @@ def test_a_mission_keeps_its_parcel_while_it_waits(squads, action):
     team.until(lambda: team.task.state is TaskState.DONE, 90.0)
     assert separation(team.run.terrain.parcels.poses['box'], Pose2D(15.0, 0.0)) < 1.0
     assert (script.runs, team.task.attempt) == (1 + (action == 'retry'), 1)
+
+
+def driven_away(last, edition):
+    """Return a strict team whose robot has asked at p15 with a box, and was driven 2 m away."""
+    world = World.model_validate(dict(hall()) | {'parcels': [{'name': 'box', 'place': 'p5'}]})
+    spec = mission(('pick', 'p5'), ('go_to', 'p15'), ('try',), last)
+    team = asking(Script(BLOCKED), 1, spec, world=world, edition=edition, when=['stuck'])
+    team.run.checks.is_strict, robot = True, team.inbox[0].robot
+    team.answer('ann', 'take')
+    team.drive(robot, Twist2D(0.4), 6.0)
+    assert separation(team.pose(robot), Pose2D(15.0, 0.0)) > 1.5
+    return team, robot
+
+
+@pytest.mark.parametrize(
+    ('edition', 'last', 'action', 'returns'),
+    [
+        (1, 'drop', 'retry', True),
+        (1, 'drop', 'skip', True),
+        (1, 'try', 'retry', False),
+        (2, 'try', 'retry', True),
+    ],
+)
+def test_a_driven_robot_walks_back_to_the_place_of_its_work(edition, last, action, returns):
+    team, robot = driven_away((last,), edition)
+    team.answer('ann', action)
+    team.until(lambda: team.task.state is TaskState.DONE, 60.0)
+    assert (separation(team.pose(robot), Pose2D(15.0, 0.0)) < 0.6) == returns
+    assert team.task.attempt == 1
+
+
+@pytest.mark.parametrize(('edition', 'last'), [(1, 'drop'), (2, 'try')])
+def test_the_checker_notices_a_driven_robot_that_stays_away(edition, last, monkeypatch):
+    monkeypatch.setattr('muster.core.coordinator.execution.help.AWAY_M', math.inf)
+    team, _ = driven_away((last,), edition)
+    with pytest.raises(InvariantViolationError, match=r'^I(20|17) '):
+        team.answer('ann', 'retry')
+        team.wait(20.0)
+        team.run.check_ledger()
 
 
 def test_one_person_at_a_time_answers_and_drives():

@@ -131,6 +131,12 @@ STRICT_HANDS = Change(
     'robot that recognises loads must see room at a station, and the container of an `into`',
     reason='Otherwise a machine can start while hands are in it, and loads can be stacked',
 )
+RETURNS_AFTER_DRIVING = Change(
+    edition=2,
+    scope=Scope.ROBOT,
+    effect='A robot that a person has driven walks back before any step without a stop',
+    reason='Otherwise it does so only for a pick, a drop or a step at a station',
+)
 
 CHANGES: tuple[Change, ...] = (
     LEAVE_KEEPS_FLOOR,
@@ -141,6 +147,7 @@ CHANGES: tuple[Change, ...] = (
     SIMULATED_LIMITS,
     STRICT_HANDS,
     WALKS_WHERE_SEEN,
+    RETURNS_AFTER_DRIVING,
 )
 """Rows are appended. Once an edition is released, its rows never change."""
 NEW_DEFAULTS = tuple(row for row in CHANGES if isinstance(row, NewDefault))

@@ -7,9 +7,9 @@ A skill that was on its way somewhere finds its route from wherever the retreat 
 stays suspended until the body is back, and so does a later step that names no place of its own.
 The walk is the robot's own `go_to`, under the attempt's lease and all rules of the site.
 
-A person who drives the body chooses its new place. If a site change has moved the place that a
-step inherits, the attempt ends before that step. A site change is refused while it would move a
-stop of a robot that is crossing.
+The coordinator takes a body back that a person has driven. If a site change has moved the place
+that a step inherits, the attempt ends before that step. A site change is refused while it would
+move a stop of a robot that is crossing.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ class ReturnWalk:
         self._last_place: Pose2D | None = None
 
     def begin(self, execution: Execution, first_stop: Pose2D | None) -> None:
-        """Take a new step or attempt. Where a person drives the body, that is its new place."""
+        """Take a new step or attempt. A person who drives the body ends any walk back."""
         self._newest, self._first_stop, away = execution, first_stop, self.displacement
         self.cancel()
         is_same = away and (away.task_id, away.attempt) == (execution.task_id, execution.attempt)

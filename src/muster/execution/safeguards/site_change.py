@@ -15,7 +15,7 @@ from itertools import groupby
 import numpy as np
 from msgspec.structs import replace
 
-from muster.core.coordinator.base.config import DRIVE
+from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE
 from muster.core.floor import geometry
 from muster.core.site.renames import renamed_blocker, renamed_lane
 from muster.core.site.rules import RouteConditions
@@ -84,10 +84,15 @@ class InheritedPlace:
     def __init__(self) -> None:
         self._attempt: tuple[TaskId, int] | None = None
         self._place: tuple[str, Pose2D] | None = None
+        self._before_driving: tuple[str, Pose2D] | None = None
 
     def begin(self, attempt: tuple[TaskId, int], spec: TaskSpec, world: World) -> None:
         """Take a new step or attempt."""
-        if spec.stops or attempt != self._attempt or spec.kind == DRIVE:
+        if AFTER_DRIVING in spec.labels and not spec.stops[-1].place:
+            self._place = self._before_driving
+        elif spec.stops or attempt != self._attempt or spec.kind == DRIVE:
+            is_driven = spec.kind == DRIVE and attempt == self._attempt
+            self._before_driving = (self._place or self._before_driving) if is_driven else None
             name = spec.stops[-1].place if spec.stops else ''
             self._place = (name, world.pose_of(name)) if name in world.places else None
         self._attempt = attempt

@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
+from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE, CoordinatorConfig
 from muster.core.coordinator.base.effects import (
     ClearZone,
     GrantFloor,
@@ -440,13 +440,14 @@ class ExecutorBody(SimulatedBody):
             self.tell(SkillEnded(*token, Outcome.ROBOT_FAILED, 'refused'))
             return
         self.work, self.last, is_driven = start, IDLE, start.spec.kind == DRIVE
+        is_returning = AFTER_DRIVING in start.spec.labels
         self.watch.begin()
         try:
             controller.begin(*token, start.spec if is_driven else self._prepare(start))
         except (ConfigurationError, NotHereError) as error:
             self._end(refusal(error))
             return
-        if not (is_charge(start) or is_errand(start) or is_driven):
+        if not (is_charge(start) or is_errand(start) or is_driven or is_returning):
             if not start.task_id.startswith(LET_GO):  # It frees the hands, perhaps to charge.
                 self._energy.work_began(self.robot, start, self.pose, self.battery.level)
             self._referee.count_execution(self.robot, start)

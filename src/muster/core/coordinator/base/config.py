@@ -56,6 +56,8 @@ SITE_FIELDS = (
     *('spots', 'floor', 'evacuation_places', 'walking_only', 'bends', 'people'),
 )
 """The fields of a configuration that follow from the world file."""
+AFTER_DRIVING = 'muster.after_driving'
+"""The label of the walk that takes a driven body back to its work."""
 DRIVE = 'muster.drive'
 """The kind of work by which a person drives a body. It is no task, and needs no skill."""
 

@@ -12,6 +12,10 @@ The robot takes no new work, and teammates get the queued tasks that they can do
 a parcel that an earlier step of its mission has picked, and sets any other down. A retry uses none
 of the task's retries.
 
+A step without a stop still runs where it belongs (invariant I20). So after `retry` or `skip`, a
+robot that was driven away first walks back, and asks again if it cannot. In edition 1 it does that
+only ahead of a step that would otherwise be false or dangerous.
+
 A robot that is still unfit after the answer asks again. If it fell with a mission's parcel,
 `retry` starts a new attempt at the `pick`.
 
@@ -24,16 +28,20 @@ from __future__ import annotations
 
 import json
 import math
+from itertools import takewhile
 
 from msgspec.structs import replace
 
-from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
+from muster.core.coordinator.base.config import AFTER_DRIVING, DRIVE, WALK, CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Running
+from muster.core.editions import RETURNS_AFTER_DRIVING
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
+from muster.core.loads import HANDLING
+from muster.core.stations import steps_of
 from muster.core.types import (
     ASKED,
     FALLEN,
@@ -42,6 +50,8 @@ from muster.core.types import (
     Outcome,
     Pose2D,
     RobotReport,
+    Step,
+    Stop,
     TaskSpec,
     separation,
 )
@@ -54,6 +64,13 @@ REDRIVE_S = 0.5
 """[s] before driving begins again after the body has ended it."""
 FIT_WITHIN_S = 2.0
 """[s] for which an answer waits for an unfit robot. It can overtake the release of a stop."""
+AWAY_M = 0.6
+"""[m] from the place of its work within which a robot stays where a person has put it."""
+
+
+def needs_its_place(step: Step) -> bool:
+    """Return whether a step without a stop is false or dangerous anywhere else."""
+    return step.kind in HANDLING or bool(step.station)
 
 
 class Help:
@@ -65,6 +82,7 @@ class Help:
         self.repeat = 0
         """`StartTask.repeat` of the newest start."""
         self._me = config.me
+        self._config = config
         self._rules = config.help
         self._ledger = ledger
         self._outbox = outbox
@@ -75,6 +93,9 @@ class Help:
         self._driver: str | None = None
         """The person whom the body obeys; empty while it stops, and None when it has."""
         self._drive_at = -math.inf
+        self._asked_at = Pose2D(0.0, 0.0)
+        self._was_driven = self._is_returning = False
+        self._cannot_return = ''
 
     def ask(
         self, running: Running, end: SkillEnded, step: int, report: RobotReport, now: float
@@ -101,11 +122,17 @@ class Help:
             reason='',
             step=step,
         )
+        self._asked_at, self._was_driven, self._cannot_return = report.pose, False, ''
         self._open(request, end.detail, report.pose, now)
         return True
 
-    def drive_ended(self, now: float) -> None:
-        """The body obeys no person any more."""
+    def drive_ended(self, end: SkillEnded, now: float) -> None:
+        """The body obeys no person any more, or has ended its walk back."""
+        if self._is_returning and end.outcome is Outcome.SUCCEEDED:
+            self._was_driven = False
+        elif self._is_returning and end.outcome is not Outcome.STOPPED:
+            self._cannot_return = end.detail or 'the walk failed'
+        self._is_returning = False
         self._driver, self._drive_at = None, now + REDRIVE_S
 
     def tick(
@@ -132,7 +159,11 @@ class Help:
         is_open = not (answer or running.stopping_because)
         if helper:
             self._unhelped_since = now
-        self._let_drive(running, helper if is_open and may_move and report.is_fit else '', now)
+        can_move = may_move and report.is_fit
+        if self._is_returning:
+            self._watch_return(running, can_move)
+            return None
+        self._let_drive(running, helper if is_open and can_move else '', now)
         if self._driver is not None:
             self._note_pose(request, report.pose, self._driver or helper)
             return None
@@ -144,6 +175,21 @@ class Help:
             return self._close(replace(failure, detail=detail))
         if answer not in ('retry', 'skip'):
             return None
+        begins_anew = has_parcel and request.cause == FALLEN and answer == 'retry'
+        place = None if begins_anew else self._place_of_work(running, answer, report.pose)
+        if place is not None and report.is_fit:
+            self._return_to(place, running, report.pose, may_move, has_parcel, now)
+            return None
+        return self._obey(running, report, may_move, has_parcel, now)
+
+    def _obey(
+        self, running: Running, report: RobotReport, may_move: bool, has_parcel: bool, now: float
+    ) -> SkillEnded | int | None:
+        """Retry or skip the step, as `tick` does."""
+        request, failure = self.request, self._failure
+        known = self._ledger.duty.help_for(self._me)
+        assert request is not None and failure is not None and known is not None
+        helper, answer = known.helper, known.answer
         self._answered_at = min(self._answered_at, now)
         if not report.is_fit:
             if now - self._answered_at >= FIT_WITHIN_S:
@@ -213,8 +259,47 @@ class Help:
             )
             self._outbox.start(StartTask(running.task_id, running.attempt, spec, self.repeat))
 
+    def _place_of_work(self, running: Running, answer: str, here: Pose2D) -> Stop | None:
+        """Return where the body must walk before the answer takes effect, if anywhere."""
+        assert self.request is not None
+        steps, index = steps_of(running.spec), max(self.request.step - 1, 0)
+        ahead = list(takewhile(lambda one: not one.stops, steps[index + (answer == 'skip') :]))
+        is_due = RETURNS_AFTER_DRIVING.applies_in(self._config.edition.number)
+        if not (self._was_driven and ahead and (is_due or any(map(needs_its_place, ahead)))):
+            return None
+        place = steps[index].stops[-1] if steps[index].stops else Stop(pose=self._asked_at)
+        at = self._config.roadmap.pose_of(place)
+        return place if at is not None and separation(at, here) > AWAY_M else None
+
+    def _return_to(
+        self, place: Stop, running: Running, here: Pose2D, may_move: bool, keeps: bool, now: float
+    ) -> None:
+        assert self.request is not None
+        if why := self._cannot_return:
+            self._cannot_return = ''
+            reason = f'it cannot return to the place of its work, so drive it there: {why}'
+            self._open(self.request, reason, here, now)
+        elif may_move and now >= self._drive_at:
+            self._is_returning, self._driver = True, WALK
+            spec = TaskSpec(
+                kind=WALK,
+                stops=(place,),
+                labels={AFTER_DRIVING: ''},
+                first_step=max(self.request.step - 1, 0),
+                keeps_load=keeps,
+            )
+            start = StartTask(running.task_id, running.attempt, spec, self.next_repeat())
+            self._outbox.start(start)
+
+    def _watch_return(self, running: Running, can_move: bool) -> None:
+        running.activity = 'returning to the place of its work'
+        if self._driver and (running.stopping_because or not can_move):
+            self._driver = ''
+            self._outbox.stop(StopTask(running.task_id, running.attempt, 'the walk must wait'))
+
     def _note_pose(self, request: HelpRequest, pose: Pose2D, person: str) -> None:
         metres = separation(request.pose, pose)
         if metres >= NOTED_M:
+            self._was_driven = True
             driven_m = round(request.driven_m + (metres if math.isfinite(metres) else NOTED_M), 2)
             self.request = replace(request, pose=pose, driven_m=driven_m, helper=person)

@@ -188,7 +188,7 @@ class Performer:
             event = msgspec.structs.replace(event, result=None)  # some replicas would drop it
         state, step = self.state, self._step
         if state.help.request is not None:
-            state.help.drive_ended(now)
+            state.help.drive_ended(event, now)
         elif station := self._stations.found_empty(running, event, step):
             running.found_empty, detail = station, f'{station} has no load'
             self._end_step(
