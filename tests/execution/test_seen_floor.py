@@ -303,6 +303,17 @@ def test_a_robot_turns_to_look_for_somebody_who_has_left_unseen():
     assert known(robot) == [] and speed(robot) and robot.yaw > 0.9
 
 
+def test_a_skill_that_pauses_between_its_tries_gets_a_look_too():
+    robot = among(SkillStep())
+    camera = Camera(robot, yaw=1.57, people=[0.6j])
+    robot.walked(1)
+    camera.yaw, camera.people = 0.0, []
+    for wish in [SkillStep(), SkillStep(Twist2D(vy=0.15))] * 16:
+        robot.skill.wish = wish
+        robot.walked(0.25)
+    assert known(robot) == []
+
+
 def walked_up_to_somebody(near_m):
     robot = among(edition=1)
     camera = Camera(robot, near_m=near_m, people=[3.9])

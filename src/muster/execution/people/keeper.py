@@ -108,16 +108,12 @@ class PeopleKeeper:
         """Set the remembered people apart. They stand, and the body gives way to none of them."""
         if not (view.remembered or self._remembered):
             return view.people
-        here, places = complex(view.pose.x, view.pose.y), [one.at for one in view.remembered]
+        places = [one.at for one in view.remembered]
         self._remembered = [Track(at, 0j, at, now) for at in places]
         self._in_the_open = [
             Track(one.at, 0j, one.at, now) for one in view.remembered if not one.is_hidden
         ]
-        self._avoided = [
-            one.at
-            for one in view.remembered
-            if one.unseen_s < KEEP_S or (abs(one.at - here) < NEAR_M and not one.is_hidden)
-        ]
+        self._avoided = [one.at for one in view.remembered if one.unseen_s < KEEP_S]
         if view.people is None:
             return None
         seen = tuple(at for at in view.people.poses if complex(at.x, at.y) not in places)

@@ -63,7 +63,7 @@ class Lookout:
         """The path that the body last wanted to walk."""
         self.waits_for: complex | None = None
         """The place of somebody who holds the body up, and which no look has shown."""
-        self._held_at = 0j
+        self._held_at, self._wanted_at = 0j, -math.inf
         self._look: _Look | None = None
         self._in_vain: dict[complex, float] = {}
         """When the last look at each place ended."""
@@ -135,9 +135,13 @@ class Lookout:
 
         is_led = view.is_led and bool(step.path) and geometry.length(line) > 2 * TRAIL_M
         wants = bool(command.vx or command.vy or slowed_m or is_led)
-        is_idle = not (wants or isinstance(command, Hindered))
+        if wants := wants or isinstance(command, Hindered):
+            self._wanted_at = now
+        is_idle = now - self._wanted_at > STANDS_S  # A skill may pause between two tries.
         still_s = self._motion.update(view.pose, now, is_idle)
         if self._headway.update(view.pose, now, is_idle) < DITHERS_S and still_s < STANDS_S:
+            return
+        if not wants:
             return
         places = {one.at for one in view.remembered}
         seen = (complex(at.x, at.y) for at in (view.people.poses if view.people else ()))
