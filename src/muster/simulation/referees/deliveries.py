@@ -76,12 +76,15 @@ class DeliveryChecker(Checker):
         self._moved_by: dict[str, TaskId] = {}
         self._received_at: dict[str, Pose2D] = {}
         """Where a person has taken each load from a robot's hands."""
+        self._last_task: dict[RobotId, TaskId] = {}
         self._commands: dict[str, int] = {}
         """The number of each station's newest command."""
 
     def _taken(self, robot: RobotId, name: str) -> None:
         """A robot is about to lift a load for its work, or a person is."""
         work = self._bodies[robot].work if robot else None
+        if work is None and robot in self._last_task:  # The hands finish an interrupted grasp.
+            self._tasks[self._last_task[robot]].origins.setdefault(name, self._parcels.poses[name])
         self._moved_by[name] = work.task_id if work is not None else ''
         if work is None and self._parcels.holders_of(name):
             self._received_at[name] = self._parcels.poses[name]
@@ -89,6 +92,10 @@ class DeliveryChecker(Checker):
             self._received_at.pop(name, None)
             self._tasks[work.task_id].origins.setdefault(name, self._parcels.poses[name])
             self._tasks[work.task_id].fetched[work.spec.first_step] = name
+
+    def began(self, robot: RobotId, start: StartTask) -> None:
+        if start.spec.kind in (PICK, CARRY):
+            self._last_task[robot] = start.task_id
 
     def decided(self, command: Command | None, ledger: Ledger) -> None:
         for name, station in ledger.stations.items() if self._tasks else ():
