@@ -32,6 +32,8 @@ from muster.simulation.referees.referee import InvariantViolationError
 
 RUNS, QUICK_RUNS = 1000, 3
 TICK_S, LIMIT_S = 0.5, 400.0
+STOPS = [name for name, (_, y, _, _) in PLACES.items() if y]
+"""The places for loads."""
 AT_STOP_M = 0.9
 """[m] from a place for loads at which a robot has arrived."""
 OF_INVARIANT = {'I21': 'hands_in_running_machine', 'I17': 'false_done', 'I24': 'table_wrong'}
@@ -91,7 +93,7 @@ class Play:
 
     def _watch_arrivals(self) -> None:
         shop, rng = self.shop, self._rng
-        stops = [shop.parcels.places[name] for name, one in PLACES.items() if one[1]]
+        stops = [shop.parcels.places[name] for name in STOPS]
         for robot in ROBOTS if self._arrivals_left > 0 else ():
             is_there = any(separation(shop.pose(robot), at) < AT_STOP_M for at in stops)
             has_arrived = is_there and not self._is_at_stop[robot]
@@ -119,14 +121,15 @@ class Play:
     def _is_over(self) -> bool:
         if self._due or self.shop.crew.busy or any(self._open_work()):
             return False
-        return self.shop.simulation.checks.stock.is_at_rest
+        return self.shop.simulation.checks.stock.can_judge_all
 
     def _open_work(self) -> Iterator[str]:
         shop, ledger = self.shop, self.shop.simulation.ledger
         if shop.unsent:
             yield 'an order was not answered'
         yield from (f'{one.id} is {one.state.name}: {one.detail}' for one in shop.open_tasks)
-        yield from (f'{name} is under way' for name in ledger.loads.under_way)
+        strays = (k for k, x in ledger.loads.under_way.items() if x.holder not in STOPS)
+        yield from (f'{name} is under way' for name in strays)
         for name, station in ledger.stations.items():
             if station.command and station.command.is_open:
                 yield f'the command of {name} is open'

@@ -21,7 +21,7 @@ from muster.simulation.referees.offline_motion import Stay
 
 Trouble = Callable[[Shop, str, random.Random], bool]
 REPEAT_S = 4.0
-SLOWER = 3.0
+SLOWER = 5.0
 """With slow heartbeats, a robot without radio may take so many times as long to stop."""
 CLEAR_M = 1.5
 """[m] from every robot at which people put a load down."""

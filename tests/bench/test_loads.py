@@ -14,8 +14,12 @@ ONCE_FAILED = {
     13: 'a named load was counted out of the wrong slot',
     16: 'a part was dropped into a container that was gone',
     23: 'a load was stacked on one that a person had brought',
+    27: 'a robot with room for two loads reported no hand-over',
     36: 'a container was counted a second time under its name',
+    40: 'a slot that robots saw empty kept its count',
     48: 'a load that was put back was not counted',
+    53: 'a part without its container blocked the station',
+    145: 'the checker missed a grasp that outlasted its step',
 }
 
 

@@ -4,6 +4,7 @@
 """The checkers of I17, I21 and I24 notice planted faults by the true hands and loads."""
 
 import json
+from contextlib import nullcontext
 
 import pytest
 from tests.loads.plant import done, move, step, write_team
@@ -40,6 +41,22 @@ def test_a_grasp_in_a_running_machine_is_noticed_without_a_task(tmp_path):
         team.client.submit_mission([step('go_to', 's0'), CYCLE], robot='r0')
         open_command(team)
         team.simulation.terrain.parcels.take('r1', team.locate_load('a').pose)
+
+
+@pytest.mark.parametrize('is_planted', [True, False])
+def test_a_command_beside_a_robot_whose_work_was_interrupted(is_planted, tmp_path, monkeypatch):
+    if is_planted:
+        monkeypatch.setattr('muster.core.coordinator.status.stations._is_at', lambda *_: False)
+    stations, starts = {'press': {'count': 1}}, ('s1', 'n2')
+    team = shop(tmp_path, {'a': 'press'}, stations, starts=starts, failed_grasps=1, grasp_s=2)
+    with breaks('I21', 'beside r0') if is_planted else nullcontext(), team:
+        fetch = team.client.submit('carry_parcel', ['press', 'rack'], robot='r0')
+        team.run_until(lambda: team.mishaps['failed grasps'])
+        team.client.estop('r0')
+        fetch.cancel()
+        team.client.submit_mission([step('go_to', 'n2'), CYCLE], robot='r1')
+        team.run(20)
+        assert team.simulation.ledger.stations['press'].command is None
 
 
 def test_a_part_that_lies_beside_its_container_is_not_delivered(tmp_path, monkeypatch):

@@ -4,8 +4,8 @@
 """Checks I24: at rest, the table of loads and every station's count agree with the truth, or say
 that they do not know.
 
-The team is at rest when it has had a leader for 10 s in which no robot has worked, no load has
-moved and no link has changed. The table does not know if it has a load as `unknown` or as assumed,
+The team is at rest when its running members have been in touch for 10 s in which no robot has
+worked and no load has moved. The table does not know if it has a load as `unknown` or as assumed,
 if a count is None, or if an alert is about that load or station. A difference counts once it has
 outlasted the time in which such an alert is due, unless no alert can come of it.
 
@@ -15,7 +15,7 @@ A change that nobody could sense is excused until somebody could:
 - A robot has moved a load, and its process has ended before it could reach the team.
 - The team file, a station or a person has stated something false.
 
-Somebody could sense it once a robot has grasped the load, or has looked for it in vain where it
+Somebody could sense it once a robot holds the load, or has looked for it in vain where it
 was, and once a person has truly reported the load, or the count of the station.
 
 Counts are judged only where a scenario or a test supplies the loads. Loads that have no body in
@@ -70,9 +70,9 @@ class StockChecker(Checker):
             self._unsensed.state_count(name, one.count, len(self._lying_in(name)))
 
     @property
-    def is_at_rest(self) -> bool:
-        """Whether the table has had the time to learn all that it is going to."""
-        return self._rested_s() >= REST_S
+    def can_judge_all(self) -> bool:
+        """Whether the team has rested for so long that no report or alert is still to come."""
+        return self._rested_s() >= (ALERT_S if self._run.ledger.loads.under_way else REST_S)
 
     # What could be sensed
 
@@ -92,11 +92,12 @@ class StockChecker(Checker):
 
     def _await_report(self, move: TrueMove, process: object) -> None:
         links, body = self._run.links, self._bodies[move.robot]
-        if body.controller is process and links.linked_s(move.robot) < REPORT_S:
+        is_alive = process is not None and body.controller is process
+        if is_alive and links.linked_s(move.robot) < REPORT_S:
             self._run.agenda.after(REPORT_S, partial(self._await_report, move, process))
             return
         self._unreported -= 1
-        if body.controller is not process:
+        if not is_alive:
             places = (place_at(self._run, at) for at in (move.before, move.after))
             self._unsensed.move(move.name, *places)
 
@@ -150,7 +151,8 @@ class StockChecker(Checker):
     def _rested_s(self) -> float:
         run = self._run
         is_busy = self._unreported or any(one.work for one in self._bodies.values())
-        if is_busy or not any(map(run.links.is_linked, run.robots)):
+        links = [run.links.is_linked(k) for k, x in run.robots.items() if x.takes_part]
+        if is_busy or not (links and all(links)):
             self._busy_at = run.agenda.now
         return run.agenda.now - max(self._busy_at, run.links.changed_at)
 
@@ -161,8 +163,11 @@ class StockChecker(Checker):
             self.review(self._run.ledger, is_final=False)
 
     def review(self, ledger: Ledger, is_final: bool) -> None:
-        if not (self._is_looking and self.is_at_rest):
+        if not (self._is_looking and self._rested_s() >= REST_S):
             return
+        for robot in filter(self._run.links.is_linked, self._bodies):
+            for name in self._unsensed.loads.intersection(self._parcels.all_held_by(robot)):
+                self._unsensed.locate(name)
         records = {one.name: one for one in shown_loads(ledger)}
         doubted = set(self._doubted(records))
         for name, text, is_excused in self._differences(ledger, records):
