@@ -3,8 +3,8 @@
 
 """Plays small runs of drawn jobs with loads, and compares what was booked with the truth.
 
-A run has two jobs, up to three interruptions in quick succession, and perhaps a person who moves a
-load. It is played in virtual time, and depends only on its seed.
+A run has two or three jobs, up to three interruptions in quick succession, and perhaps a person
+who moves a load. It is played in virtual time, and depends only on its seed.
 """
 
 from __future__ import annotations

@@ -165,7 +165,8 @@ JOBS: dict[Callable[[Case], Steps], int] = {
 
 
 def draw_case(seed: int) -> Case:
-    """Return two jobs, of which the second may be ordered while the first is under way."""
+    """Return two jobs, of which the second may be ordered while the first is under way. A third
+    may ask for a part at about the time when a machine works on it."""
     rng = random.Random(f'{seed}/jobs')
     case = Case(rng, squads=rng.choice((1, 1, 2)), edition=rng.choice((1, 2)))
     for slot in RACK:
@@ -175,4 +176,10 @@ def draw_case(seed: int) -> Case:
         (job,) = rng.choices(list(JOBS), list(JOBS.values()))
         case.jobs.append(job.__name__)
         case.orders.append((at, job(case)))
+    late = random.Random(f'{seed}/late')
+    if case.jobs[0] == tend.__name__ and late.random() < 0.5:
+        part = next(name for name, at in case.loads.items() if at == 'shelf')
+        order = [step('carry_parcel', 'aisle_3', 'bench', parcel=part)]
+        case.jobs.append(wrong_stop.__name__)
+        case.orders.append((late.uniform(26, 42), order))
     return case
