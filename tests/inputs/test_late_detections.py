@@ -148,6 +148,15 @@ def test_a_robot_walks_for_as_long_as_its_cameras_picture_counts(camera_robot):
     assert robot.walked(10) == pytest.approx(0.5 * (3.0 - 1.2), abs=0.06)
 
 
+def test_an_inference_node_that_cannot_notice_a_frozen_picture_raises_a_doubt(camera_robot):
+    robot = camera_robot
+    robot.walked(1)
+    assert not list(robot.body.detections.doubts())
+    robot.drivers['neighbours'] = lambda: nobody(robot, 0.0)
+    assert robot.walked(2) > 0.9
+    assert any('frozen' in one for one in robot.body.detections.doubts())
+
+
 def test_a_person_is_placed_by_where_the_robot_was_and_beside_those_of_a_driver(camera_robot):
     robot = camera_robot
     robot.drivers['neighbours'] = lambda: nobody(robot, 0.0)

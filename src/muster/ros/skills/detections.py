@@ -60,6 +60,7 @@ class DetectorTopics(Detections):
         self._people_input: Subscription | None = None
         self._readings: Subscription | None = None
         self._has_readings, self._older_ladder = False, ''
+        self._has_older_results = False
         self._subscribe_bodies(names.NEIGHBOURS)
         self._subscribe(SensedObjects, names.OBJECTS, self._on_objects)
 
@@ -95,7 +96,16 @@ class DetectorTopics(Detections):
 
     def hear_camera(self, reading: PeopleReading, stamp_s: float, sent_s: float = 0.0) -> None:
         named = dataclasses.replace(reading, source=reading.source or self._older_ladder)
+        self._has_older_results = not reading.source
         super().hear_camera(named, stamp_s, sent_s)
+
+    def doubts(self) -> Iterator[str]:
+        yield from super().doubts()
+        if self._has_older_results:
+            yield (
+                f'{self._older_ladder} runs in an inference node of release 0.6.0 or before, '
+                'which does not notice a frozen, black or steadily late picture: upgrade it'
+            )
 
     def _on_reading(self, message: ReadingMessage, sent_s: float) -> None:
         self._has_readings, self._older_ladder = True, ''
