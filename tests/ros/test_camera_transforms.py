@@ -45,7 +45,8 @@ class Head:
 
     def __init__(self, node):
         self.frame, self.light, self.late_s, self.depth_m = 'optical', 1, 0.0, math.nan
-        self.is_frozen, self.x = False, 0.0
+        self.is_frozen, self.x, self.has_odometry = False, 0.0, False
+        self.info_frame, self.nod, self.has_stamps = 'camera', NOD, True
         self.status, self.limit, self.readings = {}, None, []
         self._node, self._due, self._count = node, [], 0
         self._out = {
@@ -78,14 +79,16 @@ class Head:
         return self.status.get('camera_problem', '')
 
     def _send(self, topic, message, at):
-        message.header.stamp, message.header.frame_id = at.to_msg(), self.frame
+        message.header.frame_id = (topic == 'camera/camera_info' and self.info_frame) or self.frame
+        if self.has_stamps:
+            message.header.stamp = at.to_msg()
         self._out[topic].publish(message)
 
     def _shoot(self):
         self._out['tf'].publish(TFMessage(transforms=self._due))
         at, self._due = self._node.get_clock().now() - Duration(seconds=self.late_s + 0.03), []
         for sign, stamp in ((-1, at - Duration(seconds=0.02)), (1, at + Duration(seconds=0.02))):
-            half = (PITCH + sign * NOD) / 2
+            half = (PITCH + sign * self.nod) / 2
             nod = Quaternion(y=math.sin(half), w=math.cos(half))
             self._due.append(transform('base_footprint', 'head', stamp, nod, 1.0))
         pixels, self._count = scene(3) * self.light, self._count + (not self.is_frozen)
@@ -101,7 +104,8 @@ class Head:
             self._send(f'{folder}/{name}', image, at)
         odometry = Odometry()
         odometry.pose.pose.position.x = self.x
-        self._out['odom'].publish(odometry)
+        if self.has_odometry:
+            self._out['odom'].publish(odometry)
 
 
 @pytest.fixture
@@ -136,6 +140,13 @@ def test_a_camera_in_a_moving_head_places_people_and_says_when_it_cannot(wire, h
     status, (finding,) = doctor(wire, FEET_M + 0.1)
     assert status == 0 and finding['is_well']
 
+    assert "'camera'" in head.status['camera_warning'] and 'stamp_problem' not in head.status
+    head.is_frozen, head.info_frame = True, ''
+    wire.until(lambda: 'frozen' in head.status.get('stamp_problem', ''), 'a doubt without odom')
+    wire.until(lambda: head.readings[-1].is_delay_unknown, 'a reading that slows the robot')
+    head.is_frozen, head.has_odometry = False, True
+    wire.until(lambda: 'camera_warning' not in head.status, 'no warning')
+
     head.depth_m = 1.0  # Only its own calibration makes this depth usable.
     wire.until(lambda: head.readings[-1].people[0].x < 1.0, 'a place by depth')
     head.depth_m = math.nan
@@ -155,6 +166,18 @@ def test_a_camera_in_a_moving_head_places_people_and_says_when_it_cannot(wire, h
     assert not head.problem
     head.x = 1.0
     wire.until(lambda: 'same' in head.readings[-1].blindness and head.limit == 0.0, 'blindness')
+
+
+def test_a_calibration_of_a_depth_camera_is_refused_and_a_sway_needs_no_stamps(wire, head):
+    head.info_frame, head.nod, head.has_stamps = 'depth_optical', 0.035, False
+    wire.until(lambda: 'depth_optical' in head.problem, 'a refusal')
+    assert not head.readings
+    head.info_frame = ''
+    wire.until(lambda: len(head.readings) > 2 and head.limit, 'readings')
+    nearest_m = 1.0 / math.tan(math.atan(0.45) + PITCH + 3 * head.nod)  # A nod and a whole sway.
+    assert [one.people[0].x for one in head.readings[:3]] == pytest.approx(
+        [nearest_m] * 3, abs=0.03
+    )
 
 
 def test_a_recording_has_the_transforms(wire, tmp_path):

@@ -105,3 +105,12 @@ def test_a_steady_delay_is_a_delay_unless_it_is_shown_to_be_a_clock(
         stamp_s, sent_s = (0.0 if x is None else clock_s - x for x in (behind_s, sender_behind_s))
         found_s = age.age_s(stamp_s, now, clock_s, sent_s)
     assert (found_s, age.is_unknown) == (pytest.approx(age_s, abs=0.01), is_unknown)
+
+
+@pytest.mark.parametrize('behind_s', [3.0, 9e5, -30.0])
+def test_the_stamps_of_the_odometry_show_the_clock_of_a_body_or_a_simulator(behind_s):
+    age = PictureAge()
+    for now in np.arange(10.0, 12.0, 0.1):
+        body_s = 1e6 + now - behind_s
+        found_s = age.age_s(body_s - 0.2, now, 1e6 + now, body_s=body_s)
+    assert (found_s, age.is_unknown) == (pytest.approx(0.2, abs=0.01), False)

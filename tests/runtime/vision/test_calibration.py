@@ -11,6 +11,7 @@ import pytest
 from scipy.spatial.transform import Rotation
 from tests.runtime.vision.projected import HEIGHT, LENSES, WIDTH, Camera, Person, pose
 
+from muster.core.floor.sight import inside
 from muster.core.types import ConfigurationError
 from muster.models.vision.calibration import is_rectified_topic, read_lens
 from muster.models.vision.camera_reader import CameraReader
@@ -90,19 +91,57 @@ def test_a_scaled_picture_keeps_its_lens():
         ({'binning': (2, 1)}, False, '160 x 240'),
         ({'roi': (100, 0, 320, 240)}, False, 'roi'),
         ({'distortion_model': 'double_sphere'}, False, 'double_sphere'),
-        ({'distortion_model': ''}, False, 'distortion model'),
+        ({'distortion_model': '', 'd': [0.1] * 4}, False, 'distortion model'),
+        ({'d': [0.0] * 8 + [0.1] * 4}, False, '12 coefficients'),
         ({'distortion_model': 'equidistant', 'd': [0.1] * 5}, False, '5 coefficients'),
         ({'d': [-3.0, 0, 0, 0, 0]}, False, 'folds'),
         ({'r': np.ones(9)}, True, 'no rotation'),
-        ({'p': [0.0] * 12}, True, 'lacks P'),
         ({'p': np.column_stack((BARREL.p, (-9000, 0, 0)))}, True, 'baseline'),
-        ({}, None, 'camera.rectified'),
     ],
 )
 def test_what_cannot_be_read_is_refused_with_its_topic_and_cause(fields, is_rectified, cause):
     reader = CameraReader('people', CameraSource(topic='head/left', rectified=is_rectified))
     with pytest.raises(ConfigurationError, match=f'head/camera_info .*{cause}'):
         reader.lens(replace(BARREL.calibration, **fields), (WIDTH, HEIGHT))
+
+
+@pytest.mark.parametrize('pitch', [0.1, 0.831])
+@pytest.mark.parametrize('zoom', [None, 0.8, 1.0])
+@pytest.mark.parametrize('name', ['barrel', 'pincushion', 'fisheye'])
+def test_a_picture_that_may_be_raw_or_rectified_is_read_as_the_nearer(name, zoom, pitch):
+    camera = Camera(name, pose(pitch=pitch), zoom)
+    reader = CameraReader('people', CameraSource(topic='head/image'))
+    for person in map(Person, (1.9 + 0j, 1.7 + 0.6j)):
+        reading = reader.read([camera.box(person)], camera.calibration, camera.to_base)
+        assert 0.0 < abs(reading.people[0].at) <= abs(camera.read(person).people[0].at)
+    assert 'camera.rectified' in reader.warning
+    floor, known = (
+        np.array(x.read([], camera.calibration, camera.to_base).floor)
+        for x in (reader, camera.reader())
+    )
+    places = (np.arange(0.5, 6, 0.25) + 1j * np.arange(-4, 4, 0.25)[:, None]).ravel()
+    assert inside(floor, places).any()
+    assert not (inside(floor, places) & ~inside(known, places)).any()
+
+
+def test_k_stands_in_for_a_missing_p():
+    camera, person = Camera('barrel', pose(pitch=0.262), 1.0), Person(2.5 + 0j)
+    camera.p, reader = camera.k, camera.reader()
+    calibration = replace(camera.calibration, p=[0.0] * 12)
+    (seen,) = reader.read([camera.box(person)], calibration, camera.to_base).people
+    assert 2.1 < abs(seen.at) < 2.5 and 'lacks P' in reader.warning
+
+
+@pytest.mark.parametrize(
+    'fields',
+    [
+        *({'distortion_model': x} for x in ('', 'radtan', 'Brown Conrady', 'rational_polynomial')),
+        {'distortion_model': 'rational_polynomial', 'd': [*BARREL.d, *[0.0] * 7, 0.002, -0.004]},
+    ],
+)
+def test_other_spellings_of_a_lens_give_the_same_lens(fields):
+    calibration = replace(BARREL.calibration, **fields)
+    assert read_lens(calibration, None, False) == read_lens(BARREL.calibration, None, False)
 
 
 def test_the_kind_of_picture_need_not_be_known_if_both_are_alike():
@@ -122,6 +161,7 @@ def test_the_kind_of_picture_need_not_be_known_if_both_are_alike():
         ('camera/color/image_raw', False),
         ('camera/image_color', False),
         ('direct/picture', None),
+        ('camera/image', None),
     ],
 )
 def test_the_name_of_a_topic_tells_raw_from_rectified(topic, is_rectified):

@@ -180,3 +180,15 @@ def test_a_body_frame_is_refused_at_any_pitch(pitch, roll):
     check_optical(optical, 'd435_color_optical_frame')
     with pytest.raises(ConfigurationError, match="'d435_link' is no optical frame"):
         check_optical(body, 'd435_link')
+
+
+@pytest.mark.parametrize('roll', [np.pi / 2, -np.pi / 2])
+def test_a_camera_on_its_side_that_looks_at_the_way_needs_no_special_name(roll):
+    check_optical(pose(pitch=0.262, roll=roll), 'head_camera')
+
+
+def test_a_pose_in_doubt_places_somebody_nearer():
+    person, swayed = Person(3 + 0j, 1.6), Camera('barrel', pose(x=0.12, pitch=0.262 + 0.08), 1.1)
+    given = [swayed.box(person)], GUIDE.calibration, GUIDE.to_base
+    sure, unsure = (GUIDE.reader().read(*given, tilt=x).people[0].at for x in (0.0, 0.08))
+    assert 2.6 < abs(unsure) < 3.0 < abs(sure)

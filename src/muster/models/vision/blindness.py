@@ -42,10 +42,13 @@ class FreezeWatch:
         self._odometry: Pose2D | None = None
         """Where the camera and the robot were when the present pixels first came."""
         self._is_frozen = False
+        self.repeats = 0
+        """How many times the present pixels have come again."""
 
     def is_frozen(self, pixels: NDArray[Any], to_base: Array, odometry: Pose2D | None) -> bool:
         """Take the next pixels. Returns whether they have stayed the same during motion."""
         checksum = zlib.crc32(np.ascontiguousarray(pixels).data)
+        self.repeats = self.repeats + 1 if checksum == self._checksum else 0
         if checksum != self._checksum:
             self._checksum, self._is_frozen = checksum, False
             self._to_base, self._odometry = to_base.copy(), None

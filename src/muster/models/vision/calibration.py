@@ -6,7 +6,7 @@
 A raw picture is read with K, D and R, and a rectified one with P. As in `image_geometry`, the
 optical frame is that in which P projects, so the second camera of a stereo pair is beside its
 origin. A picture of another size than the calibration's is taken to be scaled, if it has the same
-shape.
+shape. Where it is not known how a picture was rectified, each possible lens is returned.
 """
 
 from __future__ import annotations
@@ -21,14 +21,18 @@ import numpy as np
 from muster.core.types import ConfigurationError
 from muster.models.vision.lens import NO_ROTATION, WHOLE, Calibration, Lens, Window, outline
 
-COEFFICIENTS = {'plumb_bob': (4, 5, 8), 'rational_polynomial': (8,), 'equidistant': (4,)}
+COEFFICIENTS = {'plumb_bob': (4, 5, 8), 'rational_polynomial': (4, 5, 8), 'equidistant': (4,)}
 """The lengths of D for each model of `sensor_msgs/distortion_models.hpp`."""
+PLUMB_BOB = ('', 'plumbbob', 'radtan', 'radialtangential', 'brownconrady')
+"""The letters of the names that drivers give that model."""
+SLIGHT = 0.01
+"""Up to which the coefficients of a thin prism and a tilted sensor are ignored."""
 SAME_RAD = 0.02
 """Within which the raw and the rectified picture of a lens need not be told apart."""
 LARGEST = 1e7
 """No entry of a real calibration is larger."""
 _RECTIFIED = re.compile(r'(^|[/_])(rect|rectified|undistorted)($|[/_])')
-_RAW = re.compile(r'(^|[/_])raw($|[/_])|(^|/)image(_color|_mono)?(/compressed)?$')
+_RAW = re.compile(r'(^|[/_])raw($|[/_])|(^|/)image_(color|mono)(/compressed)?$')
 _AGAIN = 'calibrate the camera again'
 
 
@@ -37,33 +41,43 @@ def is_rectified_topic(topic: str) -> bool | None:
     return True if _RECTIFIED.search(topic) else False if _RAW.search(topic) else None
 
 
-@lru_cache(maxsize=32)
 def read_lens(
     calibration: Calibration, size: tuple[int, int] | None, is_rectified: bool | None
 ) -> Lens:
-    """Return the lens of a picture with this width and height, where those are known.
+    """Return the likeliest of `read_lenses`."""
+    return read_lenses(calibration, size, is_rectified)[0]
+
+
+@lru_cache(maxsize=32)
+def read_lenses(
+    calibration: Calibration, size: tuple[int, int] | None, is_rectified: bool | None
+) -> tuple[Lens, ...]:
+    """Return the lenses that a picture may have. `size` is its width and height, if known.
+
+    There are two if the raw and the rectified picture differ, and it is not known which this is.
+    Without P, K stands in for it. But rectifying may have widened the view up to that of the raw
+    picture, so that lens counts too.
 
     Raises ConfigurationError, whose text continues a sentence about the calibration.
     """
     _check_matrices(calibration)
-    if is_rectified is not None:
-        return (_rectified if is_rectified else _raw)(calibration, size)
-    raw = _raw(calibration, size)
-    if calibration.p[0] or raw.distortion:
-        rectified = _pinhole(calibration, _projection(calibration), _region(calibration))
-        places = np.concatenate([outline((x, x, 1 - x, 1 - x)) for x in (0.0, 0.25)])
-        if np.linalg.norm(raw.rays(places) - rectified.rays(places), axis=-1).max() > SAME_RAD:
-            raise ConfigurationError(
-                "differs between raw and rectified pictures, and the picture's topic does not say "
-                'which it carries; set camera.rectified to true or false'
-            )
-    return raw
+    if is_rectified is False:
+        return (_raw(calibration, size),)
+    if is_rectified and calibration.p[0]:
+        return (_rectified(calibration, size),)
+    raw, rectified = _raw(calibration, size), _rectified(calibration, size)
+    lenses = (rectified, raw) if is_rectified else (raw, rectified)
+    places = np.concatenate([outline((x, x, 1 - x, 1 - x)) for x in (0.0, 0.25)])
+    apart_rad = np.linalg.norm(raw.rays(places) - rectified.rays(places), axis=-1).max()
+    return lenses if apart_rad > SAME_RAD else lenses[:1]
 
 
 def _raw(calibration: Calibration, size: tuple[int, int] | None) -> Lens:
     region = _region(calibration)
     _check_size(calibration, region, size)
     model, d = calibration.distortion_model, calibration.d
+    if re.sub('[^a-z]', '', model.lower()) in PLUMB_BOB and (model or len(d) != 4):
+        model = 'plumb_bob'  # Four coefficients without a name may be a fisheye's.
     lens = _pinhole(calibration, calibration.k, region)
     lens = replace(lens, rotation=calibration.r if any(calibration.r) else NO_ROTATION)
     if model == 'equidistant' and not any(d[4:]):  # Some drivers send five coefficients.
@@ -75,7 +89,7 @@ def _raw(calibration: Calibration, size: tuple[int, int] | None) -> Lens:
             f'has the distortion model {model!r}; calibrate with one of '
             f'{", ".join(COEFFICIENTS)}, or name a rectified picture'
         )
-    if len(d[:8]) not in COEFFICIENTS[model] or any(d[8:]):
+    if len(d[:8]) not in COEFFICIENTS[model] or any(abs(one) > SLIGHT for one in d[8:]):
         raise ConfigurationError(
             f'has {len(d)} coefficients in D, which is no {model} model; {_AGAIN}, or name a '
             'rectified picture'
@@ -87,8 +101,6 @@ def _raw(calibration: Calibration, size: tuple[int, int] | None) -> Lens:
 
 
 def _rectified(calibration: Calibration, size: tuple[int, int] | None) -> Lens:
-    if not calibration.p[0] and any(calibration.d):
-        raise ConfigurationError(f'lacks P, which describes a rectified picture; {_AGAIN}')
     region, matrix = _region(calibration), _projection(calibration)
     try:
         raw = _raw(calibration, None)

@@ -18,10 +18,10 @@ from numpy.typing import ArrayLike, NDArray
 from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.core.types import ConfigurationError, Pose2D
 from muster.models.vision.blindness import FROZEN, FreezeWatch, examine, has_moved
-from muster.models.vision.calibration import is_rectified_topic, read_lens
+from muster.models.vision.calibration import is_rectified_topic, read_lenses
 from muster.models.vision.floor_view import PERSON_M, RANGE_M, floor_in_view
 from muster.models.vision.lens import WHOLE, Array, Calibration, Lens, Window
-from muster.models.vision.person_place import foot_range, place_person
+from muster.models.vision.person_place import AGREE_M, foot_range, place_person
 from muster.models.vision.positions import check_optical
 from muster.models.vision.preprocess import given_part
 from muster.models.vision.settings import CameraSource, PreprocessEntry
@@ -42,6 +42,13 @@ class CameraReader:
         self.source, self._camera = source, camera
         self._pictures, self._depths = FreezeWatch(), FreezeWatch()
         self._odometry: Pose2D | None = None
+        self.warning = ''
+        """What makes the newest reading more cautious than it need be, and the remedy."""
+
+    @property
+    def repeats(self) -> int:
+        """How many times in a row the same picture has come again."""
+        return self._pictures.repeats
 
     @property
     def is_rectified(self) -> bool | None:
@@ -50,9 +57,12 @@ class CameraReader:
         return is_rectified_topic(self._camera.topic) if stated is None else stated
 
     def lens(self, calibration: Calibration, size: tuple[int, int] | None = None) -> Lens:
-        """Return the lens of a picture of this size. Raises ConfigurationError."""
+        """Return the likeliest lens of a picture of this size. Raises ConfigurationError."""
+        return self._lenses(calibration, size)[0]
+
+    def _lenses(self, calibration: Calibration, size: tuple[int, int] | None) -> tuple[Lens, ...]:
         try:
-            return read_lens(calibration, size, self.is_rectified)
+            return read_lenses(calibration, size, self.is_rectified)
         except ConfigurationError as error:
             raise ConfigurationError(f'{self._camera.info_topic} {error}') from None
 
@@ -68,6 +78,7 @@ class CameraReader:
         others: ArrayLike = (),
         is_delay_unknown: bool = False,
         preprocess: PreprocessEntry | None = None,
+        tilt: float = 0.0,
     ) -> PeopleReading:
         """Read the next picture. Its people are in the order of the boxes.
 
@@ -80,6 +91,7 @@ class CameraReader:
         depth : [m] registered with the picture, with the special values of REP 117.
         odometry : the robot's pose at that time. It shows a frozen picture, and a gait.
         preprocess : of the rung that found the boxes, which may have seen only a part.
+        tilt : [rad] by which `to_base` may be wrong.
 
         Raises
         ------
@@ -87,19 +99,23 @@ class CameraReader:
             with the cause and the remedy, if the picture cannot be read rightly.
         """
         size = None if picture is None else (picture.shape[1], picture.shape[0])
-        lens = self.lens(calibration, size)
+        lenses = self._lenses(calibration, size)
+        self.warning = self._lens_warning if len(lenses) > 1 else ''
         check_optical(to_base)
-        size = size or _size(calibration)
+        size = size or size_in(calibration)
         if depth is not None:
             self._check_depth(depth, size)
             if self._depths.is_frozen(depth, to_base, odometry):
                 depth = np.where(depth < CARRIED_M, depth, np.nan)
-        lens, range_m = _given(lens, size, preprocess)
+        given = [_given(lens, size, preprocess) for lens in lenses]
+        range_m = min(metres for _, metres in given)
         cause, dark = ('', None) if picture is None else examine(picture, depth)
         if picture is not None and self._pictures.is_frozen(picture, to_base, odometry):
             cause = cause or FROZEN
-        view = Viewpoint(lens, to_base, depth, dark, self._sway(odometry))
-        views = [view, *_other_frame(view, calibration)]
+        sway = max(self._sway(odometry), tilt)
+        views = [Viewpoint(lens, to_base, depth, dark, sway) for lens, _ in given]
+        views += [other for one in views for other in _other_frame(one, calibration)]
+        view = views[0]
         found, things = _boxes(boxes), _boxes(others)
         people = tuple(
             _nearest([place_person(x, box, [*found[:n], *found[n + 1 :], *things]) for x in views])
@@ -109,7 +125,7 @@ class CameraReader:
             blindness = f'the picture on {self._camera.topic} {cause}'
             return PeopleReading(self.source, people, (), view.eye, blindness, is_delay_unknown)
         ranges = [(box, abs(one.at - view.eye)) for box, one in zip(found, people, strict=True)]
-        standing = [(box, foot_range(view, box)) for box in things]
+        standing = [(box, min(foot_range(one, box) for one in views)) for box in things]
         floors = [
             floor_in_view(one, self._camera.visible_m, range_m, ranges, standing) for one in views
         ]
@@ -120,9 +136,19 @@ class CameraReader:
         self, calibration: Calibration, to_base: Array, preprocess: PreprocessEntry | None = None
     ) -> tuple[complex, ...]:
         """Return the floor of a reading of an empty hall, while the robot walks."""
-        lens, range_m = _given(self.lens(calibration), _size(calibration), preprocess)
+        lens, range_m = _given(self.lens(calibration), size_in(calibration), preprocess)
         sway = self._camera.mount.sway if self._camera.mount else 0.0
         return floor_in_view(Viewpoint(lens, to_base, sway=sway), self._camera.visible_m, range_m)
+
+    @property
+    def _lens_warning(self) -> str:
+        camera = self._camera
+        if self.is_rectified:
+            return f'{camera.info_topic} lacks P, so people may be placed too near; calibrate it'
+        return (
+            f'the name {camera.topic} says neither raw nor rectified, so people may be placed too '
+            'near; set camera.rectified to true or false'
+        )
 
     def _sway(self, odometry: Pose2D | None) -> float:
         """A fixed mount is true only of a robot that stands. tf follows the gait."""
@@ -155,7 +181,8 @@ def _through(lens: Lens, window: Window) -> Lens:
     return replace(lens, window=window)
 
 
-def _size(calibration: Calibration) -> tuple[int, int]:
+def size_in(calibration: Calibration) -> tuple[int, int]:
+    """Return the width and height of the pictures that a calibration describes."""
     width, height = calibration.roi[2:]
     across, down = (one or 1 for one in calibration.binning)
     return (width or calibration.width) // across, (height or calibration.height) // down
@@ -171,7 +198,12 @@ def _other_frame(view: Viewpoint, calibration: Calibration) -> list[Viewpoint]:
 
 
 def _nearest(places: list[SeenPerson]) -> SeenPerson:
-    return min(places, key=lambda one: abs(one.at))
+    """Places that disagree give a bound."""
+    nearest = min(places, key=lambda one: abs(one.at))
+    farthest_m = max(abs(one.farthest or one.at) for one in places)
+    if not nearest.at or farthest_m <= abs(nearest.farthest or nearest.at) + AGREE_M:
+        return nearest
+    return SeenPerson(nearest.at, nearest.at * farthest_m / abs(nearest.at))
 
 
 def _boxes(rows: ArrayLike) -> list[Array]:

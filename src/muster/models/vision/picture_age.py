@@ -3,9 +3,9 @@
 
 """Tells how old a picture is: a steady delay is a delay, unless it is shown to be a clock.
 
-Three things show another clock: a stamp that is ahead of the robot's time, one that is further
-behind it than any stream buffers, and a time of sending that is as far behind as the stamp. Only
-the last also tells the true delay. After the others, and without stamps, it stays unknown.
+A stamp is of another clock if it is ahead of the robot's time, or further behind than any stream
+buffers. The delay then stays unknown, as it does without stamps. A time of sending, or a stamp of
+the odometry, that is as far behind as the picture's shows the clock, and so the true delay too.
 """
 
 from __future__ import annotations
@@ -31,9 +31,15 @@ class PictureAge:
         """Continues a sentence about the topic; empty if the stamps are of the robot's clock."""
         return self._age.problem
 
-    def age_s(self, stamp_s: float, now: float, clock_s: float, sent_s: float = 0.0) -> float:
-        """Take a picture, and return its age. The times are those of `StampAge.age_s`."""
-        age_s = self._age.age_s(stamp_s, now, clock_s, sent_s=sent_s)
+    def age_s(
+        self, stamp_s: float, now: float, clock_s: float, sent_s: float = 0.0, body_s: float = 0.0
+    ) -> float:
+        """Take a picture, and return its age. The times are those of `StampAge.age_s`.
+
+        `body_s` is what the clock of the odometry shows; 0 if that is not known.
+        """
+        clocks = (clock_s, body_s) if body_s and abs(body_s - clock_s) > AHEAD_S else (clock_s,)
+        age_s = self._age.age_s(stamp_s, now, *clocks, sent_s=sent_s)
         is_senders = bool(sent_s and stamp_s) and -AHEAD_S <= sent_s - stamp_s <= BUFFER_S
         self.is_unknown = bool(self.problem) and not is_senders
         return age_s

@@ -39,14 +39,15 @@ def check_optical(to_base: NDArray[np.float64], frame: str = '', base: str = '')
     """Raise ConfigurationError unless this leads from an optical frame to the floor beneath it.
 
     A body frame has x ahead and z up (REP 103). Taken for an optical frame, it is a camera that
-    lies on its side and looks upwards. Only its name tells one that is pitched far down from a
-    camera that is truly mounted on its side.
+    lies on its side and looks upwards, or backwards if the body is upside down. Only its name
+    tells one that is pitched far down from a level camera that is truly mounted on its side.
     """
     named = repr(frame) if frame else "the picture's frame"
     right, down, ahead, height = to_base[2]
     is_on_side = abs(down) < 0.2 or abs(down) < abs(right)
     is_unnamed = bool(frame) and 'optical' not in frame.lower()
-    if ahead > 0.9 or (is_on_side and (ahead > 0.2 or is_unnamed)):
+    looks_at_way = -0.8 < ahead < -0.1 and to_base[0, 2] > 0.1
+    if ahead > 0.9 or (is_on_side and (ahead > 0.2 or (is_unnamed and not looks_at_way))):
         raise ConfigurationError(
             f'{named} is no optical frame, which has z ahead, x to the right and y down; stamp '
             'the pictures with one, named *_optical_frame, or give the camera a `mount`'

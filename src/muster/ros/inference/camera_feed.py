@@ -69,11 +69,12 @@ class CameraFeed:
         self._desk, self._teammates, self._on_news = desk, teammates, on_news
         self._camera, self._max_age_s = file.camera, file.max_age_s
         """A roll-out changes neither, since the skills node knows only the robot's own file."""
-        self._input = CameraInput(node, file.camera, self.time, self._next)
         self._output = CameraOutput(node, file.ladder, file.camera, self.time)
         self._geometry = None
         if file.camera.needs_positions:
             self._geometry = CameraGeometry(node, file.ladder, file.camera, self.time)
+        body_time = self._geometry.body_time if self._geometry else float
+        self._input = CameraInput(node, file.camera, self.time, self._next, body_time)
         self._blindness, self._is_delay_unknown, self._delay_s = '', False, 0.0
         self._retry: Callable[[], None] = lambda: None
         self._waiting = WakeTimer(node, lambda: self._retry())
@@ -104,8 +105,14 @@ class CameraFeed:
     @property
     def stamp_problem(self) -> str:
         """Why the age of a picture may be too low."""
-        problem = self._input.age.problem
-        return problem and f'{self._input.topics["picture"]} {problem}'
+        if problem := self._input.age.problem:
+            return f'{self._input.topics["picture"]} {problem}'
+        return self._geometry.stamp_problem if self._geometry else ''
+
+    @property
+    def warning(self) -> str:
+        """What a person should check, although the camera is used."""
+        return self._geometry.warning if self._geometry else ''
 
     @property
     def is_working(self) -> bool:
@@ -229,7 +236,7 @@ class CameraFeed:
                 self._output.publish_positions(frame, reading, things)
                 if self._camera.neighbours:
                     self._blindness = reading.blindness
-                    self._is_delay_unknown = reading.is_delay_unknown
+                    self._is_delay_unknown = frame.is_delay_unknown
             self.last = result
         except PendingTransformError as error:
             if self.time() < until:

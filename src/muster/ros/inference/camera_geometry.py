@@ -3,8 +3,9 @@
 
 """Finds the reading of one frame: looks up where the camera and the robot were, and reads it.
 
-tf is asked for the time of the picture, and is never extrapolated. A depth with a calibration of
-its own is registered with the picture first.
+tf is asked for the time of the picture, and is never extrapolated. Where it lacks that time
+and only sways, its newest pose counts, with that much doubt. A depth with a calibration of its own
+is registered with the picture first.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ import contextlib
 import math
 from collections import deque
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 import numpy as np
@@ -25,7 +27,7 @@ from muster.core.people_reading import PeopleReading
 from muster.core.types import ConfigurationError, Pose2D
 from muster.models.selection.verdict import Values
 from muster.models.vision.calibration import is_rectified_topic, read_lens
-from muster.models.vision.camera_reader import CameraReader
+from muster.models.vision.camera_reader import CameraReader, size_in
 from muster.models.vision.lens import Lens
 from muster.models.vision.pictures import open_picture, size_of, to_rgb
 from muster.models.vision.positions import check_optical, mounted, position
@@ -33,9 +35,10 @@ from muster.models.vision.registration import register
 from muster.models.vision.settings import CameraSource, PreprocessEntry
 from muster.ros.base import names, qos
 from muster.ros.base.stamps import node_time, seconds
-from muster.ros.inference.camera_input import Frame
+from muster.ros.inference.camera_input import Frame, stamp_of
 from muster.ros.skills.localisation import Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import (
+    LATE_S,
     Matrix,
     PendingTransformError,
     TransformError,
@@ -46,6 +49,10 @@ HISTORY_S, ODOMETRY_S = 10.0, 0.1
 """[s] for which transforms and odometry are kept, and between two kept messages of the latter."""
 STANDING = 0.03
 """[m/s, rad/s] Below it, a change of the pose is noise or a correction."""
+SWAY = 0.1
+"""[m, rad] by which the pose of a camera may change, if it is not known at a picture's time."""
+REPEATS = 2
+"""Of one picture, after which its age is unknown unless odometry shows that the robot stands."""
 Thing = tuple[str, complex]
 """A label, and a place in the robot's frame."""
 
@@ -67,6 +74,30 @@ class CameraGeometry:
         )
         self._pose: Pose2D | None = None
         self._states_speed = False
+        self.warning = ''
+        """What is doubtful about the newest frame, and the remedy."""
+
+    @property
+    def stamp_problem(self) -> str:
+        """Why the newest picture may be a frozen one."""
+        if self._reader.repeats < REPEATS or self._odometry or not self._camera.neighbours:
+            return ''
+        return self._lack_of_odometry
+
+    @property
+    def _lack_of_odometry(self) -> str:
+        return (
+            f'nothing comes on {self._node.resolve_topic_name(names.ODOMETRY)}, so a frozen '
+            'picture cannot be told from a still one; remap odom for the inference node too'
+        )
+
+    def body_time(self) -> float:
+        """Return what the clock of the odometry's stamps shows [s]; 0 if that is not known."""
+        if len(self._odometry) < 2:
+            return 0.0
+        (_, before), (heard_at, newest) = self._odometry[-2], self._odometry[-1]
+        since_s, stamp_s = self._time() - heard_at, stamp_of(newest)
+        return stamp_s + since_s if stamp_s > stamp_of(before) and since_s < LATE_S else 0.0
 
     def close(self) -> None:
         self._node.destroy_subscription(self._subscription)
@@ -90,8 +121,8 @@ class CameraGeometry:
                 f'nothing has come on {self._node.resolve_topic_name(camera.info_topic)}; publish '
                 'the calibration there'
             )
-        self._check_frames(frame)
-        lens, to_base = self._reader.lens(frame.calibration, size), self._to_base(frame)
+        mismatch = self._check_frames(frame, size)
+        lens, (to_base, tilt) = self._reader.lens(frame.calibration, size), self._to_base(frame)
         depth = self._registered(frame, lens, size)
         named = [labels[int(row[5])] for row in rows]
         is_person = np.array([one in (camera.neighbours or ('person',)) for one in named], bool)
@@ -105,7 +136,12 @@ class CameraGeometry:
             others=rows[~is_person],
             is_delay_unknown=frame.is_delay_unknown,
             preprocess=preprocess,
+            tilt=tilt,
         )
+        if self.stamp_problem:
+            reading = replace(reading, is_delay_unknown=True)
+        lack = self._lack_of_odometry if camera.neighbours and not self._odometry else ''
+        self.warning = mismatch or self._reader.warning or lack
         people = iter(reading.people)
         places = (
             next(people).at if is_placed else complex(*position(row, lens, to_base, depth))
@@ -113,27 +149,42 @@ class CameraGeometry:
         )
         return reading, list(zip(named, places, strict=True)) if camera.sightings else []
 
-    def _check_frames(self, frame: Frame) -> None:
-        """The second camera of a stereo pair may name the frame of the first."""
-        own, other = frame_name(frame.header.frame_id), frame_name(frame.calibration_frame)
-        if own and other and own != other and frame.calibration and not frame.calibration.p[3]:
-            raise ConfigurationError(
-                f'{self._camera.info_topic} is for the frame {other!r}, but the pictures have '
-                f'{own!r}; name their own calibration as camera.info, or give both one frame_id'
-            )
+    def _check_frames(self, frame: Frame, size: tuple[int, int]) -> str:
+        """Return a warning if the calibration names another frame than the picture does.
 
-    def _to_base(self, frame: Frame) -> Matrix:
+        Many drivers only name one camera in two ways, and the second camera of a stereo pair may
+        name the frame of the first. It is refused if a depth camera's frame or another size shows
+        that the calibration is of another lens.
+        """
+        own, other = frame_name(frame.header.frame_id), frame_name(frame.calibration_frame)
+        info = frame.calibration
+        if not (own and other and info) or own == other or info.p[3]:
+            return ''
+        problem = (
+            f'{self._camera.info_topic} is for the frame {other!r}, but the pictures have '
+            f'{own!r}; name their own calibration as camera.info, or give both one frame_id'
+        )
+        is_of_depth = 'depth' in other and 'depth' not in own
+        if is_of_depth or size != size_in(info):
+            raise ConfigurationError(problem)
+        return problem
+
+    def _to_base(self, frame: Frame) -> tuple[Matrix, float]:
+        """The camera's pose, and the angle [rad] by which that may be wrong."""
         camera, optical = self._camera, frame_name(frame.header.frame_id)
         if camera.mount is not None:
-            return mounted(camera.mount)
+            return mounted(camera.mount), 0.0
         try:
-            to_base = self._between(optical, camera.base_frame, frame)
+            to_base, tilt = self._between(optical, camera.base_frame, frame), 0.0
         except PendingTransformError:
             raise
         except TransformError as error:
-            raise ConfigurationError(f'{error}, or give the camera a `mount`') from None
+            tilt = self._localisation.change_between(optical, camera.base_frame)
+            if tilt > SWAY:
+                raise ConfigurationError(f'{error}, or give the camera a `mount`') from None
+            to_base = self._localisation.between(optical, camera.base_frame)
         check_optical(to_base, optical, camera.base_frame)
-        return to_base
+        return to_base, tilt
 
     def _between(self, source: str, target: str, frame: Frame) -> Matrix:
         """tf has the camera's clock, or else the robot's."""
@@ -158,14 +209,14 @@ class CameraGeometry:
         is_rectified = is_rectified_topic(topic) or self._reader.is_rectified
         if frame.depth_calibration is None and is_rectified == self._reader.is_rectified:
             return depth
+        source, target = frame_name(frame.depth_frame), frame_name(frame.header.frame_id)
         try:
             own = read_lens(calibration, (depth.shape[1], depth.shape[0]), is_rectified)
         except ConfigurationError as error:
-            if frame.depth_calibration and not frame.depth_calibration.k[0]:
-                return depth  # Its driver has left the calibration to the picture.
+            if frame.depth_calibration and (not calibration.k[0] or source == target != ''):
+                return depth  # It is aligned, and the picture's calibration does for both.
             raise ConfigurationError(f'the camera_info of {topic} {error}') from None
         to_picture = np.eye(4)
-        source, target = frame_name(frame.depth_frame), frame_name(frame.header.frame_id)
         if source and target and source != target:
             # Without tf, the few centimetres between the two lenses are left out.
             with contextlib.suppress(TransformError):

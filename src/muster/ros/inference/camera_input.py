@@ -24,12 +24,14 @@ from rclpy.subscription import Subscription
 from sensor_msgs.msg import CameraInfo, CompressedImage, Image
 from std_msgs.msg import Header
 
+from muster.core.health.stamp_age import AHEAD_S
 from muster.models.vision.lens import Calibration
 from muster.models.vision.picture_age import BUFFER_S, PictureAge
 from muster.models.vision.pictures import Bytes, from_rgb
 from muster.models.vision.settings import CameraSource
 from muster.ros.base.images import decode, decode_depth
 from muster.ros.base.stamps import node_time, with_send_time
+from muster.ros.skills.transform_tree import frame_name
 
 PAIRED_S = 0.1
 """[s] by which the stamps of a picture and its depth may differ."""
@@ -78,6 +80,7 @@ class CameraInput:
     ----------
     time : [s] a clock that never jumps.
     on_arrival : called when there may be a new frame.
+    body_time : [s] the clock of the odometry's stamps, or 0.
     """
 
     def __init__(
@@ -86,9 +89,11 @@ class CameraInput:
         camera: CameraSource,
         time: Callable[[], float],
         on_arrival: Callable[[], None],
+        body_time: Callable[[], float] = float,
     ) -> None:
         self.age = PictureAge()
         self._node, self._time, self._on_arrival = node, time, on_arrival
+        self._body_time = body_time
         info = camera.info_topic if camera.needs_positions else ''
         topics = {'picture': camera.topic, 'depth': camera.depth, 'info': info}
         if info and camera.depth_info_topic != info:
@@ -126,17 +131,20 @@ class CameraInput:
         else:
             picture = from_rgb(decode(message, self.topics['picture']))
         depth = deserialize_message(depth_data, Image) if depth_data else None
-        info, depth_info = (self._info_at(role, arrival.stamp_s) for role in self._infos)
+        info = self._info_at('info', arrival.stamp_s, message.header.frame_id)
+        depth_frame = depth.header.frame_id if depth else ''
+        depth_info = self._info_at('depth_info', arrival.stamp_s, depth_frame)
+        own_s = node_time(self._node) - (self._time() - arrival.taken_at)
         return Frame(
             message.header,
             arrival.taken_at,
             picture,
             decode_depth(depth, self.topics['depth']) if depth else None,
-            depth.header.frame_id if depth else '',
+            depth_frame,
             info and calibration_from_msg(info),
             info.header.frame_id if info else '',
             depth_info and calibration_from_msg(depth_info),
-            bool(self.age.problem),
+            bool(self.age.problem) or abs(own_s - arrival.stamp_s) > AHEAD_S,
             self.age.is_unknown,
         )
 
@@ -146,20 +154,22 @@ class CameraInput:
             return (self._pictures[-1], b'') if self._pictures else None
         is_exact = self._is_synchronised and len(self._pictures) < KEPT_PICTURES
         for picture in reversed(self._pictures) if self._depths else ():
-            gaps = [abs(_stamp_s(one) - picture.stamp_s) for one in self._depths]
+            gaps = [abs(stamp_of(one) - picture.stamp_s) for one in self._depths]
             gap_s = min(gaps)
             if gap_s <= (0.0 if is_exact else PAIRED_S):
                 self._is_synchronised = not gap_s
                 return picture, self._depths[-1 - gaps[::-1].index(gap_s)]
         return None
 
-    def _info_at(self, role: str, stamp_s: float) -> Any:
-        """The `CameraInfo` of a picture, or None. A zoom or a new region changes it."""
-        changes = self._infos[role]
+    def _info_at(self, role: str, stamp_s: float, frame: str) -> Any:
+        """The `CameraInfo` of a picture, or None. A zoom or a new region changes it, and another
+        camera may publish on the same topic."""
+        heard = self._infos[role]
+        changes = [one for one in heard if _frame_of(one) == frame_name(frame)] or [*heard]
         if not changes:
             return None
-        earlier = (one for one in reversed(changes) if _stamp_s(one) <= stamp_s)
-        is_near = abs(_stamp_s(changes[-1]) - stamp_s) < BUFFER_S
+        earlier = (one for one in reversed(changes) if stamp_of(one) <= stamp_s)
+        is_near = abs(stamp_of(changes[-1]) - stamp_s) < BUFFER_S
         data = next(earlier, changes[-1]) if is_near else changes[-1]
         return deserialize_message(data, CameraInfo)
 
@@ -205,10 +215,10 @@ class CameraInput:
         if role == 'depth':
             self._depths.append(data)
         else:
-            now, stamp_s, last = self._time(), _stamp_s(data), self._last
+            now, stamp_s, last = self._time(), stamp_of(data), self._last
             if stamp_s and last is not None and data == last.data:
                 return  # The driver repeats its last picture.
-            age_s = self.age.age_s(stamp_s, now, node_time(self._node), sent_s)
+            age_s = self.age.age_s(stamp_s, now, node_time(self._node), sent_s, self._body_time())
             self._last = _Arrival(data, stamp_s, now - age_s)
             self._pictures.append(self._last)
         self._on_arrival()
@@ -230,7 +240,13 @@ def calibration_from_msg(info: CameraInfo) -> Calibration:
     )
 
 
-def _stamp_s(data: bytes) -> float:
+def _frame_of(data: bytes) -> str:
+    """Read the frame that follows the stamp. Its length includes a closing zero."""
+    (length,) = struct.unpack_from('<I' if data[1] % 2 else '>I', data, 12)
+    return frame_name(data[16 : 15 + length].decode(errors='replace'))
+
+
+def stamp_of(data: bytes) -> float:
     """Read the stamp with which a serialized message begins, after the four bytes of CDR."""
     sec, nanosec = struct.unpack_from('<iI' if data[1] % 2 else '>iI', data, 4)
     return float(sec + 1e-9 * nanosec)

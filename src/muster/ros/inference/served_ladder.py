@@ -52,6 +52,7 @@ class ServedLadder:
         file = desk.respondent.file
         self._requests = RequestDelivery(file.safe_speed_factor, file.stands_in_s)
         self._told: Limit | None = None
+        self._logger, self._warned = node.get_logger(), set[str]()
         self._last: Delivered | None = None
         self.feed = CameraFeed(node, desk, exchange, self._on_picture) if file.camera else None
 
@@ -102,6 +103,10 @@ class ServedLadder:
         if feed is not None:
             values['age_s'] = f'{feed.time() - feed.last.taken_at:.3f}' if feed.last else ''
             values |= {'camera_problem': feed.problem, 'stamp_problem': feed.stamp_problem}
+            values['camera_warning'] = feed.warning
+            if feed.warning and feed.warning not in self._warned:
+                self._warned.add(feed.warning)
+                self._logger.warning(f'{name}: {feed.warning}')
         values |= {'host': socket.gethostname(), 'process_id': str(os.getpid())}
         status = DiagnosticStatus(name=name, hardware_id=self._robot)
         is_blind = feed is not None and respondent.file.limits_speed and not limit.speed_factor

@@ -121,6 +121,10 @@ class Localisation:
                 remedy += f", or on {names.TRANSFORMS} with stamps of the pictures' clock"
             raise type(error)(f'{error}: {remedy}') from None
 
+    def change_between(self, source: str, target: str) -> float:
+        """By how much [m, rad] that transform has lately changed; infinite without one."""
+        return self._tree.change_between(source, target, self._time() - self._timeout_s())
+
     def _follow_frame(self, frame: str) -> bool:
         """Subscribe to the topics that a frame may be on. Returns whether `/tf` is among them."""
         self.follow(self._namespace)

@@ -112,13 +112,30 @@ class TransformTree:
 
         It is the newest, or else that at a stamp, which needs a history.
         """
+        up, down = self._path(source, target)
+        inverse = np.linalg.inv(self._chain(down, oldest, stamp_s))
+        return np.asarray(inverse @ self._chain(up, oldest, stamp_s))
+
+    def change_between(self, source: str, target: str, oldest: float) -> float:
+        """By how much [m, rad] that transform may have differed from the newest, in its history.
+
+        It is infinite if there is no newest one.
+        """
+        try:
+            self.between(source, target, oldest)
+        except TransformError:
+            return math.inf
+        frames = (frame for half in self._path(source, target) for frame in half)
+        return sum(_change(self._histories[x]) for x in frames if x in self._histories)
+
+    def _path(self, source: str, target: str) -> tuple[list[str], list[str]]:
+        """The frames from each of the two up to their nearest shared ancestor, without that."""
         up, down = self._ancestors(source), self._ancestors(target)
         shared = next((frame for frame in up if frame in down), None)
         if shared is None:
             end = f' (the chain ends at {up[-1]!r})' if len(up) > 1 else ''
             raise TransformError(f'no transform leads from {source!r} to {target!r}{end}')
-        inverse = np.linalg.inv(self._chain(down[: down.index(shared)], oldest, stamp_s))
-        return np.asarray(inverse @ self._chain(up[: up.index(shared)], oldest, stamp_s))
+        return up[: up.index(shared)], down[: down.index(shared)]
 
     def _ancestors(self, frame: str) -> list[str]:
         frames = [frame]
@@ -164,13 +181,17 @@ def _interpolated(history: list[_Edge], stamp_s: float) -> Matrix | None:
     return np.asarray(result)
 
 
+def _change(history: list[_Edge]) -> float:
+    newest, some = history[-1].matrix, history[:: 1 + len(history) // 50]
+    return max(float(np.abs(one.matrix - newest).max()) for one in some)
+
+
 def _check_at_rest(named: str, history: list[_Edge], stamp_s: float) -> None:
     """Raise TransformError unless the newest transform may stand for that at a stamp."""
     ahead_s = stamp_s - history[-1].stamp_s
     if 0.0 < ahead_s <= LATE_S:
         raise PendingTransformError(f'{named} is {ahead_s:.2g} s behind the picture')
-    newest, some = history[-1].matrix, history[:: 1 + len(history) // 50]
-    if any(np.abs(one.matrix - newest).max() > AT_REST for one in some):
+    if _change(history) > AT_REST:
         apart = f'is {abs(ahead_s):.3g} s {"ahead of" if ahead_s > 0 else "behind"} the newest'
         raise TransformError(
             f"{named} changes, and is not known at the picture's stamp, which "
