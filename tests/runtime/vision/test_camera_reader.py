@@ -56,6 +56,14 @@ def test_somebody_whose_feet_are_cut_off_is_bounded_and_comes_nearer(metres):
     assert 0.5 * metres < seen.at.real <= metres <= seen.farthest.real
 
 
+@pytest.mark.parametrize('short', [0.03, 0.05])
+@pytest.mark.parametrize('metres', [0.9, 0.7])
+def test_a_box_that_ends_a_little_short_of_the_edge_does_not_show_feet(metres, short):
+    box = GUIDE.box(Person(complex(metres))) - (0, 0, 0, short)
+    (seen,) = GUIDE.reader().read([box], GUIDE.calibration, GUIDE.to_base).people
+    assert seen.is_bound and abs(seen.at) <= metres
+
+
 def test_somebody_of_whom_only_the_legs_show_is_measured_also_by_two_boxes():
     whole, part = (G1.box(Person(1.8 + 0j, radius=0.1, hidden_m=x)) for x in (0.0, 0.1))
     first, second = G1.reader().read([whole, part], G1.calibration, G1.to_base).people

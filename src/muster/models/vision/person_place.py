@@ -39,6 +39,8 @@ TOO_NEAR, HOLES = 0.05, 0.25
 """Shares of a box whose depth may be -inf, and of its middle whose depth may be invalid."""
 AGREE_M, AGREE_SHARE = 0.2, 0.1
 """Together, by how much the depth and the feet may differ."""
+SHORT = 0.06
+"""The share of its size by which a detector's box may end short of the picture's edge."""
 _OUTWARDS = np.array(((-1, 0), (0, -1), (1, 0), (0, 1)))[:, None] * (1 - CUT)
 _GRID = np.stack(np.meshgrid(*[(np.arange(24) + 0.5) / 24] * 2), -1)
 
@@ -148,7 +150,8 @@ def _figure(view: Viewpoint, box: Array) -> _Figure:
     sides = [(lower + 1) % 4, (lower + 3) % 4]
     span = abs(math.remainder(bearings[0, sides[0]] - bearings[0, sides[1]], math.tau))
     below = view.lens.places(view.rays(bearing, math.tan(max(math.atan(foot) - 0.005, -1.57))))
-    lacks_feet = is_cut[lower].any() or not view.lens.shows(below)
+    further = edges[lower, 3] + np.sign(_OUTWARDS[lower, 0]) * SHORT * (box[2:4] - box[:2])
+    lacks_feet = is_cut[lower].any() or not view.lens.shows(np.stack((below, further))).all()
     width = max(2 * math.tan(min(span, 3.0) / 2), 1e-6)
     lacks = lacks_feet, is_cut[sides].any(), is_cut[(lower + 2) % 4].any()
     return _Figure(bearing, foot, head, width, beyond[lower, 3], *map(bool, lacks))
