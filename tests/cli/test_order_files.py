@@ -204,3 +204,11 @@ def test_full_width_digits_in_text_stay_as_they_are(read):
     code = full_width('007')
     (order,) = read(f'id,kind,stops,parameter.code\n{code},go_to,a,{code}\n')
     assert order.key == order.work.parameters['code'] == code
+
+
+@pytest.mark.parametrize('date', ['4 Mar 2027', '04-MAR-2027', 'March 4, 2027', 'Mar. 4 2027'])
+def test_a_month_may_have_its_english_name(read, date):
+    named, plain = (
+        read(f'kind,stops,deadline\ngo_to,a,"{one} 15:30"\n')[0] for one in (date, '2027-03-04')
+    )
+    assert named.times == plain.times != {}

@@ -39,6 +39,13 @@ _DATE = re.compile(
     re.IGNORECASE,
 )
 _COMPACT = re.compile(r'(20\d\d)(\d\d)(\d\d)(?:(\d{4}(?:\d\d)?)(?=$|[Z+-]))?(\D.*)?', re.I)
+_MONTHS = (
+    *('january', 'february', 'march', 'april', 'may', 'june', 'july'),
+    *('august', 'september', 'october', 'november', 'december'),
+)
+_NAMED_MONTH = re.compile(
+    r'(?:(\d{1,2})\.?[ -]([a-z]{3,9})|([a-z]{3,9})\.? (\d{1,2}))[.,]?[ -](\d{4})\b', re.IGNORECASE
+)
 _EXPECTED = 'must be a duration, such as 90 (seconds) or 1h30m, or a date: 2027-03-01 17:00'
 
 
@@ -59,7 +66,7 @@ def parse_time(
     day_is_first : how the other dates of the same file are written, for one such as 01/02/2027.
     duration : reads a duration or a number in the conventions of the file.
     """
-    text = text.strip()
+    text = _with_month_number(text.strip())
     date = _DATE.fullmatch(text) or _compact_date(text)
     if date is None:
         try:
@@ -75,6 +82,16 @@ def parse_time(
         if date is None:
             return _plain_number(seconds)
     return _moment(date, is_deadline, needs_offset, day_is_first)
+
+
+def _with_month_number(text: str) -> str:
+    """Rewrite an English date, such as 14 Mar 2027 or March 14, 2027, as in ISO 8601."""
+    if date := _NAMED_MONTH.match(text):
+        day, month = date[1] or date[4], (date[2] or date[3]).lower()
+        for number, name in enumerate(_MONTHS, 1):
+            if name.startswith(month):
+                return f'{date[5]}-{number}-{day}{text[date.end() :]}'
+    return text
 
 
 def is_written_date(number: float) -> bool:
