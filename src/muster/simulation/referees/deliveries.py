@@ -8,7 +8,8 @@ that robots report of loads.
 
 A load that a robot holds is not delivered, nor is one in a container that a robot holds. A drop
 with `into` must leave its load inside that container. A command that takes a load from a robot
-must find one in its hands.
+must find one in its hands. In edition 1, perception need not know containers, so a robot whose
+process has never had the container in sight during such a drop may assume it.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ from fnmatch import fnmatchcase
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import StartTask
+from muster.core.editions import STRICT_HANDS
 from muster.core.ledger.commands import Command
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
@@ -31,6 +33,7 @@ from muster.core.loads import (
     HANDLING,
     LIES_AT_M,
     PICK,
+    access_in,
     delivered_by,
     open_picks,
 )
@@ -40,6 +43,7 @@ from muster.execution.skills import SkillStep
 from muster.invariants.deliveries import LoadState, ordered_load, own_loads
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.referees.checker import Checker, Report, Run, poses_of
+from muster.simulation.referees.exemptions import Exemption
 
 ASTRAY_M = 3.0
 """[m] from its source at which a load was carried off, and not just caught by mistake."""
@@ -77,6 +81,8 @@ class DeliveryChecker(Checker):
         self._received_at: dict[str, Pose2D] = {}
         """Where a person has taken each load from a robot's hands."""
         self._last_task: dict[RobotId, TaskId] = {}
+        self._sightings: dict[tuple[RobotId, str], object] = {}
+        """The process in which a robot has last seen a container."""
         self._commands: dict[str, int] = {}
         """The number of each station's newest command."""
 
@@ -96,6 +102,11 @@ class DeliveryChecker(Checker):
     def began(self, robot: RobotId, start: StartTask) -> None:
         if start.spec.kind in (PICK, CARRY):
             self._last_task[robot] = start.task_id
+
+    def skill_stepped(self, body: KinematicBody, work: StartTask, step: SkillStep) -> None:
+        box = access_in(work.spec.parameters).container if work.spec.kind == DROP else ''
+        if box and box in self._parcels.seen_from(body.pose):
+            self._sightings[body.robot, box] = body.controller
 
     def decided(self, command: Command | None, ledger: Ledger) -> None:
         for name, station in ledger.stations.items() if self._tasks else ():
@@ -128,12 +139,14 @@ class DeliveryChecker(Checker):
         if not stops:
             if spec.kind == DROP:
                 spot = self._run.proper_spot(body.robot, task.id, spec.first_step)
-                seen.drops[spec.first_step] = '; '.join(self._faults(task, spec.first_step, spot))
+                seen.drops[spec.first_step] = '; '.join(
+                    self._faults(task, spec.first_step, spot, body)
+                )
             return
         if spec.kind != DROP:
             seen.sources[spec.first_step] = stops[0]
         if spec.kind != PICK:
-            faults = self._faults(task, spec.first_step, stops[-1])
+            faults = self._faults(task, spec.first_step, stops[-1], body)
             seen.faults[spec.first_step] = '; '.join(faults)
 
     def review(self, ledger: Ledger, is_final: bool) -> None:
@@ -152,7 +165,7 @@ class DeliveryChecker(Checker):
                 if wrong := '; '.join(filter(None, [*drops.values(), *seen.further.values()])):
                     self._report(task.id, f'{task.id} is done, but {wrong}')
 
-    def _faults(self, task: Task, index: int, goal: Pose2D) -> Iterator[str]:
+    def _faults(self, task: Task, index: int, goal: Pose2D, body: KinematicBody) -> Iterator[str]:
         parcels, seen, spec = self._parcels, self._tasks[task.id], task.spec
         steps = spec.steps or (Step(kind=spec.kind, parameters=spec.parameters),)
         picks = delivered_by([replace(one, is_handed_over=False) for one in steps], index)
@@ -174,7 +187,7 @@ class DeliveryChecker(Checker):
             if arrived := sorted(wanted & there):
                 there.remove(arrived[0])
                 seen.delivered.add(arrived[0])
-                if fault := self._container_fault(task, steps[index], arrived[0], goal):
+                if fault := self._container_fault(task, steps[index], arrived[0], goal, body):
                     seen.further[index] = fault
             elif pick != picks[-1] and any(not self._moved_by.get(x, True) for x in wanted):
                 continue  # A person has taken it, and the mission went on to pick another.
@@ -185,7 +198,9 @@ class DeliveryChecker(Checker):
                 if self._is_abandoned(task, other):
                     yield f'it took up {other} first, and delivered {arrived[0]} in its place'
 
-    def _container_fault(self, task: Task, step: Step, name: str, goal: Pose2D) -> str:
+    def _container_fault(
+        self, task: Task, step: Step, name: str, goal: Pose2D, body: KinematicBody
+    ) -> str:
         """Of a container that the simulation treats as any other load, only the place is known."""
         parcels, handling = self._parcels, self._parcels.mishaps.handling
         if holders := parcels.holders_of(parcels.inside.get(name, '')):
@@ -200,7 +215,17 @@ class DeliveryChecker(Checker):
             is_inside = parcels.lies_within(box, goal, LIES_AT_M + self._run.pose_error_m)
         else:
             is_inside = box not in self._moved_by
-        return '' if is_inside else f'{name} is not inside {box}'
+        if is_inside or self._may_assume(body, box):
+            return ''
+        return f'{name} is not inside {box}'
+
+    def _may_assume(self, body: KinematicBody, box: str) -> bool:
+        is_strict = STRICT_HANDS.applies_in(self._run.robots[body.robot].config.edition.number)
+        if is_strict or self._sightings.get((body.robot, box)) is body.controller:
+            return False
+        if (crowd := self._run.traffic.crowd) is not None:
+            crowd.exemptions[Exemption.CONTAINER_ASSUMED] += 1
+        return True
 
     def _is_abandoned(self, task: Task, name: str) -> bool:
         parcels = self._parcels
