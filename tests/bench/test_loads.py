@@ -15,6 +15,7 @@ ONCE_FAILED = {
     16: 'a part was dropped into a container that was gone',
     23: 'a load was stacked on one that a person had brought',
     27: 'a robot with room for two loads reported no hand-over',
+    29: 'a part was taken out of a running machine',
     36: 'a container was counted a second time under its name',
     40: 'a slot that robots saw empty kept its count',
     48: 'a load that was put back was not counted',
