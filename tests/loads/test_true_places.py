@@ -80,3 +80,23 @@ def test_a_robot_that_restarts_in_a_machine_holds_up_its_command_until_it_has_le
         team.run_until(lambda: team.client.stations()[0].command, 60)
         team.run_until(lambda: not team.locate_load('T').carrier, 60)
         assert team.locate_load('T').place != 'press' and counts(team) == {'press': 0}
+
+
+@pytest.mark.parametrize('is_lost', [False, True])
+def test_a_task_waits_for_the_load_of_a_stopped_robot_until_that_is_lost(
+    tmp_path, squads, is_lost
+):
+    file = write_plant(tmp_path, {'aa': 'aaa', 'ab': 'aaab'}[squads])
+    with VirtualTeam(file, loads={'T': 'conveyor'}, strict=True) as team:
+        order = team.client.submit('carry_parcel', ['conveyor', 'slot_1'], retries=0)
+        team.run_until(lambda: is_near(team, 'T', 2, 0))
+        team.client.estop('r1')
+        team.run(30)
+        assert team.locate_load('T').carrier == 'r1'
+        assert team.client.task(order.id).state is TaskState.PENDING
+        if is_lost:
+            team.switch_off('r1')
+            team.run_until(lambda: team.client.task(order.id).state is TaskState.EXECUTING, 30)
+        else:
+            team.client.release_estop('r1')
+            assert order.wait(100).state is TaskState.DONE

@@ -98,7 +98,7 @@ class Access(msgspec.Struct, frozen=True, omit_defaults=True):
     packed: tuple[str, ...] = ()
     """Loads that take no room at its destination, because they are in a container."""
     removed: tuple[str, ...] = ()
-    """Loads that robots have put there, and that the station has reported as gone."""
+    """The last loads that robots have put there, and that the station has reported as gone."""
     was_full: bool = False
     """An earlier attempt has seen the destination full."""
 

@@ -25,7 +25,7 @@ from msgspec import structs
 from muster.core.coordinator.base.events import Load
 from muster.core.coordinator.execution.right_of_way import way_out_of
 from muster.core.coordinator.execution.unloading import LET_GO, SET_DOWN
-from muster.core.loads import FINDINGS, HANDLING
+from muster.core.loads import FINDINGS
 from muster.core.progress.checker import ProgressChecker
 from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
@@ -93,7 +93,7 @@ class LoadKeeper:
         execution.hand_guard = self.stations
         self.stations.begin(execution, execution.task_id.startswith(ERRANDS))
 
-    def _inherit(self, view: BodyView, execution: Execution | None) -> bool:
+    def _inherit(self, view: BodyView) -> bool:
         """Take over the loads of an earlier process. Return whether they are to be set down."""
         inherited = self._authority.hands.inherited
         if not inherited or self._inherits_at == math.inf or view.silent_input:
@@ -103,8 +103,6 @@ class LoadKeeper:
         if not view.is_holding and view.now_s < self._inherits_at:
             return False
         self._inherits_at = math.inf
-        if execution is not None and execution.spec.kind in HANDLING:
-            return False  # Its skill sees to what the hands hold, and reports that.
         kept = [x.is_kept for task, x in inherited if self.tracker.inherit(task, x, view)]
         if any(kept):
             self.tracker.keep(view)
@@ -142,7 +140,7 @@ class LoadKeeper:
         cargo = execution.cargo if execution is not None else None
         is_owed = self.load.is_owed and not (step.carries or step.grip)
         gives_up = ends_early and (step.grip is False or not view.is_holding)
-        gives_up |= self.tracker.adopt_catch(view) | self._inherit(view, execution)
+        gives_up |= self.tracker.adopt_catch(view) | self._inherit(view)
         if not is_owed and (gives_up or task.startswith(LET_GO)):
             is_owed, self._avoided, self._chosen = True, [], None
             self._is_bare = cargo is None
@@ -155,6 +153,8 @@ class LoadKeeper:
         is_closed = self.stations.closed_for_release(view)
         is_misplaced = is_in_lift or is_closed or not self._is_clear(view)
         if not (is_owed or step.grip is False):
+            if execution is None and self._stays_closed(view):  # A stop has ended its mission.
+                self.tracker.keep(view)
             self.load = Load(is_misplaced, needs_drop=view.has_own_hands)
             return step
         is_at_work = bool(task) and step.outcome is None and not task.startswith(ERRANDS)

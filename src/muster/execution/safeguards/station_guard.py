@@ -96,31 +96,30 @@ class StationGuard:
 
     def barred_at(self, at: Pose2D) -> str:
         """Return the station at a point if the hands may not work there, or else nothing."""
-        rules, places = self._rules, self._tracker.places
-        if not rules.stations:
-            return ''
-        metres, name = nearest_place(at, places)
-        if metres >= LIES_AT_M or name not in rules.stations or name in self._open_to_hands():
+        name, places = self._station_at(at), self._tracker.places
+        if not name or name in self._open_to_hands():
             return ''
         # The load of a place may lie nearer to a station beside it.
-        own = (places.get(one) for one in self._admitted)
-        return (
-            ''
-            if any(x and metres > OWN_M / 2 and separation(at, x) < OWN_M for x in own)
-            else name
-        )
+        is_off = separation(at, places[name]) > OWN_M / 2
+        own = (places[one] for one in self._admitted if one in places)
+        return '' if is_off and any(separation(at, one) < OWN_M for one in own) else name
 
     def closed_for_release(self, view: BodyView) -> bool:
         """Return whether a load that was given up must not be set down here."""
         if not self._rules.stations or view.is_fallen:
             return False
-        at = hands_of(view)
-        metres, name = nearest_place(at, self._tracker.places)
-        if metres >= LIES_AT_M or name not in self._rules.stations:
+        if not (name := self._station_at(at := hands_of(view))):
             return False
         # A part that is meant for a container has no claim on the station's room.
         is_for_container = bool(self._access.container) and name in self._admitted
         return is_for_container or bool(self._obstacles_at(name, view) or self.barred_at(at))
+
+    def _station_at(self, at: Pose2D) -> str:
+        """Return the station in which a load at a point counts. A site has far more places."""
+        if all(separation(at, one) >= LIES_AT_M for one in self.stations()):
+            return ''
+        name = nearest_place(at, self._tracker.places)[1]
+        return name if name in self._rules.stations else ''
 
     def stations(self) -> list[Pose2D]:
         """Return where the stations are."""
@@ -198,7 +197,6 @@ class StationGuard:
         if capacity is None or station not in places:
             return []
         unseen = {*view.held, *self._contents, *access.packed}
-        unseen.update(() if self._rules.is_strict else access.removed)
         lying = [
             name
             for name, at in loads_in_sight(view).items()
@@ -207,6 +205,8 @@ class StationGuard:
             and _lies_in(at, station, places)
             and all(separation(at, other) > OWN_M for other in view.neighbours)
         ]
+        if not (self._rules.is_strict or set(access.removed).isdisjoint(lying)):
+            return []  # What the station no longer counts stays in sight here.
         # A load that the tracker has no name for is among those in sight.
         is_own_seen = not (view.held or tracker.holds_named_load)
         return sorted(lying) if len(lying) - is_own_seen >= capacity else []

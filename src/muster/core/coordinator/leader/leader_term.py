@@ -197,6 +197,10 @@ class LeaderTerm(abc.ABC):
         self.timekeeper.tick(self._count_robots)
         return self.timekeeper.is_ready
 
+    def _is_lost(self, robot: RobotId, now: Instant) -> bool:
+        """Whether a robot is known to be silent, or to have left."""
+        return not self._ledger.is_present(robot)
+
     def _keep_house_for_the_team(self, now: Instant) -> None:
         if added := self.common_features(now) & ~self._ledger.enabled:
             self._replica.propose('features', EnableFeatures(added, now.node))
@@ -219,7 +223,7 @@ class LeaderTerm(abc.ABC):
             self._replica.propose('blockers', SetBlockers(blockers, now.node))
         if review := due_review(self._config, self._ledger, now.node):
             self._replica.propose('stations', review)
-        for load in given_up_loads(self._ledger, lambda: self._heard_robots(now)):
+        for load in given_up_loads(self._ledger, lambda robot: self._is_lost(robot, now)):
             self._replica.propose(f'load {load.cargo.name}', load)
         for one in due_occurrences(self._ledger, self._config, now.node):
             self._replica.propose(f'schedule {one.name} {one.after}', one)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Iterator
 
 from msgspec.structs import replace
 
@@ -112,18 +112,14 @@ def _is_at(hold: Hold, station: Pose2D) -> bool:
     )
 
 
-def given_up_loads(
-    ledger: Ledger, heard: Callable[[], Collection[RobotId]]
-) -> Iterator[NoteCargo]:
+def given_up_loads(ledger: Ledger, is_lost: Callable[[RobotId], bool]) -> Iterator[NoteCargo]:
     """Yield the reports by which tasks stop waiting for lost robots to set their loads down."""
     for row in ledger.loads.under_way.values():
-        if not (row.report.is_kept and row.task_id in ledger.tasks):
-            continue
-        if row.holder not in heard() if ledger.is_of_units else not ledger.is_present(row.holder):
-            report = replace(
-                row.report, is_kept=False, time=math.nextafter(row.report.time, math.inf)
+        if row.report.is_kept and row.task_id in ledger.tasks and is_lost(row.holder):
+            later = math.nextafter(row.report.time, math.inf)
+            yield NoteCargo(
+                row.task_id, row.holder, replace(row.report, is_kept=False, time=later)
             )
-            yield NoteCargo(row.task_id, row.holder, report)
 
 
 class StationAlerts:

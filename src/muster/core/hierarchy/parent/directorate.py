@@ -418,6 +418,9 @@ class Directorate(LeaderTerm):
         """Units at work that have reported in this term."""
         return [unit for unit in self.attendance.present(now) if unit in self._reports]
 
+    def _is_lost(self, robot: RobotId, now: Instant) -> bool:
+        return robot in self._ledger.duty.left or robot in self.silent(now)
+
     def _heard_robots(self, now: Instant) -> set[RobotId]:
         crews = [self._crews.get(unit, {}) for unit in self._heard(now)]
         known = {robot for squads in crews for crew in squads.values() for robot in crew}

@@ -13,8 +13,8 @@ from muster.core.ledger.task import Task
 from muster.core.loads import CARRY, DROP, PICK, Access, LoadEvent, named_load, with_access
 from muster.core.stations import Visit, steps_of
 
-MOST_LISTED = 64
-"""Loads that a body is told to overlook at one station."""
+MOST_PACKED, MOST_REMOVED = 64, 2
+"""Of the newest such loads that a body is told of."""
 
 
 def with_step_access(state: LedgerState, task: Task, index: int, parameters: str) -> str:
@@ -64,7 +64,7 @@ def _overlooked(state: LedgerState, station: str) -> tuple[tuple[str, ...], tupl
     if not station:
         return (), ()
     table = state.loads
-    gone = [one for one in table.held_by(Location.GONE, station)[-MOST_LISTED:] if one.was_moved]
-    boxes = (*table.held_by(Location.STATION, station)[-MOST_LISTED:], *gone)
+    boxes = table.held_by(Location.STATION, station)[-MOST_PACKED:]
     packed = [part.name for box in boxes for part in table.contents_of(box.name)]
-    return tuple(packed[-MOST_LISTED:]), tuple(one.name for one in gone)
+    gone = [one.name for one in table.held_by(Location.GONE, station) if one.was_moved]
+    return tuple(packed[-MOST_PACKED:]), tuple(gone[-MOST_REMOVED:])
