@@ -183,6 +183,21 @@ def test_which_loads_take_no_room(rules, access, has_room):
     assert bool(Hands(**rules).brings(lying='U', **access).path) == has_room
 
 
+@pytest.mark.parametrize('is_strict', [False, True])
+def test_a_heap_may_be_one_tote_with_its_parts(is_strict):
+    robot = Hands(stations={'b': 2}, is_strict=is_strict)
+    assert bool(robot.brings(lying=['tote', 'gear']).path) != is_strict
+
+
+def test_a_robot_that_does_not_see_its_own_load_still_sees_a_full_station():
+    robot = Hands(A)
+    robot.sees(True)
+    robot.begin('drop', 'b', walk(PRESS))
+    robot.at = PRESS - 0.3
+    robot.sees(True, U=PRESS)
+    assert robot.until_end().outcome is Outcome.STOPPED
+
+
 def test_a_drop_goes_on_when_the_station_is_cleared_in_time():
     robot = Hands()
     robot.brings(lying='U')
@@ -251,6 +266,20 @@ def test_a_stopped_robot_reports_its_load_as_kept_and_not_as_left():
     assert robot.run().grip is False and robot.reports[-1] == ('left', 'T', 'b')
 
 
+@pytest.mark.parametrize(('wish', 'event'), [(RELEASE, 'left'), (SkillStep(), 'released')])
+def test_hands_that_finish_opening_under_a_stop_hand_nothing_over(wish, event):
+    robot = Hands()
+    robot.brings()
+    robot.skill.wish = wish
+    robot.run()
+    robot.executor.freeze_hands(True)
+    robot.executor.stop('stop')
+    robot.run()
+    robot.sees(False, T=PRESS)
+    robot.run()
+    assert robot.reports[-1] == (event, 'T', 'b')
+
+
 def restarted(is_owed=True, last=PRESS):
     cargo = Cargo('T', 'r1', 1, Stop('a'), at=pose(last), event='carried', is_kept=is_owed)
     return Hands(inherited=(('task', cargo),))
@@ -263,6 +292,14 @@ def test_a_new_process_carries_the_load_of_the_last_one_clear_of_the_station():
     assert robot.run(2 * PERIOD_S).grip is None
     assert robot.reports == [('carried kept', 'T', 'b')]
     assert robot.executor.whereabouts.load.set_down_at is not None
+
+
+@pytest.mark.parametrize('is_holding', [False, True])
+def test_a_new_process_reports_what_the_hands_have_caught_without_one(is_holding):
+    robot = Hands(inherited=(('task', Cargo('unnamed load', '', 1, Stop('b'), is_kept=True)),))
+    robot.sees(is_holding, T=PRESS)
+    robot.run(3)
+    assert robot.reports == [('picked', 'T', 'b'), ('carried kept', 'T', 'b')] * is_holding
 
 
 def test_a_new_process_keeps_a_load_that_a_finished_task_has_picked():

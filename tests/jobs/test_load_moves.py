@@ -8,6 +8,7 @@ from msgspec.structs import replace
 from tests.jobs.line import Line, command, step
 
 from muster.core.coordinator.status.loads import shown_loads
+from muster.core.coordinator.status.stations import StationAlerts
 from muster.core.hierarchy.restored_ledger import restored_ledger
 from muster.core.ledger import commands as c
 from muster.core.ledger.cargo import spec_for_attempt
@@ -283,3 +284,13 @@ def test_a_load_that_is_taken_from_a_robot_with_several_is_with_its_receiver(dro
     report(line, task, 'T', 'released', 'in', is_kept=True)
     assert line.where['T'] == ('handed_over', 'in')
     assert line.ledger.tasks[task].spec.steps[0].is_handed_over == (not drops)
+
+
+def test_a_person_is_asked_to_count_a_station_in_which_a_load_is_missed_again_and_again():
+    line = Line(a={'capacity': 2, 'count': 2})
+    reach(line, task := line.submit(*move('T', 'a', 'yard')), 0)
+    for _ in range(3):
+        report(line, task, 'T', 'absent', 'a')
+    assert [one.code for one in StationAlerts().lines(line.ledger, 0, 0, 0)] == ['station_blocked']
+    line.ask(ReportStation, 'a', 'ready', 1)
+    assert not StationAlerts().lines(line.ledger, 0, 0, 0)

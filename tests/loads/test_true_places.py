@@ -91,12 +91,12 @@ def test_a_task_waits_for_the_load_of_a_stopped_robot_until_that_is_lost(
         order = team.client.submit('carry_parcel', ['conveyor', 'slot_1'], retries=0)
         team.run_until(lambda: is_near(team, 'T', 2, 0))
         team.client.estop('r1')
-        team.run(30)
+        team.run(15)
         assert team.locate_load('T').carrier == 'r1'
-        assert team.client.task(order.id).state is TaskState.PENDING
+        assert team.simulation.ledger.job_wait(order.id).blocked_by == 'r1'
         if is_lost:
             team.switch_off('r1')
-            team.run_until(lambda: team.client.task(order.id).state is TaskState.EXECUTING, 30)
+            team.run_until(lambda: not team.simulation.ledger.job_wait(order.id), 30)
         else:
             team.client.release_estop('r1')
             assert order.wait(100).state is TaskState.DONE

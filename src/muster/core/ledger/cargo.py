@@ -142,6 +142,8 @@ def _with_last_seen(state: LedgerState, spec: TaskSpec) -> TaskSpec:
     if not is_in_place and (hint := load_history.hint_from(report)) is not None:
         if known.location == Location.ROBOT and state.all_have(Feature.LOAD_MOVES):
             hint = msgspec.structs.replace(hint, is_in_hands=True)
+        elif known.location in Location.OFF_SITE and state.all_have(Feature.LOAD_MOVES):
+            hint = msgspec.structs.replace(hint, is_under_way=False)
         given[LAST_SEEN] = msgspec.to_builtins(hint)
     return msgspec.structs.replace(spec, parameters=json.dumps(given))
 

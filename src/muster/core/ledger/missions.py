@@ -19,6 +19,7 @@ from muster.core.ledger.cargo import is_handed_over, last_taken
 from muster.core.ledger.commands import ClearStep, FollowSteps, NoteStep
 from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.hand_overs import handed_over, note_hand_overs
+from muster.core.ledger.loads.history import newest_of
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.missions import (
@@ -198,7 +199,7 @@ def needs_team_ledger(state: LedgerState, task: Task) -> bool:
     steps, progress = task.spec.steps, task.progress
     if any(one.kind == MEET for one in steps) or task.found_empty or task.id in state.duty.holds:
         return True
-    if task.findings:
+    if task.findings or any(one.is_kept for one in newest_of(task).values()):
         return True
     if progress is None or not state.all_have(Feature.JOBS):
         return False

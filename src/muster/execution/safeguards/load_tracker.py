@@ -64,6 +64,8 @@ class _Tracked:
     """Where it has left the hands; None while it is in them."""
     is_released: bool = False
     """A skill has opened the hands on purpose."""
+    is_opening: bool = False
+    """They were told to open, and go on with that even if a stop ends the attempt."""
     stayed_at: Pose2D | None = None
     """Where it was last seen, if that was out of reach. Some perception does not follow a held
     load, so this counts only once the load is out of sight."""
@@ -128,6 +130,8 @@ class LoadTracker:
 
     def inherit(self, task: TaskId, cargo: Cargo, view: BodyView) -> bool:
         """Take a load that an earlier process held. Return whether it is still in the hands."""
+        if not cargo.event:
+            return self._inherit_catch(task, cargo, view)
         name, last = cargo.name, cargo.at or view.pose
         if name in self._loads:  # A new attempt has found it there.
             return False
@@ -141,6 +145,18 @@ class LoadTracker:
         else:  # Somebody has moved the robot, so only the last report says where to look.
             self._report(load, LoadEvent.CARRIED, last)
         return False
+
+    def _inherit_catch(self, task: TaskId, cargo: Cargo, view: BodyView) -> bool:
+        """The hands may have closed on a load after their process had died."""
+        name = next((one for one in view.held if one not in self._loads), '')
+        if not view.is_holding or (self._loads and not name) or self._grasp is not None:
+            return False
+        metres, nearest = nearest_place(hands_of(view), loads_in_sight(view))
+        name = name or (nearest if metres < OWN_M else cargo.name)
+        cargo = replace(cargo, name=name, is_kept=False, is_assumed=name not in view.held)
+        load = self._loads[name] = _Tracked(task, cargo)
+        self._report_grasp(load, view)
+        return True
 
     def keep(self, view: BodyView) -> None:
         """Record that the loads stay in the hands for now, although they were given up."""
@@ -250,7 +266,7 @@ class LoadTracker:
         """A skill opens the hands. It leaves behind what another task has picked."""
         for name, load in self._loads.items():
             if target in ('', name) and load.lies_at is None:
-                load.is_released = _belongs(load, execution)
+                load.is_released = load.is_opening = _belongs(load, execution)
                 if not load.is_released:
                     self._leave(load, view, self.places)
 
@@ -312,7 +328,8 @@ class LoadTracker:
         ):
             return
         load = self._loads[name]
-        load.lies_at, load.taken_at, load.is_released = None, None, False
+        load.lies_at = load.taken_at = None
+        load.is_released = load.is_opening = False
         self._handed_over = []
         self._report_grasp(load, view)
 
@@ -335,6 +352,9 @@ class LoadTracker:
         assert load.lies_at is not None
         spec = execution.spec if execution is not None else None
         if load.is_released or (spec is not None and spec.robots_needed > 1):
+            return
+        if load.is_opening and execution is None:
+            self._leave(load, view, self.places)
             return
         stop = spec.stops[-1] if spec is not None and spec.stops else None
         goal = view.pose if stop is None else self.places.get(stop.place, stop.pose)

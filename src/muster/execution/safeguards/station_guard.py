@@ -50,7 +50,7 @@ LOOK_S = 5.0
 """[s] for which a robot looks for a container."""
 MOST_NAMES = 4096
 WITH_LOAD_M = 0.25
-"""[m] from a carried load within which another one travels in it."""
+"""[m] from a load within which another one may be in it."""
 
 
 class StationGuard:
@@ -70,6 +70,7 @@ class StationGuard:
         self._target = ''
         self._contents: set[str] = set()
         self._seen_empty: set[str] = set()
+        self._was_away = False
         self._recognised: dict[str, None] = {}
         """The loads that the robot has seen at its work."""
         self._hindered_since = math.inf
@@ -84,7 +85,8 @@ class StationGuard:
             return
         spec, attempt = work.spec, (work.task_id, work.attempt)
         if attempt != self._attempt:
-            self._attempt, self._sources, self._contents = attempt, set(), set()
+            self._attempt, self._sources = attempt, set()
+            self._contents, self._was_away = set(), False
         self._work, self._access = work, access_in(spec.parameters)
         self._target, self._hindered_since, self._seen_empty = '', math.inf, set()
         stops = [stop.place for stop in spec.stops if spec.kind in MOVERS]
@@ -157,17 +159,20 @@ class StationGuard:
         return self._check_destination(work, view)
 
     def _note_contents(self, view: BodyView) -> None:
-        """Away from stations, what lies at the carried load can only be in it."""
-        seen = view.objects
-        carried = [at for name, at in seen.items() if self._tracker.is_in_hands(name)]
-        if carried and all(separation(view.pose, at) > 2 * LIES_AT_M for at in self._goals()):
-            near = (
-                x for x, at in seen.items() for y in carried if separation(at, y) < WITH_LOAD_M
-            )
-            self._contents = set(near)
+        """What is seen at the hands short of the destination travels with the robot."""
+        hands, goals = hands_of(view), self._goals()
+        self._contents.intersection_update(
+            name for name, at in view.objects.items() if separation(at, hands) < OWN_M
+        )
+        self._was_away |= all(separation(hands, goal) > OWN_M for goal in goals)
+        for name, at in view.objects.items():
+            is_short = all(separation(at, goal) > OWN_M for goal in goals)
+            if is_short and separation(at, hands) < OWN_M:
+                self._contents.add(name)
 
     def _goals(self) -> list[Pose2D]:
-        stops = self._work.spec.stops[-1:] if self._work is not None else ()
+        work = self._work
+        stops = work.spec.stops[-1:] if work is not None and work.spec.kind != PICK else ()
         return [self._tracker.places.get(stop.place, stop.pose) for stop in stops]
 
     def _check_destination(self, work: Execution, view: BodyView) -> SkillStep | None:
@@ -207,8 +212,10 @@ class StationGuard:
         ]
         if not (self._rules.is_strict or set(access.removed).isdisjoint(lying)):
             return []  # What the station no longer counts stays in sight here.
-        # A load that the tracker has no name for is among those in sight.
-        is_own_seen = not (view.held or tracker.holds_named_load)
+        if not self._rules.is_strict:  # They may be a tote and its parts.
+            lying = _one_of_each_heap(lying, view.objects)
+        # Its own load may be among them, if it has no name and was never seen elsewhere.
+        is_own_seen = not (view.held or tracker.holds_named_load or self._was_away)
         return sorted(lying) if len(lying) - is_own_seen >= capacity else []
 
     def _without_container(self, work: Execution, box: str, place: str, now: float) -> SkillStep:
@@ -320,6 +327,14 @@ class StationGuard:
 def _on_level(at: Pose2D, here: Pose2D) -> Pose2D:
     """A stop that is given by coordinates may name no level."""
     return at if at.level else Pose2D(at.x, at.y, at.yaw, here.level)
+
+
+def _one_of_each_heap(names: list[str], seen: Mapping[str, Pose2D]) -> list[str]:
+    firsts: list[str] = []
+    for name in sorted(names):
+        if all(separation(seen[name], seen[other]) > WITH_LOAD_M for other in firsts):
+            firsts.append(name)
+    return firsts
 
 
 def _lies_in(at: Pose2D, station: str, places: Mapping[str, Pose2D]) -> bool:

@@ -141,7 +141,7 @@ class RuleHands(msgspec.Struct, frozen=True):
     """The ledger takes `Cargo.is_kept`."""
     inherited: tuple[tuple[TaskId, Cargo], ...] = ()
     """The loads that the ledger has in these hands from an earlier process. `Cargo.is_kept` says
-    here that a load is to be set down."""
+    here that a load is to be set down. One without an event is a grasp that may have begun."""
 
 
 class SwitchSite(msgspec.Struct, frozen=True):

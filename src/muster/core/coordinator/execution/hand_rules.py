@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import RuleHands
@@ -12,8 +14,9 @@ from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.editions import STRICT_HANDS
 from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.table import Location
-from muster.core.stations import members_of
-from muster.core.types import Cargo, TaskId, TaskState
+from muster.core.loads import CARRY, LIES_AT_M, PICK, UNNAMED
+from muster.core.stations import members_of, steps_of
+from muster.core.types import Cargo, TaskId, TaskState, separation
 
 
 class HandRules:
@@ -24,19 +27,23 @@ class HandRules:
         self._told = RuleHands()
         self._basis: object = None
         self._inherited: tuple[tuple[TaskId, Cargo], ...] | None = None
-        """None until the first lease, which shows that the robot's copy of the ledger is new."""
+        """None until the robot knows its pose, and a lease shows that its ledger is new."""
 
     def tick(self, step: int) -> None:
         """Send the rules if they have changed. `step` is that of the mission, from 1, or 0."""
         state, running = self._state, self._state.running
         config, ledger = state.config, state.replica.ledger
         station = running.spec.steps[step - 1].station if running is not None and step else ''
-        basis = state.replica.applied_index, station, state.has_lease
+        basis = state.replica.applied_index, station, state.has_lease, state.report.is_fit
         if basis == self._basis or not ledger.all_have(Feature.LOAD_MOVES):
             return
         self._basis = basis
-        if self._inherited is None and state.has_lease:
-            self._inherited = self._in_hands()
+        if (
+            self._inherited is None
+            and state.has_lease
+            and (state.report.is_fit or state.is_stopped)
+        ):
+            self._inherited = (*self._in_hands(), *self._cut_off_grasp())
         rules = RuleHands(
             stations={name: one.capacity for name, one in config.stations.items()},
             named=tuple(members_of(station, config.stations)),
@@ -60,3 +67,22 @@ class HandRules:
             for row, task in tasks
             if task is not None and task.spec.robots_needed == 1
         )
+
+    def _cut_off_grasp(self) -> Iterator[tuple[TaskId, Cargo]]:
+        """Yield the pick, without an event, whose hands may have closed after the process died."""
+        state = self._state
+        roadmap, tasks = state.config.roadmap, state.replica.ledger.tasks.values()
+        here = roadmap.on_level(state.report.pose)
+        begun = (x for x in tasks if x.attempt and x.robot and x.state is not TaskState.DONE)
+        for task in sorted(begun, key=lambda one: -one.awarded_at):
+            index = task.progress.step if task.progress is not None else 0
+            for step in steps_of(task.spec)[index : index + 1]:
+                at = roadmap.pose_of(step.stops[0]) if step.stops else None
+                if step.kind in (PICK, CARRY) and at and separation(at, here) < 2 * LIES_AT_M:
+                    attempt = task.attempt - task.is_held
+                    name = f'{UNNAMED} of {task.id}'
+                    yield (
+                        task.id,
+                        Cargo(name, '', attempt, step.stops[0], step=index, is_kept=True),
+                    )
+                    return

@@ -200,6 +200,8 @@ def _trouble(name: str, station: Station, ledger: Ledger, at: float) -> str:
     if station.state in OUT_OF_SERVICE:
         reason = station.reason and f' ({station.reason})'
         return f'{name} is {station.state}{reason}; check it, or run `muster station set`'
+    if station.misses > MOST_MISSES and station.available and not station.config.is_reported:
+        return f'robots miss a load in {name}; count its loads, and run `muster station set`'
     if station.misses > MOST_MISSES:
         return f'{name} reports a load, but robots find none; check its sensor and its place'
     if (command := station.command) is None or not command.is_open:

@@ -78,6 +78,9 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
         )
     available, room = _reported_stock(old, request)
     names = old.loads if available >= len(old.loads) else ()
+    is_checked = (
+        state.all_have(Feature.LOAD_MOVES) and not old.config.is_reported and old.available
+    )
     new = replace(
         old,
         state=request.state,
@@ -88,7 +91,7 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
         reason=request.reason,
         valid_until=request.valid_s and at + request.valid_s,
         valid_s=request.valid_s,
-        misses=old.misses if available else 0,
+        misses=old.misses if available and not is_checked else 0,
         surplus=0 if room else old.surplus,
     )
     if state.all_have(Feature.LONG_RUNS):

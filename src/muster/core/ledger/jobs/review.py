@@ -101,8 +101,11 @@ def _stop_for_load(state: LedgerState, task: Task) -> list[Change]:
     if wait is None or not task.is_held or task.trouble:
         return []
     row = state.loads.rows[wait.detail]
-    if row.task_id == task.id and task.includes(row.report.attempt):
-        return []  # That is the attempt which has taken it up.
+    # The attempt that has taken it up ends by itself, but a squad may have begun another.
+    is_awaiting_help = any(one.task_id == task.id for one in state.duty.inbox)
+    is_own = row.task_id == task.id and task.includes(row.report.attempt)
+    if is_own and (is_awaiting_help or not state.is_of_units):
+        return []
     trouble = f'{wait.blocked_by} still holds {wait.detail}'
     state.move(task, task.state, trouble=trouble)
     return [Change('task_troubled', task.id, task.attempt, task.robot, trouble)]

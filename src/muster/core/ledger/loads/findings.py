@@ -50,6 +50,7 @@ def note_finding(state: LedgerState, command: NoteCargo) -> Applied:
         _enter_absence(state, report)
         detail, where = f'{report.robot} does not find {report.name} at {report.place}', ''
     else:
+        _note_doubt(state, report)
         return Applied()
     data = {'parcel': report.name, 'where': where}
     return Applied((Change('load_located', detail=detail, data=data),))
@@ -68,6 +69,15 @@ def _enter_sighting(state: LedgerState, report: Cargo) -> None:
         room = min(station.room, station.config.capacity - table.count_at(name))
         state.stations[name] = station.with_stock(station.available, room)
         state.needs_job_review = True
+
+
+def _note_doubt(state: LedgerState, report: Cargo) -> None:
+    """The load may have been one of those that the station counts. Others may be hidden there, so
+    only a person can correct the count."""
+    station = state.stations[report.place]
+    is_missed = report.event == LoadEvent.ABSENT and state.loads.rows.get(report.name) is None
+    if is_missed and has_unknown(state, report.place) and not station.config.is_reported:
+        state.stations[report.place] = replace(station, misses=station.misses + 1)
 
 
 def _enter_absence(state: LedgerState, report: Cargo) -> None:
