@@ -680,7 +680,7 @@ class LedgerState:
         is_pending = task.state is TaskState.PENDING
         self.index.put(task, is_pending and self.job_wait(task.id) is not None)
         self.has_successors = bool(self.index.successors)
-        is_job = task.spec.steps or self.stations
+        is_job = bool(task.spec.steps or self.stations)
         is_job = is_job or (task.id in self.job_records and self.all_have(Feature.LOAD_MOVES))
         if is_job and not task.order and self.all_have(Feature.JOBS):
             self.changed_jobs[task.id] = None
