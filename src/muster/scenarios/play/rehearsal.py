@@ -224,8 +224,10 @@ class Rehearsal:
         """Do as a person who brings or moves a load, or takes it off the site (None)."""
         where = 'off the site' if at is None else f'to ({at.x:.1f}, {at.y:.1f})'
         self._run.note(f'a person takes {name} {where}')
-        self.record.moved_loads |= {name} & self._run.terrain.parcels.poses.keys()
-        self._run.terrain.parcels.put(name, at)
+        parcels = self._run.terrain.parcels
+        self.record.moved_loads |= {name} & parcels.poses.keys()
+        self.record.moved_loads |= {part for part, box in parcels.inside.items() if box == name}
+        parcels.put(name, at)
 
     def play(self) -> RunResult:
         """Play to the end: the result's `violation` is a broken invariant."""
