@@ -20,7 +20,11 @@ ONCE_FAILED = {
     40: 'a slot that robots saw empty kept its count',
     48: 'a load that was put back was not counted',
     53: 'a part without its container blocked the station',
+    125: 'the checker forgot that a part leaves with its container',
+    129: 'a pick between two misses hid a wrong count',
+    134: 'hands caught a load after their process had died',
     145: 'the checker missed a grasp that outlasted its step',
+    247: 'a cancelled mission set its load down in its own running machine',
 }
 
 

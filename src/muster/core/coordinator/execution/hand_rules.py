@@ -33,7 +33,9 @@ class HandRules:
         """Send the rules if they have changed. `step` is that of the mission, from 1, or 0."""
         state, running = self._state, self._state.running
         config, ledger = state.config, state.replica.ledger
-        station = running.spec.steps[step - 1].station if running is not None and step else ''
+        current = running.spec.steps[step - 1] if running is not None and step else None
+        # A command admits no hands: its mission may end while the machine still runs.
+        station = current.station if current is not None and not current.command else ''
         basis = state.replica.applied_index, station, state.has_lease, state.report.is_fit
         if basis == self._basis or not ledger.all_have(Feature.LOAD_MOVES):
             return

@@ -144,6 +144,9 @@ def _count_departure(
         _book(state, name, 'take', after or before)
     else:
         _list(state, name, before.name, has_arrived=False)
+    if has_unknown(state, name) and not station.config.is_reported:
+        # A listed load says nothing about those that robots have missed here.
+        state.stations[name] = replace(state.stations[name], misses=station.misses)
 
 
 def _source_of(before: LoadRow | None, after: LoadRow) -> str:
