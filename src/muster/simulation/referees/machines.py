@@ -94,6 +94,8 @@ class MachineChecker(Checker):
     def skill_stepped(self, body: KinematicBody, work: StartTask, step: SkillStep) -> None:
         if body.robot in self._unfinished and not self._remains(body):
             del self._unfinished[body.robot]
+        if work.task_id.startswith(LET_GO):  # Its hands may stay closed, so only a release counts.
+            return
         if self._stations and is_on_the_spot(step) and step.outcome in (None, Outcome.SUCCEEDED):
             for name in sorted({*self._stations_in_use(body, work)} & {*self._stations}):
                 if work.spec.stops or work.spec.kind not in HANDLING:
