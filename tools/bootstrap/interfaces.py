@@ -50,7 +50,9 @@ def build(clone: Clone, runner: Runner) -> dict[str, bytes]:
     runner.run(
         [
             *(clone.program('colcon'), '--log-base', clone.state / 'colcon', 'build'),
-            *('--base-paths', *(clone.root / one for one in sources), '--build-base', folder),
+            '--base-paths',
+            *(clone.root / one for one in sources),
+            *('--build-base', folder),
             *('--install-base', staging, '--merge-install'),
             *('--event-handlers', 'console_direct+', 'console_cohesion-'),
             *('--cmake-args', f'-DPython3_EXECUTABLE={clone.program("python")}', *CMAKE_OPTIONS),
