@@ -37,6 +37,8 @@ EDGE_RAD = 0.08
 """At the sides of a view, within which an error of their place could hide somebody."""
 VAGUE_M = 0.3
 """[m] from a camera within which the near end of a bound tells nothing."""
+WALKS_ON_M = 0.5
+"""[m] that somebody who was never measured may have walked before their loss is noticed."""
 NEAREST_M = 0.6
 """[m] from a camera at which it looks for somebody who was too near to be measured."""
 
@@ -90,7 +92,8 @@ class PeopleMemory:
         now, way = view.taken_at, [robot, *view.around.way]
         new = [_place_of(one, view) for one in people]
         lost = [one for one in self.unseen if not any(_replaces(x, one, SAME_M) for x in new)]
-        lost += (one for one in self._without_successor(new, view) if not one.is_known)
+        for one in self._without_successor(new, view):
+            lost += (*[one] * (not one.is_known), *_far_end(one, new, way))
         self.seen, self.unseen = new, []
         for place in lost:
             if (at := place.nearest_from(robot)) != place.person.at:
@@ -144,6 +147,19 @@ def _place_of(person: SeenPerson, view: View) -> Place:
     if far is not None and far != eye and abs(spot - eye) < NEAREST_M:
         spot = eye + (far - eye) * min(NEAREST_M / abs(far - eye), 1.0)
     return Place(person, spot, now, now, person.is_bound and abs(person.at - eye) < VAGUE_M)
+
+
+def _far_end(place: Place, new: Sequence[Place], way: Sequence[complex]) -> list[Place]:
+    """Return where somebody may be who has left the picture with only a bound, besides its near
+    end. Nothing shows how they moved, so they may have walked on towards the path."""
+    near, far = place.person.at, place.person.farthest
+    if far is None or abs(far - near) <= SAME_M or any(one.person.is_bound for one in new):
+        return []
+    on_way = min((foot(far, a, b) for a, b in geometry.segments(way)), key=lambda x: abs(x - far))
+    if (metres := abs(on_way - far)) > PATH_M + WALKS_ON_M:
+        return []
+    at = far + (on_way - far) * WALKS_ON_M / max(metres, WALKS_ON_M)
+    return [Place(SeenPerson(at), at, place.seen_at, place.kept_at)]
 
 
 def _replaces(new: Place, old: Place, within_m: float) -> bool:

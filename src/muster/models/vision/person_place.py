@@ -53,6 +53,8 @@ class _Figure:
     foot: float
     head: float
     """The slopes at which the bearing leaves the box."""
+    lean: float
+    """[rad] by which the bearing changes along a side, which widens the box."""
     width: float
     """[m] at a range of 1 m."""
     beneath: Array
@@ -110,7 +112,7 @@ def _by_feet(view: Viewpoint, figure: _Figure) -> tuple[float, float, bool]:
         farthest = min(farthest, by_size)
         return min(figure.nearest_by_size, nearest, farthest), farthest, False
     nearest, farthest = min(nearest, FARTHEST_M), min(farthest, FARTHEST_M)
-    if figure.lacks_side and figure.width * nearest < BODY_M:
+    if figure.lacks_side and (figure.width - figure.lean) * nearest < BODY_M:
         return nearest * max(0.0, 1.0 - HAND_M / view.height), farthest, False
     return nearest, farthest, True
 
@@ -154,7 +156,8 @@ def _figure(view: Viewpoint, box: Array) -> _Figure:
     lacks_feet = is_cut[lower].any() or not view.lens.shows(np.stack((below, further))).all()
     width = max(2 * math.tan(min(span, 3.0) / 2), 1e-6)
     lacks = lacks_feet, is_cut[sides].any(), is_cut[(lower + 2) % 4].any()
-    return _Figure(bearing, foot, head, width, beyond[lower, 3], *map(bool, lacks))
+    lean = float(np.ptp(np.unwrap(view.directions(outline(box)[sides[0]])[0])))
+    return _Figure(bearing, foot, head, lean, width, beyond[lower, 3], *map(bool, lacks))
 
 
 def _end(view: Viewpoint, box: Array, bearing: float, slope: float, way: float) -> float:
