@@ -252,10 +252,10 @@ class Shop(VirtualTeam, Judge):
             if 'full' in words:
                 for load in self.lying_in(place):
                     self.remove_load(load)
+            elif 'needs' in words or 'without' in words:
+                self._bring_named_loads(name, place)
             elif 'empty' in words and self.has_room(place):
                 self.bring_load(place)
-            elif 'without' in words:
-                self._bring_named_loads(name, place)
         for place in wrong or members[:1]:
             self.report(place)
 

@@ -25,6 +25,7 @@ ONCE_FAILED = {
     134: 'hands caught a load after their process had died',
     145: 'the checker missed a grasp that outlasted its step',
     247: 'a cancelled mission set its load down in its own running machine',
+    363: 'an alert did not name the load that an order waited for',
 }
 
 

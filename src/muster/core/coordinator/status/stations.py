@@ -17,7 +17,7 @@ from muster.core.floor.geometry import segments, to_segment
 from muster.core.floor.messages import Hold
 from muster.core.ledger.commands import NoteCargo, ReviewStations
 from muster.core.ledger.features import Feature
-from muster.core.ledger.jobs.claims import IN_USE, ClaimTable
+from muster.core.ledger.jobs.claims import IN_USE, NOT_THERE, ClaimTable
 from muster.core.ledger.jobs.exclusion import OCCUPIED
 from muster.core.ledger.jobs.reports import has_expired, is_command_overdue
 from muster.core.ledger.jobs.steps import RUNNING
@@ -34,11 +34,13 @@ from muster.core.stations import (
     StationStatus,
     members_of,
 )
-from muster.core.types import Pose2D, RobotId, StepStatus
+from muster.core.types import Pose2D, RobotId, StepStatus, TaskId
 from muster.core.waits import Wait, WaitKind
 
 MOST_MISSES = 2
 """So many picks or tasks of a standing order may fail in a row without an alert."""
+MOST_NEEDS = 3
+"""Loads that an alert names for one station."""
 COMMAND_S = 300.0
 """[s] for which a command may run without an alert, if its step states no `duration_s`."""
 
@@ -147,6 +149,7 @@ class StationAlerts:
 def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
     """Of several causes with one subject, the last is shown."""
     awaited: dict[str, Wait] = {}
+    needed: dict[str, list[str]] = {}
     for task_id, wait, _ in ledger.job_records.waits():
         if wait.kind is WaitKind.OUTCOME:
             yield _about_outcome(ledger.tasks[task_id])
@@ -154,9 +157,11 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
             yield _about_occupants(wait.blocked_by, ledger)
         elif wait.kind is WaitKind.STATION and wait.detail not in (IN_USE, RUNNING):
             awaited[wait.blocked_by] = wait
+            needed.setdefault(wait.blocked_by, []).extend(_named_needs(ledger, task_id, wait))
     for name, wait in awaited.items():
         first = next(iter(members_of(name, ledger.station_configs())), name)
         text = f'tasks wait for {wait.words}; see to it, and run `muster station set {first}`'
+        text += ''.join(f'; {one}' for one in needed[name][:MOST_NEEDS])
         remedy = Remedy(
             f'I have emptied {first}', 'report_station', {'name': first, 'state': 'empty'}
         )
@@ -170,6 +175,13 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
         if entry.failures > MOST_MISSES:
             text = f'the tasks of the standing order {name} keep failing; see `muster tasks`'
             yield Line(STATION_BLOCKED, text, subject=Subject('schedule', name))
+
+
+def _named_needs(ledger: Ledger, task_id: TaskId, wait: Wait) -> Iterator[str]:
+    """Say which load a task waits for, because no other would help it."""
+    for visit in ledger.job_records[task_id].visits if wait.detail in ('empty', NOT_THERE) else ():
+        if (visit.wanted, visit.action, visit.is_over) == (wait.blocked_by, 'take', False):
+            yield from (f'{task_id} needs {name} there' for name in visit.loads)
 
 
 def _about_occupants(name: str, ledger: Ledger) -> Line:
