@@ -602,7 +602,10 @@ class Coordinator:
         return account is None or bool(account.offers)
 
     def _errand_of(self, robot: RobotId) -> str:
-        """What a robot is doing that is neither a task nor a charge, if this robot leads it."""
+        """What a robot is doing that is neither a task nor a charge, if this robot can know."""
+        running = self._performer.state.running
+        if robot == self.config.me and running is not None and running.errand is Errand.MAKE_ROOM:
+            return running.task_id  # Its outlook leaves out a walk that it may cut short.
         seen = self.watch.sighting(robot) if self.watch is not None else None
         if seen is None or self.ledger.reservation_of(robot, DOCK) is not None:
             return ''
