@@ -27,7 +27,7 @@ from muster.core.types import Pose2D, separation
 from muster.execution.people.memory import PeopleMemory
 from muster.execution.safeguards.pose_check import Shift
 from muster.execution.seen_floor import Ahead, Remembered, SeenFloor, Surroundings
-from muster.execution.senses.detector_watch import PERIOD_S, SLOWEST, DetectorWatch
+from muster.execution.senses.detector_watch import PERIOD_S, REPEATS_S, SLOWEST, DetectorWatch
 from muster.execution.senses.inputs import (
     IS_HOLDING,
     NEIGHBOURS,
@@ -75,7 +75,7 @@ class Detections:
         self._setup, self._odometry = setup, odometry
         self._tells_people = self._needs_people = False
         self._bodies: dict[str, tuple[Pose2D, ...]] = {}
-        self._sight_age, self._sight_max_age_s = StampAge(), 0.0
+        self._sight_age, self._sight_max_age_s, self._sight_at = StampAge(), 0.0, -math.inf
         self._cameras: dict[str, LimitedSource] = {}
         """By the name of their watch."""
         self._driver: LimitedSource | None = None
@@ -251,7 +251,7 @@ class Detections:
         self, things: tuple[tuple[str, Pose2D], ...], stamp_s: float, sent_s: float = 0.0
     ) -> None:
         """A late picture still shows what the robot is looking at, unless it has moved since."""
-        now = self._setup.time()
+        now = self._sight_at = self._setup.time()
         age_s = self._sight_age.age_s(stamp_s, now, *self._odometry.clocks(now), sent_s=sent_s)
         is_late = age_s > (self._sight_max_age_s or self._setup.timeout_s())
         is_outdated = is_late and self._has_moved(age_s)
@@ -385,10 +385,15 @@ class Detections:
         ages = {name: one.age for name, one in self.watches.items() if not one.max_age_s}
         limit_s = self._limit_s
         yield from self._unknown_delays()
-        for name, age in (*ages.items(), (SIGHTINGS, self._sight_age)):
+        # A detector that works only on request could not show that it has been repaired.
+        if self._sight_age.problem and (
+            self.is_looking or self._setup.time() - self._sight_at <= REPEATS_S
+        ):
+            yield f'{self._setup.topic_of(SIGHTINGS)} {self._sight_age.problem}'
+        for name, age in ages.items():
             if age.problem:
                 yield f'{self._setup.topic_of(name)} {age.problem}'
-            elif name in ages and limit_s < age.least_s < math.inf:
+            elif limit_s < age.least_s < math.inf:
                 yield f'{self._setup.topic_of(name)} is always late, or {OTHER_CLOCK}'
 
     def _unknown_delays(self) -> Iterator[str]:
