@@ -212,6 +212,8 @@ class Shop(VirtualTeam, Judge):
             self._see_to_load(subject.name)
         elif 'clear_floor' in remedies:
             self._see_to_robot(str(remedies['clear_floor'].arguments['robot']))
+        elif 'locate' in remedies:
+            self.crew.locate(subject.name)
         elif code == 'station_blocked':
             self._see_to_station(subject.name, cause.text)
         elif code == 'outcome_unknown':

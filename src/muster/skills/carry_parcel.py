@@ -287,7 +287,7 @@ class CarryParcel:
 
     def _check_delivery(self, body: BodyView, names: tuple[str, ...]) -> SkillStep:
         for name in names:
-            if name in body.objects and not self._goal.has_received(body.objects[name]):
+            if name in body.objects and not self._goal.has_received(body.objects[name], body.pose):
                 detail = f'{name} does not lie at {self._place_name} after all'
                 return self._fail(detail, Trouble.OTHER)
         detail = f'{", ".join(names)} {"lie" if names[1:] else "lies"} at {self._place_name}'

@@ -250,8 +250,14 @@ class LoadTracker:
         if grasp is None or not (grasp.is_interrupted and view.is_holding):
             return False
         known = {name for name, one in self._loads.items() if one.lies_at is None}
-        name = next((one for one in view.held if one not in known), '')
-        if known and not name:
+        # A load that was given up stays in the hands until they have opened.
+        given_up = {
+            name
+            for name, one in self._loads.items()
+            if one.cargo.event == LoadEvent.LEFT and _belongs(one, grasp.execution)
+        }
+        name = next((one for one in view.held if one not in known | given_up), '')
+        if (known or given_up) and not name:
             return False
         task, spec = grasp.execution.task_id, grasp.execution.spec
         metres, nearest = nearest_place(view.pose, loads_in_sight(view))

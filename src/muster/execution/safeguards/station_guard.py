@@ -74,6 +74,8 @@ class StationGuard:
         self._recognised: dict[str, None] = {}
         """The loads that the robot has seen at its work."""
         self._hindered_since = math.inf
+        self._success: SkillStep | None = None
+        """The last step of a skill that has ended, until the robot sees the container."""
 
     @property
     def _rules(self) -> RuleHands:
@@ -87,7 +89,7 @@ class StationGuard:
         if attempt != self._attempt:
             self._attempt, self._sources = attempt, set()
             self._contents, self._was_away = set(), False
-        self._work, self._access = work, access_in(spec.parameters)
+        self._work, self._access, self._success = work, access_in(spec.parameters), None
         self._target, self._hindered_since, self._seen_empty = '', math.inf, set()
         stops = [stop.place for stop in spec.stops if spec.kind in MOVERS]
         self._admitted = {*stops, *self._access.admitted}
@@ -114,7 +116,10 @@ class StationGuard:
             return False
         # A part that is meant for a container has no claim on the station's room.
         is_for_container = bool(self._access.container) and name in self._admitted
-        return is_for_container or bool(self._obstacles_at(name, view) or self.barred_at(at))
+        # All loads leave the hands at once, but the claim on the station is for one.
+        if is_for_container or len(view.held) > 1:
+            return True
+        return bool(self._obstacles_at(name, view) or self.barred_at(at))
 
     def _station_at(self, at: Pose2D) -> str:
         """Return the station in which a load at a point counts. A site has far more places."""
@@ -138,6 +143,8 @@ class StationGuard:
         """Return the step that takes the place of the skill's, if its hands must not go on."""
         if work is not self._work:
             return None
+        if self._success is not None:
+            return self._confirm(self._success, work, view)
         self._follow_load(work)
         if work.spec.kind not in MOVERS or work.running:
             return None
@@ -167,7 +174,7 @@ class StationGuard:
         self._was_away |= all(separation(hands, goal) > OWN_M for goal in goals)
         for name, at in view.objects.items():
             is_short = all(separation(at, goal) > OWN_M for goal in goals)
-            if is_short and separation(at, hands) < OWN_M:
+            if is_short and separation(at, hands) < OWN_M and name not in view.held:
                 self._contents.add(name)
 
     def _goals(self) -> list[Pose2D]:
@@ -257,9 +264,18 @@ class StationGuard:
             self._target = step.grip_target
         if step.trouble is Trouble.NOT_FOUND and work.cargo is None:
             self._note_absence(work, view)
-        if step.outcome is Outcome.SUCCEEDED:  # The ledger ends the admission with the step.
-            self._admitted = set()
-        return step
+        return self._confirm(step, work, view) if step.outcome is Outcome.SUCCEEDED else step
+
+    def _confirm(self, success: SkillStep, work: Execution, view: BodyView) -> SkillStep:
+        """Hold a success back while the container is not seen. Somebody may have moved it while
+        the hands opened."""
+        box, goals = self._access.container, self._goals()
+        is_packed = box and goals and view.recognises_loads and work.spec.kind in MOVERS
+        if is_packed and self._lacks_container(box, _on_level(goals[0], view.pose), view):
+            self._success = success
+            return self._without_container(work, box, work.spec.stops[-1].place, view.now_s)
+        self._admitted = set()  # The ledger ends the admission with the step.
+        return success
 
     def _follow_load(self, work: Execution) -> None:
         """The ledger ends the admission to a source when the load is reported elsewhere."""

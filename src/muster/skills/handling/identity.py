@@ -44,9 +44,12 @@ class Spot:
         is_near = separation(load, self.pose) < LIES_AT_M
         return is_near and not (self._is_station and self._belongs_elsewhere(load))
 
-    def has_received(self, load: Pose2D) -> bool:
-        """Return whether a load that was set down from here has arrived. Arms may reach far."""
-        is_in_reach = separation(load, self.pose) < 2 * LIES_AT_M
+    def has_received(self, load: Pose2D, robot: Pose2D) -> bool:
+        """Return whether a load that was set down from here has arrived. Arms may reach far,
+        but not far behind the `robot`."""
+        dx, dy = load.x - robot.x, load.y - robot.y
+        ahead_m = dx * math.cos(robot.yaw) + dy * math.sin(robot.yaw)
+        is_in_reach = separation(load, self.pose) < 2 * LIES_AT_M and ahead_m > -LIES_AT_M
         return self.has(load) or (is_in_reach and not self._belongs_elsewhere(load))
 
     def _belongs_elsewhere(self, load: Pose2D) -> bool:
@@ -69,10 +72,11 @@ def free_load_at(spot: Spot, body: BodyView, taken: Container[str]) -> str:
 
 def may_be_held(load: Pose2D, body: BodyView) -> bool:
     """Return whether the load that a task is after may still be in a teammate's hands."""
-    if body.last_seen is None or not body.last_seen.is_in_hands:
-        return False
-    is_near = any(separation(load, other) <= IN_HANDS_M for other in _upright_neighbours(body))
-    return is_near or not body.senses_others
+    if any(separation(load, other) <= IN_HANDS_M for other in _upright_neighbours(body)):
+        return True  # The teammate may have taken it up after this attempt began.
+    return (
+        body.last_seen is not None and bool(body.last_seen.is_in_hands) and not body.senses_others
+    )
 
 
 def _upright_neighbours(body: BodyView) -> list[Pose2D]:

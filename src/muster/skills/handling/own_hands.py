@@ -182,7 +182,7 @@ class _Checked(_Wrapper):
         for name in names or ['the load']:
             if name in body.held or (body.senses_holding and body.is_holding and not keeps_others):
                 why = f'the robot still holds {name}'
-            elif name in body.objects and not goal.has_received(body.objects[name]):
+            elif name in body.objects and not goal.has_received(body.objects[name], body.pose):
                 why = f'{name} does not lie at its destination'
             else:
                 continue

@@ -22,7 +22,9 @@ from muster.core.ledger.jobs.exclusion import OCCUPIED
 from muster.core.ledger.jobs.reports import has_expired, is_command_overdue
 from muster.core.ledger.jobs.steps import RUNNING
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.loads.table import Location
 from muster.core.ledger.task import Task
+from muster.core.loads import UNNAMED, LoadEvent
 from muster.core.missions import step_in_words
 from muster.core.progress.alerts import OUTCOME_UNKNOWN, STATION_BLOCKED, Line
 from muster.core.remedies import Remedy
@@ -179,9 +181,18 @@ def _causes(ledger: Ledger, at: float) -> Iterator[Line]:
 
 def _named_needs(ledger: Ledger, task_id: TaskId, wait: Wait) -> Iterator[str]:
     """Say which load a task waits for, because no other would help it."""
-    for visit in ledger.job_records[task_id].visits if wait.detail in ('empty', NOT_THERE) else ():
-        if (visit.wanted, visit.action, visit.is_over) == (wait.blocked_by, 'take', False):
-            yield from (f'{task_id} needs {name} there' for name in visit.loads)
+    if wait.detail not in ('empty', NOT_THERE):
+        return
+    task, name = ledger.tasks[task_id], wait.blocked_by
+    there = [one.name for one in ledger.loads.held_by(Location.STATION, name)]
+    takes = (x for x in ledger.job_records[task_id].visits if x.action == 'take' and not x.is_over)
+    wanted = [load for visit in takes if visit.wanted == name for load in visit.loads]
+    missed = (x for x in task.findings or () if (x.event, x.place) == (LoadEvent.ABSENT, name))
+    wanted += [one.name for one in missed if one.name != UNNAMED]
+    if lacking := [one for one in dict.fromkeys(wanted) if one not in there]:
+        yield from (f'{task_id} needs {load} there' for load in lacking)
+    elif there:
+        yield f'{task_id} takes another load besides {", ".join(there[:MOST_NEEDS])}'
 
 
 def _about_occupants(name: str, ledger: Ledger) -> Line:

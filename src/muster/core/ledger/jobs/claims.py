@@ -34,6 +34,7 @@ from msgspec.structs import replace
 
 from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.table import Location
+from muster.core.ledger.receipts import task_number
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.loads import TRANSFERS, LoadEvent, open_picks
@@ -185,7 +186,11 @@ class ClaimTable:
         is_take = visit.action == 'take' and visit.amount and not (visit.is_over or ignores_stock)
         if is_take and not (station.available or earlier or self._visits[name]):
             return 'empty'  # The rest would come to the same, and this is asked most often.
-        rivals = [one for other, one in self._visits[name].items() if other != task_id]
+        rivals = [
+            one
+            for other, one in self._visits[name].items()
+            if other != task_id and not self._yields(other, task_id, name)
+        ]
         # A task that has its claim competes with nobody, but the stock must still suffice.
         others = [] if visit.station == name else rivals
         is_machine = any(x.action == 'use' for one in (*others, [visit]) for x in one)
@@ -209,6 +214,16 @@ class ClaimTable:
             )
         knows_names = visit.action == 'take' and needs and len(station.loads) == station.count
         return NOT_THERE if knows_names and not {*visit.loads} <= {*station.loads} else ''
+
+    def _yields(self, other: TaskId, task_id: TaskId, name: str) -> bool:
+        """Two tasks may each keep a claim on a station and need more of it, if a load was left
+        there. The older one then goes first, or they would wait for each other."""
+        state = self._state
+        if not (self._follows_moves and task_id in self._visits[name]):
+            return False
+        job, is_younger = state.job_records.get(other), task_number(other) > task_number(task_id)
+        wait = job.wait if job and state.tasks[other].state is TaskState.PENDING else None
+        return is_younger and wait is not None and (wait.blocked_by, wait.detail) == (name, IN_USE)
 
     def _candidates(self, task: Task, visit: Visit, earlier: Sequence[Visit]) -> list[str]:
         """A mission stays with one member of a group, until it repeats a pick or a drop there."""

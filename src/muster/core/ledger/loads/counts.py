@@ -202,6 +202,8 @@ def _note_counted(state: LedgerState, name: str, action: Action, row: LoadRow) -
         for position, visit in reversed(list(enumerate(visits))):
             is_its_load = task_id == row.task_id or row.name in visit.loads
             is_begun = visit.is_begun or visit.is_over or not state.tasks[task_id].spec.steps
+            if action == 'take' and task_id == row.task_id and visit.step > row.report.step:
+                continue  # An earlier attempt has begun that later pick.
             if (visit.station, visit.action) == (name, action) and is_its_load and is_begun:
                 visits[position] = replace(visit, is_counted=True)
                 jobs[task_id] = replace(jobs[task_id], visits=tuple(visits))
