@@ -43,3 +43,9 @@ def test_the_judges_notice_blindness_in_silence(monkeypatch):
     )
     figures = sight.figures_of([sight.play(replace(draw_rig(9), failure='black', depth='none'))])
     assert figures['blind_in_silence'] == 2 and figures['walked_into']
+
+
+def test_a_person_beside_the_robot_does_not_hide_that_its_head_is_turned():
+    rig = draw_rig(463)
+    assert rig.failure == 'turned'
+    assert sight.figures_of([sight.play(rig)])['blind_in_silence'] == 0

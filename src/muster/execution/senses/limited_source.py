@@ -89,6 +89,7 @@ class LimitedSource:
     def _judge_way(self, corners: Points, robot: Pose2D) -> None:
         """Somebody right before the camera hides the way, but is no fault of it."""
         is_filled = any(abs(x.at) < 1.0 and abs(x.at.imag) < 0.5 for x in self.reading.people)
+        is_filled &= bool(self.width_rad) or not len(corners)  # Not if it looks to the side.
         is_shown = is_filled or inside(corners, AHEAD).any()
         if is_shown or self._shown_from is None:
             self._shown_from = robot
