@@ -255,18 +255,19 @@ class Shop(VirtualTeam, Judge):
                 for load in self.lying_in(place):
                     self.remove_load(load)
             elif 'needs' in words or 'without' in words:
-                self._bring_named_loads(name, place)
+                self._bring_named_loads(name, place, text)
             elif 'empty' in words and self.has_room(place):
                 self.bring_load(place)
         for place in wrong or members[:1]:
             self.report(place)
 
-    def _bring_named_loads(self, wanted: str, place: str) -> None:
+    def _bring_named_loads(self, wanted: str, place: str, text: str) -> None:
         """Bring what tasks wait for at a station. Cancel those for which that is impossible."""
-        ledger = self.simulation.ledger
+        ledger, needs = self.simulation.ledger, dict(re.findall(r'(\w+) needs (\w+) there', text))
         for task_id, wait, _ in list(ledger.job_records.waits()):
             spec = ledger.tasks[task_id].spec
             name = named_load(steps_of(spec)[0].parameters) if wait.blocked_by == wanted else ''
+            name = needs.get(task_id, name)
             source = place_at(self.simulation, self.parcels.lying_at(name))
             if source not in ('', *MACHINES) and self.has_room(place):
                 self.move_load(name, place)
