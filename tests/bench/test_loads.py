@@ -26,12 +26,14 @@ ONCE_FAILED = {
     145: 'the checker missed a grasp that outlasted its step',
     247: 'a cancelled mission set its load down in its own running machine',
     363: 'an alert did not name the load that an order waited for',
+    498: 'a robot slid into a machine while it set a load down',
     544: 'a second load was set down on the one just delivered',
     546: 'two tasks waited for each other at the machine that had their load',
     633: 'a pick that was repeated counted for the next one',
     708: 'an alert asked for a load that was there',
     820: 'a load that lay far behind the robot counted as delivered',
     921: 'two loads that were given up filled a slot for one',
+    956: 'a container was moved while the hands opened over it',
     977: "a load in a teammate's hands counted as delivered",
 }
 

@@ -123,6 +123,11 @@ def _pause(situation: Situation) -> str:
     return '' if standstill is None else standstill.activity
 
 
+def _release(situation: Situation) -> str:
+    """The load is booked where the hands began to open, so it must not travel on."""
+    return 'it sets a load down' if situation.parts.loads.is_opening(situation.view) else ''
+
+
 def _radio(step: SkillStep, situation: Situation) -> Limited:
     if (guard := situation.floor_guard) is not None:
         step = no_faster_than(step, guard.retreat.speed)
@@ -277,6 +282,7 @@ HALTS = (
     Halt('coordinator', _coordinator, (*WORK, *IN_PLACE)),
     Halt('suspension', _suspension, (Source.RETREAT, *IN_PLACE)),
     Halt('pause', _pause, IN_PLACE),
+    Halt('release', _release, IN_PLACE),
 )
 OF_THE_SITE = (
     Limit('radio', _radio, (Source.RETREAT, *IN_PLACE)),  # A retreat is steered at this speed.

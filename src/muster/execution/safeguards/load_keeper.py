@@ -67,6 +67,8 @@ class LoadKeeper:
         """For the coordinator. Replaced as a whole, so any thread may read it."""
         self._is_bare = False
         """Its position is recorded without the nearest place, as programs expect of a mission."""
+        self._opens_until = -math.inf
+        """[s] at which hands that were told to drop a load which was given up count as stuck."""
         self._avoided: list[Pose2D] = []
         self._headway = ProgressChecker(HEADWAY_M)
         self.take_world(world, zones)
@@ -92,6 +94,10 @@ class LoadKeeper:
         """Take a new step or attempt."""
         execution.hand_guard = self.stations
         self.stations.begin(execution, execution.task_id.startswith(ERRANDS))
+
+    def is_opening(self, view: BodyView) -> bool:
+        """Return whether a load that was given up is about to leave the hands."""
+        return view.is_holding and view.now_s < self._opens_until
 
     def _inherit(self, view: BodyView) -> bool:
         """Take over the loads of an earlier process. Return whether they are to be set down."""
@@ -148,7 +154,7 @@ class LoadKeeper:
         if not view.is_holding:
             if is_owed:
                 self.tracker.give_up(view, names_places=not self._is_bare)
-            self.load = Load()
+            self.load, self._opens_until = Load(), -math.inf
             return step
         is_closed = self.stations.closed_for_release(view)
         is_misplaced = is_in_lift or is_closed or not self._is_clear(view)
@@ -180,6 +186,8 @@ class LoadKeeper:
             self.tracker.release(step.grip_target, view, execution)
             return step
         self.tracker.give_up(view, names_places=not self._is_bare)
+        if not (is_shared or is_at_work or view.has_own_hands):
+            self._opens_until = view.now_s + PATIENCE_S
         return replace(step, grip=False, grip_target='')
 
     def _stays_closed(self, view: BodyView) -> bool:
