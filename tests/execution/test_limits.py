@@ -20,14 +20,14 @@ from muster.core.floor.people import PeopleConfig
 from muster.core.health.handicaps import Handicap
 from muster.core.site.local_rules import InForce
 from muster.core.site.rules import RouteConditions
-from muster.core.types import Outcome
+from muster.core.types import Outcome, TaskSpec
 from muster.core.waits import Wait, WaitKind
 from muster.execution import limits, values
 from muster.execution.seen_floor import Ahead, SeenFloor
 from muster.execution.skills import Ranges, SensedPeople, SkillStep, Twist2D
 
 from .body import STANDS, WALKS, permit, view, walk
-from .rig import Rig
+from .rig import LIMITS, Rig
 from .test_executor import DOORED
 from .test_without_radio import cut_off
 
@@ -87,12 +87,22 @@ def stopped():
     return rig
 
 
+def setting_down():
+    """Its attempt has given a load up, and it is sent on before the hands have opened."""
+    rig = sensing(Rig(SkillStep(outcome=Outcome.STOPPED, grip=False), at=1 + 3j), is_holding=True)
+    assert rig.run().grip is False
+    rig.skill.wish = walk(9)
+    rig.executor.begin('next', 1, TaskSpec(kind='work'), LIMITS)
+    return rig
+
+
 CASES = {
     'stop': stopped,
     'fitness': lambda: sensing(leaving_a_lift(), level='low', is_localising=True),
     'odometry': lambda: sensing(retreating(), sensed_age_s=0.5),
     'seat': lambda: sensing(retreating(), is_sitting=True),
     'detectors': lambda: sensing(leaving_a_lift(), level='low', silent_input='people'),
+    'release': setting_down,
     'radio': without_radio,
     'zones': lambda: Rig(walk(), at=10, world=ZONED),
     'doors and lifts': lambda: Rig(walk(9), at=1, world=DOORED),
