@@ -17,7 +17,7 @@ EXECUTION = (
     ),
     Mutant(
         'trusts a pose whose covariance has diverged',
-        'ros/skills/locator.py',
+        'execution/senses/locator.py',
         ' or (before and math.isnan(xx + xy + yy))',
         '',
         ('tests/inputs/test_body_topics.py',),

@@ -61,6 +61,9 @@ class Commands(NamedTuple):
     """Its step has the commands for the legs, the hands and the seat."""
     after: list[Report | Warn]
     """Events and alerts to publish after the commands."""
+    finishes_release: bool = False
+    """Repeat a command to open the hands that the body has not confirmed, although its attempt
+    has ended. During an emergency stop it must wait."""
 
 
 class BodyController:
@@ -89,7 +92,7 @@ class BodyController:
 
     @property
     def wants_picture(self) -> bool:
-        """The driver is to set `Senses.picture` before the next step."""
+        """The driver is to call `Senses.hear_picture` before the next step."""
         attempt = self.executor.execution
         return attempt is not None and attempt.last.takes_picture
 
@@ -149,7 +152,8 @@ class BodyController:
         output = self._hold_still(executor.step(view, now, site_now))
         step, attempt = output.step, output.execution
         if executor.world is not self._world:
-            self._world, senses.levels = executor.world, tuple(executor.world.levels)
+            self._world = executor.world
+            senses.follow_site(self._world)
         if output.level:
             self.level_change.begin(output.level, self._world)
         senses.obstacles, senses.picture = executor.obstacles, b''
@@ -163,7 +167,7 @@ class BodyController:
         if self.frozen_by:
             after += self._motion.stopped()
         if attempt is None:
-            return Commands([], math.inf, output, after)
+            return Commands([], math.inf, output, after, not self.frozen_by)
         if step.outcome is not None:
             return Commands([], attempt.deadline, output, [*after, self._ended(attempt, step)])
         before = self._follow_suspension(attempt)

@@ -397,8 +397,7 @@ class SkillExecutor:
         parts.rules.heed(self._authority.conditions, here, site_now)
         if people is not None:
             people.see(view, site_now, cleared.people_go_first)
-        has_limited_view = view.seen_floor or view.remembered or (people and people.sees_part)
-        if has_limited_view and parts.lookout is None:
+        if parts.lookout is None and _has_limited_view(view, parts):
             parts.lookout = Lookout()
         if parts.lookout is not None:
             parts.lookout.see(view, site_now)
@@ -485,6 +484,10 @@ class SkillExecutor:
         except Exception as error:  # foreign code: it must not end one robot after another
             detail = f'skill {spec.kind} broke: {type(error).__name__}: {error}'
             raise NotHereError(detail, Trouble.SKILL_BROKE) from error
+
+
+def _has_limited_view(view: BodyView, parts: Safeguards) -> bool:
+    return bool(view.seen_floor or view.remembered or (parts.people and parts.people.sees_part))
 
 
 def _hindrances(situation: Situation) -> tuple[Wait | None, Wait]:

@@ -16,6 +16,8 @@ NEIGHBOURS, PEOPLE, OBJECTS, SIGHTINGS = 'neighbours', 'people', 'objects', 'sig
 IS_FALLEN, IS_SITTING, LEVEL = 'is_fallen', 'is_sitting', 'level'
 SCAN, POINTS = 'scan', 'points'
 """Each input has the name of its topic, as in a team file's `sensors`."""
+INFERENCE = 'inference/'
+"""How the source of a ladder's limits begins. The name of the ladder follows."""
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,7 @@ shift of the odometry.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 import msgspec
 
@@ -133,6 +133,16 @@ class Locator:
 
     def _save(self, fix: Fix | None) -> None:
         """Keep the fix for the robot's next process."""
+
+
+def stated_variance(covariance: Sequence[float], before: float) -> float:
+    """[m^2] of a position in its least certain direction; 0 where its 6 by 6 matrix states
+    none. A source that stated one before, and now gives NaN, has diverged."""
+    xx, xy, yy = float(covariance[0]), float(covariance[1]), float(covariance[7])
+    if math.inf in (xx, yy) or (before and math.isnan(xx + xy + yy)):
+        return math.inf
+    largest = (xx + yy) / 2 + math.hypot((xx - yy) / 2, xy)
+    return largest if largest > 0.0 else 0.0
 
 
 def _was_restarted(before: Pose2D, then: float, pose: Pose2D, now: float) -> bool:

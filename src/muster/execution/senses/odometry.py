@@ -99,6 +99,12 @@ class OdometryTrack:
         is_still = speed <= STILL_M_S and rate <= STILL_RAD_S
         return '' if is_still else f'{speed:.1f} m/s and {rate:.1f} rad/s'
 
+    def stop_doubt(self) -> str:
+        """Why `motion` cannot show that a stopped body stands; empty if it can."""
+        if self.was_heard and self.age_s() > self._setup.timeout_s():
+            return 'its odometry is silent, so nothing shows that the body stands: look at it'
+        return ''
+
     def remembers(self, age_s: float) -> bool:
         """Whether it knows where the body was so long ago."""
         return self.was_heard and self._past[0][0] <= self._setup.time() - age_s

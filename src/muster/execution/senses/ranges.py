@@ -29,6 +29,7 @@ from muster.execution.safeguards.range_memory import (
 from muster.execution.senses.inputs import POINTS, SCAN, Delay, Setup, Stamps
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.posture import Posture
+from muster.execution.senses.scans import Scan, ScanReader
 from muster.execution.skills import Ranges
 
 REACH_M = 6.0
@@ -92,7 +93,7 @@ class RangeInputs:
         }
         self._setup, self._odometry, self._posture = setup, odometry, posture
         self._settings = settings
-        self._cloud_view = CloudView()
+        self._cloud_view, self._scanner = CloudView(), ScanReader()
 
     @property
     def problem(self) -> str:
@@ -112,6 +113,15 @@ class RangeInputs:
         for name, sensor in self.sensors.items():
             sensor.is_used |= name in names
 
+    def expect_again(self, name: str, if_removed: str) -> None:
+        """Require a sensor that has worked for an earlier process. `if_removed` is a remedy."""
+        sensor = self.sensors[name]
+        sensor.is_used = True
+        sensor.problem = (
+            f'{sensor.topic} has worked before, and is silent: check the sensor; if it has been '
+            f'removed, {if_removed}'
+        )
+
     def forget(self) -> None:
         """Drop the obstacles that are out of view."""
         for one in self.sensors.values():
@@ -127,6 +137,22 @@ class RangeInputs:
         hidden = np.concatenate([flat(one.memory.hidden(self._odometry.pose)) for one in heard])
         settings = self._settings
         return Ranges(points, age_s, settings.clearance_m(), _outside(hidden, settings.radius_m))
+
+    def hear_unreadable(self, name: str, why: str) -> None:
+        """Take a reading that cannot be used, which counts as silence."""
+        sensor = self.sensors[name]
+        sensor.problem = f'{sensor.topic} cannot be read: {why}; check its driver'
+
+    def hear_scan(
+        self, scan: Scan, mount: Callable[[], NDArray[np.float64]], stamp_s: float
+    ) -> None:
+        """Take the beams of `SCAN`. It raises what `mount` raises, if they are usable."""
+        try:
+            points, is_near = self._scanner.read(scan)
+        except ValueError as error:
+            self.hear_unreadable(SCAN, str(error))
+            return
+        self.hear(SCAN, RangeReading(points, is_near, mount(), self._scanner.covers), stamp_s)
 
     def hear(self, name: str, reading: RangeReading, stamp_s: float) -> None:
         """Take a reading of `SCAN` or `POINTS`."""

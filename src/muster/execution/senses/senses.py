@@ -8,22 +8,27 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Collection, Mapping
 
+from muster.core.floor.people import PeopleConfig
 from muster.core.health.handicaps import Handicap, Handicaps
 from muster.core.types import Pose2D, RobotReport, separation
 from muster.execution.policy_link import PolicyLink
 from muster.execution.senses.battery import BatteryGauge
 from muster.execution.senses.detections import CAMERA_GRACE_S, Detections
-from muster.execution.senses.inputs import BATTERY, IS_HOLDING, OBJECTS, Setup
+from muster.execution.senses.inputs import BATTERY, INFERENCE, IS_HOLDING, OBJECTS, Setup
 from muster.execution.senses.locator import Locator
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.posture import Posture
 from muster.execution.senses.ranges import RangeInputs
 from muster.execution.skills import CAMERA, TOP_SPEED, BodyView, Twist2D
+from muster.runtime.files.world_file import World
+from muster.runtime.separation import keeps_separation
 
 NEIGHBOURS_S = 2.0
 """[s] for which a reading of `neighbours` shows that the robot senses others."""
 AT_M, AT_RAD = 0.3, 0.3
 """Within which a localiser has taken a pose that it was given."""
+PICTURE_S = 0.5
+"""[s] age up to which a skill gets a picture."""
 HEALTH = 'health'
 """The source of the handicap that the robot's fault tree imposes."""
 
@@ -74,6 +79,8 @@ class Senses:
         self.policies: Mapping[str, PolicyLink] = {}
         self.top_speed = TOP_SPEED
         self._needs_battery = False
+        self._people: PeopleConfig | None = None
+        self._expects_people = False
         self._unknown_level = ''
         self._most_loads, self._has_own_hands = 1, False
         self._allowed_at: dict[str, float] = {}
@@ -87,6 +94,34 @@ class Senses:
     def wait_for(self, source: str) -> None:
         """Stay fit while this camera ladder makes the body stand for a short time."""
         self._allowed_at[source] = -math.inf
+
+    def expect_ladder(
+        self,
+        name: str,
+        safe_speed_factor: float | None,
+        max_age_s: float = 0.0,
+        has_neighbours: bool = False,
+        has_sightings: bool = False,
+    ) -> None:
+        """Rely on a ladder, and keep to its safe speed, if it has one, whenever it is silent. The
+        other parameters describe its camera."""
+        if safe_speed_factor is not None:
+            self.handicaps.expect(INFERENCE + name, safe_speed_factor)
+        if has_neighbours:
+            self.wait_for(INFERENCE + name)
+        self.detections.expect_camera(max_age_s, has_neighbours, has_sightings, name)
+
+    def expect_people(self, people: PeopleConfig | None, world: World) -> None:
+        """Require a source of people while the team or an area of the site has a separation."""
+        self._people, self._expects_people = people, True
+        is_kept = keeps_separation(people.separation_m if people else 0.0, world)
+        self.detections.expect_people(people is not None or is_kept, is_kept)
+
+    def follow_site(self, world: World) -> None:
+        """Take another version of the site."""
+        self.levels = tuple(world.levels)
+        if self._expects_people:
+            self.expect_people(self._people, world)
 
     def describe_hands(self, most_loads: int, are_own: bool) -> None:
         """Set how many loads the robot can hold, and whether the user's actions handle them."""
@@ -134,6 +169,21 @@ class Senses:
     def hear_holding(self, is_holding: bool) -> None:
         self.posture.is_holding = is_holding
         self.detections.watches[IS_HOLDING].hear(is_holding, self.setup.time())
+
+    def hear_picture(self, jpeg: bytes, age_s: float) -> None:
+        """Take the camera's newest picture. A skill gets it only if it shows the present."""
+        self.picture = jpeg if age_s <= PICTURE_S else b''
+
+    def hear_limits(
+        self, source: str, speed_factor: float, lost: Collection[str] = (), reason: str = ''
+    ) -> None:
+        """Take the limits that a driver or a ladder states, and its lost capabilities."""
+        speed = min(max(speed_factor, 0.0), 1.0)
+        if math.isnan(speed_factor):
+            speed, reason = 0.0, f'the speed_factor of {source!r} is not a number'
+        if source.startswith(INFERENCE):  # Its silence must not lift a limit, even if undeclared.
+            self.handicaps.expect(source, 1.0)
+        self.note(source, Handicap(speed, frozenset(lost), reason))
 
     def hear_level(self, level: str) -> None:
         """A level that the world lacks makes the robot unfit."""

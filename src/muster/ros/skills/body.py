@@ -18,7 +18,6 @@ from sensor_msgs.msg import BatteryState, Temperature
 from std_msgs.msg import Bool, String
 
 from muster.core.editions import FIRST
-from muster.core.health.handicaps import Handicap
 from muster.core.types import Pose2D
 from muster.execution.senses.inputs import Setup
 from muster.execution.senses.senses import Senses
@@ -157,9 +156,5 @@ class Body(Senses):
         self.posture.is_sitting = message.data
 
     def _on_limits(self, message: BodyLimits) -> None:
-        speed, reason = min(max(float(message.speed_factor), 0.0), 1.0), message.reason
-        if math.isnan(message.speed_factor):
-            speed, reason = 0.0, f'the speed_factor of {message.source!r} is not a number'
-        if message.source.startswith(f'{names.INFERENCE_NODE}/'):
-            self.handicaps.expect(message.source, 1.0)
-        self.note(message.source, Handicap(speed, frozenset(message.lost_capabilities), reason))
+        lost = message.lost_capabilities
+        self.hear_limits(message.source, float(message.speed_factor), lost, message.reason)

@@ -31,8 +31,6 @@ TYPES: dict[str, Any] = {
 }
 MOST_PIXELS = 640
 """Of a picture's width and height."""
-FRESH_S = 0.5
-"""[s] age up to which a skill gets a picture."""
 LINGER_S = 5.0
 """[s] after the last question at which the subscription ends."""
 
@@ -71,13 +69,12 @@ class Camera:
         self._jpeg = self._jpeg or self._encode(self._newest[0])
         return self._jpeg, steady_now() - self._newest[1]
 
-    def fresh_picture(self) -> bytes:
-        """A picture that shows the present; empty if there is none, for whatever reason."""
+    def any_picture(self) -> tuple[bytes, float]:
+        """The same, but an empty one if there is none, for whatever reason."""
         try:
-            found = self.picture()
+            return self.picture() or (b'', math.inf)
         except ConfigurationError:
-            return b''
-        return found[0] if found is not None and found[1] <= FRESH_S else b''
+            return b'', math.inf
 
     def _subscribe(self) -> None:
         try:

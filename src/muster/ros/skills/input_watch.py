@@ -14,19 +14,17 @@ from muster_msgs.msg import BodyLimits
 from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Warn
-from muster.core.floor.people import PeopleConfig
 from muster.core.types import ConfigurationError
 from muster.execution.senses.alerts import REMEDIES as REMEDIES
 from muster.execution.senses.alerts import InputAlerts
+from muster.execution.senses.inputs import INFERENCE
 from muster.models.serving.ladder_file import LadderFile
 from muster.ros.base import names, qos
 from muster.ros.base.publisher_check import PublisherCheck
 from muster.ros.skills.body import Body
 from muster.ros.skills.range_sensors import RangeSensors
 from muster.runtime.files.share import find_config
-from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import read_yaml
-from muster.runtime.separation import keeps_separation
 
 STATES = (names.IS_FALLEN, names.IS_HOLDING, names.IS_SITTING, names.LEVEL, names.POSE_ESTIMATE)
 
@@ -44,11 +42,6 @@ class InputWatch:
         """What each ladder of the inference node has last reported."""
         self._node = node
         node.create_subscription(DiagnosticStatus, names.LADDERS, self._on_ladder, qos.SENSORS)
-
-    @property
-    def flaw(self) -> str:
-        """Why the robot cannot know its safe speed; empty if it can."""
-        return self._body.setting_problem
 
     def _on_ladder(self, status: DiagnosticStatus) -> None:
         self._ladders[status.name] = {one.key: one.value for one in status.values}
@@ -72,29 +65,22 @@ class InputWatch:
                     f'the safe speed of a ladder is unknown; mend it and restart: {error}'
                 )
                 continue
-            if file.limits_speed:
-                source = f'{names.INFERENCE_NODE}/{file.ladder}'
-                self._body.handicaps.expect(source, file.safe_speed_factor)
-            if camera := file.camera:
-                if camera.neighbours:
-                    guards.append(file)
-                    self._body.wait_for(f'{names.INFERENCE_NODE}/{file.ladder}')
-                self._body.detections.expect_camera(
-                    file.max_age_s, bool(camera.neighbours), camera.sightings, file.ladder
-                )
+            safe, camera = file.safe_speed_factor if file.limits_speed else None, file.camera
+            if camera is None:
+                self._body.expect_ladder(file.ladder, safe)
+                continue
+            finds = bool(camera.neighbours), camera.sightings
+            self._body.expect_ladder(file.ladder, safe, file.max_age_s, *finds)
+            if camera.neighbours:
+                guards.append(file)
         if len(guards) == 1:
             hear = partial(self._on_limits, guards[0])
             self._node.create_subscription(BodyLimits, names.LIMITS, hear, qos.SENSORS)
 
     def _on_limits(self, file: LadderFile, limits: BodyLimits) -> None:
-        is_own = limits.source == f'{names.INFERENCE_NODE}/{file.ladder}'
+        is_own = limits.source == INFERENCE + file.ladder
         if is_own and limits.speed_factor > file.safe_speed_factor + 1e-6:
             self._body.detections.note_result(file.ladder)
-
-    def expect_people(self, people: PeopleConfig | None, world: World) -> None:
-        """Require a source of people while the team or an area of this site has a separation."""
-        is_kept = keeps_separation(people.separation_m if people else 0.0, world)
-        self._body.detections.expect_people(people is not None or is_kept, is_kept)
 
     def look(self, waits_unseeing: bool) -> None:
         """Raise and clear the alerts. Call it once a second.

@@ -22,7 +22,7 @@ from rclpy.node import Node
 
 from muster.core import formats
 from muster.core.types import UNREADABLE, Pose2D
-from muster.execution.senses.locator import Fix, Locator
+from muster.execution.senses.locator import Fix, Locator, stated_variance
 from muster.ros.base import names, qos
 from muster.ros.base.nodes import also_publishes, is_named
 from muster.ros.skills.localisation import Localisation, pose_from_msg
@@ -92,7 +92,7 @@ class LocatorTopics(Locator):
             pose, problem = pose_from_msg(message.pose.pose), str(error)
         # Odometry that a localiser corrects is not as uncertain as it says.
         is_corrected = not problem and frame not in ('', self._localisation.map_frame)
-        variance = 0.0 if is_corrected else _variance(message.pose.covariance, self.variance)
+        variance = 0.0 if is_corrected else stated_variance(message.pose.covariance, self.variance)
         return pose, variance, frame if problem else '', problem
 
     def use_localiser(self) -> None:
@@ -122,7 +122,7 @@ class LocatorTopics(Locator):
         return sorted(bytes(one.endpoint_gid).hex() for one in found)
 
     def _on_estimate(self, message: PoseWithCovarianceStamped) -> None:
-        self.estimate_variance = _variance(message.pose.covariance, self.estimate_variance)
+        self.estimate_variance = stated_variance(message.pose.covariance, self.estimate_variance)
         self._awaits_estimate = False
 
     def _message(self, pose: Pose2D) -> PoseWithCovarianceStamped:
@@ -135,16 +135,6 @@ class LocatorTopics(Locator):
         message.pose.covariance[0] = message.pose.covariance[7] = SIGMA_M**2
         message.pose.covariance[35] = SIGMA_RAD**2
         return message
-
-
-def _variance(covariance: Any, before: float) -> float:
-    """[m^2] of a position in its least certain direction; 0 where the matrix states none. A
-    source that stated one before, and now gives NaN, has diverged."""
-    xx, xy, yy = float(covariance[0]), float(covariance[1]), float(covariance[7])
-    if math.inf in (xx, yy) or (before and math.isnan(xx + xy + yy)):
-        return math.inf
-    largest = (xx + yy) / 2 + math.hypot((xx - yy) / 2, xy)
-    return largest if largest > 0.0 else 0.0
 
 
 def _read(file: Path | None) -> Fix | None:

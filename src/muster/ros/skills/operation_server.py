@@ -24,6 +24,7 @@ from rclpy.node import Node
 from std_srvs.srv import Trigger
 
 from muster.core.types import ConfigurationError, Pose2D, RobotId, asked_by, person_of
+from muster.execution import locating
 from muster.execution.executor import SkillExecutor
 from muster.execution.safeguards import operator_commands as rules
 from muster.execution.safeguards.operator_commands import CommandRefusedError
@@ -82,7 +83,6 @@ class OperationServer:
         self._robot = robot
         self._body = body
         self.world = world
-        self.on_located: Callable[[], None] = lambda: None
         self._brake = brake
         self._event_log = event_log
         self._executor = executor
@@ -207,8 +207,7 @@ class OperationServer:
             return self._get_up(by)
         if request.operation != 'confirm':
             raise CommandRefusedError(f'it knows no operation {request.operation[:32]!r}')
-        if self._body.odometry.age_s() > ANSWER_S:
-            raise CommandRefusedError('it has no pose to confirm: say where it stands')
+        locating.allow_confirming(self._body)
         done = self._trust(by)
         return _Operation(lambda: done)
 
@@ -216,10 +215,10 @@ class OperationServer:
         body, executor = self._body, self._executor()
         if localiser_knows:
             body.locator.use_localiser()
-        elif executor is not None and executor.execution is not None and not body.is_localising:
-            raise CommandRefusedError(rules.AT_WORK)
-        elif problem := body.locator.locate(pose):
-            raise CommandRefusedError(problem)
+        else:
+            locating.allow_locating(body, executor)
+            if problem := body.locator.locate(pose):
+                raise CommandRefusedError(problem)
         body.change_level(pose.level)
         asked_at = body.time()
 
@@ -230,12 +229,8 @@ class OperationServer:
         return _Operation(look, f'its localiser has not taken the pose within {ANSWER_S:g} s')
 
     def _trust(self, by: str) -> str:
-        body, pose = self._body, self._body.pose
-        body.trust_pose()
-        self.on_located()
-        if (executor := self._executor()) is not None:
-            executor.pose_check.accept()
-        report, answer = rules.located(self._robot, pose, by)
+        locating.trust_pose(self._body, self._executor())
+        report, answer = rules.located(self._robot, self._body.pose, by)
         self._event_log.tell(report)
         return answer
 

@@ -23,12 +23,13 @@ from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError
 from muster.execution.safeguards.range_memory import Cloud
 from muster.execution.senses.ranges import RangeInputs, RangeReading, RangeSettings
+from muster.execution.senses.scans import Scan
 from muster.ros.base import names
 from muster.ros.base.parameters import number, switch
 from muster.ros.base.robot_parameters import CLEARANCE, HIGHEST, LOAD_REACH, LOWEST, MAY_BE_EMPTY
 from muster.ros.base.stamps import seconds
 from muster.ros.skills.body import Body
-from muster.ros.skills.range_messages import ScanReader, read_cloud
+from muster.ros.skills.range_messages import read_cloud
 from muster.ros.skills.transform_tree import Matrix, TransformError
 from muster.runtime.files.units import parse_angle, parse_number
 
@@ -81,51 +82,46 @@ class RangeSensors(RangeInputs):
         )
         setup = replace(body.setup, timeout_s=timeout_s)
         super().__init__(setup, body.odometry, body.posture, settings)
-        self._node, self._body, self._scanner = node, body, ScanReader()
+        self._node, self._body = node, body
         self._mounts = {name: _mount(name, mounts[name]) for name in TOPICS}
         self._markers = {name: folder / f'uses_{name}' for name in TOPICS} if folder else {}
         """Empty files that show the robot's next process which sensors have been usable."""
         self.require(required)
         for name, marker in self._markers.items():
             if os.access(marker, os.F_OK):
-                sensor = self.sensors[name]
-                sensor.is_used = True
-                sensor.problem = (
-                    f'{sensor.topic} has worked before, and is silent: check the sensor; if it '
-                    f'has been removed, delete {marker} and restart the robot'
-                )
+                self.expect_again(name, f'delete {marker} and restart the robot')
         for name, kind in zip(TOPICS, (LaserScan, PointCloud2), strict=True):
             node.create_subscription(kind, name, guard(partial(self._on_message, name)), NEWEST)
         body.ranges = self
 
     def _on_message(self, name: str, message: LaserScan | PointCloud2) -> None:
         sensor = self.sensors[name]
+        was_used = sensor.is_used
         try:
-            reading = self._read(name, message)
+            self._pass_on(name, message)
         except TransformError as error:
             sensor.problem = f'{sensor.topic}: {error}, or set the parameter {name}_mount'
-            return
         except ValueError as error:
-            sensor.problem = f'{sensor.topic} cannot be read: {error}; check its driver'
-            return
-        was_used = sensor.is_used
-        self.hear(name, reading, seconds(message.header.stamp))
+            self.hear_unreadable(name, str(error))
         if sensor.is_used and not was_used and name in self._markers:
             try:
                 self._markers[name].touch()
             except OSError as error:
                 self._node.get_logger().warning(f'{error}: name the sensor in the team file')
 
-    def _read(self, name: str, message: LaserScan | PointCloud2) -> RangeReading:
-        covers = None
+    def _pass_on(self, name: str, message: LaserScan | PointCloud2) -> None:
+        mount = partial(self._mount_of, name, message.header.frame_id)
+        stamp_s = seconds(message.header.stamp)
         if isinstance(message, LaserScan):
-            (points, is_near), covers = self._scanner.read(message), self._scanner.covers
-        else:
-            points = read_cloud(message, switch(self._node, MAY_BE_EMPTY))
-            is_near = np.zeros(len(points), dtype=np.bool_)
-        if (mount := self._mounts[name]) is None:
-            mount = self._body.localisation.between(message.header.frame_id, self._body.base_frame)
-        return RangeReading(points, is_near, mount, covers)
+            self.hear_scan(Scan(*(getattr(message, x) for x in Scan._fields)), mount, stamp_s)
+            return
+        points = read_cloud(message, switch(self._node, MAY_BE_EMPTY))
+        self.hear(name, RangeReading(points, np.zeros(len(points), np.bool_), mount()), stamp_s)
+
+    def _mount_of(self, name: str, frame: str) -> Matrix:
+        if (mount := self._mounts[name]) is not None:
+            return mount
+        return self._body.localisation.between(frame, self._body.base_frame)
 
 
 def _boxes(texts: Collection[str]) -> list[tuple[Cloud, Cloud]]:

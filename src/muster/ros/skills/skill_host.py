@@ -52,7 +52,7 @@ class SkillHost:
     Parameters
     ----------
     body : the senses of that controller.
-    take_picture : gives the camera's newest picture, or nothing.
+    take_picture : gives the camera's newest picture, which may be empty, and its age [s].
     policies : those that skills may play.
     """
 
@@ -63,7 +63,7 @@ class SkillHost:
         body: Body,
         event_log: EventLog,
         fuse: Fuse,
-        take_picture: Callable[[], bytes],
+        take_picture: Callable[[], tuple[bytes, float]],
         policies: Policies | None = None,
     ) -> None:
         self.stepped_at = 0.0
@@ -131,7 +131,7 @@ class SkillHost:
         """One period of work, or of holding still."""
         self.stepped_at, body = steady_now(), self._body
         if self.controller.wants_picture:
-            body.picture = self._take_picture()
+            body.hear_picture(*self._take_picture())
         commands = self.controller.step(self.stepped_at, body.time())
         step, execution = commands.output.step, commands.output.execution
         self._publish(commands.before)
@@ -165,8 +165,7 @@ class SkillHost:
         self._gripper.aim(step.grip, step.grip_target, self._body.posture.is_holding)
         self._gripper.want(step.grip)
         self._seat.want(step.sit)
-        # A call that the gripper has not answered is repeated, but not during an emergency stop.
-        if commands.output.execution is None and not self.controller.frozen_by:
+        if commands.finishes_release:
             self._gripper.insist()
 
     def _plan_rest(self, is_at_rest: bool) -> None:

@@ -155,7 +155,7 @@ class SkillsNode(PollingNode):
             fix_file.parent if fix_file is not None else None,
         )
         self._inputs = InputWatch(self, self._body, self._sensors, event_log.warn)
-        self._inputs.expect_people(people, world)
+        self._body.expect_people(people, world)
         self._operations = OperationServer(
             self,
             robot,
@@ -168,7 +168,6 @@ class SkillsNode(PollingNode):
             fuse.guard,
             text(self, parameters.CAMERA_TOPIC),
         )
-        self._operations.on_located = self._body.forget
         devices = texts(self, parameters.HARDWARE_IDS)
         self._health = HealthWatch(
             self, robot, faults, self._body, event_log, fuse, devices, roster
@@ -246,7 +245,6 @@ class SkillsNode(PollingNode):
         if (switch := self._authority.site) is not None and switch.site.world is not self._world:
             assert isinstance(switch.site.world, World)
             self._world = self._operations.world = switch.site.world
-            self._inputs.expect_people(self._people, self._world)
             if self._piloting is not None:
                 self._piloting.world = self._world
         if self._body.odometry_subscription in self.polled:
@@ -264,13 +262,8 @@ class SkillsNode(PollingNode):
         self._inputs.look(self._host is not None and self._host.executor.waits_unseeing)
 
     def _why_stop_is_unsure(self) -> str:
-        if self._host is not None and self._host.drive.rival:
-            return self._host.drive.rival
-        if self._body.is_localised and self._body.odometry.age_s() > number(
-            self, parameters.SENSING_TIMEOUT
-        ):
-            return 'its odometry is silent, so nothing shows that the body stands: look at it'
-        return ''
+        rival = self._host.drive.rival if self._host is not None else ''
+        return rival or self._body.odometry.stop_doubt()
 
     def _follow_brake(self) -> None:
         if self._host is None:
@@ -300,8 +293,9 @@ class SkillsNode(PollingNode):
             lambda: number(self, parameters.LEAST_BATTERY),
             lambda: number(self, parameters.MOTION_TIMEOUT),
         )
+        self._body.follow_site(self._world)
         controller = BodyController(self._event_log.robot, executor, self._body, settings)
-        take_picture = self._operations.camera.fresh_picture
+        take_picture = self._operations.camera.any_picture
         self._host = SkillHost(
             self, controller, self._body, self._event_log, self.fuse, take_picture, self._policies
         )

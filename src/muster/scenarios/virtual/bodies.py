@@ -19,6 +19,7 @@ from muster.core.coordinator.radio.own_crossing import motion_bounds
 from muster.core.ledger.help_requests import no_request_for_help
 from muster.core.stops.requests import COMMIT_S, FOR_ALL
 from muster.core.types import RobotId, Stop, person_of
+from muster.execution import locating
 from muster.execution.executor import SkillExecutor
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards import operator_commands as rules
@@ -105,12 +106,14 @@ def locate(
     """The robot believes the operator, also about a wrong pose on its own level."""
 
     def act(body: KinematicBody, executor: SkillExecutor) -> str:
-        if stop is not None:
+        assert body.controller is not None
+        if stop is None:
+            locating.allow_confirming(body.controller.senses)
+        else:
             heading = yaw if yaw is not None else math.nan if stop.place else stop.pose.yaw
             given = replace(stop.pose, yaw=heading)
             pose = rules.stated_pose(executor.world, stop.place, given, body.pose.level)
-            if executor.execution is not None:
-                raise rules.CommandRefusedError(rules.AT_WORK)
+            locating.allow_locating(body.controller.senses, executor)
             if pose.level != body.pose.level:
                 raise rules.CommandRefusedError(f'it is on {body.pose.level}: move it first')
             body.locate(pose)

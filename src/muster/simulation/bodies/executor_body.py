@@ -32,7 +32,6 @@ from muster.core.coordinator.base.effects import (
 from muster.core.coordinator.base.events import Event, FloorRequested, SkillEnded, SkillProgressed
 from muster.core.coordinator.execution.unloading import LET_GO
 from muster.core.editions import SIMULATED_LIMITS
-from muster.core.health.handicaps import Handicap
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskId, TaskSpec
 from muster.execution.authority import Authority
@@ -262,7 +261,7 @@ class ExecutorBody(SimulatedBody):
         self._senses, self.started_at = self._new_senses(), self._agenda.now
         self._alerts = InputAlerts(self.robot, self._senses)
         self._senses.locator = Locator(self._senses.setup.time, self._saved_fix)
-        self._senses.levels = tuple(self._terrain.world.levels)
+        self._senses.follow_site(self._terrain.world)
         settings = SETTINGS if SIMULATED_LIMITS.applies_in(config.edition.number) else LENIENT
         self.controller = BodyController(self.robot, self.executor, self._senses, settings)
         self.controller.open()
@@ -337,7 +336,7 @@ class ExecutorBody(SimulatedBody):
             self._gauge.send(self._hear_battery, self.battery.reading, now, now)
         if self.lost_capabilities or self._has_lost_capabilities:
             self._has_lost_capabilities = bool(self.lost_capabilities)
-            senses.note('body', Handicap(lost_capabilities=frozenset(self.lost_capabilities)))
+            senses.hear_limits('body', 1.0, self.lost_capabilities)
 
     def _hear_odometry(self, motion: tuple[Pose2D, Twist2D], stamp_s: float) -> None:
         self._senses.hear_odometry(motion[1], stamp_s, motion[0], self._variance)
@@ -346,7 +345,7 @@ class ExecutorBody(SimulatedBody):
         self._senses.posture.is_fallen = is_fallen
 
     def _hear_level(self, level: str, stamp_s: float) -> None:
-        self._senses.change_level(level)
+        self._senses.hear_level(level)
 
     def _hear_battery(self, charge: float, stamp_s: float) -> None:
         """A robot does not read the stamp of this message."""

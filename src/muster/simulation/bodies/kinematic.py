@@ -20,6 +20,7 @@ from muster.core.floor.config import FloorConfig
 from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.loads import CARRY, DROP, LAST_SEEN, PARCEL, PICK, capacity_of
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
+from muster.execution import locating
 from muster.execution.controller import BodyController
 from muster.execution.pilot import STANDING
 from muster.execution.senses.inputs import IS_SITTING, LEVEL, SCAN
@@ -146,9 +147,7 @@ class KinematicBody(ExecutorBody):
     def trust_pose(self) -> Pose2D:
         """An operator confirms the pose that the robot reports, which is returned."""
         if self.executor is not None:
-            self._senses.trust_pose()
-            self.executor.pose_check.accept()
-            self._senses.detections.forget()
+            locating.trust_pose(self._senses, self.executor)
         pose = self._sensed_pose()
         fix = self._saved_fix if self.executor is None else self._senses.locator.fix
         return pose if fix is None else fix.apply(pose)
@@ -278,7 +277,7 @@ class KinematicBody(ExecutorBody):
         if self.has_scanner:
             self.sensors.scan(now)
         if can_see and controller.wants_picture:
-            senses.picture = grey_picture()
+            senses.hear_picture(grey_picture(), 0.0)
 
     def _carry_out(self, step: SkillStep) -> float:
         is_able = not self._defect()
@@ -294,13 +293,16 @@ class KinematicBody(ExecutorBody):
             self.battery.level,
             watts > 0 and self._silent_since is None and self.executor is not None,
         )
-        is_at_work = self._occupying is not None and step.outcome is None
-        if (crowd := self._traffic.crowd) is not None:
-            path = step.path if is_at_work and is_able and self._waits_for_bodies() else ()
-            crowd.strives(self.robot, self.pose, path, is_working=is_at_work and not step.path)
+        self._tell_crowd(step, is_able)
         # A body at rest is read too seldom for a fault of an input to have its true timing.
         is_at_rest = command == self.legs.velocity == STANDING and not self.input_faults
         return math.inf if is_at_rest else self.period_s
+
+    def _tell_crowd(self, step: SkillStep, is_able: bool) -> None:
+        if (crowd := self._traffic.crowd) is not None:
+            is_at_work = self._occupying is not None and step.outcome is None
+            path = step.path if is_at_work and is_able and self._waits_for_bodies() else ()
+            crowd.strives(self.robot, self.pose, path, is_working=is_at_work and not step.path)
 
     def _waits_for_bodies(self) -> bool:
         """Whether only other robots can be what keeps the body standing: I4 covers waits for a

@@ -94,10 +94,10 @@ class Sensors:
         senses.detections = Detections(senses.setup, senses.odometry)
         named = zip((NEIGHBOURS, PEOPLE, IS_HOLDING), (*sources, self.senses_holding), strict=True)
         senses.detections.require([OBJECTS, *(name for name, is_there in named if is_there)])
-        senses.detections.expect_people(sources[1], False)
         if self.camera is not None:
             self.camera.connect(senses.detections)
-            senses.detections.expect_people(self._terrain.stated is not None, False)
+        if self._terrain.stated is not None:
+            senses.expect_people(self._terrain.stated, self._terrain.world)
 
     def detect(self, now: float, is_needed: bool, can_see: bool) -> None:
         """Send a reading of each detector. Unless they are needed, they report only people and
@@ -127,7 +127,7 @@ class Sensors:
         """Send the sightings in each new picture, while a skill looks."""
         detections = self._senses.detections
         if not (detections.is_looking and can_see):
-            detections.sight = self._pictured_s = None
+            self._pictured_s = None
             return
         sight = self._terrain.sight(self._robot)
         if sight.taken_s != self._pictured_s:
