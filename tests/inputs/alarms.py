@@ -8,10 +8,10 @@ from types import SimpleNamespace
 from unittest import mock
 
 from std_msgs.msg import Bool
-from tests.inputs.lone_robot import FUSE, Node
+from tests.inputs.ros_robot import FUSE, ros_node
 from tests.inputs.teams import Team
 
-from muster.ros.base import names, qos, steady
+from muster.ros.base import qos, steady
 from muster.ros.base.publisher_check import PublisherCheck
 from muster.ros.coordinator.fire_alarm import FireAlarm
 
@@ -19,29 +19,30 @@ from muster.ros.coordinator.fire_alarm import FireAlarm
 class Alarmed(Team):
     """Only r1 hears the alarm."""
 
-    def __init__(self, folder, **more):
+    def __init__(self, folder, node, **more):
         super().__init__(folder, **more)
-        self.node = Node()
+        self.node = node
         FireAlarm(self.node, FUSE, self.robots['r1'].request, self.is_evacuating)
 
     def is_evacuating(self):
         return self.robots['r1'].coordinator.ledger.duty.is_evacuating
 
     def hears(self, *values, profile=qos.SENSORS):
-        (hear,) = (x for x, own in self.node.listeners[names.FIRE_ALARM] if own is profile)
+        (hear,) = (x.callback for x in self.node.subscriptions if x.qos_profile is profile)
         for value in values:
             hear(Bool(data=value))
         for _ in range(30):
             self.wait(0.1)
             for timer in self.node.timers:
-                timer()
+                timer.callback()
 
 
 @contextmanager
 def alarmed(folder, **more):
-    team = Alarmed(folder, **more)
-    with mock.patch.object(steady, '_true_now', lambda: team.run.agenda.now):
-        yield team
+    with ros_node() as node:
+        team = Alarmed(folder, node, **more)
+        with mock.patch.object(steady, '_true_now', lambda: team.run.agenda.now):
+            yield team
 
 
 def never_heard(tmp_path):
@@ -69,15 +70,15 @@ def stale(tmp_path):
 
 
 def invalid(tmp_path):
-    node = Node()
     gateway = SimpleNamespace(node_namespace='/', node_name='gateway', qos_profile=qos.STATE)
-    node.subscriptions = [SimpleNamespace(topic='alarm', msg_type=Bool, qos_profile=qos.SENSORS)]
-    node.count_publishers = lambda topic: 1
-    node.get_publishers_info_by_topic = lambda topic: [gateway]
-    check, gateway.topic_type = PublisherCheck(node), 'std_msgs/msg/String'
-    assert '/gateway' in check.problems()[0]
-    gateway.topic_type = 'std_msgs/msg/Bool'
-    assert not check.problems()
+    with ros_node() as node:
+        node.create_subscription(Bool, 'alarm', lambda message: None, qos.SENSORS)
+        node.count_publishers = lambda topic: 1  # One process cannot use two types on a topic.
+        node.get_publishers_info_by_topic = lambda topic: [gateway]
+        check, gateway.topic_type = PublisherCheck(node), 'std_msgs/msg/String'
+        assert '/gateway' in check.problems()[0]
+        gateway.topic_type = 'std_msgs/msg/Bool'
+        assert not check.problems()
 
 
 def restarted(tmp_path):

@@ -5,12 +5,13 @@
 
 import math
 
-from sensor_msgs.msg import BatteryState
 from tests.inputs.lone_robot import lone_robot
+
+from muster.execution.senses.battery import BatteryReading
 
 
 def reads(robot, percentage, present=True):
-    robot.drivers['battery'] = lambda: BatteryState(percentage=percentage, present=present)
+    robot.drivers['battery'] = lambda: BatteryReading(percentage, present)
 
 
 def never_heard(tmp_path):

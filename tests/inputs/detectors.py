@@ -3,28 +3,18 @@
 
 """Detectors of people, of objects and of a load in the gripper that fail."""
 
-import math
+from tests.inputs.lone_robot import INVALID, lone_robot
 
-from geometry_msgs.msg import Point, Pose, PoseArray
-from muster_msgs.msg import SensedObject, SensedObjects
-from std_msgs.msg import Bool
-from tests.inputs.lone_robot import lone_robot
-
+from muster.core.types import Pose2D
 from muster.core.waits import Wait, WaitKind
 
 
-def people(x=-9.0, frame=''):
-    message = PoseArray(poses=[Pose(position=Point(x=x))])
-    message.header.frame_id = frame
-    return message
+def people(x=-9.0):
+    return (Pose2D(x, 0.0),)
 
 
-DRIVERS = {
-    'neighbours': people,
-    'objects': lambda: SensedObjects(objects=[SensedObject(name='box')]),
-    'is_holding': Bool,
-}
-EMPTY = {'neighbours': PoseArray, 'objects': SensedObjects, 'is_holding': Bool}
+DRIVERS = {'neighbours': people, 'objects': lambda: {'box': Pose2D(0.0, 0.0)}, 'is_holding': bool}
+EMPTY = {'neighbours': tuple, 'objects': dict, 'is_holding': bool}
 
 
 def sees_nothing(robot, topic='neighbours'):
@@ -70,13 +60,12 @@ def stale(tmp_path):
 
 
 def invalid(tmp_path):
-    for message in (people(math.nan), people(frame='camera')):
-        with lone_robot() as robot:
-            sees_nothing(robot)
-            robot.drivers['neighbours'] = people
-            assert robot.walked(3) > 1.4
-            robot.drivers['neighbours'] = lambda message=message: message
-            assert robot.stops() and robot.alerts['sensor_failed']
+    with lone_robot() as robot:
+        sees_nothing(robot)
+        robot.drivers['neighbours'] = people
+        assert robot.walked(3) > 1.4
+        robot.drivers['neighbours'] = lambda: INVALID
+        assert robot.stops() and robot.alerts['sensor_failed']
 
 
 def restarted(tmp_path):

@@ -7,27 +7,22 @@ import math
 from contextlib import contextmanager
 
 import pytest
-from muster_msgs.msg import BodyLimits
 from tests.inputs.lone_robot import lone_robot
 
 
 @contextmanager
-def guarded(folder, safe=0.0):
-    (folder / 'people.yaml').write_text(
-        f'{{ladder: people, period_s: 0.2, deadline_s: 0.2, safe_speed_factor: {safe}, '
-        'rungs: [{name: full, model: people.py}]}'
-    )
+def guarded(safe=0.0):
     with lone_robot() as robot:
-        robot.inputs.expect_ladders(['people.yaml'], folder)
+        robot.body.expect_ladder('people', safe)
         yield robot
 
 
 def says(robot, factor, source='inference/people'):
-    robot.drivers['limits'] = lambda: BodyLimits(source=source, speed_factor=factor)
+    robot.drivers['limits'] = lambda: (source, factor)
 
 
 def never_heard(tmp_path):
-    with guarded(tmp_path, safe=0.5) as robot:
+    with guarded(safe=0.5) as robot:
         assert robot.walked(14) == pytest.approx(3.5)
         assert 'people' in robot.alerts['model_silent']
         says(robot, 1.0)
@@ -35,7 +30,7 @@ def never_heard(tmp_path):
 
 
 def silent(tmp_path):
-    with guarded(tmp_path) as robot:
+    with guarded() as robot:
         says(robot, 1.0)
         assert robot.walks()
         del robot.drivers['limits']
@@ -44,7 +39,7 @@ def silent(tmp_path):
 
 def stale(tmp_path):
     for source in ('inference/people', 'inference/undeclared'):
-        with guarded(tmp_path, safe=0.5) as robot:
+        with guarded(safe=0.5) as robot:
             says(robot, 0.0, source)
             robot.walked(1)
             del robot.drivers['limits']
@@ -52,25 +47,23 @@ def stale(tmp_path):
 
 
 def invalid(tmp_path):
-    with guarded(tmp_path, safe=0.5) as robot:
+    with guarded(safe=0.5) as robot:
         says(robot, math.nan)
         assert robot.stops(0)
-    with guarded(tmp_path, safe='slow') as robot:
-        assert robot.stops(0) and 'safe_speed_factor' in robot.flaw
 
 
 def restarted(tmp_path):
-    with guarded(tmp_path) as robot:
+    with guarded() as robot:
         says(robot, 1.0)
         assert robot.walks()
         del robot.drivers['limits']
         robot.start()
-        robot.inputs.expect_ladders(['people.yaml'], tmp_path)
+        robot.body.expect_ladder('people', 0.0)
         assert robot.stops(0)
 
 
 def contradictory(tmp_path):
-    with guarded(tmp_path) as robot:
+    with guarded() as robot:
         says(robot, 0.2, 'thermostat')
         robot.walked(0.1)
         says(robot, 1.0)

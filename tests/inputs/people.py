@@ -3,11 +3,8 @@
 
 """A source of people that fails, on a robot that must keep a separation."""
 
-import math
-
-from geometry_msgs.msg import PoseArray
 from tests.inputs.detectors import people
-from tests.inputs.lone_robot import lone_robot
+from tests.inputs.lone_robot import INVALID, lone_robot
 
 from muster.core.floor.people import PeopleConfig
 
@@ -21,7 +18,7 @@ def tracks(robot):
 
 def never_heard(tmp_path):
     with lone_robot(people=SEPARATED) as robot:
-        robot.drivers['neighbours'] = PoseArray
+        robot.drivers['neighbours'] = tuple
         assert robot.stops(0) and 'no source of them: publish /r1/people' in robot.flaw
         assert robot.flaw in robot.alerts['sensor_failed']
         assert tracks(robot) and not robot.alerts['sensor_failed']
@@ -49,14 +46,13 @@ def stale(tmp_path):
 
 
 def invalid(tmp_path):
-    for message in (people(math.nan), people(frame='camera')):
-        with lone_robot(people=SEPARATED) as robot:
-            assert tracks(robot)
-            robot.drivers['people'] = lambda message=message: message
-            robot.walked(0.5)
-            sensed = robot.body.view(robot.now).people
-            assert [at.x for at in sensed.poses] == [-9.0] and sensed.age_s > 0.45
-            assert robot.stops() and robot.alerts['sensor_failed']
+    with lone_robot(people=SEPARATED) as robot:
+        assert tracks(robot)
+        robot.drivers['people'] = lambda: INVALID
+        robot.walked(0.5)
+        sensed = robot.body.view(robot.now).people
+        assert [at.x for at in sensed.poses] == [-9.0] and sensed.age_s > 0.45
+        assert robot.stops() and robot.alerts['sensor_failed']
 
 
 def restarted(tmp_path):
@@ -71,6 +67,6 @@ def contradictory(tmp_path):
     with lone_robot(people=SEPARATED) as robot:
         robot.say('people', people(-9.0))
         robot.say('people', people(-5.0))
-        robot.say('neighbours', PoseArray())
+        robot.say('neighbours', ())
         view = robot.body.view(robot.now)
         assert [at.x for at in view.people.poses] == [at.x for at in view.neighbours] == [-5.0]

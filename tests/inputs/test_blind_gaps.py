@@ -4,34 +4,32 @@
 """A robot whose camera ladder is briefly blind stands, keeps its task, and goes on."""
 
 import itertools
-from types import SimpleNamespace
 
 import pytest
-from geometry_msgs.msg import PoseArray
-from muster_msgs.msg import BodyLimits
 from tests.inputs.lone_robot import lone_robot
 
-from muster.ros.skills.detections import CAMERA_GRACE_S
-from muster.runtime.files.share import share_folder
+from muster.core.people_reading import PeopleReading
+from muster.execution.senses.detections import CAMERA_GRACE_S
+from muster.models.serving.ladder_file import LadderFile
+from muster.runtime.files.share import find_config, share_folder
+from muster.runtime.files.yaml_file import read_yaml
+
+NOBODY = PeopleReading('head_people', (), (0j, 5 - 3j, 5 + 3j))
 
 
 @pytest.fixture
 def robot():
+    file = read_yaml(find_config('head_people', 'ladders', share_folder()), LadderFile)
     with lone_robot() as robot:
-        clock = SimpleNamespace(now=lambda: SimpleNamespace(nanoseconds=round(robot.now * 1e9)))
-        robot.node.get_clock = lambda: clock
-        robot.inputs.expect_ladders(['head_people'], share_folder())
+        robot.body.expect_ladder(file.ladder, file.safe_speed_factor, file.max_age_s, True)
         yield robot
 
 
 def run_ladder(robot, speed_factor=1.0, has_results=True):
-    limits = BodyLimits(source='inference/head_people', speed_factor=speed_factor, reason='slow')
-    nobody = PoseArray()
-    nobody.header.frame_id = 'base_footprint'
     robot.drivers = {'odom': robot.odometry}
     if has_results:
-        robot.drivers['neighbours'] = lambda: robot.stamped(nobody)
-    robot.drivers['limits'] = lambda: limits
+        robot.drivers['camera'] = lambda: robot.stamped(NOBODY)
+    robot.drivers['limits'] = lambda: ('inference/head_people', speed_factor, (), 'slow')
 
 
 @pytest.mark.parametrize('is_frozen', [False, True])
@@ -67,5 +65,5 @@ def test_a_robot_is_unfit_until_its_first_result(robot):
 def test_another_limit_of_zero_makes_it_unfit_at_once(robot):
     run_ladder(robot)
     assert robot.walks()
-    robot.say('limits', BodyLimits(source='inference/grasp', speed_factor=0.0, reason='no model'))
+    robot.say('limits', ('inference/grasp', 0.0, (), 'no model'))
     assert robot.flaw == 'no model'

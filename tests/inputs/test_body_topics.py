@@ -7,21 +7,22 @@ import math
 from types import SimpleNamespace
 
 import pytest
-from std_msgs.msg import Bool
-from tests.inputs.lone_robot import lone_robot
+from muster_msgs.msg import BodyLimits
+from sensor_msgs.msg import BatteryState
+from std_msgs.msg import Bool, String
+from tests.inputs.ros_robot import laser_scan, point_cloud, ros_robot
 
-from muster.core.types import Pose2D
+from muster.core.types import ConfigurationError, Pose2D
 
-pytestmark = pytest.mark.background
+pytestmark = pytest.mark.usefixtures('domain')
 
 
 @pytest.mark.parametrize(('gid', 'x'), [(b'first', 3.0), (b'restarted', 0.0)])
 def test_a_saved_fix_holds_only_for_the_same_odometry_driver(tmp_path, gid, x):
     for publisher, locates in ((b'first', True), (gid, False)):
-        with lone_robot(fix_file=tmp_path / 'located.json') as robot:
+        with ros_robot(fix_file=tmp_path / 'located.json') as robot:
             found = [SimpleNamespace(endpoint_gid=publisher)]
             robot.node.get_publishers_info_by_topic = lambda topic, found=found: found
-            robot.inputs.look = lambda *_: None
             robot.walked(0.1)
             if locates:
                 assert not robot.body.locator.locate(Pose2D(3.0, 0.0))
@@ -30,7 +31,7 @@ def test_a_saved_fix_holds_only_for_the_same_odometry_driver(tmp_path, gid, x):
 
 @pytest.mark.parametrize(('before', 'sigma_m'), [(0.0, 0.0), (0.04, math.inf)])
 def test_a_covariance_that_turns_into_nan_has_diverged(before, sigma_m):
-    with lone_robot() as robot:
+    with ros_robot() as robot:
         for variance in (before, math.nan):
             robot.now += 0.1
             robot.say('odom', robot.odometry(variance=variance))
@@ -39,7 +40,93 @@ def test_a_covariance_that_turns_into_nan_has_diverged(before, sigma_m):
 
 @pytest.mark.parametrize('state', ['is_fallen', 'is_sitting', 'is_holding'])
 def test_the_last_value_of_a_state_counts(state):
-    with lone_robot() as robot:
+    with ros_robot() as robot:
         for value in (True, False):
             robot.say(state, Bool(data=value))
             assert getattr(robot.body.view(robot.now), state) is value
+
+
+def test_the_charge_and_the_limits_reach_the_report():
+    with ros_robot() as robot:
+        robot.say('battery', BatteryState(percentage=0.5, present=True))
+        robot.say(
+            'limits', BodyLimits(source='arm', speed_factor=0.25, lost_capabilities=['lift'])
+        )
+        report = robot.body.report('')
+    assert (report.battery, report.speed_factor, report.lost_capabilities) == (
+        0.5,
+        0.25,
+        ('lift',),
+    )
+
+
+def test_the_level_reaches_the_pose():
+    with ros_robot(levels=['ground']) as robot:
+        robot.say('level', String(data='ground'))
+        assert robot.body.pose.level == 'ground'
+
+
+def test_a_pose_that_is_not_finite_counts_as_silence():
+    with ros_robot() as robot:
+        assert robot.walks()
+        robot.drivers['odom'] = lambda: robot.odometry(math.nan)
+        assert robot.stops()
+
+
+@pytest.mark.parametrize(('safe', 'metres'), [(0.5, 0.5), ('slow', 0.0)])
+def test_the_safe_speed_is_read_from_the_ladder_file(tmp_path, safe, metres):
+    (tmp_path / 'people.yaml').write_text(
+        f'{{ladder: people, period_s: 0.2, deadline_s: 0.2, safe_speed_factor: {safe}, '
+        'rungs: [{name: full, model: people.py}]}'
+    )
+    with ros_robot() as robot:
+        robot.inputs.expect_ladders(['people.yaml'], tmp_path)
+        assert robot.walked(2) == pytest.approx(metres)
+        assert ('safe_speed_factor' in robot.flaw) == (not metres)
+
+
+def test_a_scanner_in_an_unknown_frame_is_ignored_with_an_alert():
+    with ros_robot() as robot:
+        robot.drivers['scan'] = lambda: laser_scan(frame='laser')
+        assert robot.walked(3) > 1.4 and '/r1/scan' in robot.alerts['sensor_ignored']
+
+
+@pytest.mark.parametrize('value', [None, math.nan, 0.0, -math.inf])
+def test_a_cloud_without_a_valid_point_counts_as_silence(value):
+    bad = point_cloud([] if value is None else [(value,) * 3] * 9)
+    with ros_robot() as robot:
+        robot.drivers['points'] = point_cloud
+        assert robot.walks()
+        robot.drivers['points'] = lambda: bad
+        assert robot.stops() and robot.alerts['sensor_failed']
+        robot.drivers['points'] = point_cloud
+        assert robot.walks()
+
+
+def test_a_sensor_that_has_worked_is_required_by_the_next_process(tmp_path):
+    with ros_robot(folder=tmp_path) as robot:
+        robot.drivers['scan'] = laser_scan
+        assert robot.walks()
+        del robot.drivers['scan']
+        robot.start(folder=tmp_path)
+        assert robot.stops(0) and str(tmp_path) in robot.alerts['sensor_failed']
+        robot.drivers['scan'] = lambda: laser_scan(math.inf, math.inf)
+        assert robot.walks()
+
+
+def test_points_are_placed_by_the_mount_and_own_parts_are_left_out():
+    with ros_robot(mount='0.5, 0, 1.2, 0, 0, 90deg', own_parts=['0, 0, 0, 1, 1.5, 2']) as robot:
+        robot.say('points', point_cloud([(1, 0, 0), (2, 0, -0.2), (3, 0, -1.2)]))
+        assert list(robot.body.view(robot.now).ranges.points) == [pytest.approx(0.5 + 2j)]
+
+
+def test_an_empty_cloud_can_mean_free_floor():
+    with ros_robot(required=['points'], points_may_be_empty=True) as robot:
+        robot.drivers['points'] = lambda: point_cloud([])
+        assert robot.walks()
+
+
+@pytest.mark.parametrize('text', ['hands', '0, 0, 1', '1, 1, 1, 0, 0, 0'])
+def test_a_wrong_box_is_refused(text):
+    with pytest.raises(ConfigurationError, match='own_parts'), ros_robot(own_parts=[text]):
+        pass

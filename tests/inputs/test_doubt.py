@@ -6,7 +6,7 @@
 import json
 
 import pytest
-from tests.inputs.lone_robot import lone_robot
+from tests.inputs.ros_robot import ros_robot
 from tests.inputs.teams import Team
 
 from muster.core.ledger import features
@@ -83,11 +83,11 @@ def test_a_stop_that_an_old_member_cannot_read_holds_the_team(tmp_path, monkeypa
     assert team.run.ledger.duty.pause is Pause.HOLDING
 
 
-def test_the_location_file_has_a_version_and_a_newer_one_is_left_alone(tmp_path):
+def test_the_location_file_has_a_version_and_a_newer_one_is_left_alone(tmp_path, domain):
     file = tmp_path / 'located.json'
 
     def process(locates):
-        with lone_robot(fix_file=file) as robot:
+        with ros_robot(fix_file=file) as robot:
             robot.body.locator._publishers = lambda: ['driver']
             robot.walked(0.1)
             if locates:

@@ -8,7 +8,7 @@ import re
 from pathlib import Path
 
 import pytest
-from tests.inputs.lone_robot import lone_robot
+from tests.inputs.ros_robot import ros_robot
 
 pytestmark = [pytest.mark.background, pytest.mark.slow]
 
@@ -20,14 +20,16 @@ INPUTS = re.findall(r'^\*\*(.+)\*\*(.*)\n\n- Missing: ', PAGE, re.M)
 
 @pytest.mark.parametrize('failure', FAILURES)
 @pytest.mark.parametrize('source', [name.lower().replace(' ', '_') for name, _ in INPUTS])
-def test_a_failed_input_does_not_count_as_safe(source, failure, tmp_path):
+def test_a_failed_input_does_not_count_as_safe(source, failure, tmp_path, request):
+    if source == 'alarms':
+        request.getfixturevalue('domain')
     getattr(importlib.import_module(f'tests.inputs.{source}'), failure)(tmp_path)
 
 
-def test_every_input_from_the_body_has_a_row():
-    with lone_robot(levels=['ground']) as robot:
+def test_every_input_from_the_body_has_a_row(domain):
+    with ros_robot(levels=['ground']) as robot:
         robot.body.look(True)
-        heard = {topic.rpartition('/')[2] for topic in robot.node.listeners}
+        heard = {one.topic for one in robot.node.subscriptions} - {'/clock'}
     reference = (DOCS / 'reference' / 'topics.md').read_text(encoding='utf-8')
     listed = set(re.findall(r'`/<robot>/(\w+)` .*\| body\b[^|]*\| skills', reference))
     assert 'neighbours' in heard & listed

@@ -8,14 +8,13 @@ import math
 
 import numpy as np
 import pytest
-from std_msgs.msg import Bool
 from tests.inputs.lone_robot import lone_robot
 from tests.inputs.sensors import WALL, cloud, scan
 
-from muster.core.types import ConfigurationError
+from muster.execution import locating
 from muster.execution.skills import Twist2D
 
-MOUNTS = ['', '0, 0, 1.2, 0, 0, 0']
+MOUNTS = [0.0, 1.2]
 
 
 def box(x, height, depth=0.3):
@@ -31,7 +30,7 @@ def look(robot, things, mount, down_deg=52, aside_deg=180):
         at = (x + 1j * y - robot.at) * np.exp(-1j * robot.yaw)
         is_seen = np.degrees(np.arctan2(1.2 - z, abs(at))) <= down_deg
         is_seen &= abs(np.angle(at, deg=True)) <= aside_deg
-        seen = np.column_stack((at.real, at.imag, z - 1.2 * bool(mount)))[is_seen]
+        seen = np.column_stack((at.real, at.imag, z - mount))[is_seen]
         return cloud([*seen, (20, 0, 1)])
 
     robot.drivers['points'] = read
@@ -42,19 +41,19 @@ def look(robot, things, mount, down_deg=52, aside_deg=180):
     ('height', 'depth', 'down_deg'), [(0.45, 0.4, 52), (0.2, 0.1, 52), (0.4, 0.3, 25)]
 )
 def test_a_crate_below_the_field_of_view_stops_the_body(mount, height, depth, down_deg):
-    with lone_robot(mount=mount) as robot:
+    with lone_robot(mount_m=mount) as robot:
         look(robot, things := box(3, height, depth), mount, down_deg)
         assert 2.5 < robot.walked(14) < 2.65
         assert robot.alerts['obstacle_hidden']
         things.clear()
-        robot.sensors.forget()
+        locating.trust_pose(robot.body, robot.executor)
         assert robot.walks()
 
 
 @pytest.mark.parametrize('mount', MOUNTS)
 @pytest.mark.parametrize('leaves_s', [1.0, 2.4, 3.5, 8.0])
 def test_a_person_who_leaves_is_forgotten_with_their_feet(mount, leaves_s):
-    with lone_robot(mount=mount) as robot:
+    with lone_robot(mount_m=mount) as robot:
         look(robot, things := box(2, 1.7), mount)
         assert robot.walked(leaves_s) < 1.61
         things.clear()
@@ -63,7 +62,7 @@ def test_a_person_who_leaves_is_forgotten_with_their_feet(mount, leaves_s):
 
 def test_a_body_does_not_back_into_what_it_has_turned_away_from():
     with lone_robot() as robot:
-        look(robot, box(1.5, 1.0), '', aside_deg=40)
+        look(robot, box(1.5, 1.0), 0.0, aside_deg=40)
         robot.wish = Twist2D(wz=math.pi / 4)
         robot.walked(4)
         robot.wish = Twist2D(-0.3)
@@ -75,14 +74,14 @@ def test_a_load_does_not_stop_the_body_but_another_thing_does(metres):
     with lone_robot() as robot:
         robot.drivers['scan'] = lambda: scan(metres, degrees=30)
         assert robot.walked(2) == 0
-        robot.drivers['is_holding'] = lambda: Bool(data=True)
+        robot.drivers['is_holding'] = lambda: True
         assert robot.walked(6) > 2.8
         robot.drivers['scan'] = lambda: scan(metres, 0.3, degrees=30)
         assert robot.walked(2) == 0
 
 
 @pytest.mark.parametrize(
-    ('metres', 'parts'), [(0.2, []), (-math.inf, []), (0.35, ['0, -0.2, -1, 0.4, 0.2, 1'])]
+    ('metres', 'parts'), [(0.2, []), (-math.inf, []), (0.35, [((0, -0.2, -1), (0.4, 0.2, 1))])]
 )
 def test_its_own_hands_do_not_stop_the_body(metres, parts):
     with lone_robot(own_parts=parts) as robot:
@@ -96,16 +95,3 @@ def test_a_narrow_thing_that_comes_too_near_stops_the_body():
         assert robot.walks()
         robot.drivers['scan'] = lambda: scan(-math.inf, degrees=5)
         assert robot.walked(2) == 0
-
-
-def test_an_empty_cloud_can_mean_free_floor():
-    with lone_robot(required=['points']) as robot:
-        robot.node.parameters['points_may_be_empty'] = True
-        robot.drivers['points'] = lambda: cloud([])
-        assert robot.walks()
-
-
-@pytest.mark.parametrize('text', ['hands', '0, 0, 1', '1, 1, 1, 0, 0, 0'])
-def test_a_wrong_box_is_refused(text):
-    with pytest.raises(ConfigurationError, match='own_parts'), lone_robot(own_parts=[text]):
-        pass

@@ -16,8 +16,7 @@ from conftest import ROBOTS
 from muster_msgs.msg import Stop, TaskRequest, TaskSpec
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from std_msgs.msg import Bool, String
-from tests.inputs.lone_robot import FUSE
-from tests.inputs.sensors import scan
+from tests.inputs.ros_robot import FUSE, laser_scan
 
 from muster.ros.base import names, qos
 from muster.ros.base.publisher_check import PublisherCheck
@@ -86,8 +85,8 @@ def test_the_drivers_of_all_releases_work_in_one_team(wire, robots, tmp_path):
             command = [sys.executable, driver, '--ros-args', '-r', f'__ns:=/{robot}']
             stack.callback(stack.enter_context(subprocess.Popen(command, env=variables)).kill)
             robots.start(robot)
-        scanner = wire.node.create_publisher(type(scan()), '/r1/scan', qos.SENSORS)
-        wire.node.create_timer(0.2, lambda: scanner.publish(scan(frame='laser')))
+        scanner = wire.node.create_publisher(type(laser_scan()), '/r1/scan', qos.SENSORS)
+        wire.node.create_timer(0.2, lambda: scanner.publish(laser_scan(frame='laser')))
         wire.node.create_publisher(String, names.FIRE_ALARM, 1)
         wire.until(
             lambda: wire.team and sum(x.is_fit for x in wire.status.values()) == 3, 'a team'
