@@ -9,10 +9,10 @@ import pytest
 from tests.ros.test_call_mapping import ACTION, load
 
 from muster.core.missions import CUT_SHORT
-from muster.core.types import Outcome, Pose2D, TaskSpec
+from muster.core.types import Outcome, Pose2D, Stop, TaskSpec
 from muster.execution.authority import Authority
 from muster.execution.execution import Execution, Limits
-from muster.execution.skills import BodyView, Twist2D
+from muster.execution.skills import BodyView, SkillStep, Twist2D
 from muster.ros.base.conversions import spec_from_msg, spec_to_msg
 from muster.ros.skills.calls.servers import Call, End
 from muster.ros.skills.calls.skill import Binding, CallSkill
@@ -56,3 +56,17 @@ def test_a_once_goal_has_failed_only_if_its_server_says_so(team_file, is_timeout
     skill.step(BODY)
     call.end = End(Outcome.TASK_FAILED, '', is_timeout)
     assert (CUT_SHORT in skill.step(BODY).detail) == is_timeout
+
+
+def test_the_walk_to_a_stop_is_half_of_its_progress(team_file):
+    mapping, world = load(team_file, ACTION)
+    walk = SimpleNamespace(step=lambda body: SkillStep(progress=0.4))
+    binding = Binding(mapping, lambda *_: walk, str, None, Twist2D)
+    skill = CallSkill(binding, TaskSpec(kind='own', stops=(Stop('east'),)), world)
+    assert skill.step(BODY).progress == pytest.approx(0.2)
+
+
+@pytest.mark.parametrize(('told', 'share'), [(-1.0, 0.0), (0.25, 0.25), (2.0, 1.0)])
+def test_the_progress_in_feedback_is_kept_within_its_range(team_file, told, share):
+    mapping, _ = load(team_file, ACTION + ', progress: progress')
+    assert mapping.progress(mapping.type.Feedback(progress=told)) == share
