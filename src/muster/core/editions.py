@@ -115,7 +115,8 @@ DROPS_STAY_COUNTED = Change(
 SIMULATED_LIMITS = Change(
     edition=2,
     scope=Scope.ROBOT,
-    effect='In virtual time, `least_battery` and `motion_timeout_s` apply with their defaults',
+    effect='In virtual time, `least_battery` and `motion_timeout_s` apply with their defaults, '
+    'and a separation needs a source of people',
     reason='Otherwise a rehearsal lets a robot work on where a real one is unfit',
 )
 WALKS_WHERE_SEEN = Change(

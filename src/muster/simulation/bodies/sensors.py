@@ -17,6 +17,7 @@ from typing import Any
 
 import numpy as np
 
+from muster.core.editions import SIMULATED_LIMITS
 from muster.core.floor.people import PeopleConfig
 from muster.core.types import Pose2D, RobotId
 from muster.execution.safeguards.range_memory import Cloud, Mask
@@ -32,6 +33,7 @@ from muster.execution.senses.inputs import (
 from muster.execution.senses.ranges import RangeInputs, RangeReading, RangeSettings
 from muster.execution.senses.senses import Senses
 from muster.execution.skills import CAMERA
+from muster.runtime.separation import keeps_separation
 from muster.simulation.bodies.camera import Camera
 from muster.simulation.bodies.inputs import Input
 from muster.simulation.bodies.terrain import Terrain
@@ -68,6 +70,8 @@ class Sensors:
         self._sources = False, False
         """Whether the robot senses neighbours, and people."""
         self._pictured_s: float | None = None
+        self.lacks_people = False
+        """It must keep a separation, but has no source of people."""
 
     def connect(self, senses: Senses) -> None:
         """Feed the senses of a new process from now on."""
@@ -96,8 +100,12 @@ class Sensors:
         senses.detections.require([OBJECTS, *(name for name, is_there in named if is_there)])
         if self.camera is not None:
             self.camera.connect(senses.detections)
-        if self._terrain.stated is not None:
-            senses.expect_people(self._terrain.stated, self._terrain.world)
+        terrain, has_people = self._terrain, sources[1] or self.camera is not None
+        # Before `SIMULATED_LIMITS`, a robot without a source of people stands, but is fit.
+        is_judged = has_people or SIMULATED_LIMITS.applies_in(senses.setup.edition())
+        if terrain.stated is not None and is_judged:
+            senses.expect_people(terrain.stated, terrain.world)
+        self.lacks_people = is_judged and not has_people and _keeps_separation(terrain)
 
     def detect(self, now: float, is_needed: bool, can_see: bool) -> None:
         """Send a reading of each detector. Unless they are needed, they report only people and
@@ -162,6 +170,11 @@ class Sensors:
     def _hear_scan(self, reading: RangeReading, stamp_s: float) -> None:
         assert self._senses.ranges is not None
         self._senses.ranges.hear(SCAN, reading, stamp_s)
+
+
+def _keeps_separation(terrain: Terrain) -> bool:
+    stated = terrain.stated
+    return stated is not None and keeps_separation(stated.separation_m, terrain.world)
 
 
 def _covers_all(points: Cloud) -> Mask:
