@@ -5,12 +5,14 @@
 
 import itertools
 import json
+import math
 
 import pytest
 
 from muster.core.floor.carrying import pairing
 from muster.core.floor.carrying.positions import Positions
 from muster.core.types import PauseRobot, TaskState, separation
+from muster.execution.skills import Twist2D
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.run import REAL_SKILLS
 from muster.skills.carry_together import CarryTogether
@@ -229,3 +231,22 @@ def test_a_robot_waits_for_a_partner_that_has_far_to_walk(tmp_path):
     site.until(lambda: carriers(site), 130)
     assert site.run.agenda.now > 70
     until_delivered(site, 40)
+
+
+class BacksIntoItsPartner(CarryTogether):
+    """The leader walks straight at its follower, as a skill may after the two have swapped."""
+
+    def _lead(self, body):
+        middle = body.objects['b']
+        angle = math.atan2(middle.y - body.pose.y, middle.x - body.pose.x) - body.pose.yaw
+        return self._doing('backing', Twist2D(0.35 * math.cos(angle), 0.35 * math.sin(angle), 0.0))
+
+
+def test_a_leader_stops_before_its_own_follower(tmp_path):
+    programs = {**REAL_SKILLS, 'carry_together': BacksIntoItsPartner}
+    site = with_beams(tmp_path, corner(2.0), BY_THE_STORE, beam('b', 'store'), programs=programs)
+    carry(site, 'b', 'store', 'end')
+    site.until(lambda: len(carriers(site)) == 2, 40)
+    bodies, ends_at = [site.run.robots[x].body for x in carriers(site)], site.run.agenda.now + 20
+    site.until(lambda: site.run.agenda.now > ends_at, 30)
+    assert 0.5 < separation(*(one.pose for one in bodies)) < 1.0

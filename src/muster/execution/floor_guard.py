@@ -37,6 +37,7 @@ from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.retreat import Retreat
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import BodyView, SkillStep, Twist2D
+from muster.execution.speed_limit import no_faster_than
 from muster.execution.values import replace
 
 STOPS_S = 1.0
@@ -238,6 +239,8 @@ class FloorGuard:
         spec, task : the attempt under way; None for an idle body.
         zone : the one that the body may walk in, and the one that it is in or waits for.
         """
+        if (share := self.load.share_before_partner(view, step.command, self._config)) < 1.0:
+            step = no_faster_than(step, share * math.hypot(step.command.vx, step.command.vy))
         held, wish = self.held, step.command
         assert held is not None
         if spec is None or step.outcome is not None:

@@ -5,12 +5,15 @@
 
 from __future__ import annotations
 
+import cmath
 import math
 
 from muster.core.coordinator.base.effects import GrantFloor
+from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.floor.messages import MOST_SPAN_CM, Carrying, Load
+from muster.core.floor.sight import stopping_speed
 from muster.core.types import Pose2D, separation
-from muster.execution.skills import BodyView, SharedLoad, SkillStep
+from muster.execution.skills import BodyView, SharedLoad, SkillStep, Twist2D
 from muster.execution.values import replace
 
 ROLES = (Carrying.LEADS, Carrying.FOLLOWS)
@@ -89,6 +92,21 @@ class PairRole:
         """Where the partner is, if the body carries the load and sees it."""
         here, middle = view.pose, view.objects.get(self._name) if self._load else None
         return middle and Pose2D(2 * middle.x - here.x, 2 * middle.y - here.y, 0.0, here.level)
+
+    def share_before_partner(self, view: BodyView, wish: Twist2D, body: FloorConfig) -> float:
+        """Return the share of a command's speed from which the body can stop before its partner.
+
+        The two hold their floor as one body, so held floor does not keep them apart.
+        """
+        if not self._is_holding or self.is_towed or (end := self.other_end(view)) is None:
+            return 1.0
+        here = view.pose
+        offset = complex(end.x - here.x, end.y - here.y) * cmath.rect(1.0, -here.yaw)
+        closing = (complex(wish.vx, wish.vy) * offset.conjugate()).real / (abs(offset) or 1.0)
+        if closing <= 0.0:
+            return 1.0
+        allowed = stopping_speed(abs(offset) - body.apart_m - TRACK_M, body)
+        return min(allowed / closing, 1.0)
 
     def without_mate(self, view: BodyView) -> BodyView:
         """A view in which the partner is no obstacle."""
