@@ -15,6 +15,7 @@ from collections import Counter, deque
 from collections.abc import Container, Iterator, Sequence
 
 from muster.core.coordinator.base.effects import StartTask
+from muster.core.floor.geometry import to_line
 from muster.core.ledger.task import Task
 from muster.core.stations import OUT_OF_SERVICE
 from muster.core.types import CONFIRM, Outcome, Pose2D, RobotId, StepStatus, TaskId, separation
@@ -295,20 +296,26 @@ class Truth:
             Fact.STOPPED: body.is_stopped,
             Fact.DEFECTIVE: bool(body.defects) or not body.battery.level or is_impaired,
             Fact.INPUT_FAILED: bool(body.input_faults) or is_blind,
-            Fact.DISPLACED: self._has_restarted_at_an_origin(name) or is_carried_off,
+            Fact.DISPLACED: self._has_restarted_elsewhere(name) or is_carried_off,
             Fact.OFF_THE_FLOOR: name in self.orders.in_workshop,
             Fact.AT_WORK: work is not None,
             Fact.LOADED: bool(load),
             Fact.RUN_DOWN: body.battery.level < robot.config.own_motion.charge_below,
         }
 
-    def _has_restarted_at_an_origin(self, name: RobotId) -> bool:
-        """Whether a robot still stands at an origin where the team may not have known it to be."""
+    def _has_restarted_elsewhere(self, name: RobotId) -> bool:
+        """Whether a robot still stands where it has restarted after an unheard walk, and that is an
+        origin or off the floor that the ledger has for it."""
         track, lives = self.tracks[name], self.run.robots[name].lives
         if lives > track.lives and track.moved_at > max(0.0, track.heard_at - STALE_S):
             self.orders.to_confirm.add(name)
         at, track.lives = track.pose, max(lives, track.lives)
-        if not any(
+        if name not in self.orders.to_confirm:
+            return False
+        hold, point = self.ledger.floor.get(name), complex(at.x, at.y)
+        strips = hold.strips if hold is not None else ()
+        is_off = bool(strips) and all(to_line(point, x.line) > x.room_m for x in strips)
+        if not is_off and not any(
             separation(at, one) < ORIGIN_M
             and abs(math.remainder(at.yaw - one.yaw, math.tau)) < ORIGIN_RAD
             for one in (Pose2D(0.0, 0.0, 0.0, at.level), self._starts[name])
