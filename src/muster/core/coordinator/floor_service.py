@@ -457,7 +457,7 @@ class FloorService:
     def _control(self, config: CoordinatorConfig, team_now: float, now: float) -> None:
         top, controller = self._follow_term(now - self._lag_s), self.controller
         if (replica := self._top()) is not None:
-            self._radio.records.watch(replica.ledger.duty.crossings, now)
+            self._radio.watch(config, replica.ledger, now)
         if top is None or controller is None:
             return
         if not top.is_under_way(PROPOSAL):

@@ -44,6 +44,8 @@ class Coverage:
         """Dead spots are then avoided, but none is closed."""
         self.ended: Container[RobotId] = ()
         """The robots that are silent because their process has ended, or they have left."""
+        self.last_grants: Mapping[RobotId, int] = {}
+        """The number of the last grant that each ended process has had."""
         self.unloaded: Container[RobotId] = ()
         """The silent robots whose loads are due to be fetched."""
         self.found: Mapping[str, tuple[Pose2D, bool]] = {}
@@ -167,6 +169,8 @@ class Coverage:
     def _lost_at(self, walker: Walker) -> Pose2D | None:
         if walker.is_vehicle or walker.is_crossing or walker.name in self.ended:
             return None
+        if self.last_grants.get(walker.name) == walker.number:
+            return None  # A new process walks only on floor that was granted to it.
         if walker.retreat_m and not walker.may_move:
             return None  # It would be back by now, and whoever follows it can retreat.
         strip = max(walker.strips, key=lambda one: one.length_m)

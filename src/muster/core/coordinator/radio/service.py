@@ -49,6 +49,15 @@ class RadioService:
     def __init__(self) -> None:
         self.records = CrossingRecords()
         self._reports: Mapping[RobotId, FloorReport] = {}
+        self._last_grants: dict[RobotId, int] = {}
+        """The number of the last grant that each ended process has had."""
+
+    def watch(self, config: CoordinatorConfig, ledger: Ledger, now: float) -> None:
+        """Follow the team's ledger, also as a follower, which may be the next leader."""
+        self.records.watch(ledger.duty.crossings, now)
+        for robot in config.ended_processes:
+            if (hold := ledger.floor.get(robot)) is not None:
+                self._last_grants[robot] = hold.number
 
     def prepare(
         self,
@@ -62,6 +71,7 @@ class RadioService:
         coverage, duty, self._reports = controller.coverage, ledger.duty, reports
         coverage.radius_m = config.radio.dead_spot_m
         coverage.ended = ledger.former_members().union(config.ended_processes)
+        coverage.last_grants = self._last_grants
         coverage.wait_s = max(config.radio.work_wait_s, config.radio.load_wait_s)
         coverage.is_evacuating = duty.is_evacuating
         coverage.unloaded = [
