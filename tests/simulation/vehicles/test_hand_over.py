@@ -5,12 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 import pytest
 from tests.simulation.vehicles.yard import YARD, Yard
 
+from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.planning.meeting_spots import spot_beside
 from muster.core.coordinator.vehicles import courtesy, guest
 from muster.core.ledger.hand_over.meetings import Parts, parts_with
@@ -66,10 +67,10 @@ class HandOverYard(Yard):
 
     SKILLS = installed_skills()
 
-    def __init__(self, parameters: str = '', **options: Any) -> None:
+    def __init__(self, parameters: str = '', stops: Sequence[str] = STOPS, **options: Any) -> None:
         super().__init__(**{'world': SITE, 'seconds': 400.0, **options})
         self.has_acted = False
-        self.submit(5.0, 'order', 'hand_over', *STOPS, parameters=parameters)
+        self.submit(5.0, 'order', 'hand_over', *stops, parameters=parameters)
         self.is_over = lambda: self.agenda.now > 10.0 and not self.ledger.open_tasks()
 
     def parts(self, name: str = 'order') -> Parts:
@@ -328,3 +329,37 @@ def test_a_humanoid_meets_its_vehicle_on_the_side_away_from_a_keep_out_area() ->
     corners = [(usual.x + x, usual.y + y) for x, y in ((-1.3, 0), (-1.1, 0), (-1.2, -0.2))]
     areas = {'spill': Area(kind='keep_out', polygon=corners)}
     assert spot_on(SITE.model_copy(update={'areas': areas})).x > usual.x + 0.5
+
+
+def late_unloader(monkeypatch: pytest.MonkeyPatch) -> HandOverYard:
+    """Keep-out areas put the unloader's spot behind a vehicle that waits at a dead end."""
+    monkeypatch.setattr(courtesy, 'YIELD_S', 1e9)  # The vehicle makes no room.
+    site = SITE.model_dump(exclude_defaults=True) | {'bounds': (-4, -6, 16.4, 10)}
+    site['places'] |= {'ramp': {'x': 14.4, 'y': 0}}
+    site['lanes'] = [*site['lanes'], ('se', 'ramp')]
+    site['areas'] = {
+        name: {'kind': 'keep_out', 'polygon': [(12.9, y), (13.2, y), (13.2, 2 * y), (12.9, 2 * y)]}
+        for name, y in (('north', 1.6), ('south', -1.6))
+    }
+    yard = HandOverYard(world=World.model_validate(site), stops=('sw', 's', 'ramp', 'sw'))
+    yard.when(MOMENTS['driving'], lambda x: yard.operators.ask(Interrupt('stop', x.unload.id)))
+    yard.when(
+        lambda parts: is_at(parts.carry, 3),
+        lambda parts: yard.operators.ask(Interrupt('go on', parts.unload.id, False)),
+    )
+    return yard
+
+
+def test_an_unloader_that_its_own_vehicle_keeps_out_raises_an_alert(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    yard, named = late_unloader(monkeypatch), set()
+
+    def note(robot: str, effect: object) -> None:
+        if isinstance(effect, Warn) and effect.code == 'robot_stuck':
+            named.update(one.subject.name for one in effect.causes)
+
+    next(iter(yard.robots.values())).shared.on_published = note
+    yard.is_over = lambda: bool(named)
+    assert not yard.run().violation
+    assert named == {yard.parts().unload.robot}

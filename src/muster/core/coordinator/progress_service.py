@@ -20,6 +20,7 @@ from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import Immobility
 from muster.core.floor.walker import Walker
 from muster.core.ledger.features import Feature
+from muster.core.ledger.hand_over.meetings import awaited_partners
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.progress.alerts import (
@@ -78,6 +79,7 @@ class ProgressService:
         monitor.table = config.recovery
         monitor.crossing = [k for k, x in ledger.duty.crossings.items() if now.node < x.due_at]
         monitor.idle = [name for name in ledger.vehicles if not ledger.held_by(name)]
+        monitor.partners = dict(awaited_partners(ledger))
         lanes = RouteConditions(ledger.closed_lanes, ledger.blockers)
         if not monitor.tick(config.roadmap, lanes, halts, now.work):
             return []

@@ -62,11 +62,13 @@ class RuleCosts:
         level, line = self._graph.local(request.held.level, (a, b))
         return not (request.rules and self._obeyed(request.rules).against(level, line))
 
-    def links(self, request: FloorRequest, point: complex, is_start: bool) -> Sequence[int]:
+    def links(
+        self, request: FloorRequest, point: complex, is_start: bool, is_far: bool = False
+    ) -> Sequence[int]:
         """The spots to which a robot may walk from a point off the graph, or from which to it."""
-        if not (request.rules or self._room_m):
+        if not (request.rules or self._room_m or is_far):
             return self._graph.links(point, request.held.level)
-        return self._links(request.rules, request.held.level, point, is_start)
+        return self._links(request.rules, request.held.level, point, is_start, is_far)
 
     def is_near(self, request: FloorRequest, line: Sequence[complex], more_m: float) -> bool:
         """Whether a line comes nearer to forbidden floor than routes do, plus some metres."""
@@ -77,7 +79,7 @@ class RuleCosts:
         )
 
     def _allowed_links(
-        self, rules: bytes, level: str, point: complex, is_start: bool
+        self, rules: bytes, level: str, point: complex, is_start: bool, is_far: bool
     ) -> list[int]:
         graph, obeyed, order = self._graph, self._obeyed(rules), 1 if is_start else -1
 
@@ -90,7 +92,8 @@ class RuleCosts:
             ]
 
         near = allowed(graph.links(point, level))
-        if np.isin(near, self.forbidden(rules)).all():  # the way out may lead to no spot nearby
+        # The way out of forbidden floor may lead to no spot nearby.
+        if is_far or np.isin(near, self.forbidden(rules)).all():
             return list(dict.fromkeys((*near, *allowed(graph.links(point, level, True)))))
         return near
 

@@ -74,6 +74,8 @@ class ProgressMonitor:
         self.findings: list[Finding] = []
         self.idle: Collection[RobotId] = ()
         """The vehicles that have no task."""
+        self.partners: Mapping[RobotId, RobotId] = {}
+        """The humanoid that each vehicle waits for at the meeting place of a hand-over."""
         self.crossing: Collection[RobotId] = ()
         """The robots that are expected to be without radio."""
         self.table = DEFAULT_TABLE
@@ -215,6 +217,8 @@ class ProgressMonitor:
         since, wait = (since, stall.wait) if state == before else (now, None)
         if vehicle.waits_for:
             wait = Wait(WaitKind.FLOOR, vehicle.waits_for)
+        elif partner := self.partners.get(vehicle.name):
+            wait = Wait(WaitKind.PARTNER, partner)
         return state, since, Stall(int(now - since), wait=wait)
 
     def _heard_at(self, walker: Walker) -> float:
@@ -251,7 +255,11 @@ class ProgressMonitor:
         if down_s and stall.cause in NEEDS_A_PERSON:
             return replace(stall, seconds=max(stall.seconds, down_s))
         if walker.is_vehicle:  # it can neither give its task back nor step aside
-            if stall.wait is not None and stall.wait.blocked_by in self._immobile:
+            if (
+                stall.wait
+                and stall.kind is WaitKind.FLOOR
+                and stall.wait.blocked_by in self._immobile
+            ):
                 is_stuck = stall.seconds >= after_s
                 return replace(stall, cause=Immobility.WAITING) if is_stuck else None
             cause = halts.get(walker.name, Immobility.PARKED)
@@ -336,7 +344,8 @@ class ProgressMonitor:
         if one.is_crossing and one.is_silent:
             return True
         is_busy = not one.is_silent and (one.is_vehicle or one.makes_room or not one.can_make_room)
-        waits = stall.kind in IN_TRAFFIC or (stall.kind is WaitKind.PARTNER and one.footprint.mate)
+        has_partner = one.footprint.mate or self._waits.is_stalled_behind(robot, robot)
+        waits = stall.kind in IN_TRAFFIC or (stall.kind is WaitKind.PARTNER and has_partner)
         return robot in self._immobile or (is_busy and not (waits and stall.seconds >= QUEUE_S))
 
     def _jammed(self, now: float) -> Iterator[Finding]:

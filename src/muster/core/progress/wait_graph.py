@@ -28,7 +28,7 @@ class WaitGraph:
             others = (one for one in self._walkers.values() if one is not walker)
             return next((one.name for one in others if one.request.zone == stated), '')
         if stall.kind is WaitKind.PARTNER:
-            return walker.waits_for or walker.footprint.mate
+            return walker.waits_for or (stated if walker.is_vehicle else walker.footprint.mate)
         return walker.waits_for or (stated if stall.kind is WaitKind.FLOOR else '')
 
     def root(self, robot: RobotId, is_root: Callable[[RobotId], bool]) -> RobotId:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -17,6 +17,7 @@ from muster.core.floor.config import WIDE_M
 from muster.core.floor.geometry import Floats, segments
 from muster.core.floor.graph import BARRED_M, NEVER_S, ON_LANE_S, FloorGraph
 from muster.core.floor.kernels.arrays import MOST_STAGES
+from muster.core.floor.moves import MOVE_M
 from muster.core.floor.planning.arc_costs import ArcCosts, Costs
 from muster.core.floor.planning.search import Query, Search
 from muster.core.floor.planning.step_store import slots_of
@@ -121,9 +122,13 @@ class Planner:
             load_half_m=walker.pair.half_m if walker.pair else 0.0,
         )
 
-    def _links(self, walker: Walker, point: complex, is_start: bool) -> Sequence[int]:
-        """The spots that a robot may join to a point, and its follower too."""
-        spots = self.costs.rules(walker.request).links(walker.request, point, is_start)
+    def _links(
+        self, walker: Walker, point: complex, is_start: bool, crowded: Container[complex] = ()
+    ) -> Sequence[int]:
+        """The spots that a robot may join to a point, and its follower too. A crowded goal is also
+        joined to spots further off, because the body beside it may bar all those nearby."""
+        rules, is_far = self.costs.rules(walker.request), not is_start and point in crowded
+        spots = rules.links(walker.request, point, is_start, is_far)
         order, at = 1 if is_start else -1, self.graph.spots
         spots = [x for x in spots if not self.costs.enters_dead_spot(*(point, at[x])[::order])]
         if walker.pair is None or walker.pair.follower.request.rules == walker.request.rules:
@@ -156,6 +161,9 @@ class Planner:
             if len(goals) > 1 and step.b == goals[0]:
                 goals = goals[1:]
         fixed, to_goals = self._fixed(walker), list[Floats]()
+        off_graph = (goal for goal in goals if goal not in self.graph.spot_at)
+        if crowded := {x for x in off_graph if any(abs(x - one.b) < MOVE_M for one in fixed)}:
+            query = replace(query, links=partial(self._links, walker, crowded=crowded))
         for start, goal in zip((query.start, *goals), goals[:MOST_STAGES], strict=False):
             bars = self.table.touched([Step('', goal, goal, room_m=walker.room_m)], fixed)
             if not bars:

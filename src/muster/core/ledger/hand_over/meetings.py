@@ -38,6 +38,7 @@ from muster.core.types import (
     UNREADABLE,
     Cargo,
     RequestId,
+    RobotId,
     TaskSpec,
     TaskState,
 )
@@ -61,6 +62,15 @@ def parts_with(state: LedgerState, task: Task) -> Parts | None:
         return None
     found = [state.tasks[one] for one in task.hand_over.parts if one in state.tasks]
     return Parts(*found) if len(found) == len(Parts._fields) else None
+
+
+def awaited_partners(state: LedgerState) -> Iterator[tuple[RobotId, RobotId]]:
+    """Yield each vehicle that waits at a meeting place, with the humanoid that it waits for."""
+    for task in state.index.marked(task_index.HAND_OVER):
+        if (parts := parts_with(state, task)) is not None and task.id == parts.carry.id:
+            for step, partner in (AWAITS_LOAD, parts.load), (AWAITS_UNLOAD, parts.unload):
+                if _is_at(task, step) and partner.is_held:
+                    yield task.robot, partner.robot
 
 
 def make_tasks(
