@@ -678,7 +678,7 @@ class Coordinator:
         if self.replica.turns_away(event.sender, event.incarnation, messages):
             return
         if not self._is_peer(event.sender):
-            self._doubt(event.sender, messages)
+            self._hear_outsider(event.sender, event.incarnation, messages, now)
             return
         if event.incarnation < self._newest_life(event.sender):
             if self._leadership is not None:
@@ -728,8 +728,17 @@ class Coordinator:
                         answer = JoinAnswered(ticket=ticket, leader=self._leader)
                         self._outbox.send(robot, answer)
 
-    def _doubt(self, robot: RobotId, messages: Sequence[PeerMessage]) -> None:
-        """Raise StrangerError for what only robots of the group may say."""
+    def _hear_outsider(
+        self, robot: RobotId, incarnation: int, messages: Sequence[PeerMessage], now: Instant
+    ) -> None:
+        """Follow a newcomer, and raise StrangerError for anything else that only members say."""
+        if robot != self.config.me and (
+            of_raft := self.replica.from_newcomer(robot, incarnation, messages)
+        ):
+            for message in of_raft:
+                self._on_raft(robot, message, now)
+            self._work_due = -math.inf
+            return
         has_left = robot in self.ledger.roster and robot != self.config.me
         if not (has_left or all(isinstance(one, JoinAsked | RollCall) for one in messages)):
             raise StrangerError(f'{robot!r} is no other robot of this team')

@@ -704,7 +704,10 @@ class Host:
             and not all(isinstance(message, FROM_UNITS) for message in messages)
             and event.sender not in self._seats_of(floor)
         ):
-            raise StrangerError(f'{event.sender!r} has no seat in {event.group!r}')
+            sender = event.sender, event.incarnation
+            messages = [*replica.from_newcomer(*sender, messages)] if replica is not None else []
+            if not messages:
+                raise StrangerError(f'{event.sender!r} has no seat in {event.group!r}')
         if event.incarnation < self._lives.get(event.sender, 0):
             return
         self._lives[event.sender] = event.incarnation

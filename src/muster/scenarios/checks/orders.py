@@ -37,7 +37,7 @@ class Orders:
         self.taken_from: dict[RobotId, list[Pose2D]] = {}
         """Where people have picked each robot up, until they have told the team where it is."""
         self.to_confirm: set[RobotId] = set()
-        """Robots that have restarted at an unknown place, until people tell them where they are."""
+        """Robots that have restarted at an unknown place, until people have located them."""
         self._run, run.on_located = run, self._located
         self._sent: dict[tuple[str, str], dict[RequestId, RequestId]] = {}
         """By operation and subject: each request, and the later one that was to end it."""

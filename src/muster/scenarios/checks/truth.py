@@ -304,8 +304,8 @@ class Truth:
         }
 
     def _has_restarted_elsewhere(self, name: RobotId) -> bool:
-        """Whether a robot still stands where it has restarted after an unheard walk, and that is an
-        origin or off the floor that the ledger has for it."""
+        """Whether a robot still stands where it has restarted after an unheard walk, and that is
+        an origin or off the floor that the ledger has for it."""
         track, lives = self.tracks[name], self.run.robots[name].lives
         if lives > track.lives and track.moved_at > max(0.0, track.heard_at - STALE_S):
             self.orders.to_confirm.add(name)

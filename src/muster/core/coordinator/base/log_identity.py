@@ -84,6 +84,10 @@ class LogIdentities:
             return known.incarnation > max(self._marks)
         return bool(known.mark) and mark != known.mark
 
+    def confirms(self, known: KnownLog | None) -> bool:
+        """Whether a sender has recorded a start of this member, so that it has the group's log."""
+        return known is not None and (known.mark or None) == self._marks.get(known.incarnation, 0)
+
     def scan(self, records: Iterable[object]) -> None:
         """Take records from entries that are not applied yet: a restarted member applies nothing
         until there is a leader. A record is true even if it is never committed."""

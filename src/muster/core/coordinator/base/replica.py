@@ -391,6 +391,19 @@ class Replica:
 
     # Log identity
 
+    def from_newcomer(
+        self, sender: RobotId, incarnation: int, messages: Sequence[object]
+    ) -> list[RaftMessage]:
+        """Return what to take from a leader or a candidate that this log does not name yet.
+
+        It may have joined while this member was away. Its record of this log proves that.
+        """
+        entry = self.ledger.roster.get(sender)
+        if entry is not None and incarnation <= entry.incarnation:  # That life has left the group.
+            return []
+        of_raft = (one for one in messages if isinstance(one, _WITH_KNOWN_LOG))
+        return [one for one in of_raft if self.identities.confirms(one.known)]
+
     def accepts(self, sender: RobotId, message: RaftMessage, now: Instant) -> bool:
         """Whether this log is the one that a message is meant for; ask before `step`. If it is
         not, the member gives up its vote and begins a new incarnation."""
