@@ -132,7 +132,7 @@ class RadioService:
             walker = controller.walkers[robot]
             is_due = now - walker.heard_at >= config.recovery.teammate.alert_s
             if is_due and not marked_area_of(walker, config.roadmap.rules.local):
-                what = f'{robot} fell silent while it walked there, so others keep away'
+                what = f'{robot} fell silent with floor to walk there, so others keep away'
                 facts = Facts(Condition.SILENT, robot=robot)
                 yield _about_spot(config, at, facts, what, f'if {robot} still runs, {_MEND}')
         restarts = Counter[TaskId]()
