@@ -129,6 +129,11 @@ class Absences:
     ) -> None:
         has_moved, doing.pose = separation(doing.pose, body.pose) > MOVED_M, body.pose
         doing.waits = {key: at for key, at in doing.waits.items() if now - at <= NEWS_S}
+        # A body that cannot sense its pose keeps its floor, so a leader must assume that it walks.
+        guard = body.executor and body.executor.guard
+        held = guard and guard.held
+        if body.input_faults and held and len(held.line) > 1 and not robot.is_stalled:
+            doing.walked_at = now
         if (work := body.work) is None or robot.is_stalled:
             return
         if work.task_id != doing.task_id:
