@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 
 from muster.core.types import Pose2D, RobotId, TaskId, separation
 from muster.simulation.bodies.executor_body import ExecutorBody
+from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.coverage import APPROACH_M
 from muster.simulation.referees.geometry import to_path
@@ -132,7 +133,8 @@ class Absences:
         # A body that cannot sense its pose keeps its floor, so a leader must assume that it walks.
         guard = body.executor and body.executor.guard
         held = guard and guard.held
-        if body.input_faults and held and len(held.line) > 1 and not robot.is_stalled:
+        has_failed = isinstance(body, KinematicBody) and body.input_faults
+        if has_failed and held and len(held.line) > 1 and not robot.is_stalled:
             doing.walked_at = now
         if (work := body.work) is None or robot.is_stalled:
             return
