@@ -150,6 +150,12 @@ def test_an_alert_about_something_else_excuses_no_silence(monkeypatch):
     assert set(run.referee.found) == {finding.SILENT_STALL}
 
 
+def test_a_task_may_wait_long_for_a_predecessor_that_gets_on():
+    first = order(1.0, 'east', 'r2', 'hold', duration_s=200.0)
+    result = run_shift(in_the_rooms(first, order(2.0, 'west', 'r1', predecessors=('task_0001',))))
+    assert not result.violation and result.tasks == {'DONE': 2}
+
+
 def test_a_healthy_robot_that_calls_itself_unfit_is_not_believed(monkeypatch):
     reason = ExecutorBody.unfit_reason.fget
     unfit = property(lambda body: 'tired' if body.robot == 'r1' else reason(body))

@@ -103,5 +103,8 @@ class Silence:
         return set(chain)
 
     def _gets_on(self, subject: str) -> bool:
-        track = self._truth.tracks.get(subject)
-        return track is not None and self._truth.now - track.advanced_at <= STALLS_S
+        """A task that gets on is not asked for its blockers, so no chain leads to its robot."""
+        truth = self._truth
+        track = truth.tracks.get(subject)
+        advanced_at = track.advanced_at if track else truth.advanced_at.get(subject)
+        return advanced_at is not None and truth.now - advanced_at <= STALLS_S
