@@ -84,25 +84,95 @@ def test_a_scaled_picture_keeps_its_lens():
     ('fields', 'is_rectified', 'cause'),
     [
         ({'k': [0.0] * 9}, True, 'calibrate'),
-        ({'d': [np.nan] * 5}, False, 'calibrate'),
         ({'k': BARREL.k.T}, False, 'K that is no camera matrix'),
         ({'k': BARREL.k * [[2], [2], [1]]}, False, 'principal point'),
-        ({'height': 180}, False, '320 x 180'),
-        ({'binning': (2, 1)}, False, '160 x 240'),
-        ({'roi': (100, 0, 320, 240)}, False, 'roi'),
+        ({'roi': (400, 0, 320, 240), 'width': 640}, False, 'roi'),
         ({'distortion_model': 'double_sphere'}, False, 'double_sphere'),
-        ({'distortion_model': '', 'd': [0.1] * 4}, False, 'distortion model'),
         ({'d': [0.0] * 8 + [0.1] * 4}, False, '12 coefficients'),
         ({'distortion_model': 'equidistant', 'd': [0.1] * 5}, False, '5 coefficients'),
         ({'d': [-3.0, 0, 0, 0, 0]}, False, 'folds'),
-        ({'r': np.ones(9)}, True, 'no rotation'),
-        ({'p': np.column_stack((BARREL.p, (-9000, 0, 0)))}, True, 'baseline'),
     ],
 )
 def test_what_cannot_be_read_is_refused_with_its_topic_and_cause(fields, is_rectified, cause):
     reader = CameraReader('people', CameraSource(topic='head/left', rectified=is_rectified))
     with pytest.raises(ConfigurationError, match=f'head/camera_info .*{cause}'):
         reader.lens(replace(BARREL.calibration, **fields), (WIDTH, HEIGHT))
+
+
+def pinhole():
+    """A camera that release 0.6.0 read rightly, by K alone."""
+    camera = Camera('d435', pose(pitch=0.3), 1.0)
+    camera.p = camera.k
+    return camera, replace(camera.calibration, d=[0.0] * 5)
+
+
+@pytest.mark.parametrize('is_rectified', [True, False, None])
+@pytest.mark.parametrize(
+    ('fields', 'warning'),
+    [
+        ({'p': [0.0] * 12, 'r': [0.0] * 9}, ''),
+        ({'p': [np.nan] * 12}, 'P that is no camera matrix'),
+        ({'p': np.eye(3, 4)}, 'P that is no camera matrix'),
+        ({'p': np.ones(12)}, 'P that is no camera matrix'),
+        ({'p': np.column_stack((pinhole()[0].k, (-9000, 0, 0)))}, 'baseline'),
+        ({'p': np.column_stack((pinhole()[0].k, (0, 0, 0.003)))}, ''),
+        ({'r': np.ones(9)}, 'no rotation'),
+        ({'r': [np.nan] * 9}, 'no rotation'),
+        ({'d': [np.nan] * 5}, 'not finite'),
+        ({'d': [0.001, 0.0]}, ''),
+        ({'d': [0.0] * 8 + [0.02] * 4}, ''),
+        ({'distortion_model': 'unknown'}, ''),
+        ({'roi': (100, 0, 320, 240)}, ''),
+        ({'roi': (8, 8, 300, 200), 'do_rectify': True}, ''),
+        ({'roi': (8, 8, 0, 0)}, ''),
+        ({'binning': (2, 1)}, ''),
+    ],
+)
+def test_nonsense_beside_a_sound_k_is_left_out(fields, warning, is_rectified):
+    camera, calibration = pinhole()
+    reader = CameraReader('people', CameraSource(topic='head/left', rectified=is_rectified))
+    (seen,) = reader.read(
+        [camera.box(Person(3 + 0.5j, radius=0.05))],
+        replace(calibration, **fields),
+        camera.to_base,
+        picture=np.full((HEIGHT, WIDTH, 3), 90, np.uint8),
+    ).people
+    assert seen.at == pytest.approx(3 + 0.5j, abs=0.1) and not seen.is_bound
+    assert warning in reader.warning and bool(warning) == bool(reader.warning)
+
+
+@pytest.mark.parametrize(
+    ('name', 'model'),
+    [
+        ('d435', 'Inverse Brown Conrady'),
+        ('fisheye', 'kannala_brandt'),
+        ('fisheye', 'unknown'),
+        ('fisheye', ''),
+    ],
+)
+def test_an_unknown_model_with_mild_coefficients_places_nobody_too_far(name, model):
+    camera = Camera(name, pose(pitch=0.3))
+    d = camera.d if name == 'fisheye' else [0.05, -0.06, 0.0, 0.0, 0.02]
+    calibration = replace(camera.calibration, distortion_model=model, d=d)
+    for at in 2 + 0j, 4 + 1j:
+        reading = camera.reader().read([camera.box(Person(at))], calibration, camera.to_base)
+        assert 0.6 * abs(at) < abs(reading.people[0].at) < abs(at) and reading.floor
+
+
+@pytest.mark.parametrize('share', [1.0, 0.75], ids=['stretched', 'cut'])
+def test_a_picture_of_another_shape_places_nobody_too_far(share):
+    (camera, calibration), at = pinhole(), 3 + 0j
+    box, reader = np.array(camera.box(Person(at))[:4]), camera.reader()
+    box[1::2] = (0.5 + (box[1::2] - 0.5) / share).clip(0, 1)
+    picture = np.full((180, WIDTH, 3), 90, np.uint8)
+    (seen,) = reader.read([box], calibration, camera.to_base, picture=picture).people
+    assert 2.0 < abs(seen.at) < abs(at) and '320 x 180' in reader.warning
+
+
+def test_the_principal_point_may_lie_at_the_edge_of_a_picture_that_the_driver_has_cut():
+    camera, calibration = pinhole()
+    k = camera.k - [[0, 0, 0], [0, 0, camera.k[1, 2]], [0, 0, 0]]
+    assert read_lens(replace(calibration, k=k, height=120), (WIDTH, 120), False).cy == 0.0
 
 
 @pytest.mark.parametrize('pitch', [0.1, 0.831])

@@ -176,8 +176,13 @@ def test_the_depth_of_another_lens_is_registered():
         GUIDE.read(person, depth=x).people for x in (depth, GUIDE.depth(person)[0])
     )
     assert not seen.is_bound and seen.at == pytest.approx(aligned.at, abs=0.05)
-    with pytest.raises(ConfigurationError, match='not registered'):
-        GUIDE.read(person, depth=np.ones((48, 85)))
+
+
+def test_a_depth_of_another_shape_places_nobody_and_gives_a_warning():
+    person, reader = Person(3 + 0j), GUIDE.reader()
+    boxes, depth = [GUIDE.box(person)], np.ones((48, 85))
+    reading = reader.read(boxes, GUIDE.calibration, GUIDE.to_base, depth=depth)
+    assert reading.people == GUIDE.read(person).people and 'not registered' in reader.warning
 
 
 @pytest.mark.parametrize('roll', [0.0, 0.05, np.pi])

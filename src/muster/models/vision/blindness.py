@@ -6,6 +6,9 @@
 A picture is blind if it is black, white or mere noise, if its depth shows a cover on the lens, or
 if it stays the same to the bit while the camera moves. A lit plain surface is none of these, since
 a sensor's noise is small beside its brightness and changes with every picture.
+
+A simulated or compressed camera may repeat a still scene to the bit. One whose noise has shown at
+rest does not, so its repeats are suspect even before the robot moves.
 """
 
 from __future__ import annotations
@@ -30,6 +33,10 @@ MOVED_M, MOVED_RAD = 0.1, 0.1
 """Motion that changes every real picture, and that a standing robot's odometry does not feign."""
 COVER_M = 0.1
 """The depth of something that lies on the lens."""
+AT_REST = 0.001
+"""[m, rad] of motion below which most pixels change only by noise."""
+IN_A_ROW = 3
+"""Pictures at rest that show a sensor's noise, and repeats that then make it suspect."""
 FROZEN = "stays the same while the camera moves; restart the camera's driver"
 
 
@@ -44,10 +51,20 @@ class FreezeWatch:
         self._is_frozen = False
         self.repeats = 0
         """How many times the present pixels have come again."""
+        self._sample: NDArray[Any] = np.empty(0)
+        self._noisy = 0
+        """Pictures in a row that have changed nearly everywhere at rest, up to `IN_A_ROW`."""
+
+    @property
+    def is_suspect(self) -> bool:
+        """Whether the pixels have lost the noise that they had at rest."""
+        return min(self._noisy, self.repeats) >= IN_A_ROW
 
     def is_frozen(self, pixels: NDArray[Any], to_base: Array, odometry: Pose2D | None) -> bool:
         """Take the next pixels. Returns whether they have stayed the same during motion."""
         checksum = zlib.crc32(np.ascontiguousarray(pixels).data)
+        if checksum != self._checksum:
+            self._note_noise(pixels[::8, ::8].copy(), to_base, odometry)
         self.repeats = self.repeats + 1 if checksum == self._checksum else 0
         if checksum != self._checksum:
             self._checksum, self._is_frozen = checksum, False
@@ -56,6 +73,19 @@ class FreezeWatch:
         self._is_frozen |= has_moved(self._odometry, odometry, MOVED_M, MOVED_RAD)
         self._is_frozen |= bool(np.abs(self._to_base - to_base).max() > MOVED_RAD)
         return self._is_frozen
+
+    def _note_noise(self, sample: NDArray[Any], to_base: Array, odometry: Pose2D | None) -> None:
+        before, self._sample = self._sample, sample
+        if self.repeats:
+            self._noisy = 0  # It repeats itself although it works.
+        elif self._noisy < IN_A_ROW:
+            is_at_rest = (
+                odometry is not None
+                and not has_moved(self._odometry, odometry, AT_REST, AT_REST)
+                and np.abs(self._to_base - to_base).max() <= AT_REST
+            )
+            is_noisy = is_at_rest and before.shape == sample.shape
+            self._noisy = self._noisy + 1 if is_noisy and np.mean(before != sample) > 0.5 else 0
 
 
 def examine(

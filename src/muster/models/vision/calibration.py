@@ -5,14 +5,18 @@
 
 A raw picture is read with K, D and R, and a rectified one with P. As in `image_geometry`, the
 optical frame is that in which P projects, so the second camera of a stereo pair is beside its
-origin. A picture of another size than the calibration's is taken to be scaled, if it has the same
-shape. Where it is not known how a picture was rectified, each possible lens is returned.
+origin. A picture of another size than the calibration's is taken to be scaled.
+
+Where the fields leave a doubt, each possible lens is returned, and the nearest reading counts. A
+field that is nonsense is left out, because K alone describes most cameras well. Only a calibration
+that would place people wrongly is refused.
 """
 
 from __future__ import annotations
 
 import math
 import re
+from collections.abc import Iterable
 from dataclasses import replace
 from functools import lru_cache
 
@@ -21,19 +25,23 @@ import numpy as np
 from muster.core.types import ConfigurationError
 from muster.models.vision.lens import NO_ROTATION, WHOLE, Calibration, Lens, Window, outline
 
-COEFFICIENTS = {'plumb_bob': (4, 5, 8), 'rational_polynomial': (4, 5, 8), 'equidistant': (4,)}
-"""The lengths of D for each model of `sensor_msgs/distortion_models.hpp`."""
-PLUMB_BOB = ('', 'plumbbob', 'radtan', 'radialtangential', 'brownconrady')
-"""The letters of the names that drivers give that model."""
-SLIGHT = 0.01
-"""Up to which the coefficients of a thin prism and a tilted sensor are ignored."""
+PLUMB_BOB = ('plumbbob', 'radtan', 'radialtangential', 'brownconrady', 'rationalpolynomial')
+FISHEYE = ('equidistant', 'fisheye', 'kannalabrandt', 'kannalabrandt4')
+"""The letters of the names that drivers give the models of `sensor_msgs/distortion_models.hpp`."""
+SLIGHT = 0.05
+"""Up to which further coefficients, such as those of a thin prism, are ignored."""
+MILD = 0.1
+"""Up to which the coefficients of an unknown model are taken as radial ones of either sign."""
+SKEW = 0.05
+"""The share of the focal length up to which a skew is ignored."""
 SAME_RAD = 0.02
-"""Within which the raw and the rectified picture of a lens need not be told apart."""
+"""Within which two possible lenses need not be told apart."""
 LARGEST = 1e7
 """No entry of a real calibration is larger."""
 _RECTIFIED = re.compile(r'(^|[/_])(rect|rectified|undistorted)($|[/_])')
 _RAW = re.compile(r'(^|[/_])raw($|[/_])|(^|/)image_(color|mono)(/compressed)?$')
 _AGAIN = 'calibrate the camera again'
+_RECTIFY = 'name a rectified picture and set camera.rectified'
 
 
 def is_rectified_topic(topic: str) -> bool | None:
@@ -54,65 +62,119 @@ def read_lenses(
 ) -> tuple[Lens, ...]:
     """Return the lenses that a picture may have. `size` is its width and height, if known.
 
-    There are two if the raw and the rectified picture differ, and it is not known which this is.
-    Without P, K stands in for it. But rectifying may have widened the view up to that of the raw
-    picture, so that lens counts too.
+    There are several if it is not known whether the picture is raw or rectified, how it was
+    distorted, or how it got another shape. Without P, K stands in for it. But rectifying may have
+    widened the view up to that of the raw picture, so that lens counts too.
 
     Raises ConfigurationError, whose text continues a sentence about the calibration.
     """
-    _check_matrices(calibration)
+    _check_k(calibration)
+    calibration = _without_nonsense(calibration, size)[0]
     if is_rectified is False:
-        return (_raw(calibration, size),)
-    if is_rectified and calibration.p[0]:
-        return (_rectified(calibration, size),)
-    raw, rectified = _raw(calibration, size), _rectified(calibration, size)
-    lenses = (rectified, raw) if is_rectified else (raw, rectified)
+        lenses = _raw(calibration)
+    elif is_rectified and calibration.p[0]:
+        lenses = [_rectified(calibration)]
+    else:
+        raw, rectified = _raw(calibration), _rectified(calibration)
+        lenses = [rectified, *raw] if is_rectified else [*raw, rectified]
+    if size is not None and not has_shape(size, own := _size_of(calibration, is_rectified)):
+        wider = size[0] * own[1] / (size[1] * own[0])
+        lenses += [_cut(one, *shares) for one in lenses for shares in ((wider, 1), (1, 1 / wider))]
     places = np.concatenate([outline((x, x, 1 - x, 1 - x)) for x in (0.0, 0.25)])
-    apart_rad = np.linalg.norm(raw.rays(places) - rectified.rays(places), axis=-1).max()
-    return lenses if apart_rad > SAME_RAD else lenses[:1]
+    rays = lenses[0].rays(places)
+    others = (
+        x for x in lenses[1:] if np.linalg.norm(x.rays(places) - rays, axis=-1).max() > SAME_RAD
+    )
+    return lenses[0], *others
 
 
-def _raw(calibration: Calibration, size: tuple[int, int] | None) -> Lens:
-    region = _region(calibration)
-    _check_size(calibration, region, size)
+@lru_cache(maxsize=32)
+def flaw_of(
+    calibration: Calibration, size: tuple[int, int] | None, is_rectified: bool | None
+) -> str:
+    """Return what is doubtful about a calibration that can be read, as the rest of a sentence."""
+    calibration, flaw = _without_nonsense(calibration, size)
+    if size is not None and not has_shape(size, own := _size_of(calibration, is_rectified)):
+        return (
+            f'is for pictures of {own[0]:.0f} x {own[1]:.0f}, but they have {size[0]} x {size[1]}'
+        )
+    if not is_rectified and len(_raw(calibration)) > 1:
+        return f'has the unknown distortion model {calibration.distortion_model!r}'
+    return flaw
+
+
+def has_shape(size: tuple[float, float], other: tuple[float, float]) -> bool:
+    """Return whether a picture of one width and height may be the other, evenly scaled."""
+    return abs(size[0] * other[1] / max(other[0], 1) - size[1]) <= 1.5 + 0.01 * size[1]
+
+
+@lru_cache(maxsize=32)
+def rotation_of(calibration: Calibration) -> tuple[float, ...]:
+    """Return R, or no rotation if it is none."""
+    r = np.reshape(calibration.r, (3, 3))
+    is_sound = _is_finite(calibration.r) and np.allclose(r @ r.T, np.eye(3), atol=0.01)
+    return calibration.r if is_sound and np.linalg.det(r) > 0 else NO_ROTATION
+
+
+def _raw(calibration: Calibration) -> list[Lens]:
+    """The lenses that D may describe."""
     model, d = calibration.distortion_model, calibration.d
-    if re.sub('[^a-z]', '', model.lower()) in PLUMB_BOB and (model or len(d) != 4):
-        model = 'plumb_bob'  # Four coefficients without a name may be a fisheye's.
-    lens = _pinhole(calibration, calibration.k, region)
-    lens = replace(lens, rotation=calibration.r if any(calibration.r) else NO_ROTATION)
-    if model == 'equidistant' and not any(d[4:]):  # Some drivers send five coefficients.
-        return replace(lens, distortion=(*d, 0.0, 0.0, 0.0, 0.0)[:4], is_fisheye=True)
-    if not any(d) and (model in COEFFICIENTS or model.lower() in ('', 'none', 'pinhole')):
-        return lens
-    if model not in COEFFICIENTS:
+    name = re.sub('[^a-z]', '', model.lower())
+    lens = replace(
+        _pinhole(calibration, calibration.k, _region(calibration)), rotation=calibration.r
+    )
+    plain = replace(lens, distortion=(*d, *[0.0] * 8)[:8]) if any(d[:8]) else lens
+    fisheye = replace(lens, distortion=(*d, *[0.0] * 4)[:4], is_fisheye=True)
+    largest = max(map(abs, d), default=0.0)
+    if name in (*FISHEYE, *PLUMB_BOB) or not (name or len(d) == 4):
+        if any(abs(one) > SLIGHT for one in d[4 if name in FISHEYE else 8 :]):
+            raise ConfigurationError(
+                f'has {len(d)} coefficients in D, which is no {model or "plumb_bob"} model; '
+                f'{_AGAIN}, or {_RECTIFY}'
+            )
+        if name not in FISHEYE and not plain.shows(outline((0.25, 0.25, 0.75, 0.75))).all():
+            raise ConfigurationError(f'has a distortion that folds the picture over; {_AGAIN}')
+        return [fisheye if name in FISHEYE else plain]
+    if not largest:
+        return [lens]
+    if not name:
+        return [plain, fisheye]
+    if largest > MILD:
         raise ConfigurationError(
-            f'has the distortion model {model!r}; calibrate with one of '
-            f'{", ".join(COEFFICIENTS)}, or name a rectified picture'
+            f'has the distortion model {model!r}; calibrate with plumb_bob, rational_polynomial '
+            f'or equidistant, or {_RECTIFY}'
         )
-    if len(d[:8]) not in COEFFICIENTS[model] or any(abs(one) > SLIGHT for one in d[8:]):
-        raise ConfigurationError(
-            f'has {len(d)} coefficients in D, which is no {model} model; {_AGAIN}, or name a '
-            'rectified picture'
-        )
-    lens = replace(lens, distortion=(*d, 0.0, 0.0, 0.0, 0.0)[:8])
-    if not lens.shows(outline((0.25, 0.25, 0.75, 0.75))).all():
-        raise ConfigurationError(f'has a distortion that folds the picture over; {_AGAIN}')
-    return lens
+    bent = [replace(lens, distortion=(k1, *[0.0] * 7)) for k1 in (largest, -largest)]
+    return [lens, *bent, *[fisheye] * (len(d) == 4)]
 
 
-def _rectified(calibration: Calibration, size: tuple[int, int] | None) -> Lens:
-    region, matrix = _region(calibration), _projection(calibration)
+def _rectified(calibration: Calibration) -> Lens:
     try:
-        raw = _raw(calibration, None)
+        raw = _raw(calibration)[0]
     except ConfigurationError:
         if calibration.do_rectify and any(calibration.roi):
             raise
         raw = None  # P alone places people. Only a black border goes unnoticed.
-    if raw is not None and calibration.do_rectify and any(calibration.roi):
-        region = _rectified_region(calibration, raw)
-    _check_size(calibration, region, size)
-    lens = _pinhole(calibration, matrix, region)
+    lens = _pinhole(calibration, _projection(calibration), _shown_region(calibration, True))
     return lens if raw in (None, lens) else replace(lens, raw=raw)
+
+
+def _cut(lens: Lens, across: float, down: float) -> Lens:
+    """The lens of a picture that shows these shares of the width and height, about the middle."""
+    cx, cy = 0.5 + (lens.cx - 0.5) / across, 0.5 + (lens.cy - 0.5) / down
+    return replace(lens, fx=lens.fx / across, fy=lens.fy / down, cx=cx, cy=cy, raw=None)
+
+
+def _shown_region(calibration: Calibration, is_rectified: bool | None) -> Window:
+    if is_rectified and calibration.do_rectify and any(calibration.roi):
+        return _rectified_region(calibration, _raw(calibration)[0])
+    return _region(calibration)
+
+
+def _size_of(calibration: Calibration, is_rectified: bool | None) -> tuple[float, float]:
+    left, top, right, bottom = _shown_region(calibration, is_rectified)
+    across, down = (one or 1 for one in calibration.binning)
+    return (right - left) / across, (bottom - top) / down
 
 
 def _rectified_region(calibration: Calibration, raw: Lens) -> Window:
@@ -155,35 +217,53 @@ def _region(calibration: Calibration) -> Window:
     return left, top, left + width, top + height
 
 
-def _check_size(calibration: Calibration, region: Window, size: tuple[int, int] | None) -> None:
-    if size is None:
-        return
-    width = (region[2] - region[0]) / (calibration.binning[0] or 1)
-    height = (region[3] - region[1]) / (calibration.binning[1] or 1)
-    if abs(size[0] * height / width - size[1]) > 1.5 + 0.01 * size[1]:
-        raise ConfigurationError(
-            f'is for pictures of {width:.0f} x {height:.0f}, but they have {size[0]} x {size[1]}; '
-            'calibrate the camera at that size, or have its driver state the roi and the binning'
-        )
-
-
-def _check_matrices(calibration: Calibration) -> None:
-    k, p, r = calibration.k, calibration.p, np.reshape(calibration.r, (3, 3))
-    is_finite = all(abs(one) < LARGEST for one in (*k, *p, *calibration.r, *calibration.d))
-    if not (is_finite and min(k[0], k[4], calibration.width, calibration.height) > 0):
+def _check_k(calibration: Calibration) -> None:
+    (fx, skew, cx, shear, fy, cy, *last), size = (
+        calibration.k,
+        (calibration.width, calibration.height),
+    )
+    if not (_is_finite(calibration.k) and min(fx, fy, *size) > 0):
         raise ConfigurationError('has no valid focal length or size; calibrate the camera')
-    for name, (fx, skew, cx, shear, fy, cy, *last) in (('K', k), ('P', _projection(calibration))):
-        if min(fx, fy) <= 0 or max(abs(skew), abs(shear)) > 0.01 * fx or any(last[:2]):
-            raise ConfigurationError(f'has a {name} that is no camera matrix; {_AGAIN}')
-        if name == 'K' and not (0 < cx < 0.98 * calibration.width and 0 < cy < calibration.height):
-            raise ConfigurationError(
-                f'has its principal point at ({cx:g}, {cy:g}), which does not fit its '
-                f'{calibration.width} x {calibration.height} pixels; {_AGAIN}'
-            )
-    if r.any() and not (np.allclose(r @ r.T, np.eye(3), atol=0.01) and np.linalg.det(r) > 0):
-        raise ConfigurationError(f'has an R that is no rotation; {_AGAIN}')
-    if p[0] and (p[11] or math.hypot(p[3] / p[0], p[7] / p[5]) > 1.0):
+    if max(abs(skew), abs(shear)) > SKEW * fx or (any(last[:2]) and not (cx or cy)):
+        raise ConfigurationError(f'has a K that is no camera matrix; {_AGAIN}')
+    # A picture that is cut from one side has the point off its middle along one axis only.
+    less, more = sorted((abs(cx / size[0] - 0.5), abs(cy / size[1] - 0.5)))
+    if more > 0.48 and less > 0.1:
         raise ConfigurationError(
-            'has a P whose last column is no stereo baseline; Tx must be -fx times the baseline '
-            'in metres'
+            f'has its principal point at ({cx:g}, {cy:g}), which does not fit its '
+            f'{size[0]} x {size[1]} pixels; {_AGAIN}'
         )
+
+
+def _without_nonsense(
+    calibration: Calibration, size: tuple[int, int] | None
+) -> tuple[Calibration, str]:
+    """Return a calibration without the fields that cannot be true, and what was left out."""
+    p, r, d, flaws = list(calibration.p), rotation_of(calibration), calibration.d, []
+    if any(calibration.r) and r != calibration.r:
+        flaws.append('an R that is no rotation')
+    if not _is_finite(d):
+        d, flaws = (), [*flaws, 'a D that is not finite']
+    if any(p) and not _is_projection(calibration):
+        p, flaws = [0.0] * 12, [*flaws, 'a P that is no camera matrix']
+    elif p[0] and not (_is_finite(p) and math.hypot(p[3] / p[0], p[7] / p[5]) <= 1.0):
+        p[3::4], flaws = (0.0, 0.0, 0.0), [*flaws, 'a P whose Tx is no stereo baseline']
+    calibration = replace(calibration, p=tuple(p), r=r, d=d)
+    if size == (calibration.width, calibration.height):  # The picture is neither cut nor binned.
+        calibration = replace(calibration, roi=(0, 0, 0, 0), binning=(0, 0))
+    elif not all(calibration.roi[2:]):
+        calibration = replace(calibration, roi=(0, 0, 0, 0))
+    return calibration, f'has {" and ".join(flaws)}' if flaws else ''
+
+
+def _is_projection(calibration: Calibration) -> bool:
+    fx, skew, cx, shear, fy, cy, *last = matrix = _projection(calibration)
+    is_upright = max(abs(skew), abs(shear)) <= SKEW * fx and not any(last[:2])
+    is_placeholder = fx <= 1.0 < calibration.k[0] or not (cx or cy)
+    return (
+        bool(calibration.p[0]) and _is_finite(matrix) and fy > 0 and is_upright
+    ) and not is_placeholder
+
+
+def _is_finite(entries: Iterable[float]) -> bool:
+    return all(abs(one) < LARGEST for one in entries)

@@ -18,7 +18,13 @@ from numpy.typing import ArrayLike, NDArray
 from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.core.types import ConfigurationError, Pose2D
 from muster.models.vision.blindness import FROZEN, FreezeWatch, examine, has_moved
-from muster.models.vision.calibration import is_rectified_topic, read_lenses
+from muster.models.vision.calibration import (
+    flaw_of,
+    has_shape,
+    is_rectified_topic,
+    read_lenses,
+    rotation_of,
+)
 from muster.models.vision.floor_view import PERSON_M, RANGE_M, floor_in_view
 from muster.models.vision.lens import WHOLE, Array, Calibration, Lens, Window
 from muster.models.vision.person_place import AGREE_M, foot_range, place_person
@@ -100,21 +106,26 @@ class CameraReader:
         """
         size = None if picture is None else (picture.shape[1], picture.shape[0])
         lenses = self._lenses(calibration, size)
-        self.warning = self._lens_warning if len(lenses) > 1 else ''
+        self.warning = self._lens_warning(calibration, size, len(lenses))
         check_optical(to_base)
         size = size or size_in(calibration)
-        if depth is not None:
-            self._check_depth(depth, size)
-            if self._depths.is_frozen(depth, to_base, odometry):
-                depth = np.where(depth < CARRIED_M, depth, np.nan)
+        depth = None if depth is None else self._if_aligned(depth, size)
+        if depth is not None and self._depths.is_frozen(depth, to_base, odometry):
+            depth = np.where(depth < CARRIED_M, depth, np.nan)
         given = [_given(lens, size, preprocess) for lens in lenses]
         range_m = min(metres for _, metres in given)
         cause, dark = ('', None) if picture is None else examine(picture, depth)
         if picture is not None and self._pictures.is_frozen(picture, to_base, odometry):
             cause = cause or FROZEN
+        if self._pictures.is_suspect:
+            is_delay_unknown = True
+            self.warning = (
+                f'the picture on {self._camera.topic} has lost its noise, and may be frozen; '
+                "restart the camera's driver"
+            )
         sway = max(self._sway(odometry), tilt)
         views = [Viewpoint(lens, to_base, depth, dark, sway) for lens, _ in given]
-        views += [other for one in views for other in _other_frame(one, calibration)]
+        views += [other for one in views for other in _other_frame(one, rotation_of(calibration))]
         view = views[0]
         found, things = _boxes(boxes), _boxes(others)
         people = tuple(
@@ -140,9 +151,14 @@ class CameraReader:
         sway = self._camera.mount.sway if self._camera.mount else 0.0
         return floor_in_view(Viewpoint(lens, to_base, sway=sway), self._camera.visible_m, range_m)
 
-    @property
-    def _lens_warning(self) -> str:
+    def _lens_warning(
+        self, calibration: Calibration, size: tuple[int, int] | None, lenses: int
+    ) -> str:
         camera = self._camera
+        if flaw := flaw_of(calibration, size, self.is_rectified):
+            return f'{camera.info_topic} {flaw}, so people may be misplaced; calibrate it again'
+        if lenses == 1:
+            return ''
         if self.is_rectified:
             return f'{camera.info_topic} lacks P, so people may be placed too near; calibrate it'
         return (
@@ -157,14 +173,17 @@ class CameraReader:
         walks = is_first or has_moved(before, odometry, WALKS_M, WALKS_RAD)
         return mount.sway if mount is not None and walks else 0.0
 
-    def _check_depth(self, depth: NDArray[Any], size: tuple[int, int]) -> None:
+    def _if_aligned(self, depth: NDArray[Any], size: tuple[int, int]) -> NDArray[Any] | None:
+        """A depth of another shape may be of another view, so the feet alone place people."""
         height, width = depth.shape
-        if abs(width * size[1] / size[0] - height) > 1.5 + 0.01 * height:
-            raise ConfigurationError(
-                f'the depth on {self._camera.depth} has {width} x {height} pixels, so it is not '
-                f'registered with pictures of {size[0]} x {size[1]}; name an aligned depth, or '
-                'publish its own camera_info beside it'
-            )
+        if has_shape((width, height), size):
+            return depth
+        self.warning = (
+            f'the depth on {self._camera.depth} has {width} x {height} pixels, so it is not '
+            f'registered with pictures of {size[0]} x {size[1]}, and places nobody; name an '
+            'aligned depth, or publish its own camera_info beside it'
+        )
+        return None
 
 
 def _given(
@@ -188,11 +207,11 @@ def size_in(calibration: Calibration) -> tuple[int, int]:
     return (width or calibration.width) // across, (height or calibration.height) // down
 
 
-def _other_frame(view: Viewpoint, calibration: Calibration) -> list[Viewpoint]:
+def _other_frame(view: Viewpoint, r: tuple[float, ...]) -> list[Viewpoint]:
     """Drivers of stereo pairs differ in whether the optical frame is turned by R. Both count."""
     turn = np.eye(4)
-    turn[:3, :3] = np.reshape(calibration.r, (3, 3)).T
-    if not any(calibration.r) or np.abs(turn - np.eye(4)).max() < 0.002:
+    turn[:3, :3] = np.reshape(r, (3, 3)).T
+    if np.abs(turn - np.eye(4)).max() < 0.002:
         return []
     return [replace(view, to_base=view.to_base @ turn)]
 

@@ -26,7 +26,7 @@ from rclpy.serialization import deserialize_message
 from muster.core.people_reading import PeopleReading
 from muster.core.types import ConfigurationError, Pose2D
 from muster.models.selection.verdict import Values
-from muster.models.vision.calibration import is_rectified_topic, read_lens
+from muster.models.vision.calibration import has_shape, is_rectified_topic, read_lens
 from muster.models.vision.camera_reader import CameraReader, size_in
 from muster.models.vision.lens import Lens
 from muster.models.vision.pictures import open_picture, size_of, to_rgb
@@ -121,7 +121,7 @@ class CameraGeometry:
                 f'nothing has come on {self._node.resolve_topic_name(camera.info_topic)}; publish '
                 'the calibration there'
             )
-        mismatch = self._check_frames(frame, size)
+        self.warning = self._check_frames(frame, size)
         lens, (to_base, tilt) = self._reader.lens(frame.calibration, size), self._to_base(frame)
         depth = self._registered(frame, lens, size)
         named = [labels[int(row[5])] for row in rows]
@@ -141,7 +141,7 @@ class CameraGeometry:
         if self.stamp_problem:
             reading = replace(reading, is_delay_unknown=True)
         lack = self._lack_of_odometry if camera.neighbours and not self._odometry else ''
-        self.warning = mismatch or self._reader.warning or lack
+        self.warning = self.warning or self._reader.warning or lack
         people = iter(reading.people)
         places = (
             next(people).at if is_placed else complex(*position(row, lens, to_base, depth))
@@ -153,7 +153,7 @@ class CameraGeometry:
         """Return a warning if the calibration names another frame than the picture does.
 
         Many drivers only name one camera in two ways, and the second camera of a stereo pair may
-        name the frame of the first. It is refused if a depth camera's frame or another size shows
+        name the frame of the first. It is refused if a depth camera's frame or another shape shows
         that the calibration is of another lens.
         """
         own, other = frame_name(frame.header.frame_id), frame_name(frame.calibration_frame)
@@ -165,7 +165,7 @@ class CameraGeometry:
             f'{own!r}; name their own calibration as camera.info, or give both one frame_id'
         )
         is_of_depth = 'depth' in other and 'depth' not in own
-        if is_of_depth or size != size_in(info):
+        if is_of_depth or not has_shape(size, size_in(info)):
             raise ConfigurationError(problem)
         return problem
 
@@ -215,7 +215,8 @@ class CameraGeometry:
         except ConfigurationError as error:
             if frame.depth_calibration and (not calibration.k[0] or source == target != ''):
                 return depth  # It is aligned, and the picture's calibration does for both.
-            raise ConfigurationError(f'the camera_info of {topic} {error}') from None
+            self.warning = f'the depth is not used, since the camera_info of {topic} {error}'
+            return None
         to_picture = np.eye(4)
         if source and target and source != target:
             # Without tf, the few centimetres between the two lenses are left out.
