@@ -250,7 +250,7 @@ def _seen_floor(step: SkillStep, situation: Situation) -> Limited:
     """This row comes last, so that no other slows a creeping body to less than it can walk."""
     if (seen := situation.view.seen_floor) is None:
         return step, ''
-    if seen.is_binding and situation.parts.people is None:
+    if situation.parts.people is None:
         step = _short_of_people(step, SensedPeople(seen.people, seen.age_s), situation)
     if not ((command := step.command).vx or command.vy):
         return step, 'its camera shows somebody in its way'

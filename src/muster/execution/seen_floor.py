@@ -127,6 +127,8 @@ class SeenFloor:
     """Those whom the cameras see or remember, also in a team that calls them obstacles."""
     age_s: float = 0.0
     """Of the oldest among the newest views."""
+    is_turned_away: bool = False
+    """Every camera has looked elsewhere for longer than a glance."""
 
 
 @dataclass(frozen=True)
@@ -142,3 +144,5 @@ class Remembered:
     """[s] within which it tells what it sees."""
     is_hidden: bool = False
     """The body has to walk on in order to see the place: it is too far, or behind a wall."""
+    stands: bool = True
+    """They were seen to stand. Anybody else may have walked on since."""

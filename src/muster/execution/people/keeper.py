@@ -26,6 +26,7 @@ from muster.execution.people.precedence import IN_WAY_M, Situation
 from muster.execution.people.speed import (
     Walk,
     contact_speed,
+    lost_track,
     speed_near_people,
     speed_within_sight,
     unsure_by_age,
@@ -105,11 +106,11 @@ class PeopleKeeper:
             self._giving_way.config = self._config
 
     def _in_view(self, view: BodyView, now: float) -> SensedPeople | None:
-        """Set the remembered people apart. They stand, and the body gives way to none of them."""
+        """Set the remembered people apart. The body gives way to none of them."""
         if not (view.remembered or self._remembered):
             return view.people
         places = [one.at for one in view.remembered]
-        self._remembered = [Track(at, 0j, at, now) for at in places]
+        self._remembered = [lost_track(one, now, self.stated.speed) for one in view.remembered]
         self._in_the_open = [
             Track(one.at, 0j, one.at, now) for one in view.remembered if not one.is_hidden
         ]

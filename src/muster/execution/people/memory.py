@@ -15,6 +15,7 @@ that is remembered if they then leave the picture.
 from __future__ import annotations
 
 import itertools
+import math
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -23,6 +24,7 @@ import numpy as np
 from muster.core.floor import geometry
 from muster.core.people_reading import SeenPerson
 from muster.core.segments import foot
+from muster.execution.people.tracks import STILL_M, STILL_S
 from muster.execution.seen_floor import View
 
 KEEP_S = 15.0
@@ -61,6 +63,10 @@ class Place:
     """No turn would show it to the source."""
     misses: int = 0
     """Readings in a row that have shown the place free."""
+    rest: tuple[complex, float] = (0j, math.inf)
+    """The spot near which they have stayed, and since when."""
+    stands: bool = False
+    """They were seen to stand. Anybody else may have walked on since."""
 
     def nearest_from(self, robot: complex) -> complex:
         """Return the nearest place at which the person can be. A robot that has walked into a
@@ -107,6 +113,8 @@ class PeopleMemory:
             bounds = [x for x in new if _may_be_at(x, place, view.eye)]
             if bounds or geometry.is_within(at, way, PATH_M):
                 place.kept_at = now
+            for one in bounds:
+                one.stands |= place.stands
             if not all(one.is_vague for one in bounds):
                 place.seen_at = now
             place.misses = place.misses + 1 if is_free and not bounds else 0
@@ -126,6 +134,8 @@ class PeopleMemory:
                 old.remove(before)
                 if one.is_vague:
                     one.seen_at = before.seen_at
+                if abs(one.rest[0] - before.rest[0]) < STILL_M:
+                    one.rest, one.stands = before.rest, one.kept_at - before.rest[1] >= STILL_S
         return old
 
     def _narrow(self, vague: Place, view: View) -> None:
@@ -146,7 +156,9 @@ def _place_of(person: SeenPerson, view: View) -> Place:
     eye, now, spot, far = view.eye, view.taken_at, person.at, person.farthest
     if far is not None and far != eye and abs(spot - eye) < NEAREST_M:
         spot = eye + (far - eye) * min(NEAREST_M / abs(far - eye), 1.0)
-    return Place(person, spot, now, now, person.is_bound and abs(person.at - eye) < VAGUE_M)
+    is_vague = person.is_bound and abs(person.at - eye) < VAGUE_M
+    # The near end of a bound moves with the camera, and the far end with the person.
+    return Place(person, spot, now, now, is_vague, rest=(person.at if far is None else far, now))
 
 
 def _far_end(place: Place, new: Sequence[Place], way: Sequence[complex]) -> list[Place]:
@@ -159,7 +171,7 @@ def _far_end(place: Place, new: Sequence[Place], way: Sequence[complex]) -> list
     if (metres := abs(on_way - far)) > PATH_M + WALKS_ON_M:
         return []
     at = far + (on_way - far) * WALKS_ON_M / max(metres, WALKS_ON_M)
-    return [Place(SeenPerson(at), at, place.seen_at, place.kept_at)]
+    return [Place(SeenPerson(at), at, place.seen_at, place.kept_at, stands=place.stands)]
 
 
 def _replaces(new: Place, old: Place, within_m: float) -> bool:

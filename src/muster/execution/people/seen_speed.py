@@ -6,7 +6,8 @@
 With I23, a body walks only so fast that it can stop within seen floor, and elsewhere creeps.
 
 In every edition, a body creeps ahead while no camera shows the way. It stands once it has left the
-floor that it has seen, except on the last steps up to something that it faces.
+floor that it has seen, except on the last steps up to something that it faces. It also stands once
+its cameras have looked elsewhere for longer than a glance.
 """
 
 from __future__ import annotations
@@ -30,6 +31,8 @@ def seen_speed(command: Twist2D, here: Pose2D, seen: SeenFloor, body: FloorConfi
     velocity, at = complex(command.vx, command.vy), complex(here.x, here.y)
     speed = abs(velocity)
     is_blind = seen.ahead is not Ahead.SHOWN and velocity.real > FORWARD * speed
+    if is_blind and seen.is_turned_away:
+        return 0.0
     if not is_blind and (speed <= CREEP_SPEED or not seen.is_binding):
         return speed
     heading = velocity / speed * cmath.rect(1.0, here.yaw + command.wz * body.reaction_s / 2)

@@ -12,7 +12,8 @@ from dataclasses import dataclass, replace
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M, PeopleConfig, separating_speed
-from muster.execution.people.tracks import WALKING_SPEED, Track
+from muster.execution.people.tracks import COURSE_S, WALKING_SPEED, Track
+from muster.execution.seen_floor import Remembered
 
 CLEARANCE_M = 0.1
 """[m] between the outlines of a body and a person that it walks towards."""
@@ -20,6 +21,8 @@ SHARES = (1.0, 0.8, 0.6, 0.45, 0.3, 0.15)
 """Of a command's speed, tried in turn."""
 SWERVE = 0.2
 """[m/s] at which a walking person may leave their straight course, as real people often do."""
+STRAYS_M = 1.0
+"""[m] from their last place within which a body reckons with somebody who walked out of sight."""
 MOMENTS = 8
 """At which a stop is compared with a person's way."""
 
@@ -70,6 +73,14 @@ def unsure_by_age(tracks: Sequence[Track], age_s: float) -> list[Track]:
         )
         for one in tracks
     ]
+
+
+def lost_track(person: Remembered, now: float, speed: float) -> Track:
+    """Return the track of somebody who is out of sight. Unless they were seen to stand, they may
+    be walking at `speed` in any direction, so a body that is near lets them pass first."""
+    may_walk = not person.stands and person.unseen_s < COURSE_S
+    strayed_m = min(speed * person.unseen_s, STRAYS_M) * may_walk
+    return Track(person.at, 0j, person.at, now, scatter_m=strayed_m)
 
 
 def _meets(

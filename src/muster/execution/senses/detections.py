@@ -52,6 +52,8 @@ SAME_VIEW_M, SAME_VIEW_RAD = 0.3, 0.3
 """Within which a robot still stands where it took a picture."""
 UNSTATED_RAD = 0.3
 """To either side of the heading: the view of a camera that states none, as those of 0.6.0."""
+GLANCE_S = 3.0
+"""[s] for which a robot may creep ahead over seen floor while its cameras look elsewhere."""
 CAMERA_MISSES = 2
 """Pictures in a row that must show somebody's place free."""
 NO_FLOOR_AHEAD = (
@@ -355,7 +357,10 @@ class Detections:
         width_rad = max(one.width_rad for one in cameras)
         people = _without_doubles(map(self._people_of, self._cameras))
         age_s = max((now - one.taken_at for one in newest), default=0.0)
-        return SeenFloor(tuple(views), newest, self._ahead, width_rad, is_binding, people, age_s)
+        is_away = all(now - one.averted_since > GLANCE_S for one in cameras)
+        return SeenFloor(
+            tuple(views), newest, self._ahead, width_rad, is_binding, people, age_s, is_away
+        )
 
     @property
     def _ahead(self) -> Ahead:

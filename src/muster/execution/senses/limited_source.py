@@ -44,7 +44,7 @@ class LimitedSource:
         self.ahead = Ahead.SHOWN
         self.width_rad = 0.0
         """Of the part of its view that is centred on the body's heading."""
-        self.blind_since = math.inf
+        self.blind_since = self.averted_since = math.inf
         self._memory = memory
         self._views: deque[View] = deque()
         self._bearing, self._level = 0.0, ''
@@ -69,6 +69,8 @@ class LimitedSource:
         self._bearing = 0.0 if self.width_rad else bearing
         self.blind_since = min(self.blind_since, taken_at) if reading.blindness else math.inf
         self._judge_way(corners, robot)
+        is_averted = self.ahead is Ahead.AVERTED
+        self.averted_since = min(self.averted_since, taken_at) if is_averted else math.inf
         view = self.newest = View(
             origin + turn * corners,
             origin + turn * reading.eye,
@@ -131,7 +133,7 @@ class LimitedSource:
         for one in (*self._memory.unseen, *(x for x in self._memory.seen if x.is_vague)):
             unseen_s, answers_s = now - one.seen_at, max(max_age_s, ANSWERS_S)
             at = one.nearest_from(complex(robot.x, robot.y))
-            yield Remembered(at, unseen_s, self._bearing, answers_s, one.is_hidden)
+            yield Remembered(at, unseen_s, self._bearing, answers_s, one.is_hidden, one.stands)
 
 
 def _span(rays: Points) -> tuple[float, float]:
