@@ -14,7 +14,7 @@ import itertools
 import math
 import random
 from collections import deque
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Any
 
 import numpy as np
@@ -152,15 +152,15 @@ class Walk:
         self.controller = BodyController('robot', executor, self.senses, SETTINGS)
         self.controller.open()
         self.senses.detections.expect_people(people is not None, bool(rig.separation_m))
+        max_age_s = 2 * (rig.period_s + max(rig.period_s, rig.delay_s))
         if kind != 'all_seeing':
-            max_age_s = 2 * (rig.period_s + max(rig.period_s, rig.delay_s))
             self.senses.detections.expect_camera(max_age_s, True, False, 'people')
         height, ahead_m, pitch = MOUNTS[rig.mount]
         has_tf = rig.head != 'fixed' or rig.failure in ('turned', 'raised', 'body_frame')
         self._mount = None if has_tf else MountEntry(height=height, x=ahead_m, pitch=pitch)
         topic = 'image_rect' if rig.is_rectified else 'image_raw'
         source = CameraSource(topic=topic, mount=self._mount, neighbours=('person',))
-        self._reader, self._age = CameraReader('people', source), PictureAge()
+        self._reader, self._age = CameraReader('people', source), PictureAge(max_age_s)
         lacks = {'k': np.zeros(9), 'p': np.zeros(12)} if rig.failure == 'uncalibrated' else {}
         self._calibration = Calibration(**camera.info | lacks)
 
@@ -170,13 +170,16 @@ class Walk:
         return failure if self.now >= FAILS_S or failure in FROM_THE_START else ''
 
     def play(self) -> Result:
-        """Walk until the task has ended."""
+        """Walk until the task has ended. It begins once the robot is fit."""
+        has_begun = False
         for number in range(round((NOTICED_S if self._rig.failure else MOST_S) / STEP_S)):
             self.now = number * STEP_S
             self._move()
             self._sense(number)
             self._authority.renew(self.now, 1.0)
-            if number == round(SETS_OUT_S / STEP_S) and self.controller.admit('task', 1):
+            is_due = number >= round(SETS_OUT_S / STEP_S) and not has_begun
+            if is_due and not self.controller.flaw() and self.controller.admit('task', 1):
+                has_begun = True
                 self.controller.begin('task', 1, TaskSpec(kind='go_to', stops=(Stop('goal'),)))
             step = self.controller.step(self.now, self.now).output.step
             self._command = step.command
@@ -274,10 +277,10 @@ class Walk:
                 picture=picture,
                 depth=depth,
                 odometry=self.senses.odometry.pose_before(age_s + 1e-6),
+                is_delay_unknown=self._age.is_unknown,
             )
         except ConfigurationError as error:
             reading, self.result.is_refused = PeopleReading('people', blindness=str(error)), True
-        reading = replace(reading, is_delay_unknown=self._age.is_unknown)
         self.senses.detections.hear_camera(reading, now - age_s - 1e-6)
         if boxes and then.person is not None:
             self._judge_place(reading, abs(then.person - then.robot), then.robot)

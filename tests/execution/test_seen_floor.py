@@ -176,6 +176,42 @@ def test_a_camera_that_shows_no_floor_ahead_stops_the_robot(edition, away):
     assert robot.walks() and not robot.alerts
 
 
+@pytest.mark.parametrize('edition', [1, 2])
+def test_pictures_that_may_have_a_late_clock_stop_a_robot_only_with_i23(edition):
+    robot = among(edition=edition)
+    camera = Camera(robot)
+    reading = PeopleReading('front', (), camera.floor, is_delay_unknown=True)
+    robot.drivers['front'] = lambda: robot.seen.hear_camera(reading, robot.now - 5)
+    robot.walked(15)
+    assert speed(robot) == approx(WALKS.vx / 4 if edition == 1 else 0.0)
+    assert 'input_unstamped' in robot.alerts
+    assert ('sensor_failed' in robot.alerts) == (edition == 2)
+
+
+def test_a_head_that_stays_turned_stops_the_robot_also_on_seen_floor():
+    robot = among()
+    camera = Camera(robot)
+    assert robot.walks()
+    camera.yaw = 1.22
+    robot.walked(2)
+    assert speed(robot) == approx(CREEP_SPEED)
+    robot.walked(1.5)
+    assert not speed(robot)
+
+
+@pytest.mark.parametrize(('edition', 'people'), [(1, None), (2, PEOPLE)])
+@pytest.mark.parametrize('step_m', [0.0, 0.06])
+def test_a_robot_lets_somebody_pass_who_has_walked_out_of_sight_near_it(edition, people, step_m):
+    robot = among(SkillStep(), edition, people)
+    camera = Camera(robot)
+    for number in range(12, 0, -1):
+        camera.people = [1.3 + 0.85j + step_m * number]
+        robot.walked()
+    camera.half_rad, camera.people, robot.skill.wish = 0.3, [], walk(9)
+    assert (robot.walked(3) < 0.5) == bool(step_m)
+    assert robot.walked(12) > 2.0 and not robot.alerts
+
+
 def test_a_robot_that_stands_may_look_anywhere():
     robot = among(SkillStep())
     Camera(robot, yaw=1.22)

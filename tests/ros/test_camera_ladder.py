@@ -112,7 +112,7 @@ def test_a_robot_sees_borrows_stands_when_blind_and_says_why(wire, pair):
     assert (at.x, at.y) == pytest.approx((1 / 0.45, -1 / 3 / 0.45), abs=0.01)
     wire.until(lambda: '/r2/camera/misnamed' in other.status.get('camera_problem', ''), 'a hint')
     assert other.limit == 0.0
-    other.behind_s = 5000  # No stream is so late, so that is its clock, and its delay is unknown.
+    other.behind_s = 5  # It has always been so late, which may be a delay or its clock.
     other.start_camera(CompressedImage, 'camera/image/compressed', QoSProfile(depth=1))
     wire.until(lambda: other.has('full', 'r2', 0.5) and other.seen, 'a result from a JPEG')
     assert 'camera/image/compressed' in other.status['stamp_problem']

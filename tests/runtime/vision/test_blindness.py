@@ -114,3 +114,29 @@ def test_the_stamps_of_the_odometry_show_the_clock_of_a_body_or_a_simulator(behi
         body_s = 1e6 + now - behind_s
         found_s = age.age_s(body_s - 0.2, now, 1e6 + now, body_s=body_s)
     assert (found_s, age.is_unknown) == (pytest.approx(0.2, abs=0.01), False)
+
+
+@pytest.mark.parametrize(
+    ('behind_s', 'doubt_s'), [([0.9], 0), ([1.4], 0), ([5, 6], 5), ([0.1, 5], 0), ([25], 0)]
+)
+def test_a_delay_of_some_seconds_may_be_a_clock_only_if_it_was_always_there(behind_s, doubt_s):
+    age = PictureAge(max_age_s=3.0)
+    for now, late_s in enumerate(behind_s):
+        stamp_s = 1e6 + 10 * now - late_s
+        assert age.age_s(stamp_s, 10 * now, 1e6 + 10 * now) == pytest.approx(late_s)
+    assert age.doubt_s == pytest.approx(doubt_s)
+    assert age.is_unknown == bool(age.problem) == bool(doubt_s)
+
+
+@pytest.mark.parametrize(('deviation', 'step_m'), [(3, 0.0), (0, 0.0), (3, 0.02)])
+def test_repeats_at_rest_are_suspect_only_of_a_camera_that_had_noise_at_rest(deviation, step_m):
+    reader = CAMERA.reader()
+    for number in range(5):
+        picture, at = noisy(120, deviation, number), Pose2D(step_m * number, 0.0, 0.0)
+        picture[:50, : 10 * number] = 200  # Somebody walks through the picture.
+        assert not read(picture, reader, odometry=at).is_delay_unknown
+    reading = [read(picture, reader, odometry=at) for _ in range(4)][-1]
+    is_suspect = bool(deviation and not step_m)
+    assert reading.is_delay_unknown == ('frozen' in reader.warning) == is_suspect
+    assert not reading.blindness
+    assert not read(noisy(120, 3, 9), reader, odometry=at).is_delay_unknown

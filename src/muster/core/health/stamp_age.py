@@ -16,6 +16,8 @@ AHEAD_S, BEHIND_S = 0.5, 10.0
 """[s] by which a stamp may differ from a clock, and still be of it."""
 DRIFT = 1e-3
 """By which another clock may run slower than the robot's."""
+DRIVER_S = 1.0
+"""[s] that a camera's driver takes at most, unless it buffers a stream."""
 UNSTAMPED, OTHER_CLOCK = 'has no stamps', 'is stamped by another clock'
 
 
@@ -69,6 +71,11 @@ class StampAge:
         is_exact = math.isfinite(lag_s) or (self._was_exact and age_s > AHEAD_S)
         self.problem = '' if is_exact and not is_senders else OTHER_CLOCK
         return age_s
+
+    def doubt_s(self, max_age_s: float) -> float:
+        """Return the steady delay if it uses up most of the age that a picture may have, and may
+        as well be a clock that is behind. Otherwise return 0."""
+        return self.least_s if max(DRIVER_S, max_age_s / 2) < self.least_s <= BEHIND_S else 0.0
 
     def _lag_s(self, clock_s: float, stamp_s: float) -> float:
         """Infinite if the stamp is not of this clock."""

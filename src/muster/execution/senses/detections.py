@@ -217,11 +217,15 @@ class Detections:
         if not (name in self._cameras and odometry.was_heard and is_finite):
             return
         camera, watch = self._cameras[name], self.watches[name]
-        if not watch.hear(reading, now, stamp_s, odometry.clocks(now), sent_s):
+        # Without I23, pictures that may only have a late clock slow the robot, and do not stop it.
+        is_binding = WALKS_WHERE_SEEN.applies_in(self._setup.edition())
+        may_be_clock = reading.is_delay_unknown and not is_binding
+        if not watch.hear(reading, now, stamp_s, odometry.clocks(now), sent_s, may_be_clock):
             return
         robot = odometry.pose_before(watch.age_s)
         if reading.is_delay_unknown:
-            walked_m = separation(robot, odometry.pose_before(watch.age_s + watch.max_age_s))
+            oldest_s = watch.age_s + max(watch.max_age_s, watch.excused_s)
+            walked_m = separation(robot, odometry.pose_before(oldest_s))
             nearer = tuple(_nearer(one, walked_m) for one in reading.people)
             reading = dataclasses.replace(reading, people=nearer)
         others = self._bodies.get(NEIGHBOURS, ())

@@ -74,7 +74,9 @@ class CameraFeed:
         if file.camera.needs_positions:
             self._geometry = CameraGeometry(node, file.ladder, file.camera, self.time)
         body_time = self._geometry.body_time if self._geometry else float
-        self._input = CameraInput(node, file.camera, self.time, self._next, body_time)
+        self._input = CameraInput(
+            node, file.camera, self.time, self._next, body_time, file.max_age_s
+        )
         self._blindness, self._is_delay_unknown, self._delay_s = '', False, 0.0
         self._retry: Callable[[], None] = lambda: None
         self._waiting = WakeTimer(node, lambda: self._retry())
@@ -88,14 +90,14 @@ class CameraFeed:
         """What a person has to mend; empty for nothing."""
         if problem := self._topic_problem or self._frame_problem or self._blindness:
             return problem
-        topics = self._input.topics
-        if self._delay_s > self._max_age_s and self.is_working:
+        topics, doubt_s = self._input.topics, self._input.age.doubt_s
+        if self._delay_s - doubt_s > self._max_age_s and self.is_working:
             return (
                 f'the pictures on {topics["picture"]} come {self._delay_s:.2g} s late, but '
                 f"max_age_s is {self._max_age_s:g}; turn off the stream's buffering, or "
                 "synchronise the driver's clock"
             )
-        if self.time() - self._taken_at > self._max_age_s:
+        if self.time() - self._taken_at - doubt_s > self._max_age_s:
             wanted = ' with the same stamp on '.join(
                 topics[x] for x in ('picture', 'depth') if x in topics
             )
@@ -122,11 +124,13 @@ class CameraFeed:
     def limit(self) -> Limit:
         """Return the present limit, and have `on_news` called when that runs out."""
         safe_factor = self._desk.respondent.file.safe_speed_factor
-        limit, holds_s = camera_limit(self.last, self.time(), self._max_age_s, safe_factor)
+        now = self.time() - self._input.age.doubt_s
+        limit, holds_s = camera_limit(self.last, now, self._max_age_s, safe_factor)
         self._ageing.set(holds_s if math.isfinite(holds_s) else None)
         if self._blindness:
             return Limit(0.0, f'is blind: {self._blindness}')
-        if self._is_delay_unknown and limit.speed_factor > UNKNOWN_DELAY_FACTOR:
+        is_unknown = self._is_delay_unknown or self._input.age.doubt_s
+        if is_unknown and limit.speed_factor > UNKNOWN_DELAY_FACTOR:
             return Limit(UNKNOWN_DELAY_FACTOR, 'has pictures of an unknown age')
         return limit
 

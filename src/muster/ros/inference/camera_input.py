@@ -8,6 +8,7 @@ Messages stay serialized until they are used, since a camera is much faster than
 
 from __future__ import annotations
 
+import math
 import struct
 from collections import deque
 from collections.abc import Callable
@@ -81,6 +82,7 @@ class CameraInput:
     time : [s] a clock that never jumps.
     on_arrival : called when there may be a new frame.
     body_time : [s] the clock of the odometry's stamps, or 0.
+    max_age_s : that a picture may have.
     """
 
     def __init__(
@@ -90,8 +92,9 @@ class CameraInput:
         time: Callable[[], float],
         on_arrival: Callable[[], None],
         body_time: Callable[[], float] = float,
+        max_age_s: float = math.inf,
     ) -> None:
-        self.age = PictureAge()
+        self.age = PictureAge(max_age_s)
         self._node, self._time, self._on_arrival = node, time, on_arrival
         self._body_time = body_time
         info = camera.info_topic if camera.needs_positions else ''
