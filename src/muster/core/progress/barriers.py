@@ -183,7 +183,9 @@ class Barriers:
         first_s, again_s = row.give_back_s, row.again_s
         if walker.request.crew:  # At the alert it would block its partners, who would start over.
             first_s = min(first_s, row.alert_s - REPORT_S)
-        near = (one for one in self.known if abs(one.point - walker.path[0]) < NEAR_M)
+        # A wait for a door or a lift does not show that an obstacle beside it is still there.
+        alike = (one for one in self.known if one.wait.blocked_by or not wait.blocked_by)
+        near = (one for one in alike if abs(one.point - walker.path[0]) < NEAR_M)
         if seconds >= again_s and (known := next(near, None)):
             if now >= known.opens_at:
                 known.pause_s = min(2 * known.pause_s, LONGEST_PAUSE_S)
