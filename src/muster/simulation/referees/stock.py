@@ -5,9 +5,10 @@
 that they do not know.
 
 The team is at rest when its running members have been in touch for 10 s in which no robot has
-worked and no load has moved. The table does not know if it has a load as `unknown` or as assumed,
-if a count is None, or if an alert is about that load or station. A difference counts once it has
-outlasted the time in which such an alert is due, unless no alert can come of it.
+worked, no load has moved, and no new process with a load has waited for its lease. The table does
+not know if it has a load as `unknown` or as assumed, if a count is None, or if an alert is about
+that load or station. A difference counts once it has outlasted the time in which such an alert is
+due, unless no alert can come of it.
 
 A change that nobody could sense is excused until somebody could:
 
@@ -151,10 +152,19 @@ class StockChecker(Checker):
     def _rested_s(self) -> float:
         run = self._run
         is_busy = self._unreported or any(one.work for one in self._bodies.values())
+        is_busy = is_busy or any(map(self._awaits_lease, self._bodies))
         links = [run.links.is_linked(k) for k, x in run.robots.items() if x.takes_part]
         if is_busy or not (links and all(links)):
             self._busy_at = run.agenda.now
         return run.agenda.now - max(self._busy_at, run.links.changed_at)
+
+    def _awaits_lease(self, name: str) -> bool:
+        """A new process can say for which task it holds a load only once it has a lease."""
+        robot, held = self._run.robots[name], self._parcels.all_held_by(name)
+        machine = robot.coordinator if robot.takes_part else None
+        if machine is None or self._unsensed.loads.isdisjoint(held):
+            return False
+        return not machine.has_lease(robot.now().steady)
 
     def _look(self) -> None:
         self._run.agenda.after(LOOK_S, self._look)
