@@ -172,7 +172,8 @@ class CarryParcel:
         if self._parcel.startswith(UNNAMED):  # A robot that could not recognise it had it before.
             self._source, self._is_named = Spot(self._search.likeliest, self._world), False
         if not self._is_named:
-            self._parcel = free_load_at(self._source, body, {*self._of_others, *body.loads})
+            taken = {*self._of_others, *body.loads}
+            self._parcel = free_load_at(self._source, body, taken, self._search.is_over)
         return body.objects.get(self._parcel)
 
     def _look(self, body: BodyView) -> SkillStep:

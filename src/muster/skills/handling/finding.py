@@ -92,6 +92,11 @@ class LoadSearch:
         heading = spot.yaw if is_on_it else bearing(here, spot)
         return Leg(Getting.THERE, facing(here.yaw, heading) or STANDING)
 
+    @property
+    def is_over(self) -> bool:
+        """It has looked at every spot."""
+        return not self._ahead
+
     def interrupt(self) -> None:
         """The body walks elsewhere, so a later step must find its route anew."""
         self._navigator = self._looks_since = None

@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 from collections.abc import Collection, Container, Mapping
 
+from muster.core.coordinator.execution.unloading import HELD_M
 from muster.core.loads import LIES_AT_M, LOADS
 from muster.core.types import Pose2D, separation
 from muster.execution.safeguards.load_tracker import loads_in_sight
@@ -57,15 +58,21 @@ class Spot:
         return metres > IN_HANDS_M and any(separation(load, at) < metres for at in self._others)
 
 
-def free_load_at(spot: Spot, body: BodyView, taken: Container[str]) -> str:
-    """Return the nearest load at a spot that is neither taken nor in somebody's hands, or ''."""
-    upright = _upright_neighbours(body)
+def free_load_at(
+    spot: Spot, body: BodyView, taken: Container[str], has_looked: bool = False
+) -> str:
+    """Return the nearest load at a spot that is neither taken nor in somebody's hands, or ''.
+
+    A teammate within reach of a load may be taking it. Once the robot `has_looked` for another
+    in vain, only a load that is as near to the teammate as a carried one counts as held.
+    """
+    upright, held_m = _upright_neighbours(body), HELD_M if has_looked else IN_HANDS_M
     lying = (
         (separation(at, spot.pose), name)
         for name, at in loads_in_sight(body).items()
         if name not in taken
         and spot.has(at)
-        and all(separation(at, other) > IN_HANDS_M for other in upright)
+        and all(separation(at, other) > held_m for other in upright)
     )
     return min(lying, default=(0.0, ''))[1]
 

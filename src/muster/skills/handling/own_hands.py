@@ -270,7 +270,8 @@ class _Fetch(_Checked):
         at: Pose2D | None = self._search.likeliest
         if body.recognises_loads:
             if not self._is_named:
-                self._name = free_load_at(self._lies, body, {*self._of_others, *body.loads})
+                taken = {*self._of_others, *body.loads}
+                self._name = free_load_at(self._lies, body, taken, self._search.is_over)
             at = body.objects.get(self._name)
         if at is None:
             what = self._name or 'a load'
