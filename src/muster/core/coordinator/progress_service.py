@@ -33,7 +33,7 @@ from muster.core.progress.alerts import (
     merged,
     subject_of,
 )
-from muster.core.progress.monitor import ProgressMonitor
+from muster.core.progress.monitor import Finding, ProgressMonitor
 from muster.core.remedies import Remedy
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, RobotId, TaskId
@@ -83,8 +83,9 @@ class ProgressService:
         lanes = RouteConditions(ledger.closed_lanes, ledger.blockers)
         if not monitor.tick(config.roadmap, lanes, halts, now.work):
             return []
+        findings = [one for one in monitor.findings if not _is_resumed(one, ledger)]
         lines = self._robot_alerts.lines(
-            monitor.findings, walkers, config.roadmap, now.work, ledger.former_members()
+            findings, walkers, config.roadmap, now.work, ledger.former_members()
         )
         lines += map(about_barrier, monitor.barriers.known)
         lines += more()
@@ -169,6 +170,14 @@ def _with_steps(line: Line, ledger: Ledger) -> Line:
             )
         remedies.append(one)
     return dataclasses.replace(line, remedies=tuple(remedies))
+
+
+def _is_resumed(finding: Finding, ledger: Ledger) -> bool:
+    """A robot that was out of touch reports a pause until its ledger has caught up."""
+    if finding.stall.cause is Immobility.TEAM_PAUSED:
+        return not ledger.duty.pause
+    is_paused = finding.stall.cause is Immobility.PAUSED and not finding.walker.is_vehicle
+    return is_paused and finding.walker.name not in ledger.duty.paused
 
 
 def _is_planned(line: Line, walkers: Mapping[RobotId, Walker], ledger: Ledger) -> bool:

@@ -160,7 +160,10 @@ class RobotAlerts:
     def _place(self, walker: Walker, roadmap: Roadmap) -> str:
         """A robot that paces keeps its place, because a new text must be acknowledged anew."""
         held = walker.request.held
-        pose = Pose2D(held.line[0].real, held.line[0].imag, 0.0, held.level)
+        at, count = held.line[0], len(held.line)
+        if walker.request.number < 0:  # It may be anywhere on the floor that the ledger records.
+            at = (held.line[(count - 1) // 2] + held.line[count // 2]) / 2
+        pose = Pose2D(at.real, at.imag, 0.0, held.level)
         known = self._places.get(walker.name)
         if known is None or separation(known[0], pose) > roadmap.access_m:
             known = self._places[walker.name] = pose, roadmap.name_near(pose)
