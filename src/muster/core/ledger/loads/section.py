@@ -83,6 +83,7 @@ def place_load(request: FindLoad | RemoveLoad, state: LedgerState, at: float) ->
         place=place,
     )
     detail = f'{name} is at {place}' if place else f'{name} has left the site'
+    stops = []
     if task is not None and name in newest_of(task):
         cargo = task.cargo
         if cargo is not None and cargo.name == name:  # An area around its old spot delays nothing.
@@ -90,6 +91,8 @@ def place_load(request: FindLoad | RemoveLoad, state: LedgerState, at: float) ->
         is_searching = bool(place) and task.is_held and last.event == LoadEvent.MISSING
         trouble = task.trouble or (detail if is_searching else '')  # The next attempt goes there.
         add_report(state, task, report, cargo=cargo, trouble=trouble)
+        if trouble != task.trouble:  # Only a change that names the task reaches its squad.
+            stops.append(Change('task_troubled', task.id, task.attempt, task.robot, trouble))
     else:
         where = location_at(state, place) if place else (Location.GONE, '')
         state.loads.put(with_entry(row, row.task_id, report, where))
@@ -99,7 +102,8 @@ def place_load(request: FindLoad | RemoveLoad, state: LedgerState, at: float) ->
         stock.count_move(state, report, row.holder if row.location == Location.STATION else '')
         state.needs_job_review = True
     change = Change('load_located', detail=detail, data={'parcel': name, 'where': place})
-    return accept(state, request.request_id, '', change)
+    accepted = accept(state, request.request_id, '', change)
+    return replace(accepted, changes=(*accepted.changes, *stops))
 
 
 def _rename(state: LedgerState, names: Names) -> None:
