@@ -22,7 +22,7 @@ from muster.core.ledger.jobs.exclusion import (
 from muster.core.ledger.jobs.reports import abandon_command, set_outcome
 from muster.core.ledger.jobs.steps import apply_conditions, begin_step, pass_step, wait_for_outcome
 from muster.core.ledger.jobs.table import Ticket
-from muster.core.ledger.jobs.visits import follow_visits, wait_for_load
+from muster.core.ledger.jobs.visits import follow_visits, unclaimed_source, wait_for_load
 from muster.core.ledger.loads.counts import follow_moves
 from muster.core.ledger.loads.transfers import follow_transfers
 from muster.core.ledger.missions import end_step, set_step_status, step_change
@@ -81,7 +81,9 @@ def _follow_task(state: LedgerState, task: Task) -> list[Change]:
         if job or visits or has_rules(task.spec) or is_waiting:
             job = replace(job or JobRecord(), visits=visits, admitted=admitted)
             state.job_records[task.id] = job
-        return _stop_for_load(state, state.tasks[task.id]) if is_waiting else []
+        if is_waiting:
+            return _stop_for_load(state, state.tasks[task.id])
+        return _stop_for_claim(state, state.tasks[task.id], visits)
     if task.id in state.stopping:
         state.job_records[task.id] = JobRecord(
             visits, aboard=job.aboard if job else {}, admitted=admitted
@@ -106,7 +108,19 @@ def _stop_for_load(state: LedgerState, task: Task) -> list[Change]:
     is_own = row.task_id == task.id and task.includes(row.report.attempt)
     if is_own and (is_awaiting_help or not state.is_of_units):
         return []
-    trouble = f'{wait.blocked_by} still holds {wait.detail}'
+    return _stop(state, task, f'{wait.blocked_by} still holds {wait.detail}')
+
+
+def _stop_for_claim(state: LedgerState, task: Task, visits: tuple[Visit, ...]) -> list[Change]:
+    """End an attempt whose load has come to lie in a station that it has not claimed. Its hands
+    would be barred there, and until then it would hold up the station's commands."""
+    if not state.all_have(Feature.LOAD_MOVES) or not task.is_held or task.trouble:
+        return []
+    station = unclaimed_source(state, task, visits)
+    return _stop(state, task, f'it must first be admitted to {station}') if station else []
+
+
+def _stop(state: LedgerState, task: Task, trouble: str) -> list[Change]:
     state.move(task, task.state, trouble=trouble)
     return [Change('task_troubled', task.id, task.attempt, task.robot, trouble)]
 
@@ -284,12 +298,17 @@ class _Review:
         return bound
 
     def _wait_for_robot(self, task: Task, job: JobRecord) -> Wait | None:
-        """Return the wait for a robot that holds the task's load, or remains at its machine."""
+        """Return the wait for a robot that holds the task's load, or is at its machine."""
         state = self._state
         if task.is_interrupted:
             return None
         first = task.spec.first_step
-        return wait_for_load(state, task) or wait_for_occupants(state, task, first, job.visits)
+        wait = wait_for_load(state, task) or wait_for_occupants(state, task, first, job.visits)
+        step = steps_of(task.spec)[first] if first else None
+        if wait or not (step and step.command and state.all_have(Feature.LOAD_MOVES)):
+            return wait
+        # A robot that stood by for this command could be in the way of the one that it waits for.
+        return None if step.status else wait_for_access(state, task, first, job.visits)
 
     def _other_wait(self, task: Task) -> Wait | None:
         """A task that could not begin anyway takes no station away from others."""

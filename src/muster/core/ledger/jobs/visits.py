@@ -80,6 +80,22 @@ def wait_for_load(state: LedgerState, task: Task) -> Wait | None:
     return None if row is None else Wait(WaitKind.LOAD, row.holder, row.name)
 
 
+def unclaimed_source(state: LedgerState, task: Task, visits: Sequence[Visit]) -> str:
+    """Return the station in which another task has put the load of a task that is no mission,
+    and that cannot claim it while a robot has it."""
+    spec, name = task.spec, named_load(task.spec.parameters)
+    if spec.steps or spec.kind not in (PICK, CARRY) or not spec.stops or task.cargo is not None:
+        return ''
+    row = state.loads.outermost(name)
+    if row is None or row.location != Location.STATION or task.robot in state.vehicles:
+        return ''
+    known = {*(one.station for one in visits), *(stop.place for stop in spec.stops)}
+    if row.holder in known or not _is_of_other(state, task, row):
+        return ''
+    plan = _plan(state, replace(task, state=TaskState.PENDING), visits)
+    return next((x.wanted for x in plan if x.is_retrieval and x.wanted == row.holder), '')
+
+
 def _is_at(task: Task, visit: Visit) -> bool:
     """Return whether a robot may have been admitted for a visit, so that it must not change."""
     if task.state is TaskState.PENDING:
