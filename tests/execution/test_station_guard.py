@@ -320,3 +320,28 @@ def test_a_new_process_with_empty_hands_says_so(last, report):
     assert not robot.reports
     robot.run(3)
     assert robot.reports == [report]
+
+
+@pytest.mark.parametrize(('lands_at', 'is_gone'), [(PRESS, False), (PRESS - 1.5, True)])
+def test_a_load_that_is_lost_during_its_grasp_has_left_its_station(lands_at, is_gone):
+    robot = Hands()
+    robot.sees(T=PRESS)
+    robot.begin('pick', 'b', GRASP)
+    robot.sees(True, T=PRESS)
+    robot.skill.wish = SkillStep()
+    robot.run()
+    robot.sees(T=lands_at, U=PRESS)
+    robot.skill.wish = SkillStep(grip=True, grip_target='U')
+    robot.run(3)
+    assert robot.reports == [('seen', 'T', 'b'), ('absent', 'T', 'b')] * is_gone
+
+
+@pytest.mark.parametrize('is_packed', [False, True])
+def test_a_robot_reports_what_remains_in_its_source_but_not_what_is_in_its_load(is_packed):
+    robot = Hands(stations={'b': 3})
+    robot.pick('b', U=PRESS)
+    robot.begin('drop', 'a', walk(A), step=1)
+    robot.at = PRESS - 2.0
+    robot.sees(True, T=robot.at + 0.3, U=robot.at + 0.3 if is_packed else PRESS)
+    robot.run(3)
+    assert robot.reports.count(('remains', 'U', 'b')) == (not is_packed)

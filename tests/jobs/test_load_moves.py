@@ -294,3 +294,55 @@ def test_a_person_is_asked_to_count_a_station_in_which_a_load_is_missed_again_an
     assert [one.code for one in StationAlerts().lines(line.ledger, 0, 0, 0)] == ['station_blocked']
     line.ask(ReportStation, 'a', 'ready', 1)
     assert not StationAlerts().lines(line.ledger, 0, 0, 0)
+
+
+def test_a_second_load_that_a_takeover_picks_is_counted_too():
+    line = Line(a={'capacity': 3, 'count': 3})
+    reach(line, task := line.submit(step('pick', 'a'), step('drop', 'yard')), 0)
+    line.stop(task)
+    reach(line, task, 0)
+    report(line, task, 'T', 'picked', 'a', 'a', attempt=1)
+    report(line, task, 'T', 'left', 'aisle', 'a', attempt=1, left_at='aisle')
+    report(line, task, 'U', 'picked', 'a', 'a')
+    assert counts(line) == {'a': 1}
+
+
+@pytest.mark.parametrize(('count', 'after'), [(1, 1), (2, 1), (3, 2)])
+def test_a_load_that_remains_in_a_station_corrects_only_a_count_of_zero(count, after):
+    line = Line(a={'capacity': 3, 'count': count})
+    reach(line, task := line.submit(*move('T', 'a', 'yard')), 1)
+    report(line, task, 'U', 'remains', 'a')
+    assert counts(line) == {'a': after}
+    assert ('U' in line.ledger.loads.rows) == (count == 1)
+
+
+def test_an_awarded_order_gives_way_when_its_load_is_put_into_a_machine():
+    line = Line(press={})
+    reach(line, mission := line.submit(*move('T', 'in', 'press'), command('press')), 1)
+    order = line.order(c.SubmitTask, replace(TaskSpec(kind='carry_parcel'), **CARRY_T))
+    assert line.advance(order) and line.advance(mission)
+    assert line.ledger.tasks[order].trouble
+    line.stop(order)
+    assert line.ledger.stations['press'].open_command
+    assert line.ledger.job_wait(order).blocked_by == 'press'
+
+
+def test_a_mission_that_resumes_at_a_command_waits_without_a_robot():
+    line = Line(press={'capacity': 2, 'count': 1})
+    reach(line, fetch := line.submit(*move('T', 'press', 'yard')), 0)
+    reach(line, cycle := line.submit(step('go_to', 'aisle'), command('press')), 1)
+    line.stop(cycle)
+    assert cycle not in line.ledger.waiting_ids()
+    line.run(fetch)
+    line.run(cycle)
+    assert line.ledger.stations['press'].open_command.task_id == cycle
+
+
+def test_the_holder_of_a_task_is_told_when_a_person_finds_the_load_that_it_seeks():
+    line = Line()
+    reach(line, task := line.submit(*move('T', 'in', 'yard')), 1)
+    line.stop(task)
+    reach(line, task, 0)
+    report(line, task, 'T', 'missing', source='in')
+    line.ask(FindLoad, 'T', 'shelf')
+    assert ('task_troubled', task, 'r') in [(x.kind, x.task_id, x.robot) for x in line.changes]

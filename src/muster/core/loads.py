@@ -61,6 +61,8 @@ class LoadEvent:
     """No robot has moved it, but a station, a vehicle or a mission has named it."""
     SEEN, ABSENT = 'seen', 'absent'
     """A robot has seen it at a station, or has looked for it there in vain."""
+    REMAINS = 'remains'
+    """A robot has left a station with its own load, and still sees this one there."""
     BARRED_TAKE, BARRED_PUT = 'barred take', 'barred put'
     """A step has to grasp or release at a station where it is not admitted."""
 
@@ -68,7 +70,13 @@ class LoadEvent:
 IN_HANDS = (LoadEvent.PICKED, LoadEvent.CARRIED)
 UNDER_WAY = (*IN_HANDS, LoadEvent.LOST, LoadEvent.LEFT, LoadEvent.MISSING)
 """The events after which a load has yet to be delivered."""
-FINDINGS = (LoadEvent.SEEN, LoadEvent.ABSENT, LoadEvent.BARRED_TAKE, LoadEvent.BARRED_PUT)
+FINDINGS = (
+    LoadEvent.SEEN,
+    LoadEvent.ABSENT,
+    LoadEvent.REMAINS,
+    LoadEvent.BARRED_TAKE,
+    LoadEvent.BARRED_PUT,
+)
 """The events that move nothing, and belong to no history. Their `step` is the one that ran."""
 
 

@@ -70,6 +70,11 @@ class StationGuard:
         self._target = ''
         self._contents: set[str] = set()
         self._seen_empty: set[str] = set()
+        self._caught: tuple[str, str] | None = None
+        """The load that the hands close on and its station, until the skill reports a load."""
+        self._has_held = False
+        self._left_behind = ''
+        """The station of the newest grasp, until the robot has carried its load clear of it."""
         self._was_away = False
         self._recognised: dict[str, None] = {}
         """The loads that the robot has seen at its work."""
@@ -88,9 +93,10 @@ class StationGuard:
         spec, attempt = work.spec, (work.task_id, work.attempt)
         if attempt != self._attempt:
             self._attempt, self._sources = attempt, set()
-            self._contents, self._was_away = set(), False
+            self._contents, self._was_away, self._left_behind = set(), False, ''
         self._work, self._access, self._success = work, access_in(spec.parameters), None
         self._target, self._hindered_since, self._seen_empty = '', math.inf, set()
+        self._caught = None
         stops = [stop.place for stop in spec.stops if spec.kind in MOVERS]
         self._admitted = {*stops, *self._access.admitted}
         if spec.kind in (PICK, CARRY):
@@ -146,6 +152,8 @@ class StationGuard:
         if self._success is not None:
             return self._confirm(self._success, work, view)
         self._follow_load(work)
+        if self._left_behind:
+            self._note_remains(work, view)
         if work.spec.kind not in MOVERS or work.running:
             return None
         if not view.objects.keys() <= self._recognised.keys():
@@ -176,6 +184,18 @@ class StationGuard:
             is_short = all(separation(at, goal) > OWN_M for goal in goals)
             if is_short and separation(at, hands) < OWN_M and name not in view.held:
                 self._contents.add(name)
+
+    def _note_remains(self, work: Execution, view: BodyView) -> None:
+        """Look back at a source. Only now can its loads be told from the contents of this one."""
+        station, places, hands = self._left_behind, self._tracker.places, hands_of(view)
+        if station not in places or separation(hands, places[station]) < 2 * OWN_M:
+            return
+        self._left_behind = ''
+        # Perception that does not follow a held load does not follow its contents either.
+        own = (at for name, at in view.objects.items() if self._tracker.is_in_hands(name))
+        if view.is_holding and not any(_lies_in(at, station, places) for at in own):
+            for name in sorted(self._lying_in(station, view))[:1]:
+                self._tracker.report_finding(work, LoadEvent.REMAINS, name, station)
 
     def _goals(self) -> list[Pose2D]:
         work = self._work
@@ -208,15 +228,7 @@ class StationGuard:
         capacity = self._rules.stations.get(station)
         if capacity is None or station not in places:
             return []
-        unseen = {*view.held, *self._contents, *access.packed}
-        lying = [
-            name
-            for name, at in loads_in_sight(view).items()
-            if name not in unseen
-            and not tracker.is_in_hands(name)
-            and _lies_in(at, station, places)
-            and all(separation(at, other) > OWN_M for other in view.neighbours)
-        ]
+        lying = [one for one in self._lying_in(station, view) if one not in self._contents]
         if not (self._rules.is_strict or set(access.removed).isdisjoint(lying)):
             return []  # What the station no longer counts stays in sight here.
         if not self._rules.is_strict:  # They may be a tote and its parts.
@@ -224,6 +236,18 @@ class StationGuard:
         # Its own load may be among them, if it has no name and was never seen elsewhere.
         is_own_seen = not (view.held or tracker.holds_named_load or self._was_away)
         return sorted(lying) if len(lying) - is_own_seen >= capacity else []
+
+    def _lying_in(self, station: str, view: BodyView) -> list[str]:
+        """Return the loads that the robot sees in a station, and that nobody may be holding."""
+        unseen = {*view.held, *self._access.packed}
+        return [
+            name
+            for name, at in loads_in_sight(view).items()
+            if name not in unseen
+            and not self._tracker.is_in_hands(name)
+            and _lies_in(at, station, self._tracker.places)
+            and all(separation(at, other) > OWN_M for other in view.neighbours)
+        ]
 
     def _without_container(self, work: Execution, box: str, place: str, now: float) -> SkillStep:
         self._hindered_since = min(self._hindered_since, now)
@@ -260,11 +284,33 @@ class StationGuard:
             return step
         if step.outcome is None and step.grip is not None and self._rules.stations:
             step = self._allow_grip(step, work, view)
+        if self._rules.stations and work.spec.kind in (PICK, CARRY):
+            self._follow_grasp(step, work, view)
         if step.grip_target and not view.is_holding:
             self._target = step.grip_target
         if step.trouble is Trouble.NOT_FOUND and work.cargo is None:
             self._note_absence(work, view)
         return self._confirm(step, work, view) if step.outcome is Outcome.SUCCEEDED else step
+
+    def _follow_grasp(self, step: SkillStep, work: Execution, view: BodyView) -> None:
+        """Report a load that the hands have taken out of a station, and lost before the skill has
+        reported it. A further grasp or the end of the step shows that the skill has given up."""
+        if work.cargo is not None:
+            return
+        if self._caught is not None:
+            name, station = self._caught
+            is_held = name in view.held or (view.is_holding and not view.held)
+            self._has_held |= is_held
+            if is_held or not (step.grip or step.outcome is not None):
+                return
+            at = view.objects.get(name)
+            if self._has_held and (at is None or self._station_at(at) != station):
+                # The sighting names one of the loads that the station counts.
+                self._tracker.report_finding(work, LoadEvent.SEEN, name, station)
+                self._tracker.report_finding(work, LoadEvent.ABSENT, name, station)
+        at = view.objects.get(step.grip_target) if step.grip else None
+        station = self._station_at(at) if at is not None else ''
+        self._caught, self._has_held = (step.grip_target, station) if station else None, False
 
     def _confirm(self, success: SkillStep, work: Execution, view: BodyView) -> SkillStep:
         """Hold a success back while the container is not seen. Somebody may have moved it while
@@ -284,6 +330,8 @@ class StationGuard:
             work.cargo is not None or work.spec.kind not in (PICK, CARRY)
         ):
             self._origin = last
+            # What a robot sees beside the only load of a station is more likely a fixture.
+            self._left_behind = last if last and self._rules.stations.get(last, 0) > 1 else ''
         if self._sources and None not in (last, self._origin) and last != self._origin:
             if work.spec.kind == CARRY:
                 self._admitted -= self._sources - {

@@ -15,7 +15,8 @@ from msgspec.structs import replace
 from muster.core.ledger.features import Feature
 from muster.core.ledger.loads.table import LoadRow, Location, Move
 from muster.core.ledger.state import LedgerState
-from muster.core.loads import UNNAMED, LoadEvent
+from muster.core.ledger.task import Task
+from muster.core.loads import UNNAMED, LoadEvent, named_load
 from muster.core.stations import Action, Visit
 from muster.core.types import Stop, TaskState
 
@@ -169,7 +170,7 @@ def _count_unlisted(state: LedgerState, name: str, row: LoadRow) -> None:
         return
     visit = _note_counted(state, name, 'take', row)
     if visit is not None:
-        is_counted = visit.is_counted
+        is_counted = visit.is_counted and not _has_counted_another(state, task, visit, row)
     else:  # The report is late, and the end of its task or the station's sensor has counted it.
         is_late = task.id not in state.job_records and task.state.is_final
         is_counted = is_late and (task.state is TaskState.DONE or station.config.is_reported)
@@ -179,6 +180,13 @@ def _count_unlisted(state: LedgerState, name: str, row: LoadRow) -> None:
         change_stock(state, name, -1, row.name)
     elif row.report.is_assumed:  # It has not seen that it took one of the listed loads.
         take_unknown(state, name)
+
+
+def _has_counted_another(state: LedgerState, task: Task, visit: Visit, row: LoadRow) -> bool:
+    """An attempt that has not heard of the grasp of an earlier one takes a second load."""
+    others = (x for x in task.loads or () if x.step == visit.step and x.name != row.name)
+    is_second = any(one.source.place == visit.station for one in others)
+    return is_second and not state.stations[visit.station].config.is_reported
 
 
 def _book(state: LedgerState, name: str, action: Action, row: LoadRow) -> None:
@@ -213,7 +221,10 @@ def _note_counted(state: LedgerState, name: str, action: Action, row: LoadRow) -
 
 def _call_tasks(state: LedgerState, row: LoadRow | None) -> None:
     for one in (row, *state.loads.contents_of(row.name)) if row is not None else ():
-        for task_id in (one.task_id, *state.job_records.naming(one.name)):
+        # A task whose stops are no stations has no visit by which it would be found.
+        held = state.held_tasks() if row and row.location == Location.STATION else ()
+        fetching = (x.id for x in held if named_load(x.spec.parameters) == one.name)
+        for task_id in (one.task_id, *state.job_records.naming(one.name), *fetching):
             task = state.tasks.get(task_id)
             is_concerned = task_id in state.job_records or one.report.is_kept or state.stations
             if task is not None and is_concerned and not (task.order or task.state.is_final):

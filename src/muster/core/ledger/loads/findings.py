@@ -43,7 +43,8 @@ def note_finding(state: LedgerState, command: NoteCargo) -> Applied:
             state.needs_job_review = True
         return Applied()
     is_listed = row is not None and (row.location, row.holder) == (Location.STATION, report.place)
-    if report.event == LoadEvent.SEEN and may_lie_in(state, report.name, report.place):
+    is_seen = report.event == LoadEvent.SEEN or _refutes_emptiness(state, report)
+    if is_seen and may_lie_in(state, report.name, report.place):
         _enter_sighting(state, report)
         detail, where = f'{report.robot} sees {report.name} at {report.place}', report.place
     elif report.event == LoadEvent.ABSENT and is_listed:
@@ -54,6 +55,15 @@ def note_finding(state: LedgerState, command: NoteCargo) -> Applied:
         return Applied()
     data = {'parcel': report.name, 'where': where}
     return Applied((Change('load_located', detail=detail, data=data),))
+
+
+def _refutes_emptiness(state: LedgerState, report: Cargo) -> bool:
+    """Loads may hide each other, so a robot can refute only a count of 0. A load that equipment
+    has taken over may stay in sight."""
+    station, row = state.stations[report.place], state.loads.outermost(report.name)
+    if report.event != LoadEvent.REMAINS or station.config.is_reported or station.count != 0:
+        return False
+    return row is None or row.location not in Location.OFF_SITE or row.holder != report.place
 
 
 def _enter_sighting(state: LedgerState, report: Cargo) -> None:
