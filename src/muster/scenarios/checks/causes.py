@@ -173,6 +173,8 @@ class Causes:
                 mate = truth.tasks[wait.detail] if wait.detail in mates else None
                 is_due = mate and mate.robot == by and mate.state is TaskState.AWARDED
                 return only_if(is_due, wait.detail)
+            case WaitKind.STOP if by not in truth.tracks:  # A squad has not given it back.
+                return only_if(task.trouble and task.is_held and by == task.robot, task.id, *crew)
             case WaitKind.READINESS | WaitKind.STOP:
                 return crew.union(*(truth.crew_of(truth.tasks[x]) for x in mates)) & {by}
             case WaitKind.JOINT_AWARD | WaitKind.MEETING_PLACE:
