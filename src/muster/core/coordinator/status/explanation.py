@@ -172,10 +172,12 @@ def _awaited(ledger: LedgerState, task: Task, now: float) -> Iterator[Wait]:
             yield Wait(
                 WaitKind.HELP, asked.helper, f'{asked.robot}: {asked.reason}', asked.asked_at
             )
-    if task.state not in (TaskState.PENDING, TaskState.AWARDED):
-        return
-    if task.trouble:
+    has_begun = task.state not in (TaskState.PENDING, TaskState.AWARDED)
+    # A robot at work states its own cause, but a squad that is not heard cannot.
+    is_with_squad = ledger.is_of_units and task.is_held and task.robot not in ledger.vehicles
+    if task.trouble and (is_with_squad or not has_begun):
         yield from (Wait(WaitKind.STOP, x, task.trouble) for x in _without(task.crew, task.ended))
+    if task.trouble or has_begun:
         return
     if task.may_have_been_done:
         yield Wait(WaitKind.RESUMPTION, detail=f'or cancel it: {RESTORED}')
