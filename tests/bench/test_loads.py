@@ -42,6 +42,8 @@ ONCE_FAILED = {
     921: 'two loads that were given up filled a slot for one',
     956: 'a container was moved while the hands opened over it',
     977: "a load in a teammate's hands counted as delivered",
+    1043: 'a task that was taken back from a silent squad stated no cause',
+    1267: 'a machine was told to take the load of a robot that had left',
 }
 
 

@@ -346,3 +346,25 @@ def test_the_holder_of_a_task_is_told_when_a_person_finds_the_load_that_it_seeks
     report(line, task, 'T', 'missing', source='in')
     line.ask(FindLoad, 'T', 'shelf')
     assert ('task_troubled', task, 'r') in [(x.kind, x.task_id, x.robot) for x in line.changes]
+
+
+@pytest.mark.parametrize('person_says', ['', 'repeat', 'done'])
+def test_a_machine_has_not_taken_a_load_that_its_robot_carried_off(person_says):
+    is_sent = bool(person_says)
+    line = Line(hatch={})
+    steps = step('pick', 'in', parcel='T'), step('go_to', 'hatch'), command('hatch', 'ingest')
+    reach(line, task := line.submit(*steps), 2)
+    if is_sent:
+        line.answer('hatch', 'sent')
+    report(line, task, 'T', 'left', 'aisle', 'in', left_at='aisle')
+    line.stop(task)
+    if is_sent:
+        line.answer('hatch', 'done')
+    assert not line.ledger.stations['hatch'].open_command
+    assert line.run(task).state is TaskState.EXECUTING
+    if is_sent:
+        assert line.ledger.job_wait(task).kind is WaitKind.OUTCOME
+        line.order(c.ConfirmTask, task, step='3', outcome=person_says)
+    if person_says != 'done':
+        line.answer('hatch')
+    assert line.run(task).state is TaskState.DONE

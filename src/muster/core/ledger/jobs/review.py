@@ -20,7 +20,13 @@ from muster.core.ledger.jobs.exclusion import (
     wait_for_occupants,
 )
 from muster.core.ledger.jobs.reports import abandon_command, set_outcome
-from muster.core.ledger.jobs.steps import apply_conditions, begin_step, pass_step, wait_for_outcome
+from muster.core.ledger.jobs.steps import (
+    apply_conditions,
+    begin_step,
+    pass_step,
+    takes_picked_load,
+    wait_for_outcome,
+)
 from muster.core.ledger.jobs.table import Ticket
 from muster.core.ledger.jobs.visits import follow_visits, unclaimed_source, wait_for_load
 from muster.core.ledger.loads.counts import follow_moves
@@ -55,18 +61,23 @@ def with_jobs(state: LedgerState, result: Applied) -> Applied:
 
 def _follow_transfers(state: LedgerState, task: Task) -> list[Change]:
     steps, job = task.spec.steps, state.job_records.get(task.id)
-    if job is None or not any(step.transfer in TRANSFERS for step in steps):
+    if job is None or not any(step.command for step in steps):
         return []
-    changes = follow_transfers(state, task, job)
+    is_loading = any(step.transfer in TRANSFERS for step in steps)
+    changes = follow_transfers(state, task, job) if is_loading else []
     for name, station in state.stations.items() if task.state is TaskState.PENDING else ():
         command = station.command
         is_unsent = command and (command.task_id, command.state) == (task.id, 'pending')
-        if command and is_unsent and steps[command.step - 1].transfer in TRANSFERS:
+        if command and is_unsent and _needs_robot(state, task, command.step - 1):
             set_step_status(state, state.tasks[task.id], command.step - 1, '')
             changes += set_outcome(
                 state, name, 'failed', state.last_stamp, detail='its robot left'
             )
     return changes
+
+
+def _needs_robot(state: LedgerState, task: Task, index: int) -> bool:
+    return task.spec.steps[index].transfer in TRANSFERS or takes_picked_load(state, task, index)
 
 
 def _follow_task(state: LedgerState, task: Task) -> list[Change]:

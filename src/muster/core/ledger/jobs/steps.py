@@ -111,8 +111,27 @@ def begin_step(
 
 
 def pass_step(state: LedgerState, task: Task, index: int) -> None:
-    """Let the robot go past a step that has ended."""
-    _instruct(state, task, replayed_step(task.spec.steps, index), is_cleared=True)
+    """Let the robot go past a step that has ended.
+
+    If it has just fetched a load that this command was to take, the machine has not got that load.
+    No command is repeated unasked, so a person decides.
+    """
+    step, progress, cargo = task.spec.steps[index], task.progress, task.cargo
+    is_fetched = progress and progress.action is None and cargo and task.includes(cargo.attempt)
+    if is_fetched and step.status == StepStatus.DONE and takes_picked_load(state, task, index):
+        task = set_step_status(state, task, index, StepStatus.STARTED)
+        _instruct(state, task, step, is_cleared=False)
+    else:
+        _instruct(state, task, replayed_step(task.spec.steps, index), is_cleared=True)
+
+
+def takes_picked_load(state: LedgerState, task: Task, index: int) -> bool:
+    """Return whether a step is a command that takes what its robot has picked, for good."""
+    steps = task.spec.steps
+    if not (state.all_have(Feature.LOAD_MOVES) and takes_from_hands(steps[index])):
+        return False
+    is_needed_later = any(one.kind == DROP or takes_from_hands(one) for one in steps[index + 1 :])
+    return bool(open_picks(steps, index)) and not is_needed_later
 
 
 def _instruct(state: LedgerState, task: Task, action: Step, is_cleared: bool) -> None:
