@@ -14,6 +14,7 @@ from muster_msgs.msg import BodyLimits
 from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Warn
+from muster.core.floor.people import PeopleConfig
 from muster.core.types import ConfigurationError
 from muster.execution.senses.alerts import REMEDIES as REMEDIES
 from muster.execution.senses.alerts import InputAlerts
@@ -24,6 +25,7 @@ from muster.ros.base.publisher_check import PublisherCheck
 from muster.ros.skills.body import Body
 from muster.ros.skills.range_sensors import RangeSensors
 from muster.runtime.files.share import find_config
+from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import read_yaml
 
 STATES = (names.IS_FALLEN, names.IS_HOLDING, names.IS_SITTING, names.LEVEL, names.POSE_ESTIMATE)
@@ -42,6 +44,15 @@ class InputWatch:
         """What each ladder of the inference node has last reported."""
         self._node = node
         node.create_subscription(DiagnosticStatus, names.LADDERS, self._on_ladder, qos.SENSORS)
+
+    @property
+    def flaw(self) -> str:
+        """Why the robot cannot know its safe speed; empty if it can. For programs of 0.6.0."""
+        return self._body.setting_problem
+
+    def expect_people(self, people: PeopleConfig | None, world: World) -> None:
+        """Say whether a source of people is needed, for a program that has no body controller."""
+        self._body.expect_people(people, world)
 
     def _on_ladder(self, status: DiagnosticStatus) -> None:
         self._ladders[status.name] = {one.key: one.value for one in status.values}
