@@ -88,3 +88,10 @@ def test_a_body_stalls_unless_it_waits_creeps_or_has_just_been_blocked(
     monitor.update(Twist2D(), Pose2D(9.0, 0.0), 60.0, 5.0)
     assert not monitor.is_stalled
     assert not monitor.problem
+
+
+def test_a_blocked_body_that_is_no_longer_commanded_does_not_stall() -> None:
+    monitor = MotionMonitor()
+    for now in (tick / 10 for tick in range(400)):
+        monitor.update(Twist2D(0.5 * (now < 17)), Pose2D(0.5 * min(now, 3), 0.0), now, 5.0)
+        assert not monitor.is_stalled

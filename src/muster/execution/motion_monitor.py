@@ -75,7 +75,8 @@ class MotionMonitor:
         self._ignored_s = max(0.0, self._ignored_s + (step_s if moves else -step_s))
         self._turn_ignored_s = max(0.0, self._turn_ignored_s + (step_s if turns else -step_s))
         may_be_blocked = now - self._moved_at < BLOCKED_S
-        if (self._turn_ignored_s if may_be_blocked else self._ignored_s) > timeout_s:
+        # A body that was blocked, and is no longer told to move, has shown no fault of its own.
+        if moves and (self._turn_ignored_s if may_be_blocked else self._ignored_s) > timeout_s:
             self.is_stalled = True
             self.problem = (
                 f'the body has not moved for {timeout_s:g} s of velocity commands: check that its '
