@@ -100,6 +100,9 @@ class PeopleMemory:
         lost = [one for one in self.unseen if not any(_replaces(x, one, SAME_M) for x in new)]
         for one in self._without_successor(new, view):
             lost += (*[one] * (not one.is_known), *_far_end(one, new, way))
+        for one, old in itertools.product(new, (*self.seen, *self.unseen)):
+            if old.stands and not one.stands and _agrees(one.person, old.rest[0], view.eye):
+                one.rest, one.stands = old.rest, True
         self.seen, self.unseen = new, []
         for place in lost:
             if (at := place.nearest_from(robot)) != place.person.at:
@@ -113,8 +116,6 @@ class PeopleMemory:
             bounds = [x for x in new if _may_be_at(x, place, view.eye)]
             if bounds or geometry.is_within(at, way, PATH_M):
                 place.kept_at = now
-            for one in bounds:
-                one.stands |= place.stands
             if not all(one.is_vague for one in bounds):
                 place.seen_at = now
             place.misses = place.misses + 1 if is_free and not bounds else 0
@@ -171,7 +172,11 @@ def _far_end(place: Place, new: Sequence[Place], way: Sequence[complex]) -> list
     if (metres := abs(on_way - far)) > PATH_M + WALKS_ON_M:
         return []
     at = far + (on_way - far) * WALKS_ON_M / max(metres, WALKS_ON_M)
-    return [Place(SeenPerson(at), at, place.seen_at, place.kept_at, stands=place.stands)]
+    return [
+        Place(
+            SeenPerson(at), at, place.seen_at, place.kept_at, rest=place.rest, stands=place.stands
+        )
+    ]
 
 
 def _replaces(new: Place, old: Place, within_m: float) -> bool:
@@ -182,6 +187,13 @@ def _replaces(new: Place, old: Place, within_m: float) -> bool:
     end = one.at if one.farthest is None else one.farthest
     is_near = geometry.between(before.at, before.farthest, one.at, end) <= within_m
     return is_near and (old.is_vague or not new.is_vague)
+
+
+def _agrees(person: SeenPerson, spot: complex, eye: complex) -> bool:
+    """Whether somebody may still be on a spot. A bound that jumps shows no step of theirs."""
+    if person.farthest is None:
+        return abs(person.at - spot) < STILL_M
+    return geometry.is_within(spot, (eye, person.farthest), STILL_M)
 
 
 def _may_be_at(new: Place, old: Place, eye: complex) -> bool:
