@@ -169,6 +169,8 @@ class KinematicBody(ExecutorBody):
 
     def carried_to(self, pose: Pose2D) -> None:
         super().carried_to(pose)
+        self.legs.velocity = STANDING  # Nobody sets a body down in the middle of a stride.
+        self.legs.command(STANDING)
         self._terrain.parcels.follow(self.robot, pose)
 
     def fall(self) -> None:
