@@ -44,6 +44,8 @@ ONCE_FAILED = {
     977: "a load in a teammate's hands counted as delivered",
     1043: 'a task that was taken back from a silent squad stated no cause',
     1267: 'a machine was told to take the load of a robot that had left',
+    327: 'the power cut of a restarted leader was called a dead spot',
+    396: 'a restart after a walk without radio was not accepted as a doubt',
 }
 
 

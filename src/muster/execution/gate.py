@@ -30,7 +30,7 @@ from muster.core.coordinator.base.events import Whereabouts
 from muster.core.progress.checker import ProgressChecker
 from muster.core.site.zones import Zones
 from muster.core.traffic.spots import Spots, ZoneSpot
-from muster.core.types import Pose2D, separation
+from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution import speed_limit
 from muster.execution.skills import BodyView, SkillStep, Twist2D
@@ -77,7 +77,9 @@ class ZoneGuard:
         """The body has no work."""
         self.wait_at = None
         self._spot.forget()
-        zone = self._zones.at(here)
+        zone, last = self._zones.at(here), self.whereabouts
+        if not zone and last.is_inside and self._is_at_edge(here, here, last.zone):
+            zone = last.zone
         self.whereabouts = Whereabouts(zone, bool(zone), word.order)
 
     def let(
@@ -100,7 +102,9 @@ class ZoneGuard:
         walks = speed > 0.0
         ahead = speed_limit.ahead(here, step.command, max(LOOKS_S * speed, LOOKS_M * walks))
         zone, metres = self._zones.at(here), math.inf
-        if (walks or step.path) and not zone and self._is_at_edge(here, ahead, word.zone):
+        # A body whose walk was broken off stands wherever that happened, perhaps on the edge.
+        is_under_way = walks or step.path or step.outcome not in (None, Outcome.SUCCEEDED)
+        if is_under_way and not zone and self._is_at_edge(here, ahead, word.zone):
             zone = word.zone
         is_inside = bool(zone)
         if not is_inside and (walks or step.path):

@@ -91,6 +91,9 @@ def _meets(
     swerve = SWERVE if abs(velocity) > WALKING_SPEED else 0.0
     if abs(at) > near_m + (speed + abs(velocity) + swerve) * stop_s:
         return False
+    # At arm's length, one step of the person turns a walk past them into a walk at them.
+    if abs(at) < near_m - 2 * CLEARANCE_M and at.real > -abs(at) / 2:
+        return True
     for seconds in (stop_s * number / MOMENTS for number in range(MOMENTS + 1)):
         braking_s = max(0.0, seconds - stop_s + speed / body.deceleration)
         offset = at + velocity * seconds - (speed * seconds - body.deceleration * braking_s**2 / 2)
