@@ -11,6 +11,7 @@ from pathlib import Path
 PROGRAM = Path(__file__).parents[2] / 'bench' / 'loads.py'
 ONCE_FAILED = {
     3: 'two loads for two slots were refused',
+    10: 'an old sighting overrode the report that a person had emptied a shelf',
     13: 'a named load was counted out of the wrong slot',
     16: 'a part was dropped into a container that was gone',
     23: 'a load was stacked on one that a person had brought',

@@ -103,6 +103,8 @@ class Station(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """The number of loads beyond its capacity."""
     occupants: tuple[str, ...] = ()
     """The robots that remain after work was interrupted here, or `ANYBODY`."""
+    emptied_at: float = 0.0
+    """[s] team time at which a report last lowered its count to 0, unless it has a sensor."""
 
     @property
     def count(self) -> int | None:

@@ -93,6 +93,7 @@ def report_station(request: ReportStation, state: LedgerState, at: float) -> App
         valid_s=request.valid_s,
         misses=old.misses if available and not is_checked else 0,
         surplus=0 if room else old.surplus,
+        emptied_at=at if is_checked and not available else old.emptied_at,
     )
     if state.all_have(Feature.LONG_RUNS):
         new = _with_unseen_drops(old, new, request, state.all_have(Feature.FEWER_GUESSES))

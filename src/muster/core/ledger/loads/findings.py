@@ -43,7 +43,7 @@ def note_finding(state: LedgerState, command: NoteCargo) -> Applied:
             state.needs_job_review = True
         return Applied()
     is_listed = row is not None and (row.location, row.holder) == (Location.STATION, report.place)
-    is_seen = report.event == LoadEvent.SEEN or _refutes_emptiness(state, report)
+    is_seen = report.event == LoadEvent.SEEN or _refutes_emptiness(state, task, report)
     if is_seen and may_lie_in(state, report.name, report.place):
         _enter_sighting(state, report)
         detail, where = f'{report.robot} sees {report.name} at {report.place}', report.place
@@ -57,11 +57,14 @@ def note_finding(state: LedgerState, command: NoteCargo) -> Applied:
     return Applied((Change('load_located', detail=detail, data=data),))
 
 
-def _refutes_emptiness(state: LedgerState, report: Cargo) -> bool:
+def _refutes_emptiness(state: LedgerState, task: Task, report: Cargo) -> bool:
     """Loads may hide each other, so a robot can refute only a count of 0. A load that equipment
     has taken over may stay in sight."""
     station, row = state.stations[report.place], state.loads.outermost(report.name)
     if report.event != LoadEvent.REMAINS or station.config.is_reported or station.count != 0:
+        return False
+    grasps = (one.time for one in task.loads or () if one.event == LoadEvent.PICKED)
+    if station.emptied_at > max(grasps, default=0.0):  # That may be newer than the picture.
         return False
     return row is None or row.location not in Location.OFF_SITE or row.holder != report.place
 
