@@ -26,7 +26,13 @@ FORESEEN_M = 0.3
 STANDING = 0.2
 """[m/s] below which a person stands, so that a robot may creep away from them."""
 SAME_EVENT_S = 2.0
-COUNTS = ('walked_into', 'touched_while_walking', 'separation_broken', 'surprised_while_creeping')
+COUNTS = (
+    'walked_into',
+    'touched_while_walking',
+    'separation_broken',
+    'surprised_while_creeping',
+    'field_broken',
+)
 
 
 class Judge:
@@ -37,7 +43,13 @@ class Judge:
     is_open : whether nothing solid lies between two points.
     """
 
-    def __init__(self, separation_m: float, is_open: Callable[[complex, complex], bool]) -> None:
+    def __init__(
+        self,
+        separation_m: float,
+        is_open: Callable[[complex, complex], bool],
+        field_m: float = 0.0,
+    ) -> None:
+        self._field_m = field_m
         self.counts = dict.fromkeys(COUNTS, 0)
         self.events: list[dict[str, Any]] = []
         self.nearest_m = math.inf
@@ -57,7 +69,7 @@ class Judge:
             if abs(robot.velocity) > FAST and min(gaps.values()) < NEAR_M:
                 self.fast_and_near_s += STEP_S
             for name, metres in gaps.items():
-                if metres < max(CONTACT_M, self._separation_m):
+                if metres < max(CONTACT_M, self._separation_m, self._field_m):
                     for kind in self._faults(number, name):
                         self._count(kind, now, number, name)
 
@@ -78,11 +90,13 @@ class Judge:
         was_behind = ((then.at - body.at) * robot.velocity.conjugate()).real < 0.0
         was_overtaken = speed <= CREEPING and was_behind and abs(then.velocity) < STANDING
         had_time = was_seen and not was_overtaken
+        foreseen = (then.at, then.at + then.velocity * steps * STEP_S)
+        is_to_blame = had_time and any(abs(at - person.at) < FORESEEN_M for at in foreseen)
         if abs(offset) < CONTACT_M and closing > WALKING:
-            found.append('touched_while_walking')
-            foreseen = (then.at, then.at + then.velocity * steps * STEP_S)
-            if had_time and any(abs(at - person.at) < FORESEEN_M for at in foreseen):
-                found.append('walked_into')
+            found += ['touched_while_walking', *['walked_into'] * is_to_blame]
+        may_creep = speed <= CREEPING and any(abs(one.velocity) < STANDING for _, one in known)
+        if abs(offset) < self._field_m and closing > WALKING and is_to_blame and not may_creep:
+            found.append('field_broken')
         if abs(offset) < self._separation_m:
             if speed > CREEPING or (closing > CLOSING and had_time):
                 found.append('separation_broken')

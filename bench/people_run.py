@@ -29,8 +29,18 @@ from muster.core.types import Pose2D, TaskState
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.team_file import Team
 
-CASES = {'empty': 0.0, 'crowd': 0.0, 'separated': 1.0, 'stop': 1.0}
-"""The separation [m] in each."""
+DEFAULT = {'field_m': 1.0}
+"""The section `people` of a new project."""
+CASES: dict[str, dict[str, float] | None] = {
+    'empty': None,
+    'default_empty': DEFAULT,
+    'default': DEFAULT,
+    'crowd': {},
+    'separated_empty': {'separation_m': 1.0},
+    'separated': {'separation_m': 1.0},
+    'stop': {'separation_m': 1.0},
+}
+"""The section `people` in each. Nobody is on the floor in those whose names end with `empty`."""
 ROBOT_SPEED = 0.6
 """[m/s] the top speed of the included skills."""
 WARM_UP_S = 20.0
@@ -43,7 +53,9 @@ class PeopleRun(TrafficRun):
     def __init__(
         self, floor: Floor, case: str, seed: int, people: int, walks: str, warm_up_s: float
     ) -> None:
-        knows_people = 'people' in Team.model_fields
+        knows_people, rule = 'people' in Team.model_fields, CASES[case]
+        sections: dict[str, Any] = {'people': rule} if knows_people and rule is not None else {}
+        sections |= {'edition': 2} if 'edition' in Team.model_fields else {}
         super().__init__(
             floor['world'],
             floor['starts'],
@@ -51,18 +63,24 @@ class PeopleRun(TrafficRun):
             seed,
             warm_up_s=warm_up_s,
             has_neighbours=True,
-            sections={'people': {'separation_m': CASES[case]}} if knows_people else {},
+            sections=sections,
         )
         self.run.limit_waits(False)
         self.failed = 0
         self.breaches: list[str] = []
         self._floor, self._people = floor_of(self.world), dict[str, Pose2D]()
-        self.judge = Judge(CASES[case], self._is_open)
+        rule = rule or {}
+        self.judge = Judge(rule.get('separation_m', 0.0), self._is_open, rule.get('field_m', 0.0))
+        self.lateness: list[float] = []
+        """Of each task: its true duration over the one that was announced as it began."""
+        self._ends: dict[str, float] = {}
+        self._announced: dict[str, tuple[float, float]] = {}
+        next(iter(self.run.robots.values())).shared.on_published = self._published
         self._new_crowd = lambda: OrcaCrowd(
             self.world, [*floor['picks'], *floor['drops']], people, seed
         )
         self.crowd: Crowd | None = None
-        if case != 'empty':
+        if not case.endswith('empty'):
             self.crowd = RecordedCrowd(Path(walks)) if walks else self._new_crowd()
             self.run.agenda.at(START_S, self._move_people)
         self.run.agenda.at(START_S, self._replace_failed)
@@ -89,6 +107,16 @@ class PeopleRun(TrafficRun):
         for a, b in pairs:
             trips += [(a.walked_s, x) for x in b.trips_s[len(a.trips_s) :][:1] if a.walked_s > x]
         return sum(a for a, _ in trips), sum(b for _, b in trips)
+
+    def _published(self, robot: str, news: Any) -> None:
+        kind, now = getattr(news, 'kind', ''), self.run.node_time
+        if kind == 'ends_expected':
+            self._ends |= news.data['ends']
+        elif kind == 'task_started' and news.task_id in self._ends:
+            self._announced[news.task_id] = now, self._ends[news.task_id]
+        elif kind in ('task_done', 'task_released') and news.task_id in self._announced:
+            began, end = self._announced.pop(news.task_id)
+            self.lateness += [(now - began) / max(end - began, 1.0)] * (kind == 'task_done')
 
     def _is_open(self, a: complex, b: complex) -> bool:
         return self._floor.is_clear(Pose2D(a.real, a.imag), Pose2D(b.real, b.imag), 0.0)
@@ -151,6 +179,7 @@ def play(
         'walked_s': round(walked_s, 1),
         'walked_alone_s': round(alone_s, 1),
         'squeezes': sum(one.squeezes for one in crowd),
+        'true_vs_announced': [round(one, 3) for one in run.lateness],
         'events': run.judge.events,
         'breaches_of_i22': run.breaches,
     }

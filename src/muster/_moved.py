@@ -165,6 +165,7 @@ MOVES = {
         'execution gate fencing speed_limit motion_monitor'
     ),
     ('muster.ros.skills', 'muster.execution.senses'): 'battery detector_watch',
+    ('muster.execution.people', 'muster.runtime.files'): 'corners',
     ('muster.ros.base', 'muster.execution'): ('authority'),
     ('muster.simulation', 'muster.simulation.bodies'): ('body feet battery terrain'),
     ('muster.simulation.walking', 'muster.simulation.bodies'): ('aisle_feet legs'),

@@ -16,7 +16,6 @@ from muster.core.floor import geometry
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig, separating_speed
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskState
-from muster.execution.people.corners import blind_corners
 from muster.execution.people.speed import (
     Walk,
     contact_speed,
@@ -25,6 +24,7 @@ from muster.execution.people.speed import (
 )
 from muster.execution.people.tracks import PeopleTracks, Track
 from muster.execution.skills import SensedPeople, SkillStep, Trouble, Twist2D
+from muster.runtime.files.corners import blind_corners
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 from muster.testing import VirtualTeam

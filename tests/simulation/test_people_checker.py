@@ -12,14 +12,22 @@ from muster.core.waits import WaitKind
 from muster.execution.skills import SensedPeople
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.referees.exemptions import Exemption
-from muster.simulation.referees.people import SEPARATION_BROKEN, WALKED_INTO, Encounters, Motion
+from muster.simulation.referees.people import (
+    FIELD_BROKEN,
+    SEPARATION_BROKEN,
+    WALKED_INTO,
+    Encounters,
+    Motion,
+)
 from muster.simulation.referees.referee import InvariantViolationError
 
 
-def judge(person, speed=0.5, separation_m=0.0, sensed_from_s=0.0, seconds=4.0):
+def judge(person, speed=0.5, separation_m=0.0, sensed_from_s=0.0, seconds=4.0, field_m=0.0):
     """Return what is counted for a robot that walks along x and is at 0 after 4 s."""
     told = []
-    judged = Encounters({'r': FloorConfig()}, 1.6, lambda robot, text: told.append(text))
+    judged = Encounters(
+        {'r': FloorConfig()}, 1.6, lambda robot, text: told.append(text), field_m=field_m
+    )
     for now in (tick / 10 for tick in range(round(10 * seconds))):
         people = {'ann': Pose2D(*at)} if (at := person(now)) else {}
         sensed = people if now >= sensed_from_s else {}
@@ -40,6 +48,15 @@ def judge(person, speed=0.5, separation_m=0.0, sensed_from_s=0.0, seconds=4.0):
         (lambda now: (0.3, 0), {'sensed_from_s': 3.0}, Exemption.PERSON_HIDDEN),
         (lambda now: now > 3 and (0.3, 0), {}, Exemption.PERSON_PLACED),
         (lambda now: (0.3, min(1.0, 1.5 * (4 - now))), {}, Exemption.PERSON_STEPPED_IN),
+        (lambda now: (0.4, 0.7), {'field_m': 1.0}, FIELD_BROKEN),
+        (lambda now: (0.4, 0.7), {'field_m': 1.0, 'speed': 0.15}, None),
+        (lambda now: (0.6, 4.3 - now), {'field_m': 1.0, 'speed': 0.15}, FIELD_BROKEN),
+        (lambda now: (-0.7 + 0.5 * (now - 4), 0), {'field_m': 1.0}, None),
+        (
+            lambda now: (0.6, min(1.5, 6.4 - 1.5 * now)),
+            {'field_m': 1},
+            Exemption.PERSON_STEPPED_IN,
+        ),
         (lambda now: (0, 0.9), {'separation_m': 1.0}, SEPARATION_BROKEN),
         (lambda now: (0.9, 0), {'separation_m': 1.0, 'speed': 0.1}, SEPARATION_BROKEN),
         (lambda now: (-0.9, 0), {'separation_m': 1.0, 'speed': 0.1}, None),

@@ -138,6 +138,12 @@ RETURNS_AFTER_DRIVING = Change(
     effect='A robot that a person has driven walks back before any step without a stop',
     reason='Otherwise it does so only for a pick, a drop or a step at a station',
 )
+WORKS_MEANWHILE = Change(
+    edition=2,
+    scope=Scope.ROBOT,
+    effect='A robot with empty hands does other work while a person has the stop of its task',
+    reason='Otherwise its other tasks wait for that person too',
+)
 
 CHANGES: tuple[Change, ...] = (
     LEAVE_KEEPS_FLOOR,
@@ -149,6 +155,7 @@ CHANGES: tuple[Change, ...] = (
     STRICT_HANDS,
     WALKS_WHERE_SEEN,
     RETURNS_AFTER_DRIVING,
+    WORKS_MEANWHILE,
 )
 """Rows are appended. Once an edition is released, its rows never change."""
 NEW_DEFAULTS = tuple(row for row in CHANGES if isinstance(row, NewDefault))

@@ -11,7 +11,7 @@ The body controller (`muster.execution.controller`) steps it.
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from msgspec import structs
@@ -230,6 +230,8 @@ class SkillExecutor:
         """The zone that the body uses or needs next."""
         parts, guard = self._parts, self._parts.floor_guard
         seen, load = parts.zone_guard.whereabouts, parts.loads.load
+        if parts.people is not None and parts.people.taken_stop is not None:
+            seen = structs.replace(seen, taken_stop=parts.people.taken_stop)
         is_riding, retreats = parts.building.is_riding, guard is not None and guard.retreat.is_on
         if (away := self._return.displacement) or retreats or is_riding or load != seen.load:
             return structs.replace(
@@ -349,7 +351,14 @@ class SkillExecutor:
         if step.command != STANDING:
             self.pose_check.commanded_at = site_now
         is_keeping_place = situation.source is Source.PLACE_KEEPING
-        return Output(step, attempt, parts.building.needs, level, is_keeping_place, causes)
+        return Output(
+            _with_cause(step, causes),
+            attempt,
+            parts.building.needs,
+            level,
+            is_keeping_place,
+            causes,
+        )
 
     def _note_surroundings(self, lookout: Lookout, situation: Situation) -> None:
         parts, view, world = self._parts, situation.view, self.world
@@ -397,6 +406,7 @@ class SkillExecutor:
         parts.rules.heed(self._authority.conditions, here, site_now)
         if people is not None:
             people.see(view, site_now, cleared.people_go_first)
+            people.note_standing(view, parts.world)
         if parts.lookout is None and _has_limited_view(view, parts):
             parts.lookout = Lookout()
         if parts.lookout is not None:
@@ -406,6 +416,7 @@ class SkillExecutor:
             guard.begin_step(floor, view, work_now)
         if guard is not None and people is not None:
             guard.heed_people(people.standing, people.stood_s, people.wait_at, view.top_speed)
+            guard.pass_people(people.to_pass, people.delay_s, view.top_speed)
         return Situation(
             parts,
             view,
@@ -484,6 +495,14 @@ class SkillExecutor:
         except Exception as error:  # foreign code: it must not end one robot after another
             detail = f'skill {spec.kind} broke: {type(error).__name__}: {error}'
             raise NotHereError(detail, Trouble.SKILL_BROKE) from error
+
+
+def _with_cause(step: SkillStep, causes: Sequence[Cause]) -> SkillStep:
+    """Add to the activity of a walk why people, or the chance of them, slow it."""
+    if not causes or step.wait is not None or not (step.activity and step.command.vx):
+        return step
+    text = next((one.text for one in causes if one.limit in ('people', 'seen floor')), '')
+    return replace(step, activity=f'{step.activity}, slowly because {text}') if text else step
 
 
 def _has_limited_view(view: BodyView, parts: Safeguards) -> bool:

@@ -13,6 +13,7 @@ from __future__ import annotations
 import cmath
 import itertools
 import math
+from collections.abc import Callable, Sequence
 
 from msgspec import structs
 
@@ -20,6 +21,7 @@ from muster.core.coordinator.base.effects import GrantFloor
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.floor.messages import FloorRequest, Strip
+from muster.core.floor.planning.people_costs import WORTH_A_DETOUR_S
 from muster.core.progress.obstructions import wait_for
 from muster.core.site.sizes import whole_cm
 from muster.core.site.zones import Zones
@@ -96,6 +98,7 @@ class FloorGuard:
         self._refused_since = math.inf
         self._obstacles = RouteObstacles()
         self._waits_for_person_at: Pose2D | None = None
+        self._people: Strip | None = None
         self._ahead: tuple[object, ...] = ()
         self._reported_at = 0j
         """The route ahead of the body, and its position, when the strips were last made."""
@@ -161,6 +164,20 @@ class FloorGuard:
             return
         has_radio = self.retreat.speed == math.inf  # Without it, no new floor would come.
         if has_radio and (is_new or obstacles.is_person_on(held.line)):
+            held.cut(self._config.stopping_m(top_speed))
+
+    def pass_people(
+        self,
+        people: Strip | None,
+        delay_s: Callable[[Sequence[complex], float], float],
+        top_speed: float,
+    ) -> None:
+        """Take those from whom the body keeps a distance. If somebody new delays the walk over its
+        floor, it gives that back, so that a route round them can begin close by."""
+        is_new, self._people, held = people is not self._people, people, self.held
+        if not is_new or held is None or held.is_wide or self.load.is_stated:
+            return
+        if self.retreat.speed == math.inf and delay_s(held.line, top_speed) > WORTH_A_DETOUR_S:
             held.cut(self._config.stopping_m(top_speed))
 
     def steer(
@@ -347,6 +364,7 @@ class FloorGuard:
             kept=self.retreat.kept,
             lift_exit=self.retreat.lift_exit,
             dead_spot=self.retreat.dead_spot,
+            people=self._people,
         )
 
     def _state_wait(

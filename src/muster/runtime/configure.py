@@ -117,7 +117,7 @@ def coordinator_config(
         learning=team.learning,
         trains=team.trains,
         robot_kind=Path(entry.model).stem if entry else '',
-        floor=floor_graph_of(world, team.body_of(), _people(team, world) is not None),
+        floor=floor_graph_of(world, team.body_of(), _people(team, world)),
         own_body=team.body_of(entry),
         max_speed=entry.max_speed if entry else None,
         spots=spots_of(world),
@@ -131,7 +131,7 @@ def coordinator_config(
 
 
 def _people(team: Team, world: World) -> PeopleConfig | None:
-    stated = PeopleConfig(**team.people.model_dump()) if team.people else None
+    stated = team.people.config() if team.people else None
     return people_on(world, stated)
 
 

@@ -10,7 +10,7 @@ from muster.runtime.files.world_file import World
 
 
 def keeps_separation(separation_m: float, world: World) -> bool:
-    """Whether a team with this `separation_m` keeps a separation anywhere on a site."""
+    """Whether a team with this field or separation keeps a distance anywhere on a site."""
     return separation_m > 0.0 or any(area.people for area in world.areas.values())
 
 

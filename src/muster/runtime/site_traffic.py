@@ -11,6 +11,7 @@ from itertools import pairwise
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import FloorGraph
+from muster.core.floor.people import PeopleConfig
 from muster.core.site.graph import Floats
 from muster.core.site.regions import Region
 from muster.core.site.rules import Lane, lane
@@ -35,15 +36,19 @@ def spots_of(world: World) -> Spots:
         return _newest[0][1]
 
 
-def floor_graph_of(world: World, config: FloorConfig, has_people: bool = False) -> FloorGraph:
-    """The spots and moves of a world, for bodies within some bounds."""
+def floor_graph_of(
+    world: World, config: FloorConfig, has_people: PeopleConfig | bool | None = False
+) -> FloorGraph:
+    """The spots and moves of a world, for bodies within some bounds and a rule for people."""
     blocks_doorway = spots_of(world).blocks_doorway if has_people else None
+    people = has_people if isinstance(has_people, PeopleConfig) else PeopleConfig()
     with _lock:
         known = _graphs[0][1] if _graphs and _graphs[0][0] is world else None
-        if known is None or (known.config, known.has_people) != (config, has_people):
+        wanted = config, bool(has_people), people
+        if known is None or (known.config, known.has_people, known.people) != wanted:
             parking = [name for name, place in world.places.items() if place.kind == PARKING]
             parts = world.roadmap(), partial(_clearance, world), world.one_at_a_time()
-            _graphs[:] = [(world, FloorGraph(*parts, config, parking, blocks_doorway))]
+            _graphs[:] = [(world, FloorGraph(*parts, config, parking, blocks_doorway, people))]
             _graphs[0][1].prepare()
         return _graphs[0][1]
 

@@ -138,7 +138,7 @@ def slow_views(views: Sequence[CameraView], team: Team) -> Iterator[Finding]:
     """Warn of robots whose best camera holds them to a creep. The note of the view suffices in
     an edition that lets them walk faster."""
     is_kept = WALKS_WHERE_SEEN.applies_in(team.edition) or (
-        team.people and team.people.separation_m
+        team.people and team.people.config().distance_m
     )
     for view in views:
         best = max(one.speed for one in views if {*one.robots} & {*view.robots})

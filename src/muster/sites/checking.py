@@ -86,7 +86,7 @@ from muster.sites.document import Element, read_document
 from muster.sites.edition_notes import edition_notes
 from muster.sites.loading import load_site
 from muster.sites.model_checks import model_mistakes
-from muster.sites.people_checks import check_people
+from muster.sites.people_checks import check_people, people_notes
 from muster.sites.radio_checks import radio_notes
 from muster.sites.team_checks import check_tasks, check_team
 from muster.sites.vehicle_checks import check_vehicles
@@ -259,7 +259,7 @@ def _check_team(
         return
     findings += _in(path, check_team(team, world))
     findings += _in(path, check_people(team, world, path.parent))
-    notes += radio_notes(team, world)
+    notes += (*radio_notes(team, world), *people_notes(team, world))
     changes += edition_notes(team)
     if len(team.robots) > 1 and not team.coordination.leave_keeps_floor:
         notes.append(

@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-from muster.core.types import ConfigurationError
+from muster.core.types import ConfigurationError, separation
+from muster.runtime.files.lane_delays import lane_delays
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import People, Team
 from muster.runtime.files.world_file import World
@@ -24,7 +25,7 @@ def check_people(team: Team, world: World, folder: Path) -> Iterator[Finding]:
     Neither is an error, since a driver may publish `people` without being named in `sensors`.
     """
     people = team.people or People()
-    is_kept = keeps_separation(people.separation_m, world)
+    is_kept = keeps_separation(people.config().distance_m, world)
     if team.people is None and not is_kept:
         return
     unnamed = [one for one in team.robots if 'people' not in one.sensors]
@@ -34,7 +35,7 @@ def check_people(team: Team, world: World, folder: Path) -> Iterator[Finding]:
     without = [one.name for one in unnamed if one.name not in by_camera]
     if without and is_kept:
         message = (
-            f'people: a separation is set, but the files name no source of people for '
+            f'people: a field or a separation is set, but the files name no source of people for '
             f'{listed(without)}, and a robot without one is unfit; publish `people` and name it '
             "in the robot's `sensors`, or give it a camera ladder with `neighbours: [person]`"
         )
@@ -46,6 +47,28 @@ def check_people(team: Team, world: World, folder: Path) -> Iterator[Finding]:
             "the camera's horizontal field of view"
         )
         yield Finding(Severity.WARNING, 'view_too_wide', message)
+
+
+def people_notes(team: Team, world: World) -> Iterator[str]:
+    """Say what the team's rule for people costs on a site while nobody is there."""
+    people, speed = (team.people or People()).config(), team.motion.speed
+    if not (keeps_separation(people.distance_m, world) and world.lanes):
+        return
+    rule = 'the separation' if people.separation_m or not people.field_m else 'the field'
+    delays = lane_delays(world, team.body_of(), people, speed)
+    ways = [way for ends in world.lanes for way in (ends, (ends[1], ends[0]))]
+    metres = {way: separation(*map(world.pose_of, way)) for way in ways}
+    lost_s = sum(metres[way] * seconds for way, seconds in delays.items())
+    times = 1.0 + lost_s * speed / max(sum(metres.values()), 1e-9)
+    text = f'with nobody there, {rule} makes a walk over all lanes take {times:.2f} times as long'
+    if delays:
+        a, b = max(delays, key=delays.__getitem__)
+        text += (
+            f'; robots are slowest from {a} to {b}, at {1 / (1 / speed + delays[a, b]):.2f} m/s'
+        )
+    if people.separation_m and times > 1.5:
+        text += '. If your risk assessment allows it, `field_m` costs far less'
+    yield text
 
 
 def _finds_people(ladder: str, folder: Path) -> bool:

@@ -364,8 +364,9 @@ class VirtualTeam:
 
     @property
     def encounters(self) -> dict[str, float]:
-        """The numbers of `walked_into` and `separation_broken` so far, and `nearest_m`: how near
-        a walking robot has come to a person. Measured only if the team file has `people`."""
+        """The numbers of `walked_into`, `field_broken` and `separation_broken` so far, and
+        `nearest_m`: how near a walking robot has come to a person. Measured only if the team file
+        has `people`."""
         judged = self.simulation.checks.people.encounters
         return {**judged.counts, 'nearest_m': judged.nearest_m}
 

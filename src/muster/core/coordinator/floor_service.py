@@ -566,7 +566,7 @@ def _is_news(report: FloorReport, sent: FloorReport) -> bool:
         != (old.number, old.goals, old.zone, old.waits, old.rules, old.doubt)
         or (new.is_fallen, new.load, new.is_coupled) != (old.is_fallen, old.load, old.is_coupled)
         or (new.unchecked is None) != (old.unchecked is None)
-        or (report.radio, new.dead_spot) != (sent.radio, old.dead_spot)
+        or (report.radio, new.dead_spot, new.people) != (sent.radio, old.dead_spot, old.people)
         or bool(report.evacuee) != bool(sent.evacuee)
         or new.needs_floor > old.needs_floor
         or new.held.room_cm != old.held.room_cm

@@ -624,7 +624,7 @@ class Coordinator:
         if self._learning is not None:
             self._learning.sensed(report, event.cause)
             report = msgspec.structs.replace(report, pace=self._learning.pace)
-        self._performer.waiting.body = event
+        self._performer.waiting.body, self._performer.state.planner.floor = event, event.floor
         self._performer.state.suspension.follow(self._performer.state.running, event)
         is_news = self._performer.sensed(report, event.whereabouts)
         self._performer.carried(event.loads or ((event.cargo,) if event.cargo else ()))

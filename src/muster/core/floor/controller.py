@@ -27,6 +27,7 @@ from muster.core.floor.messages import FloorGrant, FloorReport, FloorRequest, Ho
 from muster.core.floor.passages import PassageUse
 from muster.core.floor.paths import Paths
 from muster.core.floor.planning.dispatcher import Dispatcher
+from muster.core.floor.planning.people_costs import WORTH_A_DETOUR_S
 from muster.core.floor.planning.timetable import Timetable
 from muster.core.floor.reservations import Claim, Reservations, kept_apart
 from muster.core.floor.steps import Step, Way
@@ -148,6 +149,10 @@ class TrafficController:
             pairs = itertools.product(ahead, graph.line(request.obstacles))
             has_refused |= any(meets(step.a, step.b, at) for step, at in pairs)
         is_hindered = (request.obstacles, request.rules) != (before.obstacles, before.rules)
+        if request.people != before.people:
+            walker.state.schedule_check()
+            is_hindered |= self._is_delayed(walker, [x.b for x in self._table.plans[robot]])
+            walker.state.has_new_routes = True
         if is_hindered or has_lost_zone or has_refused:
             self.dispatcher.drop_plan(walker)
 
@@ -396,6 +401,7 @@ class TrafficController:
             if met is None and (
                 rules.is_near(walker.request, walker.path, WIDE_M)
                 or self.coverage.is_on_path(walker)
+                or self._is_delayed(walker, walker.path)
             ):
                 met = walker
             if met is None:
@@ -407,6 +413,11 @@ class TrafficController:
                     one.state.lead(-math.inf)
                     one.state.schedule_check(now + CHECK_S)
                     self._settles_at = now + SETTLE_S
+
+    def _is_delayed(self, walker: Walker, line: list[complex]) -> bool:
+        """Whether people who stand beside a line make it worth looking for another route."""
+        costs = self.dispatcher.people_costs
+        return costs.seconds_lost(walker.request, [*walker.line[:1], *line]) > WORTH_A_DETOUR_S
 
     def _met_on_path(self, walker: Walker) -> Walker | None:
         """A robot that is near a skill's path, or will be."""

@@ -40,11 +40,12 @@ from muster.core.floor.kernels.intervals import descend
 from muster.core.floor.kernels.shapes import TOLERANCE_M
 from muster.core.floor.messages import Footprint, Strip
 from muster.core.floor.moves import MOVE_M, Moves, moves_off_lanes
+from muster.core.floor.people import USUAL_TOP_SPEED, PeopleConfig
 from muster.core.floor.spots import ROOM_M, Ints, LanePieces, as_xy, beside_lanes, least_along
 from muster.core.floor.walls import Walls
 from muster.core.site.local_rules import RADIO_MARGIN_M
 from muster.core.site.roadmap import Roadmap
-from muster.core.site.rules import Lane
+from muster.core.site.rules import Lane, SiteRules
 from muster.core.site.sizes import whole_cm
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D
@@ -73,6 +74,12 @@ def meets(a: complex, b: complex, obstacle: complex, reach_m: float = OBSTACLE_M
     return enters((a, b), (obstacle, reach_m))
 
 
+def _mean_speed(rules: SiteRules, way: tuple[str, str]) -> float:
+    """Return what a speed limit or the rule for people leaves of a lane's speed; 0 for all."""
+    delayed = 1 / (1 / USUAL_TOP_SPEED + rules.delays[way]) if way in rules.delays else None
+    return min(filter(None, (rules.speed_limits.get(way), delayed)), default=0.0)
+
+
 class Arc(NamedTuple):
     """A move in one direction."""
 
@@ -90,6 +97,7 @@ class FloorGraph:
     clearance : [m] from points (k, 2) of a level to the nearest solid thing.
     parking : the places that are meant for idle robots.
     blocks_doorway : whether a body at a pose keeps people from a doorway; None without people.
+    people : the team's rule for them.
     """
 
     def __init__(
@@ -100,7 +108,9 @@ class FloorGraph:
         config: FloorConfig,
         parking: Collection[str] = (),
         blocks_doorway: Callable[[Pose2D], bool] | None = None,
+        people: PeopleConfig = PeopleConfig(),
     ) -> None:
+        self.people = people
         self.config, self._blocks_doorway = config, blocks_doorway
         self.has_people = blocks_doorway is not None
         self._roadmap, self._clearance, self._zones = roadmap, clearance, zones
@@ -127,7 +137,7 @@ class FloorGraph:
         self.distances_us = 150.0 + 0.08 * self.moves
         """[µs] of work for one call of `distances`."""
         self.has_lifts = bool(roadmap.rules.lifts)
-        self.has_speed_limits = bool(roadmap.rules.speed_limits)
+        self.has_speed_limits = bool(roadmap.rules.speed_limits or roadmap.rules.delays)
         self.spot_at = {point: number for number, point in enumerate(self.spots)}
         points = np.array(self.spots, dtype=np.complex128)
         ends = self._moves.ends
@@ -269,7 +279,7 @@ class FloorGraph:
         along = np.concatenate((self._moves.cosines, -self._moves.cosines))
         ways = [way for ends in self.lanes for way in (ends[::-1], ends)]
         own = 2 * lanes + (along > 0)
-        limits = np.array([rules.speed_limits.get(way) or 0.0 for way in ways])[own]
+        limits = np.array([_mean_speed(rules, way) for way in ways])[own]
         is_against = np.array([way[::-1] in rules.one_way for way in ways], dtype=np.bool_)[own]
         is_against &= ~np.tile(self._moves.in_corner, 2)
         return arcs[limits > 0], limits[limits > 0], arcs[is_against & (np.abs(along) > 0.05)]

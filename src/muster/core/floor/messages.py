@@ -191,6 +191,8 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     """The floor on another level that it needs to leave a lift without radio."""
     dead_spot: Pose2D | None = None
     """From which it has just retreated."""
+    people: Strip | None = None
+    """Where people stand from whom it keeps a distance. The room is its separation."""
 
 
 class Intent(msgspec.Struct, frozen=True, array_like=True):

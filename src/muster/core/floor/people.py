@@ -17,6 +17,8 @@ from muster.core.floor.config import FloorConfig
 PERSON_RADIUS_M = 0.25
 CREEP_SPEED = 0.15
 """[m/s] at which a body may move away from a near person, and pass a blind corner."""
+USUAL_TOP_SPEED = 0.6
+"""[m/s] of the included skills."""
 
 
 @dataclass(frozen=True)
@@ -31,6 +33,13 @@ class PeopleConfig:
     """Within which a person in the open is sensed."""
     view_deg: float = 360.0
     """The width of the field of view, around the body's heading."""
+    field_m: float = 0.0
+    """The protective field: how near a robot walks to a person, between centres; 0 for none."""
+
+    @property
+    def distance_m(self) -> float:
+        """The larger of the two distances; 0 if a robot only avoids contact."""
+        return max(self.separation_m, self.field_m)
 
 
 def separating_speed(

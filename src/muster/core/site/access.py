@@ -184,7 +184,7 @@ class Access:
 
     def _is_restricted(self, spot: Projection) -> bool:
         segment = spot.segment
-        is_regulated = bool(self._graph.factors[segment].max() > 1.0)
+        is_regulated = bool(self._graph.is_regulated[segment])
         return is_regulated or segment in self._closed or segment in self._tolls
 
     def _toll(self, segment: int, a: float, b: float, goal: Pose2D | None) -> float:

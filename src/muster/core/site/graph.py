@@ -74,6 +74,12 @@ class LaneGraph:
         self._level = np.array([self._levels[name] for name in levels])[self.ends[:, 0]]
         self.factors = self._factors()
         """(segments, 2) cost per metre towards the first place and the second; inf: forbidden."""
+        self.is_regulated = self.factors.max(axis=1, initial=1.0) > 1.0
+        """(segments,) whether a lane has a speed limit or one direction."""
+        for (a, b), seconds in rules.delays.items():
+            if (segment := self.segment_of.get(lane(a, b))) is not None:
+                factors = self.factors[segment]
+                factors[int(a < b)] = max(factors[int(a < b)], 1.0 + seconds * rules.speed)
         self._rides = self._lift_rides()
         self._rule_factors: dict[tuple[Rule, float], Floats] = {}
         self.islands: Ints = self._components('weak')

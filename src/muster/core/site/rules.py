@@ -57,6 +57,8 @@ class SiteRules:
     """[m/s] at which time lost to a limit or a lift is converted into metres."""
     local: Rulebook = field(default_factory=Rulebook, compare=False)
     """Areas and restrictions. They apply only while the conditions name them."""
+    delays: Mapping[Arc, float] = field(default_factory=dict, compare=False)
+    """[s/m] that the team's rule for people adds while nobody is there."""
 
     def __bool__(self) -> bool:
         return bool(self.one_way or self.speed_limits or self.lifts)

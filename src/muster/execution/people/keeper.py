@@ -11,18 +11,20 @@ from __future__ import annotations
 import cmath
 import dataclasses
 import math
+from collections.abc import Sequence
 from functools import partial
 
 from muster.core.floor.config import FloorConfig
+from muster.core.floor.messages import Strip
 from muster.core.floor.people import PeopleConfig
+from muster.core.floor.people_speed import corners_matter_m, seconds_lost
 from muster.core.floor.sight import reach_m
 from muster.core.traffic.spots import Spots
 from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
-from muster.execution.people.corners import blind_corners
 from muster.execution.people.giving_way import GivingWay
 from muster.execution.people.memory import KEEP_S
-from muster.execution.people.precedence import IN_WAY_M, Situation
+from muster.execution.people.precedence import IN_WAY_M, ROOM_M, Situation
 from muster.execution.people.speed import (
     Walk,
     contact_speed,
@@ -31,6 +33,7 @@ from muster.execution.people.speed import (
     speed_within_sight,
     unsure_by_age,
 )
+from muster.execution.people.standing import StandingPeople
 from muster.execution.people.tracks import PeopleTracks, Track
 from muster.execution.safeguards.obstacle_stop import LEAST_SPEED
 from muster.execution.safeguards.rule_keeper import RuleKeeper
@@ -38,6 +41,7 @@ from muster.execution.seen_floor import shown_by
 from muster.execution.skills import STANDING, BodyView, SensedPeople, SkillStep, Trouble, Twist2D
 from muster.execution.speed_limit import no_faster_than
 from muster.execution.values import replace
+from muster.runtime.files.corners import blind_corners
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
 
@@ -57,6 +61,10 @@ class PeopleKeeper:
     def __init__(self, config: PeopleConfig, body: FloorConfig, rules: RuleKeeper) -> None:
         self.wait_at: Pose2D | None = None
         """Where the body waits while a person has its next stop, or a narrow place before it."""
+        self.taken_stop: Pose2D | None = None
+        """That stop, if the person stands on it."""
+        self.to_pass: Strip | None = None
+        """For routes: those who stand, if the body keeps a distance. See `FloorRequest.people`."""
         self.is_slowed = False
         """A person has lowered its last command."""
         self.stood_s = 0.0
@@ -72,6 +80,8 @@ class PeopleKeeper:
         """The remembered people whom routes avoid. The body walks up to others, to look."""
         self._body, self._rules = body, rules
         self._people = PeopleTracks(config.speed)
+        self._standing = StandingPeople()
+        self._stop: Pose2D | None = None
         self._giving_way = GivingWay(self._people, body, rules, config)
         self._stopped: tuple[Walk, float] | None = None
         """The walk that a person has stopped, and since when."""
@@ -85,7 +95,7 @@ class PeopleKeeper:
     @property
     def slowed_m(self) -> float:
         """Within which a person may be what has lowered the last command; 0 if nobody has."""
-        return (NEAR_M + 2 * self._config.separation_m) * self.is_slowed
+        return (NEAR_M + 2 * self._config.separation_m + self._config.field_m) * self.is_slowed
 
     @property
     def holds_skill(self) -> bool:
@@ -104,6 +114,28 @@ class PeopleKeeper:
         if (metres, degrees) != (self._config.separation_m, self._config.view_deg):
             self._config = dataclasses.replace(team, separation_m=metres, view_deg=degrees)
             self._giving_way.config = self._config
+
+    def note_standing(self, view: BodyView, world: World) -> None:
+        """Renew `to_pass`. Call it after `see`."""
+        config, here, before = self._config, view.pose, self._standing.places
+        sensed = self._people.standing if config.distance_m else []
+        if not (sensed or before):
+            return
+        walk = Walk(complex(here.x, here.y), here.yaw, 1, 0.0)
+
+        def is_visible(at: complex) -> bool:
+            is_near = abs(at - walk.at) < config.sight_m - IN_WAY_M
+            there, floor = Pose2D(at.real, at.imag), floor_of(world, here.level)
+            return is_near and walk.sees(at - walk.at, config) and floor.is_clear(here, there, 0.1)
+
+        self._standing.update(sensed, (self._stop, here.level), is_visible)
+        if (places := self._standing.places) is not before:
+            self.to_pass = Strip.of(here.level, places, config.separation_m) if places else None
+            self._stopped = None  # There may be a way round them.
+
+    def delay_s(self, line: Sequence[complex], speed: float) -> float:
+        """Return by how much those people delay a walk."""
+        return seconds_lost(line, self._standing.places, speed, self._body, self._config)
 
     def _in_view(self, view: BodyView, now: float) -> SensedPeople | None:
         """Set the remembered people apart. The body gives way to none of them."""
@@ -144,11 +176,14 @@ class PeopleKeeper:
             return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
         spot = None
         if spots is not None:
-            metres, is_stopped = self._config.separation_m, self._yields(view)
+            # A waiting robot already leaves room for a field of the usual size.
+            metres = max(self._config.separation_m, self._config.field_m - ROOM_M)
+            is_stopped = self._yields(view)
             situation = Situation(spots, metres, stay_s, self._people_go_first, is_stopped)
             spot = self._giving_way.spot(step, view, situation, self._now)
         if spot != self.wait_at:  # The body now heads elsewhere, which may be allowed.
             self.wait_at, self._stopped = spot, None
+        self._note_stop(step)
         if self.wait_at is not None:
             step = replace(step, path=(self.wait_at,), stops=(self.wait_at,)).waiting(PERSON)
             if step.command == STANDING:
@@ -156,6 +191,13 @@ class PeopleKeeper:
         if self._yields(view) and step.path:
             return replace(step, command=STANDING, path=(), stops=()).waiting(PERSON)
         return step
+
+    def _note_stop(self, step: SkillStep) -> None:
+        stop = self._stop = next(iter(step.stops or step.path[-1:]), None)
+        if stop is None or self.wait_at is None:
+            self.taken_stop = None
+        elif any(abs(at - complex(stop.x, stop.y)) < IN_WAY_M for at in self._people.standing):
+            self.taken_stop = stop  # It stays so while the body waits out of their sight.
 
     def limit(self, step: SkillStep, view: BodyView, world: World) -> SkillStep:
         """Slow the final command. Turning on the spot is always allowed."""
@@ -168,7 +210,7 @@ class PeopleKeeper:
             self.is_slowed = False
             self._note(None)
             return (
-                no_faster_than(step, 0.0).waiting(NO_SOURCE) if self._config.separation_m else step
+                no_faster_than(step, 0.0).waiting(NO_SOURCE) if self._config.distance_m else step
             )
         heading = velocity / abs(velocity) * cmath.rect(1.0, here.yaw)
         present = math.hypot(view.velocity.vx, view.velocity.vy)
@@ -179,9 +221,9 @@ class PeopleKeeper:
             self._note(walk)
             return no_faster_than(step, 0.0).waiting(PERSON)
         self._note(None)
-        if self._config.separation_m:
-            corners = blind_corners(floor_of(world, here.level), walk.at, self._config.sight_m)
-            config = self._config
+        if (config := self._config).distance_m:
+            within_m = corners_matter_m(walk.speed, self._body, config)
+            corners = blind_corners(floor_of(world, here.level), walk.at, within_m)
             if view.seen_floor is not None:
                 is_shown = partial(shown_by, view.seen_floor.newest)
                 sight_m = reach_m(is_shown, walk.at, heading, config.sight_m)
@@ -195,7 +237,7 @@ class PeopleKeeper:
         seen = self._people.tracks
         seen = unsure_by_age(seen, age_s) if self._has_camera else seen
         speed = contact_speed(walk, seen + self._remembered, age_s, self._body)
-        if not config.separation_m:
+        if not config.distance_m:
             return speed
         return min(speed, speed_near_people(walk, tracks, age_s, self._body, config))
 

@@ -5,13 +5,15 @@
 
 from __future__ import annotations
 
-import cmath
 import math
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from muster.core.floor.config import FloorConfig
-from muster.core.floor.people import CREEP_SPEED, PERSON_RADIUS_M, PeopleConfig, separating_speed
+from muster.core.floor.people import PERSON_RADIUS_M, PeopleConfig, separating_speed
+from muster.core.floor.people_speed import ABEAM, speed_past
+from muster.core.floor.people_speed import Walk as Walk
+from muster.core.floor.people_speed import speed_within_sight as speed_within_sight
 from muster.execution.people.tracks import COURSE_S, WALKING_SPEED, Track
 from muster.execution.seen_floor import Remembered
 
@@ -25,24 +27,6 @@ STRAYS_M = 1.0
 """[m] from their last place within which a body reckons with somebody who walked out of sight."""
 MOMENTS = 8
 """At which a stop is compared with a person's way."""
-
-
-@dataclass(frozen=True)
-class Walk:
-    """What a body is about to do, in the map."""
-
-    at: complex
-    yaw: float
-    heading: complex
-    """The direction of its motion, as a unit vector."""
-    speed: float
-    present: float = 0.0
-    """The speed [m/s] that the body has now, from which it must slow down first."""
-
-    def towards(self, point: complex) -> float:
-        """Return the cosine of the angle between the motion and the direction of a point."""
-        offset = (point - self.at) / self.heading
-        return offset.real / abs(offset) if offset else 1.0
 
 
 def contact_speed(walk: Walk, tracks: Sequence[Track], age_s: float, body: FloorConfig) -> float:
@@ -94,50 +78,54 @@ def _meets(
     # At arm's length, one step of the person turns a walk past them into a walk at them.
     if abs(at) < near_m - 2 * CLEARANCE_M and at.real > -abs(at) / 2:
         return True
+    return any(
+        abs(offset) < near_m + swerve * seconds and (offset.real > 0.0 or swerve)
+        for seconds, offset in _offsets(at, velocity, speed, stop_s, body)
+    )
+
+
+def _offsets(
+    at: complex, velocity: complex, speed: float, stop_s: float, body: FloorConfig
+) -> Iterator[tuple[float, complex]]:
+    """Yield some times during such a stop, and where a person is from the body at each."""
     for seconds in (stop_s * number / MOMENTS for number in range(MOMENTS + 1)):
         braking_s = max(0.0, seconds - stop_s + speed / body.deceleration)
-        offset = at + velocity * seconds - (speed * seconds - body.deceleration * braking_s**2 / 2)
-        if abs(offset) < near_m + swerve * seconds and (offset.real > 0.0 or swerve):
-            return True
-    return False
+        walked_m = speed * seconds - body.deceleration * braking_s**2 / 2
+        yield seconds, at + velocity * seconds - walked_m
 
 
 def speed_near_people(
     walk: Walk, tracks: Sequence[Track], age_s: float, body: FloorConfig, config: PeopleConfig
 ) -> float:
-    """Return the speed that keeps the separation. A body may creep away, over floor in its view,
-    from somebody who stands. Where one who walks is by now is too uncertain."""
+    """Return the speed that keeps the field and the separation. A body creeps near nobody who
+    walks, because it is too uncertain where they are by now."""
     limit = math.inf
     for one in tracks:
-        spare_m, towards = abs(one.at - walk.at) - config.separation_m, walk.towards(one.at)
-        speed = separating_speed(spare_m, towards, age_s, body, config.speed)
-        leaves = towards < 0.0 and abs(one.velocity) < WALKING_SPEED
-        may_creep = leaves and _is_in_view(walk.heading, walk, config)
-        limit = min(limit, max(speed, CREEP_SPEED) if may_creep else speed)
+        if abs(one.velocity) < WALKING_SPEED:
+            limit = min(limit, speed_past(walk, one.at, age_s, body, config))
+            continue
+        if config.field_m:
+            limit = min(limit, _speed_outside_field(walk, one, age_s, body, config.field_m))
+        if config.separation_m:
+            spare_m, towards = abs(one.at - walk.at) - config.separation_m, walk.towards(one.at)
+            limit = min(limit, separating_speed(spare_m, towards, age_s, body, config.speed))
     return limit
 
 
-def speed_within_sight(
-    walk: Walk, corners: Iterable[complex], age_s: float, body: FloorConfig, config: PeopleConfig
+def _speed_outside_field(
+    walk: Walk, person: Track, age_s: float, body: FloorConfig, field_m: float
 ) -> float:
-    """Return the speed that keeps the separation from a person who is just out of sight.
-
-    That may be 0 at a corner, which a body could then never pass, so it creeps there. A corner
-    behind the body counts too, if it is in view: somebody who steps out there can catch up.
-    """
-    if not _is_in_view(walk.heading, walk, config):
-        return CREEP_SPEED
-    unseen = (walk.at + config.sight_m * walk.heading, *corners)
-    speeds = (
-        separating_speed(
-            abs(at - walk.at) - config.separation_m, cosine, age_s, body, config.speed
-        )
-        for at in unseen
-        if (cosine := walk.towards(at)) >= 0.0 or _is_in_view(at - walk.at, walk, config)
+    """Return the speed from which a body stands before it would be walking towards somebody within
+    its field, whether they walk on or stop."""
+    near_m = field_m + body.pose_error_m + person.scatter_m
+    start = (person.at - walk.at + person.velocity * age_s) / walk.heading
+    velocity, most = (
+        person.velocity / walk.heading,
+        walk.speed_before(person.at, near_m, age_s, body),
     )
-    return max(min(speeds), CREEP_SPEED)
-
-
-def _is_in_view(direction: complex, walk: Walk, config: PeopleConfig) -> bool:
-    bearing = cmath.phase(direction / cmath.rect(1.0, walk.yaw))
-    return abs(bearing) <= math.radians(config.view_deg) / 2
+    for speed in (min(share * walk.speed, most) for share in SHARES):
+        stop_s = body.reaction_s + max(speed, walk.present) / body.deceleration
+        offsets = _offsets(start, velocity, speed, stop_s, body)
+        if not any(abs(at) < near_m and at.real > -ABEAM * abs(at) for _, at in offsets):
+            return speed
+    return 0.0

@@ -114,7 +114,7 @@ class Senses:
     def expect_people(self, people: PeopleConfig | None, world: World) -> None:
         """Require a source of people while the team or an area of the site has a separation."""
         self._people, self._expects_people = people, True
-        is_kept = keeps_separation(people.separation_m if people else 0.0, world)
+        is_kept = keeps_separation(people.distance_m if people else 0.0, world)
         self.detections.expect_people(people is not None or is_kept, is_kept)
 
     def follow_site(self, world: World) -> None:

@@ -39,6 +39,7 @@ from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.edition import Edition, take_defaults, unstated_settings
 from muster.runtime.files.jobs.station_entry import StationEntry, station_mistakes
+from muster.runtime.files.lane_delays import lane_delays
 from muster.runtime.files.member_entry import MemberEntry, RobotName, shared_addresses
 from muster.runtime.files.obstructions import blocked_lanes, blocked_places
 from muster.runtime.files.policy_entry import PolicyEntry
@@ -503,15 +504,21 @@ class People(Strict):
 
     model_config = FINITE
 
+    field_m: float = Field(default=0.0, ge=0, le=3)
+    """[m] Between centres. A robot does not walk nearer than this to a person, though it may creep
+    past one who stands. 0: it only keeps from walking into people."""
     separation_m: float = Field(default=0.0, ge=0, le=10)
     """[m] Between centres. A robot walks so that it stands before an approaching person is this
-    near. 0: it only keeps from walking into people."""
+    near. 0: none."""
     speed: float = Field(default=PeopleConfig.speed, gt=0, le=5)
     """[m/s] That no person exceeds."""
     sight_m: float = Field(default=PeopleConfig.sight_m, ge=1, le=50)
     """[m] Within which a robot senses a person whom nothing hides."""
     view_deg: float = Field(default=PeopleConfig.view_deg, ge=30, le=360)
     """The width of its field of view, around its heading."""
+
+    def config(self) -> PeopleConfig:
+        return PeopleConfig(**self.model_dump())
 
 
 class Help(Strict):
@@ -831,8 +838,10 @@ def _for_team(team: Team, world: World, world_file: Path, name: str) -> World:
             f'{name}: lanes: there are none, so nobody gets from one place to another; '
             '`muster sim world roadmap` finds some'
         )
-    if world.speed_limits or world.lifts or world.areas:
+    people = (team.people or People()).config()
+    if world.speed_limits or world.lifts or world.areas or people.distance_m:
         world = world.model_copy(update={'planning_speed': team.motion.speed})
+        world.take_delays(lane_delays(world, team.body_of(), people, team.motion.speed))
     if mistakes := list(blocked_places(world)):
         raise file_error(world_file, mistakes)
     return world

@@ -20,6 +20,7 @@ from typing import Any, Literal
 import numpy as np
 from pydantic import (
     Field,
+    PrivateAttr,
     SerializerFunctionWrapHandler,
     field_validator,
     model_serializer,
@@ -316,6 +317,7 @@ class World(Strict):
     No robot waits in an aisle for a start time, or takes its start there for its home."""
     layout: tuple[LayoutEdge, ...] = ()
     """The edges that [vehicles](docs/reference/vehicles.md) know, with their ids."""
+    _delays: dict[tuple[str, str], float] = PrivateAttr(default_factory=dict)
 
     @model_validator(mode='before')
     @classmethod
@@ -353,10 +355,15 @@ class World(Strict):
 
     def roadmap(self) -> Roadmap:
         """A new router for this world, with all lanes open."""
-        rules = replace(self._rules(), local=rulebook_of(self, partial(_clearance, self)))
+        local = rulebook_of(self, partial(_clearance, self))
+        rules = replace(self._rules(), local=local, delays=self._delays)
         return Roadmap(
             self._poses(), self.lanes, self.access_m, rules=rules, is_clear=self.is_clear
         )
+
+    def take_delays(self, delays: dict[tuple[str, str], float]) -> None:
+        """Have later roadmaps count what a team's rule for people costs [s/m] on some lanes."""
+        self._delays = delays
 
     def one_at_a_time(self) -> Zones:
         """Parts of the roadmap with room for one robot, lifts among them."""

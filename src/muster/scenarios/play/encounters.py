@@ -50,7 +50,7 @@ def judge_encounters(
     def report(robot: str, text: str) -> None:
         offences.append(Offence(f'at {now:.1f} s, {text}'))
 
-    judged = Encounters(bodies, config.speed, report, STILL_SPEED)
+    judged = Encounters(bodies, config.speed, report, STILL_SPEED, config.field_m)
     sensor, level = PeopleSensor(world, config), world.level_of('')
     leaves, count = list(map(world.leaf, world.doors)), len(robots) + len(world.people)
     velocities = _velocities(times, rows[:, : len(robots), 0] + 1j * rows[:, : len(robots), 1])

@@ -84,7 +84,7 @@ people:
   needs: [neighbours]
   share: 0.1
   team:
-    people: {any: [{}, {}, {view_deg: 200, sight_m: 4}, {separation_m: 0.8, speed: 1.2}]}
+    people: {any: [{}, {}, {view_deg: 200, sight_m: 4}, {separation_m: 0.8, speed: 1.2}, {field_m: 1.0}]}
     progress: {person: {alert_s: 10}}
   world:
     areas: {any: [{}, {}, {busy: {kind: slow, speed: 0.6, polygon: $square, level: ground, people: {separation_m: 0.8}}}]}

@@ -174,7 +174,7 @@ class Sensors:
 
 def _keeps_separation(terrain: Terrain) -> bool:
     stated = terrain.stated
-    return stated is not None and keeps_separation(stated.separation_m, terrain.world)
+    return stated is not None and keeps_separation(stated.distance_m, terrain.world)
 
 
 def _covers_all(points: Cloud) -> Mask:

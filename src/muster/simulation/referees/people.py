@@ -7,6 +7,8 @@ A robot is to blame only if it has sensed the person for as long as it needs to 
 reaction and deceleration. Then it must not
 
 - move towards a person whom it touches, if they were in its way or walked steadily meanwhile;
+- move towards a person within the field, if they were ahead of it or walked steadily meanwhile,
+  unless it creeps and they stand;
 - walk, or creep towards a person, within the separation, if they kept to the stated speed.
 
 A robot may creep away from somebody who stands. Its time to stop begins when they set off.
@@ -34,7 +36,7 @@ from muster.simulation.referees.exemptions import Exemption
 from muster.simulation.referees.geometry import point_of, to_path
 from muster.simulation.referees.rules import GRACE_S, JUMP_M, is_in_force, polygon_distance
 
-WALKED_INTO, SEPARATION_BROKEN = 'walked_into', 'separation_broken'
+WALKED_INTO, SEPARATION_BROKEN, FIELD_BROKEN = 'walked_into', 'separation_broken', 'field_broken'
 STILL_SPEED = 0.03
 """[m/s] by which a true speed may exceed its limit."""
 KEPT_S = 10.0
@@ -83,13 +85,14 @@ class Encounters:
         person_speed: float,
         report: Report,
         still_speed: float = STILL_SPEED,
+        field_m: float = 0.0,
     ) -> None:
-        self.counts = dict.fromkeys((WALKED_INTO, SEPARATION_BROKEN), 0)
+        self.counts = dict.fromkeys((WALKED_INTO, SEPARATION_BROKEN, FIELD_BROKEN), 0)
         self.nearest_m = math.inf
         """Between the centres of a person and a robot that was faster than it may creep."""
         self.exemptions: Counter[Exemption] = Counter()
         self._bodies, self._person_speed, self._report = bodies, person_speed, report
-        self._still_speed = still_speed
+        self._still_speed, self._field_m = still_speed, field_m
         self._history: deque[_Moment] = deque()
         self._open: dict[tuple[RobotId, str], set[str | Exemption]] = {}
         """What has been counted for each encounter that has not ended."""
@@ -106,16 +109,26 @@ class Encounters:
             if walks:
                 self.nearest_m = min(self.nearest_m, metres)
             touch_m = self._bodies[robot].radius_m + PERSON_RADIUS_M
-            if metres > max(touch_m, motion.separation_m) + PARTED_M:
+            if metres > max(touch_m, motion.separation_m, self._field_m) + PARTED_M:
                 continue
             self._open[robot, name] = before.get((robot, name), set())
             offset = point_of(at) - point_of(motion.pose)
             approaches = (motion.velocity * offset.conjugate()).real > self._still_speed * metres
             if metres < touch_m and approaches:
                 self._judge(robot, name, WALKED_INTO, f'walks into {name}')
+            text = f'moves at {abs(motion.velocity):.2f} m/s {metres:.2f} m from {name}'
             if metres < motion.separation_m and (walks or approaches):
-                text = f'moves at {abs(motion.velocity):.2f} m/s {metres:.2f} m from {name}'
                 self._judge(robot, name, SEPARATION_BROKEN, text)
+            if metres < self._field_m and approaches and (walks or not self._stood(robot, name)):
+                self._judge(robot, name, FIELD_BROKEN, text)
+
+    def _stood(self, robot: RobotId, name: str) -> bool:
+        """Whether a person has stood so lately that a robot cannot have stopped since."""
+        moments = [one for one in self._last_stop(robot, ESTIMATES_S) if name in one.people]
+        return any(
+            separation(a.people[name], b.people[name]) < STANDS_SPEED * (a.at_s - b.at_s)
+            for a, b in itertools.pairwise(moments)
+        )
 
     def _judge(self, robot: RobotId, name: str, kind: str, text: str) -> None:
         found, counted = self._exemption(robot, name, kind) or kind, self._open[robot, name]
@@ -149,6 +162,11 @@ class Encounters:
             is_in_way = all(to_path(one.sensed[name], way) < touch_m for one in motions)
             is_foreseen = is_in_way or _is_steady(watched, robot, name)
             return None if is_foreseen else Exemption.PERSON_STEPPED_IN
+        if kind == FIELD_BROKEN:
+            is_foreseen = _was_ahead(motions, name, self._field_m) or _is_steady(
+                watched, robot, name
+            )
+            return None if is_foreseen else Exemption.PERSON_STEPPED_IN
         there = now.people[name]
         if any(
             separation(one.people[name], there)
@@ -179,9 +197,10 @@ class PeopleChecker(Checker):
         configs = {name: run.robots[name].config for name in self._bodies}
         self.config = next((one.people for one in configs.values()), None)
         sizes = {name: one.body or FloorConfig() for name, one in configs.items()}
-        self.encounters = Encounters(sizes, (self.config or PeopleConfig()).speed, report)
+        rule = self.config or PeopleConfig()
+        self.encounters = Encounters(sizes, rule.speed, report, field_m=rule.field_m)
         stated = (self.config, *(area.people for area in run.terrain.world.areas.values()))
-        self._widest_m = max((one.separation_m for one in stated if one), default=0.0)
+        self._widest_m = max((rule.field_m, *(one.separation_m for one in stated if one)))
         if self.config is not None:
             run.agenda.after(PERIOD_S, self._look)
 
@@ -250,6 +269,13 @@ def _stood_behind(motions: Sequence[Motion], velocity: complex, name: str) -> bo
     points = [point_of(one.sensed[name]) for one in motions]
     is_behind = ((points[0] - point_of(motions[0].pose)) * velocity.conjugate()).real < 0.0
     return is_behind and all(abs(at - points[0]) < STANDS_SPEED * ESTIMATES_S for at in points)
+
+
+def _was_ahead(motions: Sequence[Motion], name: str, field_m: float) -> bool:
+    """Whether a robot has sensed a person throughout where its present walk breaks the field."""
+    here, velocity = point_of(motions[0].pose), motions[0].velocity
+    offsets = (point_of(one.sensed[name]) - here for one in motions)
+    return all(abs(at) < field_m and (at * velocity.conjugate()).real > 0.0 for at in offsets)
 
 
 def _is_steady(moments: Sequence[_Moment], robot: RobotId, name: str) -> bool:

@@ -99,6 +99,8 @@ class Whereabouts(msgspec.Struct, frozen=True):
     load: Load = Load()
     is_retreating: bool = False
     displacement: Displacement | None = None
+    taken_stop: Pose2D | None = None
+    """Its next stop, while it waits for a person who stands there."""
 
 
 class BodySensed(msgspec.Struct, frozen=True):

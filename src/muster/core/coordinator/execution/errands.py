@@ -22,6 +22,7 @@ from muster.core.coordinator.execution.right_of_way import RightOfWay
 from muster.core.coordinator.execution.standing.idling import Idling
 from muster.core.coordinator.execution.standing.station_exit import StationExit
 from muster.core.coordinator.execution.standing.station_waits import StationWaits
+from muster.core.coordinator.execution.taken_stops import TakenStops
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.unloading import Unloading
 from muster.core.coordinator.execution.waiting import Waiting
@@ -63,6 +64,7 @@ class Errands:
         self._way_ahead = WayAhead(config, replica.incarnation, ledger)
         self._config, self._ledger, self._alone = config, ledger, alone
         self._chosen: Task | None = None
+        self._taken_stops = TakenStops(state)
 
     def update(self, now: Instant, is_crossing: bool) -> None:
         """Look at the battery, choose the next task, and follow an evacuation."""
@@ -145,7 +147,8 @@ class Errands:
             self.backlog.give_back(together, Outcome.ROBOT_FAILED, TOO_WEAK, now)
         if self.state.is_present():
             able = self.tools.equipped(able, running, has_promised)
-        chosen = self.departure.choose(self.backlog.choose(able, together, has_promised), able)
+        free = able if together else self._taken_stops.without_taken(able, now.work)
+        chosen = self.departure.choose(self.backlog.choose(free, together, has_promised), able)
         due = together or next(iter(willing), None)
         return chosen, Prospect(
             has_work=chosen is not None,
@@ -177,7 +180,15 @@ class Errands:
             self.stations.reason_to_stop
             or self.reason_to_go_charging(running)
             or self.backlog.reason_to_interrupt(running, self._chosen)
+            or self._reason_to_work_meanwhile(running)
         )
+
+    def _reason_to_work_meanwhile(self, running: Running) -> str:
+        if self.state.whereabouts.taken_stop is None:
+            return ''
+        if self.waiting.body.is_holding or self.unloading.is_busy or self.is_at_once_step():
+            return ''
+        return self._taken_stops.reason_to_leave(running, self._chosen, self.now.work)
 
     def begin_leaderless_task(self) -> Running | None:
         if (found := self._alone.next_task(self.now)) is None:

@@ -106,7 +106,8 @@ class Heartbeats:
         is_hindered = self._state.hold_up.is_any or bool(self._config.obstructions.all)
         has_reasons = has_reasons or is_hindered
         has_own_view = self._config.costs or self._state.planner.has_declined()
-        if has_zone_queue(self._config, self._replica.ledger):
+        sees_people = (floor := self._state.planner.floor) is not None and floor.people
+        if sees_people or has_zone_queue(self._config, self._replica.ledger):
             return False
         if self._replica.ledger.learned.parameters and not self._config.learning:
             return False

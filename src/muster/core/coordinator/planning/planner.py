@@ -36,9 +36,11 @@ from muster.core.coordinator.base.roster import workforce
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.planning.blocked_routes import stops_ahead
 from muster.core.coordinator.planning.own_costs import OwnCosts
+from muster.core.coordinator.planning.people_delays import delay_s, delay_to_s
 from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.coordinator.planning.unknown import DECLINED, UnknownWork
 from muster.core.coordinator.planning.zone_queues import has_zone_queue, zone_wait_s
+from muster.core.floor.messages import FloorRequest
 from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.ranks import Ranks
@@ -72,6 +74,8 @@ class Planner:
         self._me = config.me
         self._motion = config.own_motion
         self._ledger = ledger
+        self.floor: FloorRequest | None = None
+        """The body's newest request, which says where it sees people stand."""
         self.ranks = Ranks(ledger, config.auction.aging_s, config.auction.promote_after_s)
         self._own = own
         self._works: dict[TaskId, tuple[Task, Work]] = {}
@@ -140,7 +144,10 @@ class Planner:
             # Progress is no share of time: a skill may count its walk as most of a long task.
             left = max(left, min(1.0, (spec.duration_s - running.worked_s) / seconds))
         battery = max(0.0, report.battery - joules * left / self._motion.battery_j)
-        return Outlook(end, round(seconds * left, 2), round(battery, 4), running.task_id)
+        seconds *= left
+        if (floor := self.floor) is not None and floor.people and floor.path:
+            seconds += delay_s(self._config, floor, floor.path.line)
+        return Outlook(end, round(seconds, 2), round(battery, 4), running.task_id)
 
     def bids(
         self, me: RobotModel, schedule: Sequence[Task], lots: Sequence[TaskId], at: float
@@ -160,6 +167,11 @@ class Planner:
             if wait_s := zone_wait_s(self._config, self._ledger, me, task.spec):
                 extras[task.id] = extras[task.id] | {'zone_queue': round(wait_s, 2)}
         team = self.team
+        for task in known if self.floor and self.floor.people else ():
+            if lost_s := delay_to_s(
+                self._config, self.floor, team.roadmap, me.outlook.pose, task.spec
+            ):
+                extras[task.id] = extras[task.id] | {'people': lost_s}
         if self.docks != team.docks:
             team = dataclasses.replace(team, docks=self.docks)
         works = [self.work_of(one) for one in known]

@@ -13,7 +13,8 @@ import numpy as np
 
 from muster.core.floor.geometry import Circle, Floats
 from muster.core.floor.graph import FloorGraph
-from muster.core.floor.messages import FloorRequest
+from muster.core.floor.messages import FloorRequest, Strip
+from muster.core.floor.planning.people_costs import PeopleCosts
 from muster.core.floor.rule_costs import RuleCosts
 from muster.core.floor.spots import Ints
 from muster.core.floor.work import Work
@@ -43,6 +44,7 @@ class ArcCosts:
         self._graph, self._work = graph, work
         self._conditions = RouteConditions()
         self._dead_spots: Circles = frozenset()
+        self.people = PeopleCosts(graph, work)
         self._rules = lru_cache(32)(partial(RuleCosts, graph))
         kept = min(64, max(8, CACHED_COSTS // (2 * graph.moves + 1)))
         self._own = lru_cache(kept)(self._costs_of)
@@ -91,9 +93,9 @@ class ArcCosts:
         for one in (request, follower or request):
             speed = request.speed if one.rules or self._graph.has_speed_limits else 1.0
             costs.append(self._own(zone, speed, one.rules, self.rules(one)))
-        if costs[0] is costs[1] and not obstacles:
+        if costs[0] is costs[1] and not (obstacles or request.people):
             return costs[0]
-        return self._combined(*costs, obstacles)
+        return self._combined(*costs, obstacles, request.people, request.people and request.speed)
 
     def to(self, costs: Costs, targets: tuple[tuple[int, float], ...]) -> Floats:
         """The metres from every spot to the nearest of some spots, each with a cost of its own.
@@ -126,8 +128,17 @@ class ArcCosts:
         self._work.add(self._graph.distances_us / 4)
         return Costs(metres)
 
-    def _combine(self, one: Costs, other: Costs, obstacles: tuple[complex, ...]) -> Costs:
+    def _combine(
+        self,
+        one: Costs,
+        other: Costs,
+        obstacles: tuple[complex, ...],
+        people: Strip | None,
+        speed: float,
+    ) -> Costs:
         metres = np.maximum(one.metres, other.metres)
+        if people is not None:
+            self.people.add_to(metres, people, speed)
         metres[[arc for at in obstacles for arc in self._graph.arcs_meeting(at)]] = np.inf
         self._work.add(self._graph.distances_us / 8)
         return Costs(metres)

@@ -80,7 +80,7 @@ class Dispatcher:
         """The last round had no time for all robots that lack a plan."""
         self._graph, self._table, self._walkers, self._work = graph, table, walkers, work
         self._planner = Planner(graph, table, walkers, work)
-        self.rules = self._planner.costs.rules
+        self.rules, self.people_costs = self._planner.costs.rules, self._planner.costs.people
         self._now = -math.inf
         self._pass_at = math.inf
         """When the pass through the queue began, if that has taken more than one round."""
