@@ -98,7 +98,7 @@ def test_the_announced_end_counts_the_corners_and_the_task_says_why_it_is_slow(t
         team.run_until(lambda: order.id in team.client.expected_ends(), timeout=20)
         announced_s = team.client.expected_ends()[order.id] - began
         team.run_until(lambda: where(team).real > 3, timeout=60)
-        assert 'out of sight' in team.client.status().robots[0].activity
+        assert 'out of sight' in team.client.status().robots['r1'].activity
         order.wait(timeout=200)
         assert team.now - began == pytest.approx(announced_s, rel=0.25)
         assert announced_s > 40
