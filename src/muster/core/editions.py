@@ -144,6 +144,13 @@ WORKS_MEANWHILE = Change(
     effect='A robot with empty hands does other work while a person has the stop of its task',
     reason='Otherwise its other tasks wait for that person too',
 )
+ARRIVES_FACING = Change(
+    edition=2,
+    scope=Scope.ROBOT,
+    effect='A robot brakes later and settles sooner at a stop. If it has an all-round view and '
+    'no pilot, it turns to its final heading during the last metre',
+    reason='Otherwise it creeps onto each stop, and turns only there',
+)
 
 CHANGES: tuple[Change, ...] = (
     LEAVE_KEEPS_FLOOR,
@@ -156,6 +163,7 @@ CHANGES: tuple[Change, ...] = (
     WALKS_WHERE_SEEN,
     RETURNS_AFTER_DRIVING,
     WORKS_MEANWHILE,
+    ARRIVES_FACING,
 )
 """Rows are appended. Once an edition is released, its rows never change."""
 NEW_DEFAULTS = tuple(row for row in CHANGES if isinstance(row, NewDefault))

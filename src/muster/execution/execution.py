@@ -273,6 +273,9 @@ def _flaw(step: object) -> str:
     at = step.obstacle
     if at is not None and not (isinstance(at, Pose2D) and math.isfinite(at.x + at.y)):
         return f'returned the obstacle {at!r}: not a finite Pose2D'
+    yaw = step.final_yaw
+    if yaw is not None and not (isinstance(yaw, (float, Real)) and math.isfinite(yaw)):
+        return f'returned final_yaw {yaw!r}: not a finite angle'
     if not isinstance(step.carries, str):
         return f'returned carries {step.carries!r}: not a name'
     if not isinstance(step.grip_target, str):

@@ -14,6 +14,7 @@ import cmath
 import math
 from collections.abc import Sequence
 
+from muster.core.editions import ARRIVES_FACING, FIRST
 from muster.core.floor import geometry
 from muster.core.types import Pose2D
 from muster.execution.values import Twist2D
@@ -23,6 +24,8 @@ LOOK_AHEAD_M = (0.8, 0.6, 0.45, 0.3, 0.2)
 CUT_M = 0.09
 GAIN, LEAST_SPEED = 1.2, 0.1
 """[1/s] and [m/s] by which the speed follows the distance to that point."""
+LATE_GAIN = 1.5
+"""[1/s] in place of `GAIN`, for a body that brakes later."""
 RESTS_M = 0.12
 """[m] from the end of the line within which the body stands."""
 TURN_GAIN, TURN_LIMIT = 2.0, 0.8
@@ -36,9 +39,20 @@ SOON_M, MOST_LEAD_RAD = 0.2, 1.3
 and by this angle at most."""
 REVERSAL_RAD = 2.6
 """A turn from which either side will do, so the body keeps to the one that it has begun."""
+LAST_M = 1.0
+"""[m] before its goal from which a body may turn to its final heading."""
+BRAKES_M, M_PER_RAD = 0.3, 0.35
+"""A smaller turn begins later, because a body walks slowly sideways: so far [m] from the goal, and
+so much further for each radian."""
 
 
-def steer(here: Pose2D, line: Sequence[complex], top_speed: float, onward: complex = 0) -> Twist2D:
+def steer(
+    here: Pose2D,
+    line: Sequence[complex],
+    top_speed: float,
+    onward: complex = 0,
+    edition: int = FIRST,
+) -> Twist2D:
     """The command that moves a body straight along a line, while it turns to face that way.
 
     Parameters
@@ -58,7 +72,7 @@ def steer(here: Pose2D, line: Sequence[complex], top_speed: float, onward: compl
     offset = (part[-1] - at) * to_body
     if not offset:
         return Twist2D()
-    heading, speed = offset / abs(offset), min(top_speed, LEAST_SPEED + GAIN * abs(offset))
+    heading, speed = offset / abs(offset), min(top_speed, braking_speed(abs(offset), edition))
     speed = min(speed, SIDESTEP_LIMIT / max(abs(heading.imag), 1e-9))
     if heading.real < 0:
         speed = min(speed, RETREAT_LIMIT / -heading.real)
@@ -70,6 +84,20 @@ def steer(here: Pose2D, line: Sequence[complex], top_speed: float, onward: compl
         bend = math.copysign(bend, -heading.imag)
     lead = max(-most, min(most, bend))
     return Twist2D(speed * heading.real, speed * heading.imag, _turn(cmath.phase(offset) + lead))
+
+
+def braking_speed(metres: float, edition: int) -> float:
+    """Return the speed [m/s] of a body that is to stop after a distance."""
+    return LEAST_SPEED + (LATE_GAIN if ARRIVES_FACING.applies_in(edition) else GAIN) * metres
+
+
+def final_turn(here: Pose2D, line: Sequence[complex], yaw: float) -> float | None:
+    """Return the turning rate towards the heading that a body is to have at the end of a line, or
+    None while it is too early for that."""
+    angle = abs(math.remainder(yaw - cmath.phase(line[-1] - line[0]), math.tau))
+    if geometry.length(line) > min(LAST_M, BRAKES_M + M_PER_RAD * angle):
+        return None
+    return _turn(math.remainder(yaw - here.yaw, math.tau))
 
 
 def _turn(error: float) -> float:

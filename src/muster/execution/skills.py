@@ -21,6 +21,7 @@ from typing import Any, Protocol
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.editions import FIRST
 from muster.core.floor.messages import Carrying as Carrying
 from muster.core.loads import LastSeen
 from muster.core.progress.recovery import DEFAULT_TABLE
@@ -224,6 +225,8 @@ class BodyView:
     """Those of `people` and `neighbours` who have left the robot's view."""
     seen_floor: SeenFloor | None = None
     """Set on a robot that senses people only by cameras. The executor keeps it to that floor."""
+    edition: int = FIRST
+    """That of the robot's team file."""
 
 
 @quick_init
@@ -276,6 +279,9 @@ class SkillStep:
     grip_target: str = ''
     """The load that `grip` is meant for. Without one, the hands close on the nearest load, and
     set down all that they hold."""
+    final_yaw: float | None = None
+    """[rad] the heading that the skill wants at the end of `path`. From edition 2 on, the executor
+    may steer the last metre and turn the body meanwhile. The skill still finishes the turn."""
 
     def waiting(self, wait: Wait) -> SkillStep:
         """This step with a wait, and with the activity that describes it."""

@@ -6,6 +6,8 @@
 A retreat comes first, then the walk back from it, and then the skill. Among other robots, a
 planned route takes the place of the last two. Place keeping steers a body that is to stand.
 
+A body that can do so turns to its final heading during its last metre, whoever steers it there.
+
 Nothing here permits a motion: every command then passes the table in `muster.execution.limits`.
 """
 
@@ -16,23 +18,26 @@ from collections.abc import Callable
 
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.execution.gate import is_in_place
+from muster.core.editions import ARRIVES_FACING
 from muster.core.floor.config import LAPSE_S
-from muster.core.types import Pose2D
+from muster.core.types import Pose2D, separation
 from muster.execution.execution import Execution
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.people.lookout import Lookout
 from muster.execution.pilot import STANDING
-from muster.execution.route_follower import steer
+from muster.execution.route_follower import LAST_M, final_turn, steer
 from muster.execution.route_obstacles import things_ahead
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.return_walk import ReturnWalk
 from muster.execution.safeguards.wall_keeper import off_walls
 from muster.execution.situation import Situation, Source
 from muster.execution.skills import BodyView, Carrying, PilotAccess, SkillStep
-from muster.execution.values import Hindered, replace
+from muster.execution.values import Hindered, Twist2D, replace
 from muster.runtime.files.floor import floor_of
 
 IDLE = SkillStep()
+SAME_M = 0.02
+"""[m] within which a point of a planned route is the skill's goal."""
 RETREATING = 'walking back into radio coverage'
 
 
@@ -58,6 +63,8 @@ class Steering:
         self._keeper = PlaceKeeper()
         self._leased_zone = ''
         """That the body could walk in when it last had a lease."""
+        self._has_blind_side = False
+        """An obstacle has once left the view of the body's range sensors."""
 
     def choose(self, situation: Situation) -> SkillStep:
         """Return what the body wants to do, and note the source of that in the situation."""
@@ -72,7 +79,8 @@ class Steering:
         if (work := attempt or walk) is None:
             return IDLE
         situation.work, situation.view = work, self._view_for(work, situation)
-        step = self._give_way(self._work(walk, situation), work, situation)
+        step = self._steer_last_metre(self._work(walk, situation), situation)
+        step = self._give_way(step, work, situation)
         situation.is_suspended = (walk or work).is_suspended
         return step if guard is None else self._follow_plan(step, guard, situation)
 
@@ -135,6 +143,53 @@ class Steering:
         situation.source = Source.WALK_BACK
         return self._return.step(step, view, now, situation.parts.pose_check.problem)
 
+    def _steer_last_metre(self, step: SkillStep, situation: Situation) -> SkillStep:
+        """Take over from a skill that has a straight and free way to its goal."""
+        view, wish = situation.view, step.command
+        if len(step.path) != 1 or wish == STANDING or isinstance(wish, Hindered) or view.is_held:
+            return step
+        line = [complex(at.x, at.y) for at in (view.pose, step.path[0])]
+        if (turn := self._final_turn(step, line, situation)) is None:
+            return step
+        if things_ahead(view, line):
+            return step
+        walk = steer(view.pose, line, view.top_speed, edition=view.edition)
+        return replace(step, command=Twist2D(walk.vx, walk.vy, turn))
+
+    def _turn_on_route(
+        self, step: SkillStep, guard: FloorGuard, situation: Situation
+    ) -> SkillStep:
+        """Change only the turn of a body that is led to its last stop."""
+        walk, held = step.command, guard.held
+        if held is None or not (step.path and (walk.vx or walk.vy)) or len(step.stops) > 1:
+            return step
+        goal = complex(step.path[-1].x, step.path[-1].y)
+        end = next((n for n, at in enumerate(held.line) if n and abs(at - goal) < SAME_M), None)
+        turn = None if end is None else self._final_turn(step, held.line[: end + 1], situation)
+        return step if turn is None else replace(step, command=Twist2D(walk.vx, walk.vy, turn))
+
+    def _final_turn(
+        self, step: SkillStep, line: list[complex], situation: Situation
+    ) -> float | None:
+        """Return the rate at which the body turns on its way to the end of a step's path. It is
+        None for a body that has to face where it walks."""
+        parts, view = situation.parts, situation.view
+        if step.final_yaw is None or not ARRIVES_FACING.applies_in(view.edition):
+            return None
+        if view.ranges is not None and view.ranges.remembered is not None:
+            self._has_blind_side |= len(view.ranges.remembered) > 0
+        if (
+            separation(view.pose, step.path[-1]) > LAST_M
+            or self._has_blind_side
+            or parts.lookout is not None
+            or self._piloting is not None
+            or step.load is not None
+            or view.wait_at is not None
+            or parts.building.is_in_lift(view.pose)
+        ):
+            return None
+        return final_turn(view.pose, line, step.final_yaw)
+
     def _give_way(self, step: SkillStep, work: Execution, situation: Situation) -> SkillStep:
         """Change where the body is going, for a lift, a new rule, a person, a look or a pause."""
         parts, view = situation.parts, situation.view
@@ -158,6 +213,7 @@ class Steering:
         step = guard.steer(step, view, situation.zone_names, situation.work_now)
         if guard.is_led:
             situation.source = Source.PLANNED_ROUTE
+            step = self._turn_on_route(step, guard, situation)
         if book.without_radio and not situation.parts.building.is_riding:
             guard.retreat.look_ahead(step, view.pose.level, book, bool(situation.cleared.zone))
         return step

@@ -28,8 +28,10 @@ class Approach:
         self._since, self._until, self._carries = since, until, carries
         self._total_m = 0.0
 
-    def step(self, leg: Leg, body: BodyView, activity: str) -> SkillStep:
-        """Go on."""
+    def step(
+        self, leg: Leg, body: BodyView, activity: str, final_yaw: float | None = None
+    ) -> SkillStep:
+        """Go on. `final_yaw` is the heading that the skill needs at the end of the way."""
         self._total_m = max(self._total_m, leg.remaining_m)
         done = 1.0 - leg.remaining_m / max(self._total_m, 1e-6)
         progress = self._since + (self._until - self._since) * done
@@ -41,4 +43,5 @@ class Approach:
             activity=activity,
             path=leg.path,
             obstacle=leg.obstacle,
+            final_yaw=final_yaw,
         )

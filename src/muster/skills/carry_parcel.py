@@ -211,7 +211,7 @@ class CarryParcel:
             return self._fail(f'{self._parcel}: {leg.detail}', leg.trouble)
         if leg.getting is Getting.THERE:
             return self._enter(self._put_back if self._wrong else self._face, body)
-        return self._walk(leg, body, f'fetching {self._parcel}')
+        return self._walk(leg, body, f'fetching {self._parcel}', self._navigator.goal.yaw)
 
     def _face(self, body: BodyView) -> SkillStep:
         at = body.objects.get(self._parcel, self._target)
@@ -271,7 +271,8 @@ class CarryParcel:
             return self._fail(f'{self._place_name}: {leg.detail}', leg.trouble)
         if leg.getting is Getting.THERE:
             return self._enter(self._turn, body)
-        return self._walk(leg, body, f'bringing {self._parcel} to {self._place_name}')
+        activity = f'bringing {self._parcel} to {self._place_name}'
+        return self._walk(leg, body, activity, self._place.yaw)
 
     def _turn(self, body: BodyView) -> SkillStep:
         if self._must_fetch(body):
@@ -299,8 +300,10 @@ class CarryParcel:
             return self._fail('the hands do not open', Trouble.OTHER, Outcome.ROBOT_FAILED)
         return self._doing(activity, grip=False)
 
-    def _walk(self, leg: Leg, body: BodyView, activity: str) -> SkillStep:
-        step = self._way.step(leg, body, activity)
+    def _walk(
+        self, leg: Leg, body: BodyView, activity: str, final_yaw: float | None = None
+    ) -> SkillStep:
+        step = self._way.step(leg, body, activity, final_yaw)
         self._progress = step.progress
         return replace(step, grip_target=self._aim())
 

@@ -48,7 +48,8 @@ class GoTo:
         self._progress = 0.0
         last = world.places.get(spec.stops[-1].place)
         is_passed = last is not None and last.kind in (WAYPOINT, EVACUATION) and not last.yaw
-        self._arrival = Arrival(self._goals[-1], faces=yaw is not None or not is_passed)
+        self._final_yaw = None if is_passed and yaw is None else self._goals[-1].yaw
+        self._arrival = Arrival(self._goals[-1], faces=self._final_yaw is not None)
         self._there_s: float | None = None
         self._tolerance_m = 0.0
         self._later_m = 0.0
@@ -87,6 +88,7 @@ class GoTo:
             path=path,
             obstacle=leg.obstacle,
             stops=path.stops,
+            final_yaw=self._final_yaw,
         )
 
     def _later_path(self, body: BodyView) -> tuple[Pose2D, ...]:

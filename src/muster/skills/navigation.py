@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.editions import ARRIVES_FACING
 from muster.core.progress.checker import ApproachChecker
 from muster.core.progress.recovery import DEFAULT_TABLE
 from muster.core.site.rules import RouteConditions
@@ -21,6 +22,7 @@ from muster.core.site.sizes import excess_m
 from muster.core.traffic.spots import ZoneSpot
 from muster.core.types import Blocker, Pose2D
 from muster.execution.quick_init import quick_init
+from muster.execution.route_follower import braking_speed
 from muster.execution.skills import SHUT, TOP_SPEED, BodyView, Trouble, Twist2D
 from muster.execution.values import Hindered
 from muster.runtime.files.floor import BODY_M
@@ -222,7 +224,7 @@ class Navigator:
                 obstacle = None
             if not self._plan(body):
                 return self._nowhere(f'no way leads to ({goal.x:.1f}, {goal.y:.1f})')
-        wanted = self._towards_carrot(here, has_company)
+        wanted = self._towards_carrot(here, has_company, body.edition)
         is_near = gap(here, goal) <= NEAR_GOAL_M
         hurry = self._impatience(body.now_s)
         goal_comfort_m = self._goal_comfort_m - self._avoidance.excess_m
@@ -431,7 +433,7 @@ class Navigator:
         legs = (here, *self._route)
         return sum(span(a, b) for a, b in itertools.pairwise(legs))
 
-    def _towards_carrot(self, here: Pose2D, keeps_right: bool) -> Array:
+    def _towards_carrot(self, here: Pose2D, keeps_right: bool, edition: int) -> Array:
         """The velocity wanted if nobody were there."""
         target = self._route[0]
         offset = np.array((target.x - here.x, target.y - here.y))
@@ -442,8 +444,10 @@ class Navigator:
             if self._floor.clearance(ahead).min() > COMFORT_M + self._avoidance.excess_m:
                 offset = (offset + aside) * distance / float(np.hypot(*(offset + aside)))
         left_m = distance if self._rides_next() else self._remaining(here)
-        speed = min(self._speed, APPROACH_GAIN * (left_m + self._run_out(here)))
-        return offset / max(distance, 1e-6) * speed
+        left_m += self._run_out(here)
+        brakes_late = ARRIVES_FACING.applies_in(edition)
+        speed = braking_speed(left_m, edition) if brakes_late else APPROACH_GAIN * left_m
+        return offset / max(distance, 1e-6) * min(self._speed, speed)
 
     def _run_out(self, here: Pose2D) -> float:
         """[m] past the goal in which to brake, for a body that faces it and goes on that way."""

@@ -75,7 +75,7 @@ class OpenDoor:
             return failed(f'{self._name}: {leg.detail}', leg.trouble, self._progress)
         if leg.getting is Getting.THERE:
             self._arrived_s = body.now_s
-        step = self._approach.step(leg, body, f'walking to {self._name}')
+        step = self._approach.step(leg, body, f'walking to {self._name}', self._spot.yaw)
         self._progress = step.progress
         return step
 

@@ -68,7 +68,7 @@ class SitDown:
             if gap(body.pose, self._goal) > BEFORE_SEAT_M:
                 return failed(f'{self._name} is taken', Trouble.OCCUPIED, self._progress)
             self._arrival = Arrival(self._goal)
-        step = self._approach.step(leg, body, f'walking to {self._name}')
+        step = self._approach.step(leg, body, f'walking to {self._name}', self._goal.yaw)
         self._progress = step.progress
         return step
 

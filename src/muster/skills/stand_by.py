@@ -111,7 +111,9 @@ class StandBy:
             return self._fail(f'{self._robot}: {leg.detail}', leg.trouble)
         if leg.getting is Getting.THERE:
             self._arrived_s = body.now_s
-        step = self._approach.step(leg, body, f'walking to {self._robot}, which has fallen')
+        spot, activity = self._navigator.goal, f'walking to {self._robot}, which has fallen'
+        yaw = math.atan2(self._lies_at.y - spot.y, self._lies_at.x - spot.x)
+        step = self._approach.step(leg, body, activity, yaw)
         self._progress = step.progress
         return step
 

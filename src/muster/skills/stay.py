@@ -111,6 +111,6 @@ class Stay:
             self._arrived_s = body.now_s
             self._tolerance_m = tolerance_m(gap(body.pose, self._goal))
             return SkillStep(progress=self._progress, activity=f'turning to {self.place}')
-        step = self._approach.step(leg, body, f'walking to {self.place}')
+        step = self._approach.step(leg, body, f'walking to {self.place}', self._goal.yaw)
         self._progress = max(self._progress, step.progress)
         return replace(step, progress=self._progress)
