@@ -9,9 +9,11 @@ A simulated second of 32 robots takes about a second of processor time.
 from __future__ import annotations
 
 import gc
+import math
 import random
 import statistics
 import sys
+from functools import partial
 from pathlib import Path
 
 from aims import Aim, Bound
@@ -19,14 +21,19 @@ from floors import FLOORS, Floor, load_floor
 from harness import Report, parser, publish
 from team_gap import gaps
 from traffic_floor import starts, warehouse
-from traffic_peer import peer_tasks_per_hour
+from traffic_peer import PeerRates, peer_rates
 from traffic_run import Result, TrafficRun
 
+from muster.core.editions import NEWEST
 from muster.runtime.site_traffic import spots_of
 from muster.sites.loading import load_site
 from muster.sites.trial import connected_places
 
+LEAST_TASKS = 100
+"""Behind each ratio of the part `floors`."""
 AIMS = {
+    'throughput_vs_turning_peer': Aim(Bound.AT_LEAST, 0.95),
+    'least_tasks': Aim(Bound.AT_LEAST, LEAST_TASKS),
     'throughput_vs_peer_16': Aim(Bound.AT_LEAST, 1.0),
     'throughput_vs_peer_32': Aim(Bound.AT_LEAST, 0.95),
     'failed_attempts': Aim(Bound.AT_MOST, 0.0),
@@ -39,10 +46,25 @@ AIMS = {
     'falls_walking_8': Aim(Bound.AT_MOST, 0.0),
     'contacts_walking_8': Aim(Bound.AT_MOST, 0.0),
 }
-PARTS = ('16', '32', 'dead', '64', '128', 'walking', 'zones', 'gap')
+PARTS = ('floors', '16', '32', 'dead', '64', '128', 'walking', 'zones', 'gap')
+TEAMS = (
+    ('dense', 12),
+    ('rooms', 8),
+    ('stubs', 8),
+    ('one_station', 16),
+    ('corridor', 6),
+    ('warehouse', 16),
+    ('warehouse', 32),
+)
+"""The floors of the manual, and the robots on each."""
+REFERENCES = ('peer', 'turning_peer', 'spaced_peer')
+"""In the order of `PeerRates`."""
 DOINGS = ('walking', 'turning', 'slow', 'waiting', 'idle')
 KILLED_AFTER_S = 30
 WARM_UP_S = 60.0
+LONGER_S, LONGEST_S = 20.0, 7200.0
+"""[s] by which a run with too few tasks is extended at a time, and up to which."""
+newest_run = partial(TrafficRun, sections={'edition': NEWEST})
 
 
 def on_warehouse(
@@ -53,14 +75,14 @@ def on_warehouse(
     kills: bool = False,
     has_zones: bool = False,
     warm_up_s: float = WARM_UP_S,
-) -> tuple[Result, float | None]:
+) -> tuple[Result, PeerRates | None]:
     """muster's result, and the peer's tasks per hour."""
     floor = warehouse(6 * max(1, robots // 32), has_zones)
     placed = starts(floor['bounds'][3], robots)
     picks, stations = (
         [x for x in floor['places'] if x.startswith(k)] for k in ('pick', 'station')
     )
-    run = TrafficRun(
+    run = newest_run(
         floor, placed, (picks, stations), seed, tier, warm_up_s=warm_up_s, has_neighbours=kills
     )
     if kills:
@@ -70,22 +92,70 @@ def on_warehouse(
                 break
         else:
             raise RuntimeError('no robot was in an aisle; give more --seconds')
-    peer = peer_tasks_per_hour(run.world, placed, (picks, stations), seconds, seed, warm_up_s)
+    peer = peer_rates(run.world, placed, (picks, stations), seconds, seed, warm_up_s)
     return run.play(seconds), peer
 
 
 def on_floor(
-    floor: Floor, seconds: float, seeds: range, warm_up_s: float, has_neighbours: bool
+    floor: Floor,
+    seconds: float,
+    seeds: range,
+    warm_up_s: float,
+    has_neighbours: bool = False,
+    least_tasks: int = 0,
 ) -> dict[str, float]:
-    """The figures of one floor."""
-    runs, placed, stops = [], floor['starts'], (floor['picks'], floor['drops'])
+    """The figures of one floor. Runs go on until each side has `least_tasks` over all seeds."""
+    placed, stops = floor['starts'], (floor['picks'], floor['drops'])
+    new_run = partial(newest_run, floor['world'], placed, stops, warm_up_s=warm_up_s)
+    runs: list[tuple[Result, PeerRates | None]] = []
+    ghosts, peer_tasks, tasks = [], 0, math.ceil(least_tasks / len(seeds))
     for seed in seeds:
-        run = TrafficRun(
-            floor['world'], placed, stops, seed, warm_up_s=warm_up_s, has_neighbours=has_neighbours
-        )
-        peer = peer_tasks_per_hour(run.world, placed, stops, seconds, seed, warm_up_s)
-        runs.append((run.play(seconds), peer))
-    return {name.removesuffix('_'): value for name, value in figures_of('', runs).items()}
+        run, played_s = new_run(seed, has_neighbours=has_neighbours), seconds
+        while True:
+            played_s = play_until(run, played_s, tasks)
+            peer = peer_rates(run.world, placed, stops, played_s, seed, warm_up_s)
+            if (done := round(peer.plain * played_s / 3600)) >= tasks or played_s >= LONGEST_S:
+                break
+            played_s += LONGER_S
+        runs.append((run.result, peer))
+        peer_tasks += done
+        run = new_run(seed, are_ghosts=True)
+        play_until(run, seconds, tasks)
+        ghosts.append(run.result)
+    found = {name.removesuffix('_'): value for name, value in figures_of('', runs).items()}
+    if ghost_rate := statistics.fmean(one.tasks_per_hour for one in ghosts):
+        found['throughput_vs_ghosts'] = found['tasks_per_hour'] / ghost_rate
+    found['least_tasks'] = min(found['tasks'], peer_tasks, sum(one.done for one in ghosts))
+    return found
+
+
+def play_until(run: TrafficRun, seconds: float, tasks: int) -> float:
+    """Play for some time, and on until so many tasks are done. Returns the time [s] played."""
+    while run.play(seconds).done < tasks and seconds < LONGEST_S:
+        seconds += LONGER_S
+    return seconds
+
+
+def worst_of(floors: dict[str, dict[str, float]]) -> dict[str, float]:
+    """The figures of all floors under their names, and the lowest of each ratio without one."""
+    found = {
+        f'{name}_{floor}': value for floor, own in floors.items() for name, value in own.items()
+    }
+    for name in (*(f'throughput_vs_{x}' for x in (*REFERENCES, 'ghosts')), 'least_tasks'):
+        found[name] = min(own[name] for own in floors.values())
+    found['failed_attempts'] = sum(own['failed_attempts'] for own in floors.values())
+    return found
+
+
+def on_all_floors(seconds: float, seeds: range) -> dict[str, float]:
+    """The figures of the part `floors`. Each floor is also printed as it ends."""
+    floors = {}
+    for name, robots in TEAMS:
+        own = on_floor(load_floor(name, robots), seconds, seeds, WARM_UP_S, False, LEAST_TASKS)
+        floors[f'{name}_{robots}'] = own
+        shown = ', '.join(f'{figure} {value:.4g}' for figure, value in own.items())
+        print(f'{name} with {robots} robots: {shown}', file=sys.stderr)
+    return worst_of(floors)
 
 
 def on_site(path: Path, robots: int, seconds: float, seed: int, tier: str) -> Result:
@@ -105,17 +175,19 @@ def on_site(path: Path, robots: int, seconds: float, seed: int, tier: str) -> Re
     floor = world.model_dump(mode='json', exclude_defaults=True)
     doors = floor.get('doors', ()) if tier == 'kinematic' else ()
     floor['doors'] = [door for door in doors if door.get('automatic')]
-    return TrafficRun(floor, placed, (names, names), seed, tier, warm_up_s=WARM_UP_S).play(seconds)
+    return newest_run(floor, placed, (names, names), seed, tier, warm_up_s=WARM_UP_S).play(seconds)
 
 
-def figures_of(name: str, runs: list[tuple[Result, float | None]]) -> dict[str, float]:
+def figures_of(name: str, runs: list[tuple[Result, PeerRates | None]]) -> dict[str, float]:
     results, peers = [one for one, _ in runs], [peer for _, peer in runs if peer]
     shares = sum((one.shares for one in results[1:]), results[0].shares)
     rate = statistics.fmean(one.tasks_per_hour for one in results)
     done = sum(one.done for one in results)
+    others = zip(REFERENCES, map(statistics.fmean, zip(*peers, strict=True)), strict=False)
     return {
+        f'tasks_{name}': done,
         f'tasks_per_hour_{name}': rate,
-        **({f'throughput_vs_peer_{name}': rate / statistics.fmean(peers)} if peers else {}),
+        **{f'throughput_vs_{other}_{name}': rate / theirs for other, theirs in others if theirs},
         f'longest_standstill_s_{name}': max(one.longest_standstill_s for one in results),
         f'contacts_{name}': sum(one.contacts for one in results),
         **{f'{doing}_share_{name}': shares[doing] / shares.total() for doing in DOINGS},
@@ -151,7 +223,7 @@ def main() -> int:
     seconds, seeds = (10.0, range(1)) if chosen.quick else (chosen.seconds, range(chosen.seeds))
     parts = () if chosen.floor else ('4',) if chosen.quick else chosen.only
     gc.set_threshold(200_000)  # one process holds the objects of all robots
-    found: dict[str, float] = {}
+    found = on_all_floors(seconds, seeds) if 'floors' in parts else {}
     for part in (one for one in parts if one.isdigit()):
         runs = [on_warehouse(int(part), seconds, seed, warm_up_s=warm_up_s) for seed in seeds]
         found |= figures_of(part, runs)

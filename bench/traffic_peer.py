@@ -17,10 +17,12 @@ import random
 import statistics
 from collections import Counter
 from collections.abc import Sequence
+from typing import NamedTuple
 
 import numpy as np
 from scipy.optimize import linear_sum_assignment
 from scipy.sparse.csgraph import shortest_path
+from traffic_turns import Retiming
 
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
@@ -30,6 +32,16 @@ HEAD_ON_COST = 0.6
 """[cells] that an edge gains for each route that uses it in the other direction."""
 Table = Sequence[float]
 """The cost from each cell to a goal."""
+
+
+class PeerRates(NamedTuple):
+    """Tasks per hour."""
+
+    plain: float
+    turning: float
+    """The upper estimate of `traffic_turns`."""
+    spaced: float
+    """The lower one."""
 
 
 class Grid:
@@ -42,6 +54,7 @@ class Grid:
         centres = (cells + 0.5) * CELL_M + (x_min, y_min)
         is_free = floor_of(world).clearance(centres) > -1e-9
         self._centres = centres[is_free]
+        self.points = [complex(x, y) for x, y in self._centres.tolist()]
         numbers = {(x, y): n for n, (x, y) in enumerate(cells[is_free].tolist())}
         self.next = [
             [
@@ -191,6 +204,7 @@ def peer_tasks_per_hour(
     seconds: float,
     seed: int,
     warm_up_s: float = 0.0,
+    retiming: Retiming | None = None,
 ) -> float:
     """The peer's throughput in the `seconds` that follow a warm-up."""
     grid, dice = Grid(world), random.Random(seed)
@@ -202,10 +216,19 @@ def peer_tasks_per_hour(
     ages, done = [dice.random() for _ in at], 0
     flow: Counter[tuple[int, int]] = Counter()
     guides: list[tuple[int, Table, list[tuple[int, int]]]] = [(-1, (), []) for _ in at]
+    clock = retiming or Retiming(len(at), STEP_S)
+
+    def arrive() -> tuple[list[int], int]:
+        there, finished = pool.arrive(at)
+        for agent in there:
+            if not pool.goals[agent]:
+                clock.finish_task(agent)
+        return there, finished
+
     for step in range(1, round((warm_up_s + seconds) / STEP_S) + 1):
         for _ in range(3):  # a pick may be under the agent
             pool.assign(at)
-            there, finished = pool.arrive(at)
+            there, finished = arrive()
             done += finished * ((step - 1) * STEP_S > warm_up_s)
             if not there:
                 break
@@ -220,8 +243,23 @@ def peer_tasks_per_hour(
             flow.update(route)
             guides[agent] = (goal, table, route)
         order = sorted(range(len(at)), key=lambda agent: -ages[agent])
-        at = Step(grid, at, [table for _, table, _ in guides], dice).moves(order)
-        there, finished = pool.arrive(at)
+        before, at = at, Step(grid, at, [table for _, table, _ in guides], dice).moves(order)
+        clock.step([grid.points[cell] for cell in before], [grid.points[cell] for cell in at])
+        there, finished = arrive()
         done += finished * (step * STEP_S > warm_up_s)
         ages = [age % 1 if agent in there else age + 1 for agent, age in enumerate(ages)]
     return done * 3600 / seconds
+
+
+def peer_rates(
+    world: World,
+    starts: Sequence[Sequence[float]],
+    stops: tuple[Sequence[str], Sequence[str]],
+    seconds: float,
+    seed: int,
+    warm_up_s: float = 0.0,
+) -> PeerRates:
+    """The same, and what is left of it when the agents turn and stop."""
+    retiming = Retiming(len(starts), STEP_S)
+    rate = peer_tasks_per_hour(world, starts, stops, seconds, seed, warm_up_s, retiming)
+    return PeerRates(rate, *(share * rate for share in retiming.shares))

@@ -15,7 +15,7 @@ import random
 import tempfile
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -86,6 +86,7 @@ class TrafficRun:
     Parameters
     ----------
     sections : further sections of the team file.
+    are_ghosts : the robots hold no floor, and so walk through each other.
     """
 
     def __init__(
@@ -99,11 +100,14 @@ class TrafficRun:
         warm_up_s: float = 0.0,
         has_neighbours: bool = False,
         sections: Mapping[str, Any] | None = None,
+        are_ghosts: bool = False,
     ) -> None:
         self._counts_from = START_S + warm_up_s
         warm_up.warm()
         team, self.world = _read(floor, starts, sections or {})
         configs = {one.name: coordinator_config(team, self.world, one.name) for one in team.robots}
+        if are_ghosts:
+            configs = {name: replace(one, floor=None) for name, one in configs.items()}
         poses = {name: team.start_pose(name) for name in configs}
         self._physics = physics_of(team, self.world) if tier == 'dynamic' else None
         legs = {name: WalkingLegs(self._physics, n) for n, name in enumerate(configs)}
@@ -185,7 +189,7 @@ class TrafficRun:
             is_turning = abs(velocity.wz) > TURNING_RAD_S
             doing = 'walking' if speed >= FULL_SPEED else 'turning' if is_turning else 'slow'
             stands = speed <= (SWAY_M_S if self._physics else 0.0)
-            if executor is not None:
+            if executor is not None and executor.guard is not None:
                 doing = 'waiting' if executor.guard.is_waiting and stands else doing
                 result.seconds_in_zones += executor.whereabouts.is_inside
             result.shares[doing if has_work else 'idle'] += 1
