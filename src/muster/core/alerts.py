@@ -108,6 +108,15 @@ class OpenAlert(msgspec.Struct, frozen=True):
         return alert_id(self.code, self.cause.subject.name or self.robot)
 
 
+class Episode(msgspec.Struct, frozen=True):
+    """What the leader remembers of an open alert, or of a fall."""
+
+    since: float
+    """[s] team time."""
+    returns: int = 0
+    """How often it has come back soon after it had ended."""
+
+
 def alert_id(code: str, subject: str) -> str:
     """An id that needs no quoting in a URL or a shell, and fits the keys of paging services."""
     plain = re.sub(r'[^A-Za-z0-9_.-]', '_', subject)[:64]

@@ -5,11 +5,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from muster.client.incidents import Incident, TeamState, incidents_of
 from muster.client.jobs.link import Observer
 from muster.client.transport import Alert
 from muster.core.alerts import OF_THE_LEADER, TEAM, Cause, OpenAlert, Subject
 from muster.core.coordinator.base.views import Controls
 from muster.core.types import RobotId
+from muster.runtime.site_listing import PlaceRecord
 
 
 def active_alerts(observer: Observer) -> tuple[Alert, ...]:
@@ -22,6 +26,15 @@ def active_alerts(observer: Observer) -> tuple[Alert, ...]:
     for one in sorted(found, key=lambda one: (one.since, one.robot, one.id)):
         alerts.setdefault(one.id, alert_of(one, controls))  # Several robots may report one door.
     return tuple(alerts.values())
+
+
+def active_incidents(
+    observer: Observer, places: Sequence[PlaceRecord], is_led: bool
+) -> tuple[Incident, ...]:
+    """Return the incidents, most urgent first. `is_led`: a leader has been heard lately."""
+    heard = frozenset(observer.heard)
+    state = TeamState(observer.team, observer.robots, observer.controls, places, is_led, heard)
+    return incidents_of(active_alerts(observer), state)
 
 
 def alert_of(alert: OpenAlert, controls: Controls) -> Alert:

@@ -10,7 +10,7 @@ import math
 
 import msgspec
 
-from muster.core.alerts import OpenAlert
+from muster.core.alerts import Episode, OpenAlert
 from muster.core.demand.history import DemandView
 from muster.core.ledger.loads.table import LoadRecord
 from muster.core.ledger.task import Task
@@ -244,6 +244,8 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     demand: DemandView | None = None
     """The forecast of a team with `idle: forecast`, beside what came."""
     stations: tuple[StationStatus, ...] = ()
+    episodes: dict[str, Episode] = {}
+    """Of falls, and of alerts that have come back, by id."""
 
     def acknowledgement(
         self, robot: RobotId, code: str, at: float, alert_id: str | None = None

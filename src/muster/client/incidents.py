@@ -1,0 +1,317 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Turns the active alerts and the team's state into incidents, one for each cause.
+
+The rules are in `muster.core.catalogue.incidents`. Every alert is in exactly one incident.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+import msgspec
+
+from muster.client.transport import Alert
+from muster.core.alerts import NO_LEADER, OF_THE_LEADER, TEAM, Episode, alert_id
+from muster.core.catalogue.alerts import MEMBER_ALERTS, TEAM_ALERTS
+from muster.core.catalogue.incidents import (
+    ALTERNATIVES,
+    AT_ONCE,
+    INHIBITIONS,
+    KINDS,
+    PRIORITIES,
+    IncidentKind,
+    Priority,
+)
+from muster.core.coordinator.base.views import Controls, RobotView, TeamView
+from muster.core.remedies import Remedy
+from muster.core.types import FALLEN, Pose2D, RobotId, separation
+from muster.core.waits import LANE_MARK, WaitKind
+from muster.runtime.brake import STOPPED
+from muster.runtime.site_listing import PlaceRecord
+
+AT_PLACE_M = 2.0
+"""[m] within which something is said to be at a place."""
+SAME_PLACE_M = 4.0
+"""[m] within which a robot is held up by an obstacle."""
+_UNLABELLED = 'waypoint'
+_BUTTONS = {
+    FALLEN: ('Let {name} get up', 'get_up'),
+    'stopped': ('Release {name}', 'release_estop'),
+    'paused': ('Resume {name}', 'resume_robot'),
+    'needs_help': ('Help {name}', 'help_take'),
+    'team_paused': ('Resume the team', 'resume'),
+    'evacuating': ('End the evacuation', 'end_evacuation'),
+}
+
+
+class Incident(msgspec.Struct, frozen=True, kw_only=True):
+    """One cause that needs a person, with the alerts that follow from it."""
+
+    id: str
+    """Made of the cause and the subject, so it is the same for every client."""
+    cause: str
+    """The code of an alert, or a state such as `fallen`, `silent` or `stopped`."""
+    subject: str
+    subject_kind: str
+    priority: Priority
+    title: str
+    detail: str = ''
+    """What is known, in the words of its first alert or of its robot."""
+    place: str = ''
+    """By a place that the map labels, such as "3 m from pharmacy"; empty if it has none."""
+    where: Pose2D | None = None
+    next_step: str
+    remedies: tuple[Remedy, ...] = ()
+    """The request for that step. There are several only if the step is a decision."""
+    alerts: tuple[Alert, ...] = ()
+    since: float = 0.0
+    """[s] team time; 0 while that is not known."""
+    view_of: RobotId = ''
+    """The cut-off robot that alone reports it; empty if the team confirms it."""
+    returns: int = 0
+    """How often it has come back soon after it had ended."""
+    is_acknowledged: bool = False
+    """It has alerts, and all of them are acknowledged."""
+
+
+@dataclass(frozen=True)
+class TeamState:
+    """What a client has last heard of a team."""
+
+    team: TeamView | None = None
+    robots: Mapping[RobotId, RobotView] = field(default_factory=dict)
+    controls: Controls = field(default_factory=Controls)
+    places: Sequence[PlaceRecord] = ()
+    is_led: bool = True
+    """A leader has been heard lately."""
+    heard: Collection[RobotId] | None = None
+    """The robots whose own reports are current; by default, all."""
+
+
+@dataclass(frozen=True, eq=False)
+class _Sign:
+    """An alert, or a state that may explain alerts."""
+
+    cause: str
+    subject: str
+    subject_kind: str = 'robot'
+    alert: Alert | None = None
+    detail: str = ''
+
+
+def incidents_of(alerts: Iterable[Alert], state: TeamState) -> tuple[Incident, ...]:
+    """Return the incidents, by priority and then oldest first."""
+    signs = [_Sign(x.code, x.subject or x.robot, x.subject_kind, x, x.text) for x in alerts]
+    signs += _states(signs, state)
+    by_cause: dict[str, list[_Sign]] = {}
+    for sign in signs:
+        by_cause.setdefault(sign.cause, []).append(sign)
+    sources = {sign: _source_of(sign, by_cause, state) for sign in signs}
+    groups: dict[str, list[_Sign]] = {}
+    for sign in signs:
+        chain = [sign]
+        while (source := sources[chain[-1]]) is not None and source not in chain:
+            chain.append(source)
+        # Of robots that wait for each other, the one with the oldest alert stands for all.
+        root = chain[-1] if source is None else min(chain[chain.index(source) :], key=signs.index)
+        group = groups.setdefault(alert_id(root.cause, _subject_of(root)), [root])
+        group += [sign] * (sign is not group[0])
+    found = (
+        _incident(key, group, state)
+        for key, group in groups.items()
+        if any(one.alert or one.cause in AT_ONCE for one in group)
+    )
+    return tuple(sorted(found, key=lambda x: (PRIORITIES.index(x.priority), x.since, x.id)))
+
+
+def _states(alerts: Sequence[_Sign], state: TeamState) -> Iterator[_Sign]:
+    controls, members = state.controls, state.team.robots if state.team else ()
+    silent = {x.robot for x in members if x.robot and not x.is_alive}
+    if state.is_led:
+        silent.update(x.subject for x in alerts if x.cause == NO_LEADER)
+    reasons = {x.robot: x.unfit_reason for x in members if x.robot and x.is_alive}
+    for name, own in state.robots.items():
+        if state.heard is None or name in state.heard:
+            reasons[name] = own.unfit_reason
+    witnesses = {x.robot for x in members if x.is_witness}
+    reasons = {name: x for name, x in reasons.items() if name not in witnesses}
+    yield from (_Sign('silent', name) for name in sorted(silent))
+    for name, reason in sorted(reasons.items()):
+        has_fallen = FALLEN in re.findall(r'\w+', reason)
+        if has_fallen or (reason and alert_id(FALLEN, name) in controls.episodes):
+            yield _Sign(FALLEN, name)
+        elif reason:
+            yield _Sign('stopped' if reason == STOPPED else 'unfit', name, detail=reason)
+    yield from (_Sign('stopped', x.name, 'vehicle') for x in controls.vehicles if x.is_stopped)
+    yield from (_Sign('paused', name) for name in controls.paused)
+    yield from (_Sign('needs_help', one.robot, detail=one.reason) for one in controls.help)
+    of_team = {
+        'team_stopped': list(reasons.values()).count(STOPPED) == len(reasons) > 1,
+        'evacuating': controls.is_evacuating,
+        'team_paused': bool(state.team and state.team.pause),
+    }
+    yield from (_Sign(cause, TEAM.name, TEAM.kind) for cause, holds in of_team.items() if holds)
+
+
+def _source_of(
+    target: _Sign, by_cause: Mapping[str, Sequence[_Sign]], state: TeamState
+) -> _Sign | None:
+    """Find what inhibits an alert or a state."""
+    for rule in (one for one in INHIBITIONS if target.cause in one.targets):
+        for source in (x for cause in rule.sources for x in by_cause.get(cause, ())):
+            # While the team has a leader, `no_leader` is the view of one robot.
+            is_view = source.cause == NO_LEADER and state.is_led
+            if source is not target and not is_view and _equal(rule.equal, source, target, state):
+                return source
+    return None
+
+
+def _equal(label: str, source: _Sign, target: _Sign, state: TeamState) -> bool:
+    own = state.robots.get(target.subject)
+    wait = own.wait if own else None
+    match label:
+        case 'subject':
+            return (source.subject, _is_body(source)) == (target.subject, _is_body(target))
+        case 'raiser':
+            return target.alert is not None and target.alert.robot == source.subject
+        case 'named':
+            return bool(
+                re.search(rf'(?<![\w-]){re.escape(source.subject)}(?![\w-])', target.detail)
+            )
+        case 'awaited' if wait is not None:
+            return source.subject in wait.blocked_by.replace(LANE_MARK, ' to ').split(', ')
+        case 'place' if own and wait and wait.kind is WaitKind.OBSTACLE and source.alert:
+            at = source.alert.where
+            return at is not None and separation(at, own.pose) < SAME_PLACE_M
+    return label == 'any'
+
+
+def _is_body(sign: _Sign) -> bool:
+    return sign.subject_kind in ('robot', 'vehicle')
+
+
+def _kind_of(cause: str) -> IncidentKind:
+    """A later release, or a user's node, may raise further codes."""
+    return KINDS.get(cause) or IncidentKind('{name}: ' + re.sub(r'[\W_]+', ' ', cause))
+
+
+def _subject_of(sign: _Sign) -> str:
+    return TEAM.name if _kind_of(sign.cause).is_shared else sign.subject
+
+
+def _incident(key: str, group: Sequence[_Sign], state: TeamState) -> Incident:
+    root, subject = group[0], _subject_of(group[0])
+    kind, alerts = _kind_of(root.cause), tuple(one.alert for one in group if one.alert)
+    ranks = [kind.priority, *(_kind_of(x.cause).priority for x in group if x.cause in AT_ONCE)]
+    ranks += ('critical' if x.level > 1 else _kind_of(x.code).priority for x in alerts)
+    own = [x for x in alerts if x is root.alert or (not root.alert and x.subject == subject)]
+    keys = (key, *(one.id for one in own))
+    episodes = [state.controls.episodes.get(one, Episode(0.0)) for one in keys]
+    returns = max(one.returns for one in episodes)
+    step, remedies = _next_step(root, own, returns)
+    where = None if kind.is_shared else _where(group, state)
+    name = 'an obstacle' if root.subject_kind == 'obstacle' else subject
+    return Incident(
+        id=key,
+        cause=root.cause,
+        subject=subject,
+        subject_kind=TEAM.kind if kind.is_shared else root.subject_kind,
+        priority=min(ranks, key=PRIORITIES.index),
+        title=_labelled(kind.title.format(name=name), state.places),
+        detail=_labelled(root.detail, state.places),
+        place=place_of(where, state.places) if where else '',
+        where=where,
+        next_step=_labelled(step, state.places),
+        remedies=remedies,
+        alerts=alerts,
+        since=min(filter(None, (x.since for x in (*alerts, *episodes))), default=0.0),
+        view_of=_view_of(root, alerts, state),
+        returns=returns,
+        is_acknowledged=bool(alerts) and all(one.is_acknowledged for one in alerts),
+    )
+
+
+def _next_step(root: _Sign, own: Sequence[Alert], returns: int) -> tuple[str, tuple[Remedy, ...]]:
+    remedies = next((one.remedies for one in own if one.remedies), ())
+    if root.cause in _BUTTONS:
+        label, operation = _BUTTONS[root.cause]
+        arguments: dict[str, str | bool] = {'robot': root.subject} if _is_body(root) else {}
+        remedies = (Remedy(label.format(name=root.subject), operation, arguments),)
+    step = _kind_of(root.cause).step or _advice(own)
+    if not returns:
+        return step, remedies
+    if remedies and (other := ALTERNATIVES.get(remedies[0].operation)):
+        instead = Remedy(other.label, other.operation, remedies[0].arguments)
+        step, remedies = other.step, (instead,) * bool(other.operation)
+    elif not remedies:
+        step = f'Look for a cause that lasts. {step}'
+    else:
+        step = f'Find out who or what brings it about. {step}'
+    return f'It has come back {"once" if returns == 1 else f"{returns} times"}. {step}', remedies
+
+
+def _advice(alerts: Sequence[Alert]) -> str:
+    """An alert states its advice after a semicolon, or else the catalogue does."""
+    for one in alerts:
+        row = TEAM_ALERTS.get(one.code) or MEMBER_ALERTS.get(one.code)
+        advice = re.sub(r'\([^()]*;[^()]*\)', '', one.text).partition('; ')[2]
+        if advice := advice or (re.sub(r'\[(.*?)\]\(.*?\)', r'\1', row.remedy) if row else ''):
+            return advice[0].upper() + advice[1:]
+    return 'Go there, and remove the cause that it names'
+
+
+def _view_of(root: _Sign, alerts: Sequence[Alert], state: TeamState) -> RobotId:
+    """Name the robot that has raised all these alerts, if the leader does not hear it."""
+    raisers = {'' if one.code in OF_THE_LEADER else one.robot for one in alerts} or {root.subject}
+    members = state.team.robots if state.team and state.is_led else ()
+    lost = {one.robot for one in members if not one.is_alive}
+    lost.update(one.robot for one in alerts if one.code == NO_LEADER and state.is_led)
+    return min(raisers) if len(raisers) == 1 and raisers <= lost else ''
+
+
+def _where(group: Sequence[_Sign], state: TeamState) -> Pose2D | None:
+    """Find the position of the cause, or else of the first thing that it holds up."""
+    vehicles = {one.name: one.pose for one in state.controls.vehicles}
+    for sign in group:
+        if sign.alert and sign.alert.where:
+            return sign.alert.where
+        if _is_body(sign) and (own := state.robots.get(sign.subject)) and not own.is_witness:
+            return own.pose
+        if sign.subject_kind == TEAM.kind:
+            return None
+        names = sign.subject.split(' to ')
+        named = (Pose2D(x.x, x.y, 0.0, x.level) for x in state.places if x.name in names)
+        if at := vehicles.get(sign.subject) or next(named, None):
+            return at
+    return None
+
+
+def place_of(at: Pose2D, places: Sequence[PlaceRecord]) -> str:
+    """Say where a pose is, by the nearest place of its level that the map labels."""
+    levels = {one.level for one in places}
+    level = at.level or (places[0].level if places else '')
+    on_level = f' on {level}' if len(levels) > 1 else ''
+    labelled = [x for x in places if x.kind != _UNLABELLED and (x.level == level or not on_level)]
+    if not labelled:
+        return f'at ({at.x:.0f}, {at.y:.0f}){on_level}'
+    metres, name = min((math.hypot(x.x - at.x, x.y - at.y), x.name) for x in labelled)
+    return (f'at {name}' if metres < AT_PLACE_M else f'{metres:.0f} m from {name}') + on_level
+
+
+def _labelled(text: str, places: Sequence[PlaceRecord]) -> str:
+    """Replace the names that the map does not label, except in commands."""
+    words = set(re.findall(r'[\w-]+', text))
+    unlabelled = {x.name: x for x in places if x.kind == _UNLABELLED and x.name in words}
+
+    def replace(found: re.Match[str]) -> str:
+        if (one := unlabelled.get(found['word'])) is None:
+            return found[0]
+        place = place_of(Pose2D(one.x, one.y, 0.0, one.level), places)
+        return place if found['near'] else f'the point {place}'
+
+    return re.sub(r'`[^`]*`|(?P<near>\b(?:near|at) )?(?P<word>[\w-]+)', replace, text)

@@ -1,0 +1,224 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The causes of incidents, and which alerts follow from which cause.
+
+A cause is the code of an alert, or a state of the team that explains alerts. As in ISA-18.2 and
+EEMUA 191, its priority follows from the consequence and from the time to respond, and few are
+critical. As in Alertmanager, a rule inhibits a target while a source is active and a label is
+equal. An inhibited alert is not hidden: it is listed under the incident of its source.
+"""
+
+from typing import Literal, NamedTuple, TypeAlias
+
+Priority: TypeAlias = Literal['critical', 'high', 'medium', 'low']
+PRIORITIES: tuple[Priority, ...] = ('critical', 'high', 'medium', 'low')
+"""Somebody may be hurt; work stands; work suffers; it can wait for the end of the shift."""
+
+
+class IncidentKind(NamedTuple):
+    """In its texts, `{name}` stands for the subject."""
+
+    title: str
+    priority: Priority = 'medium'
+    step: str = ''
+    """By default, the advice of its alert."""
+    is_shared: bool = False
+    """All alerts of this code have one cause, whichever robots raise them."""
+
+
+class Inhibition(NamedTuple):
+    sources: tuple[str, ...]
+    targets: tuple[str, ...]
+    equal: Literal['subject', 'raiser', 'named', 'awaited', 'place', 'any'] = 'subject'
+    """The source's subject is the target's subject, has raised it, is named by it, or is what its
+    robot waits for. Or both are at one place, or any source will do."""
+
+
+class Alternative(NamedTuple):
+    """What is offered in place of a remedy that has not helped."""
+
+    step: str
+    label: str = ''
+    operation: str = ''
+    """It takes the same arguments. Empty if only work on the site can help."""
+
+
+STATES = {
+    'fallen': IncidentKind(
+        '{name} has fallen', 'critical', 'Check that nobody is hurt or near it, and let it get up'
+    ),
+    'silent': IncidentKind(
+        '{name} is out of contact',
+        'high',
+        'Go to it. Restart it if it is off, or move it to where it has radio',
+    ),
+    'team_stopped': IncidentKind(
+        'All robots are stopped', 'high', 'When all is safe, run `muster estop --all --release`'
+    ),
+    'stopped': IncidentKind('{name} is stopped', 'high', 'When all is safe, release it'),
+    'evacuating': IncidentKind(
+        'The site is evacuated', 'high', 'When all is safe, end the evacuation'
+    ),
+    'team_paused': IncidentKind('The team is paused', step='Resume the team'),
+    'paused': IncidentKind('{name} is paused', step='Resume it'),
+    'unfit': IncidentKind('{name} cannot work', 'high'),
+    'needs_help': IncidentKind('{name} asks for help', 'high', 'Answer it with `muster assist`'),
+}
+"""Each is an incident once an alert follows from it."""
+AT_ONCE = ('fallen',)
+"""These states need no alert."""
+
+KINDS = {
+    **STATES,
+    'allocator_failed': IncidentKind("The team's allocator does not answer", 'low', '', True),
+    'archive_failed': IncidentKind('{name} cannot write its archive', 'low'),
+    'battery_low': IncidentKind('{name} will run flat', 'high'),
+    'battery_unknown': IncidentKind('{name} does not know its charge'),
+    'broker_disconnected': IncidentKind("Robots miss the vehicles' broker", is_shared=True),
+    'broker_unreachable': IncidentKind("The vehicles' broker cannot be reached", 'high'),
+    'building_unknown': IncidentKind('The state of {name} is not known'),
+    'camera_failed': IncidentKind('A camera of {name} has failed', 'high'),
+    'clock_differs': IncidentKind('Clocks differ from team time', 'low', is_shared=True),
+    'closure_unknown': IncidentKind('The closure of {name} has no effect', 'high'),
+    'cost_failed': IncidentKind('A custom cost has failed', 'low', is_shared=True),
+    'dead_spot': IncidentKind('There may be no radio at one spot'),
+    'diagnostics_ignored': IncidentKind('{name} ignores diagnostics', 'low'),
+    'docking_ungated': IncidentKind('{name} cannot use its docking server'),
+    'drifted': IncidentKind('{name} has moved under a stop', 'high'),
+    'driver_fault': IncidentKind('The driver of {name} has failed', 'high'),
+    'editions_differ': IncidentKind('The team files name different editions', 'low'),
+    'evacuation_incomplete': IncidentKind('{name} cannot evacuate', 'critical'),
+    'files_differ': IncidentKind('The robots have different files', 'low', is_shared=True),
+    'files_unwritable': IncidentKind('{name} cannot store files'),
+    'floor_blocked': IncidentKind('The way is blocked by {name}', 'high'),
+    'floor_unprotected': IncidentKind('An old release holds robots up', 'high', is_shared=True),
+    'input_incompatible': IncidentKind('{name} cannot hear an input', 'high'),
+    'input_unstamped': IncidentKind('A detector of {name} has wrong stamps', 'low'),
+    'internal_error': IncidentKind('The software of {name} has failed', 'high'),
+    'keys_unreadable': IncidentKind('{name} cannot read its key file'),
+    'ledger_unreadable': IncidentKind('{name} needs an upgrade', 'high'),
+    'left_team': IncidentKind('{name} has left the team', 'low'),
+    'log_replaced': IncidentKind('{name} is catching up', 'low'),
+    'member_unheard': IncidentKind('{name} has not reported its position', 'high'),
+    'model_outdated': IncidentKind('{name} runs an old model', 'low'),
+    'model_silent': IncidentKind('A model of {name} is silent'),
+    'name_taken': IncidentKind('Two processes run as {name}', 'critical'),
+    'no_leader': IncidentKind('The team has no leader', 'high', is_shared=True),
+    'not_admitted': IncidentKind('{name} waits to join'),
+    'obstacle_hidden': IncidentKind('{name} waits for an obstacle that it cannot see'),
+    'off_roadmap': IncidentKind('{name} is off the lanes', 'high'),
+    'other_constants': IncidentKind('{name} has other safety parameters', 'high'),
+    'other_release': IncidentKind('The release of {name} is refused'),
+    'outcome_unknown': IncidentKind('The outcome of a step of {name} is not known', 'high'),
+    'person_unseen': IncidentKind('{name} waits for a person whom it cannot see'),
+    'planner_not_ready': IncidentKind('The traffic planner is starting', 'low', is_shared=True),
+    'pose_doubted': IncidentKind('The position of {name} is in doubt', 'high'),
+    'restored_tasks': IncidentKind('Restored tasks wait for a decision', is_shared=True),
+    'robot_down': IncidentKind('{name} is down', 'high'),
+    'robot_stuck': IncidentKind('{name} gets no further'),
+    'second_commander': IncidentKind('Another node commands {name}', 'critical'),
+    'sensor_failed': IncidentKind('A sensor of {name} has failed', 'high'),
+    'sensor_ignored': IncidentKind('{name} walks without one of its sensors'),
+    'setting_ignored': IncidentKind('A safety setting of {name} has no effect', 'high'),
+    'shut_down': IncidentKind('The team is shut down', 'low', is_shared=True),
+    'site_file_unused': IncidentKind('A world file is not used', 'low', is_shared=True),
+    'site_outdated': IncidentKind('{name} lacks the present site'),
+    'slow_disk': IncidentKind('The disk of {name} is slow', 'low'),
+    'station_blocked': IncidentKind('{name} holds tasks up'),
+    'stop_restored': IncidentKind('An earlier stop is in force again', 'high', is_shared=True),
+    'storage_failed': IncidentKind('{name} cannot write its log', 'high'),
+    'stray_data': IncidentKind('{name} has data in a wrong folder', 'low'),
+    'stray_load': IncidentKind('{name} is astray'),
+    'task_keeps_failing': IncidentKind('{name} keeps failing'),
+    'task_keeps_restarting': IncidentKind('{name} keeps starting over'),
+    'tasks_blocked': IncidentKind('Tasks are held up by {name}'),
+    'team_recovered': IncidentKind('The team file lists lost robots', 'low', is_shared=True),
+    'too_many_requests': IncidentKind('Requests come too fast', is_shared=True),
+    'two_teams': IncidentKind('The team has split in two', 'critical', is_shared=True),
+    'unknown_work': IncidentKind('No robot knows how to do {name}'),
+    'vehicle_loaded': IncidentKind('{name} carries a load that has no task'),
+    'vehicle_message_dropped': IncidentKind('Messages about {name} are dropped', 'low'),
+    'vehicle_not_stopped': IncidentKind('{name} may still move', 'critical'),
+    'vehicle_size_unknown': IncidentKind('The size of {name} is not known', 'low'),
+    'vehicle_unfit': IncidentKind('{name} cannot work', 'high'),
+    'webhook_stalled': IncidentKind('The webhook {name} takes no events', 'low'),
+}
+
+_STANDS = ('robot_down', 'robot_stuck', 'floor_blocked', 'tasks_blocked', 'evacuation_incomplete')
+"""These say that something stands, whatever the cause."""
+_LACKS_TEAM = ('no_leader', 'not_admitted', 'site_outdated', 'broker_disconnected')
+_BREAKS_BODY = (
+    'storage_failed',
+    'ledger_unreadable',
+    'name_taken',
+    'other_release',
+    'internal_error',
+    'other_constants',
+    'setting_ignored',
+    'second_commander',
+    'input_incompatible',
+    'driver_fault',
+    'sensor_failed',
+    'camera_failed',
+    'pose_doubted',
+    'off_roadmap',
+    'site_outdated',
+    'battery_low',
+)
+_HOLDS_BODY = ('vehicle_unfit', 'person_unseen', 'obstacle_hidden', 'member_unheard')
+_IMMOBILE = ('fallen', 'silent', 'stopped', 'paused', 'unfit', 'needs_help')
+
+INHIBITIONS = (
+    Inhibition(('left_team',), (*_STANDS, *_LACKS_TEAM, 'silent', 'off_roadmap', 'unfit')),
+    Inhibition(('fallen',), (*_STANDS, 'unfit', 'needs_help', 'sensor_failed', 'camera_failed')),
+    Inhibition(('silent',), (*_STANDS, *_LACKS_TEAM, 'member_unheard', 'unfit')),
+    Inhibition(('silent',), ('building_unknown',), 'raiser'),
+    Inhibition(('silent',), ('dead_spot',), 'named'),
+    Inhibition(
+        ('storage_failed', 'ledger_unreadable', 'name_taken', 'other_release'), ('silent',)
+    ),
+    Inhibition(('shut_down',), ('silent', 'team_paused', 'no_leader'), 'any'),
+    Inhibition(('no_leader',), ('silent', 'task_keeps_restarting', 'site_outdated'), 'any'),
+    Inhibition(('broker_unreachable',), ('broker_disconnected', 'vehicle_unfit'), 'any'),
+    Inhibition(('stop_restored',), ('team_stopped',), 'any'),
+    Inhibition(('team_stopped',), ('stopped',), 'any'),
+    Inhibition(('stopped',), (*_STANDS, 'vehicle_unfit')),
+    Inhibition(('paused',), _STANDS),
+    Inhibition(('pose_doubted',), ('off_roadmap',)),
+    Inhibition(('input_incompatible', 'driver_fault'), ('sensor_failed', 'member_unheard')),
+    Inhibition(_BREAKS_BODY, (*_STANDS, 'unfit', 'needs_help')),
+    Inhibition((*_HOLDS_BODY, 'unfit', 'needs_help'), _STANDS),
+    Inhibition(('evacuating',), ('team_paused',), 'any'),
+    Inhibition(('evacuating', 'team_paused'), ('tasks_blocked',)),
+    Inhibition(('team_paused',), ('robot_stuck', 'floor_blocked'), 'named'),
+    Inhibition(('building_unknown',), ('floor_blocked',)),
+    Inhibition(('unknown_work', 'outcome_unknown', 'task_keeps_failing'), ('tasks_blocked',)),
+    Inhibition((*_IMMOBILE, *_BREAKS_BODY), ('station_blocked', 'task_keeps_failing'), 'named'),
+    Inhibition(('left_team',), ('tasks_blocked',), 'named'),
+    Inhibition(
+        (*_IMMOBILE, *_BREAKS_BODY, *_HOLDS_BODY, *_STANDS, 'building_unknown', 'station_blocked'),
+        ('robot_stuck', 'floor_blocked', 'evacuation_incomplete', 'battery_low'),
+        'awaited',
+    ),
+    Inhibition(('floor_blocked',), ('robot_stuck', 'obstacle_hidden'), 'place'),
+    Inhibition(('floor_blocked', 'robot_down'), ('tasks_blocked', 'evacuation_incomplete')),
+    Inhibition(('robot_stuck',), ('tasks_blocked', 'evacuation_incomplete')),
+)
+"""The first rule that matches counts. A source may itself be the target of another rule."""
+
+ALTERNATIVES = {
+    'get_up': Alternative('Switch it off, carry it away, and have its legs and the floor checked'),
+    'help_take': Alternative(
+        'Trying again does not help. Remove what is in its way, or let the task fail',
+        'Let the task fail',
+        'help_give_up',
+    ),
+    'take_back': Alternative(
+        'Taking the task back does not help. Remove what it waits for, or cancel the task',
+        'Cancel the task',
+        'cancel',
+    ),
+    'locate': Alternative('Have its localisation checked, and locate it only after that'),
+}
+"""By the operation of the remedy. Any other remedy undoes an order, and is offered again."""
