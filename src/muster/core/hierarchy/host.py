@@ -66,6 +66,7 @@ from muster.core.coordinator.floor_service import KINDS, FloorService
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, describe_loss
 from muster.core.coordinator.radio.own_crossing import motion_bounds
+from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.loads import shown_loads
 from muster.core.coordinator.status.occurrences import schedule_statuses
@@ -103,6 +104,7 @@ from muster.core.model_versions import ModelFile
 from muster.core.raft.membership import Membership
 from muster.core.raft.messages import Append, AppendReply
 from muster.core.stops.keeper import StopKeeper
+from muster.core.stops.table import NO_STOPS
 from muster.core.types import (
     GroupId,
     Instant,
@@ -567,7 +569,9 @@ class Host:
         view = self.coordinator.team_view(now)
         if view is not None and self.coordinator.replica.is_settled:
             name = self.squad if self._floors else ''
-            boards.append(self._board(name, view, self.coordinator.replica))
+            watch, robots = self.coordinator.watch, (one.robot for one in view.robots)
+            fallen = tuple(fallen_among(robots, watch, now)) if watch is not None else None
+            boards.append(self._board(name, view, self.coordinator.replica, fallen))
         for name, station in self.stations.items():
             view = station.team_view(now)
             if view is not None and station.replica.is_settled:
@@ -575,11 +579,17 @@ class Host:
                 boards.append(self._board('' if is_top else name, view, station.replica))
         return tuple(boards)
 
-    def _board(self, group: GroupId, view: TeamView, replica: Replica) -> Board:
+    def _board(
+        self,
+        group: GroupId,
+        view: TeamView,
+        replica: Replica,
+        fallen: tuple[RobotId, ...] | None = None,
+    ) -> Board:
         service = self.traffic.vehicles if self.traffic is not None and not group else None
         vehicles = service.views(replica) if service is not None else ()
         alerts = () if group else self.alerts.shown(replica)
-        return _board(group, view, replica, self.config, vehicles, alerts)
+        return _board(group, view, replica, self.config, vehicles, alerts, fallen)
 
     def floor_use(self) -> dict[RobotId, FloorUse] | None:
         """Who holds which floor and walks where; None unless this robot controls the floor."""
@@ -849,6 +859,7 @@ def _board(
     config: CoordinatorConfig,
     vehicles: tuple[VehicleView, ...],
     alerts: tuple[OpenAlert, ...],
+    fallen: tuple[RobotId, ...] | None,
 ) -> Board:
     tasks = tuple(replica.ledger.tasks.values())
     return Board(
@@ -872,6 +883,8 @@ def _board(
             sites=replica.ledger.duty.sites,
             vehicles=vehicles,
             alerts=alerts,
+            stops=tuple((replica.ledger.duty.stops or NO_STOPS).open.values()),
+            fallen=fallen,
             without_radio=motion_bounds(replica.ledger),
             demand=view_of(replica.ledger.demand) if config.idle == 'forecast' else None,
         ),

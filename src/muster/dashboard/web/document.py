@@ -5,6 +5,7 @@
 
     now        [s] the team's node clock
     sight      what can be seen of a team at all: `state` and, in words, `advice`
+    banners    the states that nobody may miss, see `banners_of`
     team       its leader's word
     floor      the world, see `Floor.drawn`; empty when no team file is known
     closed     lanes on which nobody can walk
@@ -62,6 +63,7 @@ from muster.core.types import (
     TaskState,
     separation,
 )
+from muster.dashboard.banners import Onsets, banners_of, newest_onsets
 from muster.dashboard.recorder import ledger_entry
 from muster.dashboard.stations import station_rows
 from muster.dashboard.traffic.causes import Queues
@@ -72,6 +74,7 @@ from muster.dashboard.web.parcels import Parcels, moves_parcel
 from muster.dashboard.web.rows import (
     UNHEARD_S,
     alert_row,
+    banner_row,
     controls_row,
     job_row,
     member_row,
@@ -182,6 +185,9 @@ class TeamDocument:
         self._models: Document = {'rollouts': [], 'ladders': []}
         self._parcels = Parcels(None)
         self._robot_rows: Document = {}
+        self._onsets: Onsets = {}
+        self._lost_at: dict[str, float] = {}
+        """[s] team time at which the leader, or the whole team, was last heard."""
 
     @property
     def waited_s(self) -> Mapping[str, float]:
@@ -283,6 +289,7 @@ class TeamDocument:
         if record.kind in (ALERT_RAISED, ALERT_CLEARED) and record.data['code'] in OF_THE_LEADER:
             return
         self._events.add(record)
+        self._onsets = newest_onsets([record], self._onsets)
         if record.kind in ('lane_closed', 'lane_opened'):
             self._hear_lane(record)
         elif record.kind in ('lane_blocked', 'lane_cleared'):
@@ -291,7 +298,9 @@ class TeamDocument:
             self._traffic.meter.add_done(record.task_id, record.subject)
 
     def recall_events(self, records: Iterable[Record]) -> None:
-        """Take in what happened before anything was heard. It changes only the list of events."""
+        """Take in what happened before anything was heard. Only events and banners show it."""
+        records = list(records)
+        self._onsets = newest_onsets(records, self._onsets)
         self._events.recall(one for one in records if one.kind != ENDS_EXPECTED)
 
     def recall_lanes(
@@ -324,9 +333,11 @@ class TeamDocument:
         robots = self._robot_rows = self._robots(heard, steady)
         bodies = {name: view for name, view in heard.robots.items() if not view.is_witness}
         traffic = self._traffic.write(bodies, heard.heard_at, queues or {}, self._now, steady)
+        sight = _sight(heard, steady, self._told_alerts.values())
         return {
             'now': round(self._now, 1),
-            'sight': _sight(heard, steady, self._told_alerts.values()),
+            'sight': sight,
+            'banners': self._banners(heard, sight['state'], steady),
             'team': team_row(team, steady - heard.team_heard_at) if team is not None else {},
             'floor': self._floor_drawn,
             'closed': self._closed,
@@ -355,6 +366,25 @@ class TeamDocument:
             'charge': {name: self._charge[name].shown() for name in robots},
             'traffic': traffic,
         }
+
+    def _banners(self, heard: Heard, sight: str, steady: float) -> list[Document]:
+        heard_at = {
+            'leaderless': heard.team_heard_at if heard.team is not None else steady,
+            'silent': max([heard.team_heard_at, *heard.heard_at.values()]),
+        }
+        if sight not in self._lost_at:
+            is_lost = sight in heard_at
+            self._lost_at = {sight: self._now - (steady - heard_at[sight])} if is_lost else {}
+        banners = banners_of(
+            heard,
+            self._controls,
+            self._onsets.values(),
+            self._told_alerts.values(),
+            unled_since=self._lost_at.get('leaderless'),
+            silent_since=self._lost_at.get('silent'),
+            places=self._floor.landmarks if self._floor is not None else None,
+        )
+        return [*map(banner_row, banners)]
 
     def _mark_areas(self) -> None:
         areas = self._floor_drawn.get('areas')

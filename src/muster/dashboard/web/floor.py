@@ -36,6 +36,12 @@ class Floor:
         self._team = team
         self._world = world
         self._roadmap = world.roadmap()
+        self.landmarks = {
+            name: world.pose_of(name)
+            for name, one in world.places.items()
+            if one.kind != 'waypoint'
+        }
+        """The places that the map labels."""
         self.capacities: dict[str, float] = {}
         """[J] of each robot's battery."""
         if team is not None:

@@ -39,6 +39,7 @@ from muster.core.types import (
 )
 from muster.core.vehicles.messages import VehicleView
 from muster.core.waits import Wait
+from muster.dashboard.banners import Banner
 from muster.dashboard.condition import condition
 from muster.dashboard.tables import TOLD_BY_LEADER, said_of, vehicle_trouble, why
 from muster.dashboard.traffic.old_activities import old_wait
@@ -81,6 +82,12 @@ def alert_row(alert: Alert) -> Document:
         'seen_by': (alert.acknowledged_by or 'somebody') if alert.is_acknowledged else '',
         **({'where': [alert.where.x, alert.where.y, alert.where.level]} if alert.where else {}),
     }
+
+
+def banner_row(banner: Banner) -> Document:
+    """A banner, without what is not known."""
+    fields = msgspec.json.decode(msgspec.json.encode(banner))
+    return {name: value for name, value in fields.items() if value is not None}
 
 
 def controls_row(controls: Controls) -> Document:

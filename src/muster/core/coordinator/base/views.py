@@ -17,6 +17,7 @@ from muster.core.ledger.task import Task
 from muster.core.radio import MotionBound
 from muster.core.site_versions import SiteHistory
 from muster.core.stations import StationStatus
+from muster.core.stops.table import OpenStop
 from muster.core.types import (
     WITNESS,
     Acknowledgement,
@@ -246,6 +247,10 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     stations: tuple[StationStatus, ...] = ()
     episodes: dict[str, Episode] = {}
     """Of falls, and of alerts that have come back, by id."""
+    stops: tuple[OpenStop, ...] = ()
+    """The committed emergency stops."""
+    fallen: tuple[RobotId, ...] | None = None
+    """Robots that lie on the floor; None from a leader that does not hear each robot itself."""
 
     def acknowledgement(
         self, robot: RobotId, code: str, at: float, alert_id: str | None = None
