@@ -203,6 +203,24 @@ def single_robots(op):
         )
 
 
+@covers('charge_now end_charge_now work_in_order work_as_planned take_control revive')
+def orders_of_operators(op):
+    """This hall has no dock; test_robot_orders.py shows what the orders do."""
+    op.is_refused('charge_now', robot='r2')
+    cursor = op.team.cursor()
+    for operation in ('end_charge_now', 'work_in_order', 'work_as_planned'):
+        op.is_refused(operation, robot='nobody')
+        op.do(operation, robot='r2')
+    assert next(op.team.events(cursor, 60, kinds='robot_ordered')).robot == 'r2'
+    op.is_refused('take_control', robot='nobody')
+    task = op.do('submit', spec=walk('west', earliest_start_s=op.team.now() + 3600))
+    op.is_refused('revive', task_id=task)
+    op.do('cancel', task_id=task)
+    heir = op.do('revive', task_id=task)
+    op.sees_task(heir, lambda one: one.spec.labels == {'revives': task})
+    op.do('cancel', task_id=heir)
+
+
 @covers('close_lane open_lane apply_site')
 def site(op):
     op.is_refused('close_lane', a='west', b='east')

@@ -566,6 +566,46 @@ class SetHome(msgspec.Struct, frozen=True, tag='set_home'):
     is_home: bool
 
 
+class ChargeNow(msgspec.Struct, frozen=True, tag='charge_now'):
+    """A robot is to charge as soon as it has ended its present task, or need not."""
+
+    request_id: RequestId
+    robot: RobotId
+    is_wanted: bool = True
+
+
+class SetInOrder(msgspec.Struct, frozen=True, tag='set_in_order'):
+    """A robot is to do its tasks in the order of their arrival, or as planned."""
+
+    request_id: RequestId
+    robot: RobotId
+    is_in_order: bool = True
+
+
+class TakeControl(msgspec.Struct, frozen=True, tag='take_control'):
+    """A working robot is to stop and keep its task, so that the operator can drive it."""
+
+    request_id: RequestId
+    robot: RobotId
+
+
+class Revive(msgspec.Struct, frozen=True, tag='revive'):
+    """A failed or cancelled task is to go on as a new one, with its successors."""
+
+    request_id: RequestId
+    task_id: TaskId
+
+
+class RobotOrders(msgspec.Struct, frozen=True, omit_defaults=True):
+    """What operators have asked of one robot. An order is the `Duty.number` of its moment."""
+
+    charge: int = 0
+    takeover: int = 0
+    driver: str = ''
+    """The person who has asked for that takeover."""
+    is_in_order: bool = False
+
+
 class PauseRobot(msgspec.Struct, frozen=True, tag='pause_robot'):
     """A robot is to stand where it is and keep its tasks, or to go on."""
 
@@ -582,7 +622,8 @@ class SetEvacuation(msgspec.Struct, frozen=True, tag='set_evacuation'):
 
 
 ASKED, STUCK, OUT_OF_RETRIES = 'asked', 'stuck', 'out_of_retries'
-"""With `FALLEN`, the causes of a request for help."""
+"""With `FALLEN` and `TAKEN_OVER`, the causes of a request for help."""
+TAKEN_OVER = 'taken_over'
 HelpAction: TypeAlias = Literal['take', 'take_over', 'release', 'retry', 'skip', 'done', 'give_up']
 
 
@@ -596,7 +637,8 @@ class HelpRequest(msgspec.Struct, frozen=True, kw_only=True):
     number: int
     """Grows with each request of the robot during an attempt."""
     cause: str
-    """`asked` by a skill, or the team's rule: `stuck`, `fallen` or `out_of_retries`."""
+    """`asked` by a skill, or the team's rule: `stuck`, `fallen` or `out_of_retries`. It is
+    `taken_over` if an operator has stopped the robot to drive it."""
     reason: str
     step: int = 0
     """The step of a mission, counted from 1; 0 for any other task."""
@@ -853,6 +895,10 @@ Request: TypeAlias = (
     | RemoveJob
     | ReportStation
     | ReportCommand
+    | ChargeNow
+    | SetInOrder
+    | TakeControl
+    | Revive
 )
 
 
@@ -996,6 +1042,9 @@ class IdleOrder(_Sparse, frozen=True):
     """[0..1] to which it is to charge even before ordinary tasks."""
 
 
+_NO_ORDERS = RobotOrders()
+
+
 class Duty(_Sparse, frozen=True):
     """Who works at present, by order of operators; it holds until they say otherwise."""
 
@@ -1029,6 +1078,11 @@ class Duty(_Sparse, frozen=True):
     """The edition that the team's rules follow."""
     occupied: tuple[str, ...] = ()
     """Stations whose commands wait until a robot has left."""
+    robot_orders: dict[RobotId, RobotOrders] = {}
+
+    def orders_of(self, robot: RobotId) -> RobotOrders:
+        """What operators have asked of one robot."""
+        return self.robot_orders.get(robot, _NO_ORDERS)
 
     @property
     def is_shut_down(self) -> bool:

@@ -301,6 +301,9 @@ LEDGER_EVENTS = {
     'robot_sent_home': EventKind(
         'leader', '`subject` finishes its task and goes home', reach='duty'
     ),
+    'robot_ordered': EventKind(
+        'leader', '`subject` is to charge, to work in order, or to be driven', reach='duty'
+    ),
     'robot_called_back': EventKind('leader', '`subject` takes work again', reach='duty'),
     'resources_assigned': EventKind(
         'leader',

@@ -26,6 +26,8 @@ from msgspec.structs import replace
 
 from muster.core import refusals
 from muster.core.ledger import orders, requests
+from muster.core.ledger import revival as revival  # These register their rules.
+from muster.core.ledger import robot_orders as robot_orders
 from muster.core.ledger.commands import (
     FollowDuty,
     NoteStartUp,
@@ -171,7 +173,7 @@ SECTION = Section(
     Scope.TEAM,
     fields=(
         *fields(SHARED, 'duty.number', 'duty.pause', 'duty.paused', 'duty.at_home'),
-        *fields(SHARED, 'duty.is_evacuating', 'duty.stops'),
+        *fields(SHARED, 'duty.is_evacuating', 'duty.stops', 'duty.robot_orders'),
         *fields(LOST, 'duty.shutdown', 'restarted', 'crashed_at'),
     ),
     rules={

@@ -106,7 +106,7 @@ class Feature(enum.IntFlag):
     """A `dispense` that works on a dropped load puts nothing on the robot, a link says when its
     count is in doubt, and robots that were killed together count as restarted."""
     EDITIONS = enum.auto()
-    """The command `SetEdition`."""
+    """The command `SetEdition`, `Duty.robot_orders`, and the request `Revive`."""
     LOAD_MOVES = enum.auto()
     """Stations count the moves in the table of loads, and tasks claim where that has their loads.
     Also `Task.findings`, `Cargo.is_kept` and `Station.occupants`."""

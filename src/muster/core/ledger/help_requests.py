@@ -15,7 +15,7 @@ from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.section import LOST, Correction, Scope, Section, fields
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER
-from muster.core.types import HelpRequest, Outcome, TaskState, person_of
+from muster.core.types import TAKEN_OVER, HelpRequest, Outcome, TaskState, person_of
 
 
 def no_request_for_help(robot: str) -> str:
@@ -59,7 +59,8 @@ def note_help(state: LedgerState, command: NoteHelp) -> Applied:
         changes.append(_about(known, 'help_ended', waited_s=_waited_s(known, command.at)))
     kept = tuple(one for one in state.duty.help if one is not known)
     if not command.is_over:
-        kept += (replace(new, asked_at=command.at, helper='', answer=''),)
+        helper = state.duty.orders_of(new.robot).driver if new.cause == TAKEN_OVER else ''
+        kept += (replace(new, asked_at=command.at, helper=helper, answer=''),)
         changes.append(_about(new, 'help_requested', new.reason, step=new.step))
     state.change_duty(help=kept)
     return Applied(tuple(changes))

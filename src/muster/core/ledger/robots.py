@@ -100,7 +100,8 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
         state.moving = {one: step for one, step in state.moving.items() if one != robot}
     else:
         at_home = tuple(one for one in state.duty.at_home if one != robot)
-        state.duty = msgspec.structs.replace(state.duty, at_home=at_home)
+        orders = {one: x for one, x in state.duty.robot_orders.items() if one != robot}
+        state.duty = msgspec.structs.replace(state.duty, at_home=at_home, robot_orders=orders)
     state.paths.pop(robot, None)
     state.roster[robot] = RosterEntry(known.incarnation, False)
     left = Change('robot_left', robot=robot, data={'incarnation': known.incarnation})
@@ -125,6 +126,7 @@ def note_departures(state: LedgerState, command: NoteDepartures) -> Applied:
     state.homes = msgspec.structs.replace(homes, pinned=pinned, robots=sent)
     at_home = tuple(robot for robot in duty.at_home if robot not in gone)
     state.change_duty(leaving=leaving, left=left, heirs=command.heirs, at_home=at_home)
+    state.adjust_duty(robot_orders={k: x for k, x in duty.robot_orders.items() if k not in gone})
     return Applied(tuple(Change('robot_left', robot=robot) for robot in gone))
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from functools import partial
+from typing import Protocol
 
 from muster.core import types
 from muster.core.ledger.features import Feature
@@ -13,12 +14,23 @@ from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
 from muster.core.text import no_such_robot
 
 
-def _is_member(request: types.SetHome | types.Leave | types.PauseRobot, team: Team) -> str:
+class _OfRobot(Protocol):
+    @property
+    def robot(self) -> types.RobotId: ...
+
+
+def _is_member(request: _OfRobot, team: Team) -> str:
     return '' if request.robot in team.robots else no_such_robot(request.robot)
 
 
 def _can_pause(request: types.PauseRobot, team: Team) -> str:
     return '' if team.ledger.commands_vehicle(request.robot) else _is_member(request, team)
+
+
+def _can_charge(request: types.ChargeNow, team: Team) -> str:
+    if not team.docks:
+        return 'robots cannot charge here: add a place of `kind: dock`, and `motion.charge_w`'
+    return _is_member(request, team)
 
 
 def _can_leave(request: types.Leave, team: Team) -> str:
@@ -82,6 +94,7 @@ _pause = partial(
         body='RobotPauseModel',
     ),
 )
+_order = partial(Operation, role=Role.OPERATOR, feature=Feature.EDITIONS, check=_is_member)
 _pin = partial(
     Operation,
     request=types.Pin,
@@ -136,6 +149,58 @@ ROWS = (
         fixed={'is_paused': False},
         ros=Ros('RESUME_ROBOT', robot='robot'),
         cli=Cli('robot resume', 'the robot goes on', 'Let a paused ROBOT go on.'),
+    ),
+    _order(
+        'charge_now',
+        types.ChargeNow,
+        fixed={'is_wanted': True},
+        check=_can_charge,
+        http=Http('POST', '/robots/{robot}/charge', 'Have a robot charge after its task.'),
+        cli=Cli(
+            'robot charge',
+            '{robot}: it finishes its task, charges, and then works again',
+            'Have ROBOT charge as soon as it has finished its current task.\n\n'
+            'It charges up to `charge_to`, and meanwhile begins only tasks that are urgent, have '
+            'a deadline or have partners. A restart of the robot ends the order.',
+        ),
+    ),
+    _order(
+        'end_charge_now',
+        types.ChargeNow,
+        fixed={'is_wanted': False},
+        http=Http('DELETE', '/robots/{robot}/charge', 'Withdraw the order to charge.'),
+        cli=Cli('robot charge --cancel', '{robot} charges as usual', 'Withdraw that order.'),
+    ),
+    _order(
+        'work_in_order',
+        types.SetInOrder,
+        fixed={'is_in_order': True},
+        http=Http('POST', '/robots/{robot}/in-order', "Run a robot's tasks as they arrived."),
+        cli=Cli(
+            'robot in-order',
+            '{robot} does its tasks in the order of their arrival',
+            'Have ROBOT do its tasks in the order of their arrival, whatever their priority.\n\n'
+            'A task that cannot begin yet, such as one with a later start, holds up no other.',
+        ),
+    ),
+    _order(
+        'work_as_planned',
+        types.SetInOrder,
+        fixed={'is_in_order': False},
+        http=Http('DELETE', '/robots/{robot}/in-order', "Let the team order a robot's tasks."),
+        cli=Cli('robot in-order --off', '{robot} works as planned', 'Let the team order them.'),
+    ),
+    _order(
+        'take_control',
+        types.TakeControl,
+        http=Http('POST', '/robots/{robot}/control', 'Stop a working robot, to drive it.'),
+        cli=Cli(
+            'robot take-control',
+            '{robot} stops for you; `muster assist retry {robot}` lets it resume',
+            'Stop ROBOT in its task, so that you can drive it.\n\n'
+            'The robot keeps the task, and opens a request for help that you have taken. It first '
+            'finishes a `once` step. `muster assist retry` lets it resume.',
+        ),
     ),
     Operation(
         'leave',

@@ -59,6 +59,9 @@ class Team(Protocol):
     @property
     def robots(self) -> Collection[RobotId]: ...
 
+    @property
+    def docks(self) -> Collection[str]: ...
+
     def check_work(self, request: Submit | Amend | SetSchedule | SaveJob) -> str:
         """Return why no squad can do the work, or nothing if one can."""
 

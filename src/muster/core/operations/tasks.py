@@ -83,6 +83,24 @@ ROWS = (
         ),
     ),
     _row(
+        'revive',
+        types.Revive,
+        feature=Feature.EDITIONS,
+        http=Http(
+            'POST',
+            '/tasks/{task_id}/revive',
+            'Let a failed or cancelled task go on as a new one, with its successors.',
+            'revive_task',
+        ),
+        cli=Cli(
+            'task revive',
+            'it goes on as {task}',
+            'Let a failed or cancelled task go on as a new one, with its successors.\n\n'
+            'A mission keeps the steps that are done. A `once` step that has begun is repeated '
+            'only if you say so with `muster confirm --outcome repeat`.',
+        ),
+    ),
+    _row(
         'confirm',
         types.Confirm,
         feature=_feature_of_confirmation,

@@ -11,11 +11,12 @@ from itertools import pairwise
 from muster.core.conditions import find_step
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.status.occurrences import MISSED_AFTER_S
-from muster.core.ledger.commands import Command, ConfirmTask
+from muster.core.ledger.commands import ApplyRequest, Command, ConfirmTask
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.revival import REVIVES
 from muster.core.ledger.schedules import OCCURRENCE
 from muster.core.missions import GO_TO, restart_point
-from muster.core.types import GroupId, RobotId, Step, TaskId, TaskState
+from muster.core.types import GroupId, Revive, RobotId, Step, TaskId, TaskState
 from muster.simulation.referees.judge import Judge
 from muster.simulation.robot import Surroundings
 
@@ -43,6 +44,11 @@ class JobReferee(Judge):
             task = ledger.tasks.get(command.task_id) if answer and answer.accepted else None
             index = find_step(task.spec.steps, command.step) if task else None
             self._once -= {(command.task_id, index)}
+        for task in ledger.open_tasks() if _is_revival(command) else ():
+            old = task.spec.labels.get(REVIVES, '')
+            if old in self._begun and task.id not in self._begun:  # It is the same work.
+                self._begun[task.id] = -1, self._begun[old][1]
+                self._once |= {(task.id, index) for one, index in self._once if one == old}
 
     def began(self, robot: RobotId, start: StartTask) -> None:
         """A body begins a task, or a step."""
@@ -108,6 +114,10 @@ class JobReferee(Judge):
             was_missed = one.submitted_at - due >= MISSED_AFTER_S
             if next_due <= due or (abs(next_due - due - every_s) > 0.01 and not was_missed):
                 self._fail('I12', f'{one.id} was due at {due:.3f}, {other.id} at {next_due:.3f}')
+
+
+def _is_revival(command: Command | None) -> bool:
+    return isinstance(command, ApplyRequest) and isinstance(command.request, Revive)
 
 
 def _next_on_body(steps: Sequence[Step], index: int) -> int:

@@ -101,6 +101,8 @@ class Backlog:
         if chosen is None or task is None or running.is_alone or task.sets_out_together:
             return ''
         ledger, rank = self._replica.ledger, self._state.planner.ranks.of
+        if ledger.duty.orders_of(self._config.me).is_in_order:
+            return ''
         if may_interrupt(
             self._config.skills, ledger.promoted(task).spec, ledger.priority_of(chosen)
         ) and rank(chosen) > rank(task):

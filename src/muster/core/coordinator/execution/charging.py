@@ -40,6 +40,7 @@ from muster.core.coordinator.base.sites import CHANGED
 from muster.core.coordinator.execution.energy.advice import Advice
 from muster.core.coordinator.execution.energy.docks import LAST_RESERVE, Docks
 from muster.core.coordinator.execution.energy.swap import Swap
+from muster.core.coordinator.execution.own_orders import OwnOrders
 from muster.core.coordinator.planning.endurance import Endurance, Stopover, endurance
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.ledger.commands import FreeResources, ReserveResources
@@ -215,6 +216,13 @@ class Charging:
             charge_s, missing = motion.swap_s, 1.0 - level
         task_id = _task_id(stay.dock)
         return Outlook(pose, round(way_s + charge_s, 2), round(level + missing, 4), task_id)
+
+    def follow(self, orders: OwnOrders, report: RobotReport) -> None:
+        """Take an operator's order to charge, and end it once the battery is full."""
+        target = FULL * self._motion.charge_to
+        if orders.must_charge and (report.battery >= target or not report.is_battery_known):
+            orders.end_charge()
+        self._advice.ordered = target if orders.must_charge and self.docks.can_charge else 0.0
 
     def consider(
         self,

@@ -30,6 +30,7 @@ from muster.core.coordinator.execution.way_ahead import WayAhead
 from muster.core.coordinator.execution.work_state import LEAVES, WorkState
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.ledger.commands import FreeResources, ReadyForTask
+from muster.core.ledger.receipts import task_number
 from muster.core.ledger.state import DOCK
 from muster.core.ledger.task import Task
 from muster.core.site.local_rules import RADIO_MARGIN_M
@@ -70,6 +71,8 @@ class Errands:
         """Look at the battery, choose the next task, and follow an evacuation."""
         state, running = self.state, self.state.running
         self.now, self.is_crossing = now, is_crossing
+        state.orders.follow(state.is_present())
+        state.charging.follow(state.orders, state.report)
         state.charging.consider(state.report, running, state.schedule, now, state.has_lease)
         state.watch_battery(now.work)
         chosen, prospect = self._choose(running, now)
@@ -147,7 +150,10 @@ class Errands:
             self.backlog.give_back(together, Outcome.ROBOT_FAILED, TOO_WEAK, now)
         if self.state.is_present():
             able = self.tools.equipped(able, running, has_promised)
-        free = able if together else self._taken_stops.without_taken(able, now.work)
+        if self._ledger.duty.orders_of(self._config.me).is_in_order and not together:
+            free = able = sorted(able, key=lambda one: task_number(one.id))[:1]
+        else:
+            free = [*(able if together else self._taken_stops.without_taken(able, now.work))]
         chosen = self.departure.choose(self.backlog.choose(free, together, has_promised), able)
         due = together or next(iter(willing), None)
         return chosen, Prospect(
@@ -184,7 +190,8 @@ class Errands:
         )
 
     def _reason_to_work_meanwhile(self, running: Running) -> str:
-        if self.state.whereabouts.taken_stop is None:
+        is_in_order = self._ledger.duty.orders_of(self._config.me).is_in_order
+        if self.state.whereabouts.taken_stop is None or is_in_order:
             return ''
         if self.waiting.body.is_holding or self.unloading.is_busy or self.is_at_once_step():
             return ''

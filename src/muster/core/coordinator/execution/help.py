@@ -46,6 +46,7 @@ from muster.core.types import (
     ASKED,
     FALLEN,
     OUT_OF_RETRIES,
+    TAKEN_OVER,
     HelpRequest,
     Outcome,
     Pose2D,
@@ -81,6 +82,8 @@ class Help:
         """Set while the robot waits."""
         self.repeat = 0
         """`StartTask.repeat` of the newest start."""
+        self.is_being_taken = False
+        """The body has been told to stop, so that an operator can drive it."""
         self._me = config.me
         self._config = config
         self._rules = config.help
@@ -107,9 +110,12 @@ class Help:
         step : of a mission, from 1; otherwise 0.
         """
         cause = self._cause(running, end, report)
+        self.is_being_taken = False
         if not cause:
             return False
-        if end.outcome is Outcome.STOPPED:
+        if cause == TAKEN_OVER:
+            end = replace(end, detail='an operator has taken control')
+        elif end.outcome is Outcome.STOPPED:
             end = replace(end, outcome=Outcome.ROBOT_FAILED, detail='the robot fell')
         self._failure, running.stopping_because = end, ''
         request = HelpRequest(
@@ -220,6 +226,8 @@ class Help:
         if not (holds and self._ledger.all_have(Feature.CONTROLS)):
             return ''
         if end.outcome is Outcome.STOPPED:  # the coordinator may see a fall before the skill does
+            if self.is_being_taken and not (running.stopping_because or report.has_fallen):
+                return TAKEN_OVER
             return FALLEN if report.has_fallen and FALLEN in when else ''
         if end.outcome is Outcome.SUCCEEDED or end.is_impossible:
             return ''

@@ -218,6 +218,19 @@ class Performer:
             spec = spec_for_attempt(ledger, ledger.tasks[running.task_id])
             self._outbox.start(StartTask(running.task_id, running.attempt, spec, result))
 
+    def _stop_for_takeover(self) -> None:
+        """Stop the body at the next moment at which its step can be begun again."""
+        state, running, mission = self.state, self.state.running, self._errands.mission
+        task = self._replica.ledger.tasks.get(running.task_id) if running else None
+        if running is None or task is None or task.sets_out_together or state.help.request:
+            state.orders.end_takeover()
+            return
+        is_between = mission is not None and not mission.is_body_busy
+        must_finish = is_between or self._errands.is_at_once_step() or running.is_suspended
+        if not (must_finish or running.stopping_because or state.help.is_being_taken):
+            state.help.is_being_taken = True
+            self._outbox.stop(StopTask(running.task_id, running.attempt, 'it is taken over'))
+
     def _end_step(self, running: Running, event: SkillEnded, now: float) -> None:
         if self._errands.mission is None:
             self._end(running, event, now)
@@ -235,7 +248,7 @@ class Performer:
         self._set_out(errand)
 
     def _end(self, running: Running, event: SkillEnded, now: float) -> None:
-        self.state.running = None
+        self.state.running, self.state.help.is_being_taken = None, False
         outcome, detail = event.outcome, event.detail
         if outcome is Outcome.STOPPED and running.stopping_because:
             detail = running.stopping_because
@@ -314,6 +327,8 @@ class Performer:
         self._see_to_the_body(now)
         if self.state.running is not None and self.state.help.request is not None:
             self._see_to_help(self.state.running, work_now)
+        if self.state.orders.is_taken_over:
+            self._stop_for_takeover()
         self._hand_rules.tick(self._step)
         mission, must_return = self._errands.mission, self._errands.must_return()
         if mission is not None:

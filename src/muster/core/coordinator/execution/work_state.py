@@ -21,6 +21,7 @@ from muster.core.coordinator.execution.energy.last_stop import NEARLY_EMPTY, Las
 from muster.core.coordinator.execution.evacuation import Evacuation
 from muster.core.coordinator.execution.help import Help
 from muster.core.coordinator.execution.hold_up import LACKS_TOOL, HoldUp
+from muster.core.coordinator.execution.own_orders import OwnOrders
 from muster.core.coordinator.execution.pledges import Pledges
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.coordinator.execution.returns import Returns
@@ -58,6 +59,7 @@ class WorkState:
         """At the moment of the newest tick."""
         self.claims = Claims(config.me, replica.ledger, outbox)
         self.planner = Planner(config, replica.ledger, OwnCosts(config, outbox))
+        self.orders = OwnOrders(config.me, replica.ledger)
         self.charging = Charging(config, replica.ledger, self.claims, self.planner, outbox)
         self.last_stop = LastStop(config, replica.ledger, replica.incarnation)
         self._ample_charge: float | None = None

@@ -15,6 +15,7 @@ from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.ranking.ranks import Ranks
 from muster.core.ledger.ranking.shortlist import Shortlist
+from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState
 
@@ -63,10 +64,27 @@ class Lots:
         )
         if is_barred is not None:
             found = list(itertools.filterfalse(is_barred, found))
+        if self._ledger.duty.robot_orders:
+            found = self._in_order_of_arrival(found)
         self._offerable = set(map(attrgetter('id'), found))
         if not found:
             self._shortlist.rewind()
         return found
+
+    def _in_order_of_arrival(self, waiting: list[Task]) -> list[Task]:
+        """Of the tasks that name a robot which works in that order, offer only the oldest. It
+        waits for room, or it would displace an older one."""
+        ledger, oldest = self._ledger, set[TaskId]()
+        robots = {name for name, one in ledger.duty.robot_orders.items() if one.is_in_order}
+        for robot in robots:
+            queued = sum(task.state is TaskState.AWARDED for task in ledger.held_by(robot))
+            own = (task.id for task in waiting if task.spec.robot == robot)
+            has_room = queued < self._config.schedule_capacity
+            for task_id in sorted(own, key=task_number) if has_room else ():
+                oldest.add(task_id)
+                if task_id not in self._declined:  # One that the robot refuses holds up no other.
+                    break
+        return [task for task in waiting if task.spec.robot not in robots or task.id in oldest]
 
     def _ready(self, waiting: Sequence[Task], horizon: float) -> list[Task]:
         tasks, has_chains = self._ledger.tasks, self._ledger.has_successors

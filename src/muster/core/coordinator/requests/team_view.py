@@ -57,6 +57,14 @@ class CheckedTeam:
         return self.configs[0].roadmap
 
     @property
+    def docks(self) -> Collection[str]:
+        config = self.configs[0]
+        has_power = any(x.own_motion.charge_w for x in self.configs) or any(
+            x.motion.get('charge_w') for robots in self.squads.values() for x in robots.values()
+        )
+        return config.docks if has_power or config.motion.charge_w else ()
+
+    @property
     def squads(self) -> Crews:
         return {one.profile.squad: Roster(one, self.ledger) for one in self.configs}
 

@@ -22,6 +22,8 @@ class Advice:
         """The leader decides who charges early."""
         self.charges = False
         self.at_least = 0.0
+        self.ordered = 0.0
+        """[0..1] up to which an operator has ordered a charge, whatever the leader advises."""
         self.has_ended = False
         """The leader has advised the present charge, and now wants the robot back."""
         self._config, self._ledger, self._docks = config, ledger, docks
@@ -30,7 +32,9 @@ class Advice:
         """Read the ledger."""
         config, order = self._config, self._ledger.duty.idle_orders.get(self._config.me)
         was_advised, self.charges, self.at_least = self.charges or self.has_ended, False, 0.0
-        if order is not None and order.charges and has_lease and self.is_on:
+        if self.ordered:
+            self.charges, self.at_least = True, self.ordered
+        elif order is not None and order.charges and has_lease and self.is_on:
             target = order.at_least or config.own_motion.charge_to
             is_worth_it = report.is_battery_known and report.battery < target - LEAST_GAIN
             self.charges = is_charging or (is_worth_it and self._docks.has_free(report))

@@ -1,0 +1,66 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Records what operators ask of single robots: to charge, to work in order, or to be driven.
+
+Each robot reads its own record, and follows a new number once.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from msgspec.structs import replace
+
+from muster.core.ledger.requests import accept, reject, rule
+from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.types import (
+    ChargeNow,
+    RobotOrders,
+    SetInOrder,
+    TakeControl,
+    TaskState,
+    person_of,
+)
+
+
+@rule.register(ChargeNow)
+def charge_now(request: ChargeNow, state: LedgerState, at: float) -> Applied:
+    """Have a robot charge after its present task, or withdraw that."""
+    number = state.duty.number + 1 if request.is_wanted else 0
+    detail = 'is to charge' if request.is_wanted else 'need not charge'
+    return _order(state, request, detail, charge=number)
+
+
+@rule.register(SetInOrder)
+def set_in_order(request: SetInOrder, state: LedgerState, at: float) -> Applied:
+    """Have a robot do its tasks as they arrived, or as planned."""
+    detail = 'works in the order of arrival' if request.is_in_order else 'works as planned'
+    return _order(state, request, detail, is_in_order=request.is_in_order)
+
+
+@rule.register(TakeControl)
+def take_control(request: TakeControl, state: LedgerState, at: float) -> Applied:
+    """Have a working robot stop, and open a request for help that the operator has taken."""
+    robot = request.robot
+    if any(one.robot == robot for one in state.duty.inbox):
+        reason = f'{robot} waits for help already; take that with `muster assist take {robot}`'
+        return reject(state, request.request_id, reason)
+    # With several squads, this ledger does not know what each robot works at.
+    tasks = [one for one in state.held_by(robot) if one.state is TaskState.EXECUTING]
+    if not state.is_of_units and (not tasks or tasks[0].sets_out_together):
+        reason = f'{robot} works at no task by itself; to move it, submit a `go_to` that names it'
+        return reject(state, request.request_id, reason)
+    person = person_of(request.request_id)
+    detail = f'stops to be driven by {person}'
+    return _order(state, request, detail, takeover=state.duty.number + 1, driver=person)
+
+
+def _order(
+    state: LedgerState, request: ChargeNow | SetInOrder | TakeControl, detail: str, **fields: Any
+) -> Applied:
+    robot = request.robot
+    orders = state.duty.robot_orders | {robot: replace(state.duty.orders_of(robot), **fields)}
+    state.change_duty(robot_orders={k: x for k, x in orders.items() if x != RobotOrders()})
+    change = Change('robot_ordered', robot=robot, detail=f'{robot} {detail}')
+    return accept(state, request.request_id, '', change)
