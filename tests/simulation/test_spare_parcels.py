@@ -29,6 +29,20 @@ def test_a_dropped_parcel_stays_when_its_carrier_finishes_another_task(is_droppe
     assert name in parcels.poses
 
 
+def test_a_parcel_stays_if_its_carrier_is_still_letting_go_when_the_next_delivery_begins():
+    world = warehouse()
+    names, place = [one.name for one in world.parcels[:2]], world.parcels[0].place
+    parcels = Parcels(world, lambda: 0.0, spare=names)
+    carry = TaskSpec(kind='carry_parcel', stops=(Stop(place=place), Stop(place='middle_west')))
+    parcels.supply('a', StartTask('task_1', 1, carry))
+    parcels.take('a', world.pose_of(place))
+    assert parcels.held_by('a') == names[0]
+    parcels.supply('a', StartTask('task_2', 1, carry))
+    parcels.release('a')
+    parcels.take_away('a')
+    assert names[0] in parcels.poses
+
+
 def test_delivered_parcels_are_used_again_so_that_a_long_shift_never_runs_out():
     world = warehouse()
     name, place = world.parcels[0].name, world.parcels[0].place

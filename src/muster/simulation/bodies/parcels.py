@@ -76,6 +76,8 @@ class Parcels:
     def __init__(self, world: World, now: Callable[[], float], spare: Sequence[str] = ()) -> None:
         self._spare = list(reversed(spare))
         self._supplied = frozenset(spare)
+        self._left_over: dict[RobotId, set[str]] = {}
+        """What each robot still held of other work when it set out to fetch a parcel."""
         self.poses = {
             one.name: world.pose_of(one.place)
             for one in world.parcels
@@ -190,6 +192,7 @@ class Parcels:
         """
         spec = start.spec
         self._meant.pop(robot, None)
+        self._left_over.pop(robot, None)
         self._put_down.pop(robot, None)  # what an earlier attempt dropped was not delivered
         delivers = spec.kind in DELIVERING and not start.task_id.startswith(LET_GO)
         (self._delivering.add if delivers else self._delivering.discard)(robot)
@@ -209,11 +212,13 @@ class Parcels:
         if name not in self._supplied or name not in self.poses:
             return spec
         self._meant[robot] = name
+        self._left_over[robot] = {*self.all_held_by(robot)} - {name}
         return replace(spec, parameters=json.dumps(given | {'parcel': name}))
 
     def take_away(self, robot: RobotId) -> None:
         """Remove the spare parcel that a robot has just delivered, if it has."""
-        for name in self._put_down.pop(robot, ()):
+        left_over = self._left_over.pop(robot, ())
+        for name in (one for one in self._put_down.pop(robot, ()) if one not in left_over):
             if robot in self._delivering and name in self._supplied and not self.holders_of(name):
                 self.poses.pop(name, None)
                 self._spare.insert(0, name)
