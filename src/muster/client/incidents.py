@@ -10,13 +10,14 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Protocol, runtime_checkable
 
 import msgspec
 
-from muster.client.transport import Alert
-from muster.core.alerts import NO_LEADER, OF_THE_LEADER, TEAM, Episode, alert_id
+from muster.client.transport import Alert, Transport, missing_voters
+from muster.core.alerts import NEEDS_HELP, NO_LEADER, OF_THE_LEADER, TEAM, Episode, alert_id
 from muster.core.catalogue.alerts import MEMBER_ALERTS, TEAM_ALERTS
 from muster.core.catalogue.incidents import (
     ALTERNATIVES,
@@ -24,12 +25,13 @@ from muster.core.catalogue.incidents import (
     INHIBITIONS,
     KINDS,
     PRIORITIES,
+    STANDS,
     IncidentKind,
     Priority,
 )
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.remedies import Remedy
-from muster.core.types import FALLEN, Pose2D, RobotId, separation
+from muster.core.types import FALLEN, WITNESS, Pose2D, RobotId, separation
 from muster.core.waits import LANE_MARK, WaitKind
 from muster.runtime.brake import STOPPED
 from muster.runtime.site_listing import PlaceRecord
@@ -43,7 +45,7 @@ _BUTTONS = {
     FALLEN: ('Let {name} get up', 'get_up'),
     'stopped': ('Release {name}', 'release_estop'),
     'paused': ('Resume {name}', 'resume_robot'),
-    'needs_help': ('Help {name}', 'help_take'),
+    NEEDS_HELP: ('Help {name}', 'help_take'),
     'team_paused': ('Resume the team', 'resume'),
     'evacuating': ('End the evacuation', 'end_evacuation'),
 }
@@ -92,6 +94,9 @@ class TeamState:
     heard: Collection[RobotId] | None = None
     """The robots whose own reports are current; by default, all."""
 
+    def hears(self, robot: RobotId) -> bool:
+        return self.heard is None or robot in self.heard
+
 
 @dataclass(frozen=True, eq=False)
 class _Sign:
@@ -104,10 +109,36 @@ class _Sign:
     detail: str = ''
 
 
-def incidents_of(alerts: Iterable[Alert], state: TeamState) -> tuple[Incident, ...]:
+@runtime_checkable
+class IncidentSource(Protocol):
+    """A transport that has incidents also while nobody leads."""
+
+    async def incidents(self) -> tuple[Incident, ...]: ...
+
+
+async def read_incidents(transport: Transport) -> tuple[Incident, ...]:
+    """Return the incidents. For a transport that has none, they are made from its status."""
+    if isinstance(transport, IncidentSource):
+        return await transport.incidents()
+    return await incidents_by_status(transport)
+
+
+async def incidents_by_status(transport: Transport) -> tuple[Incident, ...]:
+    """Return the incidents without their returns, which a status does not have."""
+    status, places = await transport.status(), await transport.places()
+    controls = Controls(
+        is_evacuating=status.is_evacuating,
+        paused=status.paused,
+        help=status.help,
+        vehicles=status.vehicles,
+    )
+    return incidents_of(status.alerts, TeamState(status.team, status.robots, controls, places))
+
+
+def incidents_of(alerts: Sequence[Alert], state: TeamState) -> tuple[Incident, ...]:
     """Return the incidents, by priority and then oldest first."""
     signs = [_Sign(x.code, x.subject or x.robot, x.subject_kind, x, x.text) for x in alerts]
-    signs += _states(signs, state)
+    signs += _states(alerts, state)
     by_cause: dict[str, list[_Sign]] = {}
     for sign in signs:
         by_cause.setdefault(sign.cause, []).append(sign)
@@ -129,33 +160,58 @@ def incidents_of(alerts: Iterable[Alert], state: TeamState) -> tuple[Incident, .
     return tuple(sorted(found, key=lambda x: (PRIORITIES.index(x.priority), x.since, x.id)))
 
 
-def _states(alerts: Sequence[_Sign], state: TeamState) -> Iterator[_Sign]:
+def _silent(alerts: Iterable[Alert], state: TeamState) -> set[RobotId]:
+    """Find the robots that the team does not hear. A squad without a leader cannot report a loss,
+    but its robots say whom they miss."""
+    members = state.team.robots if state.team else ()
+    silent = {one.robot for one in members if one.robot and not one.is_alive}
+    for alert in (one for one in alerts if one.code == NO_LEADER and state.is_led):
+        unheard = [x for x in missing_voters([alert]) if not state.hears(x)]
+        silent.update(unheard or [alert.robot])
+    return silent
+
+
+def _states(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
     controls, members = state.controls, state.team.robots if state.team else ()
-    silent = {x.robot for x in members if x.robot and not x.is_alive}
-    if state.is_led:
-        silent.update(x.subject for x in alerts if x.cause == NO_LEADER)
     reasons = {x.robot: x.unfit_reason for x in members if x.robot and x.is_alive}
-    for name, own in state.robots.items():
-        if state.heard is None or name in state.heard:
-            reasons[name] = own.unfit_reason
-    witnesses = {x.robot for x in members if x.is_witness}
-    reasons = {name: x for name, x in reasons.items() if name not in witnesses}
-    yield from (_Sign('silent', name) for name in sorted(silent))
-    for name, reason in sorted(reasons.items()):
-        has_fallen = FALLEN in re.findall(r'\w+', reason)
-        if has_fallen or (reason and alert_id(FALLEN, name) in controls.episodes):
-            yield _Sign(FALLEN, name)
-        elif reason:
-            yield _Sign('stopped' if reason == STOPPED else 'unfit', name, detail=reason)
-    yield from (_Sign('stopped', x.name, 'vehicle') for x in controls.vehicles if x.is_stopped)
-    yield from (_Sign('paused', name) for name in controls.paused)
-    yield from (_Sign('needs_help', one.robot, detail=one.reason) for one in controls.help)
+    reasons |= {name: x.unfit_reason for name, x in state.robots.items() if state.hears(name)}
+    reasons = {name: x for name, x in reasons.items() if x != WITNESS}
+    found = {('silent', name): '' for name in _silent(alerts, state)}
+    for name, reason in ((name, x) for name, x in reasons.items() if x):
+        # A robot that is stopped or has another fault gives only that as its reason.
+        is_known = name in (controls.fallen or ()) or alert_id(FALLEN, name) in controls.episodes
+        if reason == FALLEN or is_known:
+            found[FALLEN, name] = ''
+        else:
+            found['stopped' if reason == STOPPED else 'unfit', name] = reason
+    found |= {('stopped', one.name): '' for one in controls.vehicles if one.is_stopped}
+    found |= {('paused', name): '' for name in controls.paused}
+    found |= {(NEEDS_HELP, one.robot): one.reason for one in controls.help}
+    for key in _stated(alerts, {one.robot for one in members}):
+        found.setdefault(key, '')
+    vehicles = {one.name for one in controls.vehicles}
+    for (cause, name), detail in sorted(found.items()):
+        yield _Sign(cause, name, 'vehicle' if name in vehicles else 'robot', detail=detail)
+    stopped = {name for cause, name in found if cause == 'stopped'}
     of_team = {
-        'team_stopped': list(reasons.values()).count(STOPPED) == len(reasons) > 1,
+        'team_stopped': len(reasons) > 1 and stopped >= reasons.keys(),
         'evacuating': controls.is_evacuating,
         'team_paused': bool(state.team and state.team.pause),
     }
-    yield from (_Sign(cause, TEAM.name, TEAM.kind) for cause, holds in of_team.items() if holds)
+    operations = {x.operation for one in alerts for x in one.remedies}
+    for cause, holds in of_team.items():
+        if holds or (cause in _BUTTONS and _BUTTONS[cause][1] in operations):
+            yield _Sign(cause, TEAM.name, TEAM.kind)
+
+
+def _stated(alerts: Iterable[Alert], members: Container[RobotId]) -> Iterator[tuple[str, RobotId]]:
+    """Yield the states of robots that the remedies of alerts would end. An alert outlasts its
+    state by a moment, and must not become a new incident then."""
+    causes = {operation: cause for cause, (_, operation) in _BUTTONS.items()}
+    causes['clear_floor'] = 'silent'
+    for alert in (x for x in alerts if x.code in STANDS and x.subject in members):
+        own = (x.operation for x in alert.remedies if x.arguments.get('robot') == alert.subject)
+        yield from ((causes[one], alert.subject) for one in own if one in causes)
 
 
 def _source_of(
@@ -210,49 +266,63 @@ def _incident(key: str, group: Sequence[_Sign], state: TeamState) -> Incident:
     ranks = [kind.priority, *(_kind_of(x.cause).priority for x in group if x.cause in AT_ONCE)]
     ranks += ('critical' if x.level > 1 else _kind_of(x.code).priority for x in alerts)
     own = [x for x in alerts if x is root.alert or (not root.alert and x.subject == subject)]
-    keys = (key, *(one.id for one in own))
+    keys = [key] if root.cause in (FALLEN, NEEDS_HELP) else [one.id for one in own]
     episodes = [state.controls.episodes.get(one, Episode(0.0)) for one in keys]
-    returns = max(one.returns for one in episodes)
-    step, remedies = _next_step(root, own, returns)
+    returns = max((one.returns for one in episodes), default=0)
+    step, remedies = _next_step(root, own)
+    if returns:
+        step, remedies = _after_return(step, remedies, returns, state)
+    starts = [*(one.since for one in alerts), *(one.since for one in episodes)]
     where = None if kind.is_shared else _where(group, state)
     name = 'an obstacle' if root.subject_kind == 'obstacle' else subject
+    others = [x for x in state.places if x.name != subject or x.kind != _UNLABELLED]
     return Incident(
         id=key,
         cause=root.cause,
         subject=subject,
         subject_kind=TEAM.kind if kind.is_shared else root.subject_kind,
         priority=min(ranks, key=PRIORITIES.index),
-        title=_labelled(kind.title.format(name=name), state.places),
-        detail=_labelled(root.detail, state.places),
+        title=_labelled(kind.title.format(name=name), others),
+        detail=_labelled(root.detail, others),
         place=place_of(where, state.places) if where else '',
         where=where,
-        next_step=_labelled(step, state.places),
+        next_step=_labelled(step, others),
         remedies=remedies,
         alerts=alerts,
-        since=min(filter(None, (x.since for x in (*alerts, *episodes))), default=0.0),
+        since=min(filter(None, starts), default=0.0),
         view_of=_view_of(root, alerts, state),
         returns=returns,
         is_acknowledged=bool(alerts) and all(one.is_acknowledged for one in alerts),
     )
 
 
-def _next_step(root: _Sign, own: Sequence[Alert], returns: int) -> tuple[str, tuple[Remedy, ...]]:
+def _next_step(root: _Sign, own: Sequence[Alert]) -> tuple[str, tuple[Remedy, ...]]:
     remedies = next((one.remedies for one in own if one.remedies), ())
     if root.cause in _BUTTONS:
         label, operation = _BUTTONS[root.cause]
         arguments: dict[str, str | bool] = {'robot': root.subject} if _is_body(root) else {}
         remedies = (Remedy(label.format(name=root.subject), operation, arguments),)
-    step = _kind_of(root.cause).step or _advice(own)
-    if not returns:
-        return step, remedies
-    if remedies and (other := ALTERNATIVES.get(remedies[0].operation)):
-        instead = Remedy(other.label, other.operation, remedies[0].arguments)
-        step, remedies = other.step, (instead,) * bool(other.operation)
-    elif not remedies:
-        step = f'Look for a cause that lasts. {step}'
-    else:
-        step = f'Find out who or what brings it about. {step}'
-    return f'It has come back {"once" if returns == 1 else f"{returns} times"}. {step}', remedies
+    return _kind_of(root.cause).step or _advice(own), remedies
+
+
+def _after_return(
+    step: str, remedies: tuple[Remedy, ...], returns: int, state: TeamState
+) -> tuple[str, tuple[Remedy, ...]]:
+    """Say that an incident has come back, and offer something else."""
+    told = f'It has come back {"once" if returns == 1 else f"{returns} times"}'
+    others = ALTERNATIVES.get(remedies[0].operation, {}) if remedies else {}
+    if not others:
+        return f'{told}, so find out what brings it about. {step}', remedies
+    other = others[max(least for least in others if least <= returns)]
+    names = dict(remedies[0].arguments)
+    for request in (one for one in state.controls.help if one.robot == names.get('robot')):
+        names['task_id'] = request.task_id
+    if other.argument not in names:
+        return f'{told}. {other.step}', ()
+    arguments = {str(other.argument): names[other.argument]}
+    return f'{told}. {other.step}', (
+        Remedy(other.label.format(**names), other.operation, arguments),
+    )
 
 
 def _advice(alerts: Sequence[Alert]) -> str:
@@ -268,9 +338,7 @@ def _advice(alerts: Sequence[Alert]) -> str:
 def _view_of(root: _Sign, alerts: Sequence[Alert], state: TeamState) -> RobotId:
     """Name the robot that has raised all these alerts, if the leader does not hear it."""
     raisers = {'' if one.code in OF_THE_LEADER else one.robot for one in alerts} or {root.subject}
-    members = state.team.robots if state.team and state.is_led else ()
-    lost = {one.robot for one in members if not one.is_alive}
-    lost.update(one.robot for one in alerts if one.code == NO_LEADER and state.is_led)
+    lost = _silent(alerts, state) if state.is_led else set()
     return min(raisers) if len(raisers) == 1 and raisers <= lost else ''
 
 
@@ -309,7 +377,8 @@ def _labelled(text: str, places: Sequence[PlaceRecord]) -> str:
     unlabelled = {x.name: x for x in places if x.kind == _UNLABELLED and x.name in words}
 
     def replace(found: re.Match[str]) -> str:
-        if (one := unlabelled.get(found['word'])) is None:
+        one = unlabelled.get(found['word'])
+        if one is None or (one.name.isalpha() and found['near'] != 'near '):  # It may be a word.
             return found[0]
         place = place_of(Pose2D(one.x, one.y, 0.0, one.level), places)
         return place if found['near'] else f'the point {place}'

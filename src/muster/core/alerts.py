@@ -26,6 +26,8 @@ OF_THE_LEADER = frozenset(TEAM_ALERTS)
 """The codes that the team's leader raises, and hands on to the next leader."""
 NO_LEADER, SHUT_DOWN = 'no_leader', 'shut_down'
 """The second takes the place of the first after a shutdown. It has level 0, and pages nobody."""
+NEEDS_HELP = 'needs_help'
+"""The cause of an incident about a request for help."""
 UNHEARD = 'nothing is heard of '
 """Ends the text of both, before the names of the members that a majority lacks."""
 MOST_NAMED = 8

@@ -41,7 +41,8 @@ class Alternative(NamedTuple):
     step: str
     label: str = ''
     operation: str = ''
-    """It takes the same arguments. Empty if only work on the site can help."""
+    """Empty if only work on the site can help."""
+    argument: Literal['', 'robot', 'task_id'] = ''
 
 
 STATES = {
@@ -145,7 +146,7 @@ KINDS = {
     'webhook_stalled': IncidentKind('The webhook {name} takes no events', 'low'),
 }
 
-_STANDS = ('robot_down', 'robot_stuck', 'floor_blocked', 'tasks_blocked', 'evacuation_incomplete')
+STANDS = ('robot_down', 'robot_stuck', 'floor_blocked', 'tasks_blocked', 'evacuation_incomplete')
 """These say that something stands, whatever the cause."""
 _LACKS_TEAM = ('no_leader', 'not_admitted', 'site_outdated', 'broker_disconnected')
 _BREAKS_BODY = (
@@ -170,11 +171,11 @@ _HOLDS_BODY = ('vehicle_unfit', 'person_unseen', 'obstacle_hidden', 'member_unhe
 _IMMOBILE = ('fallen', 'silent', 'stopped', 'paused', 'unfit', 'needs_help')
 
 INHIBITIONS = (
-    Inhibition(('left_team',), (*_STANDS, *_LACKS_TEAM, 'silent', 'off_roadmap', 'unfit')),
-    Inhibition(('fallen',), (*_STANDS, 'unfit', 'needs_help', 'sensor_failed', 'camera_failed')),
-    Inhibition(('silent',), (*_STANDS, *_LACKS_TEAM, 'member_unheard', 'unfit')),
+    Inhibition(('left_team',), (*STANDS, *_LACKS_TEAM, 'silent', 'off_roadmap', 'unfit')),
+    Inhibition(('fallen',), (*STANDS, 'unfit', 'needs_help', 'sensor_failed', 'camera_failed')),
+    Inhibition(('silent',), (*STANDS, *_LACKS_TEAM, 'member_unheard', 'unfit')),
     Inhibition(('silent',), ('building_unknown',), 'raiser'),
-    Inhibition(('silent',), ('dead_spot',), 'named'),
+    Inhibition(('silent',), ('dead_spot', 'no_leader'), 'named'),
     Inhibition(
         ('storage_failed', 'ledger_unreadable', 'name_taken', 'other_release'), ('silent',)
     ),
@@ -183,12 +184,12 @@ INHIBITIONS = (
     Inhibition(('broker_unreachable',), ('broker_disconnected', 'vehicle_unfit'), 'any'),
     Inhibition(('stop_restored',), ('team_stopped',), 'any'),
     Inhibition(('team_stopped',), ('stopped',), 'any'),
-    Inhibition(('stopped',), (*_STANDS, 'vehicle_unfit')),
-    Inhibition(('paused',), _STANDS),
+    Inhibition(('stopped',), (*STANDS, 'vehicle_unfit')),
+    Inhibition(('paused',), STANDS),
     Inhibition(('pose_doubted',), ('off_roadmap',)),
     Inhibition(('input_incompatible', 'driver_fault'), ('sensor_failed', 'member_unheard')),
-    Inhibition(_BREAKS_BODY, (*_STANDS, 'unfit', 'needs_help')),
-    Inhibition((*_HOLDS_BODY, 'unfit', 'needs_help'), _STANDS),
+    Inhibition(_BREAKS_BODY, (*STANDS, 'unfit', 'needs_help')),
+    Inhibition((*_HOLDS_BODY, 'unfit', 'needs_help'), STANDS),
     Inhibition(('evacuating',), ('team_paused',), 'any'),
     Inhibition(('evacuating', 'team_paused'), ('tasks_blocked',)),
     Inhibition(('team_paused',), ('robot_stuck', 'floor_blocked'), 'named'),
@@ -197,7 +198,7 @@ INHIBITIONS = (
     Inhibition((*_IMMOBILE, *_BREAKS_BODY), ('station_blocked', 'task_keeps_failing'), 'named'),
     Inhibition(('left_team',), ('tasks_blocked',), 'named'),
     Inhibition(
-        (*_IMMOBILE, *_BREAKS_BODY, *_HOLDS_BODY, *_STANDS, 'building_unknown', 'station_blocked'),
+        (*_IMMOBILE, *_BREAKS_BODY, *_HOLDS_BODY, *STANDS, 'building_unknown', 'station_blocked'),
         ('robot_stuck', 'floor_blocked', 'evacuation_incomplete', 'battery_low'),
         'awaited',
     ),
@@ -208,17 +209,37 @@ INHIBITIONS = (
 """The first rule that matches counts. A source may itself be the target of another rule."""
 
 ALTERNATIVES = {
-    'get_up': Alternative('Switch it off, carry it away, and have its legs and the floor checked'),
-    'help_take': Alternative(
-        'Trying again does not help. Remove what is in its way, or let the task fail',
-        'Let the task fail',
-        'help_give_up',
-    ),
-    'take_back': Alternative(
-        'Taking the task back does not help. Remove what it waits for, or cancel the task',
-        'Cancel the task',
-        'cancel',
-    ),
-    'locate': Alternative('Have its localisation checked, and locate it only after that'),
+    'get_up': {
+        1: Alternative(
+            'Switch it off, carry it away, and have its legs and that floor checked',
+            'I have carried {robot} away',
+            'clear_floor',
+            'robot',
+        ),
+    },
+    'help_take': {
+        1: Alternative(
+            'Trying again has not helped. Remove what holds it up, or take its task back',
+            'Take {task_id} back',
+            'take_back',
+            'task_id',
+        ),
+        3: Alternative(
+            'Nothing has helped so far. Give its task up',
+            'Give {task_id} up',
+            'help_give_up',
+            'robot',
+        ),
+    },
+    'take_back': {
+        1: Alternative(
+            'A new attempt has not helped. Remove what it waits for, or move the robot'
+        ),
+        3: Alternative(
+            'Nothing has helped so far. Cancel its task', 'Cancel {task_id}', 'cancel', 'task_id'
+        ),
+    },
+    'locate': {1: Alternative('Have its localisation checked before you locate it again')},
 }
-"""By the operation of the remedy. Any other remedy undoes an order, and is offered again."""
+"""By the operation of the remedy, and by the number of returns from which each is offered. Any
+other remedy undoes an order or states a fact, and is offered again."""

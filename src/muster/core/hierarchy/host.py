@@ -20,7 +20,7 @@ from itertools import starmap
 
 import msgspec
 
-from muster.core.alerts import OpenAlert
+from muster.core.alerts import Episode, OpenAlert
 from muster.core.allocation.messages import Offer, Prices
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, Persist, Warn
@@ -67,6 +67,7 @@ from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, describe_loss
 from muster.core.coordinator.radio.own_crossing import motion_bounds
 from muster.core.coordinator.requests.rescue import fallen_among
+from muster.core.coordinator.status.episodes import Episodes
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.loads import shown_loads
 from muster.core.coordinator.status.occurrences import schedule_statuses
@@ -172,6 +173,7 @@ class Host:
         self._rng = rng
         self._lives: dict[RobotId, int] = {}
         self.alerts = TeamAlerts(config.me)
+        self._episodes = Episodes()
         self._webhook_alert = WebhookAlert()
         self._stray_alert = StrayAlert()
         above = groups_above(config.me, groups)
@@ -313,14 +315,19 @@ class Host:
         top = self.top_replica()
         if top is None or not (top.is_awake and top.is_settled):
             self.alerts.forget()
+            self._episodes = Episodes()
             return ()
         self.alerts.hear([self._webhook_alert.state, self._stray_alert.state])
         self.alerts.hear(self._top_machine.leader_alerts)
+        fallen: list[RobotId] = []
         if (traffic := self.traffic) is not None:
             if traffic.progress is not None and traffic.controller is not None:
                 self.alerts.hear(traffic.progress.alerts)
+                fallen = traffic.progress.fallen
             self.alerts.hear(traffic.vehicles.alerts(now) if traffic.vehicles else ())
-        if not self.alerts.tick(top, self.time.of(now)):
+        at = self.time.of(now)
+        self._episodes.look(top.ledger, self.alerts.shown(top), fallen, at)
+        if not self.alerts.tick(top, at):
             return ()
         self._floors_due = -math.inf
         return self._tick(now)
@@ -589,7 +596,8 @@ class Host:
         service = self.traffic.vehicles if self.traffic is not None and not group else None
         vehicles = service.views(replica) if service is not None else ()
         alerts = () if group else self.alerts.shown(replica)
-        return _board(group, view, replica, self.config, vehicles, alerts, fallen)
+        episodes = {} if group else self._episodes.shown
+        return _board(group, view, replica, self.config, vehicles, alerts, fallen, episodes)
 
     def floor_use(self) -> dict[RobotId, FloorUse] | None:
         """Who holds which floor and walks where; None unless this robot controls the floor."""
@@ -860,6 +868,7 @@ def _board(
     vehicles: tuple[VehicleView, ...],
     alerts: tuple[OpenAlert, ...],
     fallen: tuple[RobotId, ...] | None,
+    episodes: dict[str, Episode],
 ) -> Board:
     tasks = tuple(replica.ledger.tasks.values())
     return Board(
@@ -885,6 +894,7 @@ def _board(
             alerts=alerts,
             stops=tuple((replica.ledger.duty.stops or NO_STOPS).open.values()),
             fallen=fallen,
+            episodes=episodes,
             without_radio=motion_bounds(replica.ledger),
             demand=view_of(replica.ledger.demand) if config.idle == 'forecast' else None,
         ),

@@ -4,7 +4,8 @@
 """A modelled operator who acts only on alerts, does what they say, and is sometimes slow.
 
 The operator ends a dead spot that an alert names, carries a stranded robot out of a marked area,
-and acts on the `team_silent` that a server would post while no robot runs.
+and acts on the `team_silent` that a server would post while no robot runs. If an incident has come
+back, the operator takes the remedy that it offers in place of the alert's.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ import re
 from collections.abc import Sequence
 from functools import partial
 
+from muster.client.jobs.alerts import active_incidents
 from muster.core.progress.alerts import (
     DEAD_SPOT,
     KEEPS_FAILING,
@@ -86,7 +88,7 @@ class Operator:
                 self._crew.rejoin(robot)
                 continue
             words = set(re.findall(r'\w+', alert.detail))
-            remedies = observer.remedies(robot, code)
+            remedies = self._offered(observer.remedies(robot, code))
             words = set() if code == 'stray_load' else words  # It asks for no repair.
             carried = {x.arguments['robot'] for x in remedies if x.operation == 'clear_floor'}
             for name in self._run.robots:
@@ -113,6 +115,22 @@ class Operator:
             # Cancelling a task that keeps failing would hide that it is never done.
             for remedy in remedies if code not in (KEEPS_FAILING, KEEPS_RESTARTING) else ():
                 self._follow(remedy)
+
+    def _offered(self, remedies: tuple[Remedy, ...]) -> tuple[Remedy, ...]:
+        """Replace the remedies that have not helped by those of their incidents."""
+        self._link.observer.look()
+        offered: dict[int, tuple[Remedy, ...]] = {n: (x,) for n, x in enumerate(remedies)}
+        for incident in active_incidents(self._link.observer, (), self._link.is_led):
+            tried = [x for alert in incident.alerts for x in alert.remedies]
+            if incident.returns and incident.remedies and incident.remedies[0] not in tried:
+                own = [
+                    x
+                    for one in incident.alerts
+                    if one.subject == incident.subject
+                    for x in one.remedies
+                ]
+                offered |= {n: incident.remedies for n, x in enumerate(remedies) if x in own}
+        return tuple(x for some in offered.values() for x in some)
 
     def _shut_down(self) -> None:
         """Switch the robots off and on, or resume the team if that has not ended the shutdown."""

@@ -246,7 +246,7 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     """The forecast of a team with `idle: forecast`, beside what came."""
     stations: tuple[StationStatus, ...] = ()
     episodes: dict[str, Episode] = {}
-    """Of falls, and of alerts that have come back, by id."""
+    """Of falls, and of alerts and requests for help that have come back, by id."""
     stops: tuple[OpenStop, ...] = ()
     """The committed emergency stops."""
     fallen: tuple[RobotId, ...] | None = None
