@@ -58,6 +58,9 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   msg/Wait.msg
   msg/WaitArray.msg
   msg/RequestRefusal.msg
+  msg/Remedy.msg
+  msg/Incident.msg
+  msg/IncidentArray.msg
   srv/ExplainTask.srv
   srv/Infer.srv
   srv/InferTensors.srv

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Turns what one server hears of alerts and stops into notices for its webhooks.
+"""Turns what one server hears of alerts, incidents and stops into notices for its webhooks.
 
 These matter most when the team has no leader, so only the leader's own alerts wait for
 one. Servers that hear the same thing give its notice the same id.
@@ -25,13 +25,15 @@ from typing import TypeAlias
 
 import msgspec
 
-from muster.client.jobs.alerts import active_alerts
+from muster.client.incidents import Incident
+from muster.client.jobs.alerts import IncidentWatch, active_alerts
 from muster.client.jobs.link import FIND_S, Job, Link
 from muster.client.transport import Alert
 from muster.core.alerts import OF_THE_LEADER, SHUT_DOWN, TEAM, alert_id
 from muster.core.ledger.history import Event
 from muster.core.types import Delivery, RobotId
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
+from muster.runtime.access.webhook_kinds import INCIDENT_CLOSED, INCIDENT_OPENED
 from muster.runtime.brake import STOPPED
 
 STEADY_LOOKS = 3
@@ -41,8 +43,9 @@ MOST_ENDED = 1000
 STALE_S = 12.0
 """[s] after a stop or release for which a robot's newest status may be from before it."""
 STOP, LOSS, TEAM_SILENT = '#stop', '#loss', 'team_silent'
+INCIDENT = '#incident:'
 Key: TypeAlias = tuple[RobotId, str]
-"""A subject, and the code of an alert, `STOP` or `LOSS`."""
+"""A subject, and the code of an alert, `STOP`, `LOSS`, or `INCIDENT` with a cause."""
 _OF_VEHICLES = ('vehicle_unfit', 'broker_unreachable', 'broker_disconnected')
 """Vehicles and their broker may be switched off with the robots."""
 _POSTED = ('code', 'level', 'remedies', 'id', 'subject', 'subject_kind', 'since')
@@ -84,6 +87,7 @@ class Look:
     deliveries: tuple[Delivery, ...] = ()
     is_shut_down: bool = False
     is_absence_planned: bool = False
+    incidents: tuple[Incident, ...] = ()
 
 
 class Listener:
@@ -93,6 +97,7 @@ class Listener:
         self._link: Link | None = None
         self._since = 0.0
         self._records: deque[Record] = deque()
+        self._incidents = IncidentWatch()
 
     def look(self, link: Link) -> Job[Look]:
         """A job that does not wait."""
@@ -110,7 +115,7 @@ class Listener:
             now=link.now if observer.team is not None else 0.0,
             position=(observer.team.term, link.commit_index) if observer.team else None,
             is_settled=link.monotonic() - self._since > FIND_S,
-            is_led=observer.team is not None and link.silence < FIND_S,
+            is_led=link.is_led,
             alerts=active_alerts(observer),
             has_team_alerts=observer.controls.alerts is not None,
             records=tuple(x for x in records if x.kind != 'robot_lost' or x.subject in of_squads),
@@ -121,6 +126,7 @@ class Listener:
             deliveries=observer.controls.deliveries,
             is_shut_down=observer.controls.is_shut_down,
             is_absence_planned=observer.controls.is_absence_planned,
+            incidents=self._incidents.look(link),
         )
 
     def _hear(self, record: Record) -> None:
@@ -134,7 +140,8 @@ class Conditions:
     def __init__(self) -> None:
         self.active: dict[Key, Notice] = {}
         self.look = Look()
-        self._raised_at: dict[Key, float] = {}
+        self._raised_at: dict[Key, object] = {}
+        """For each alert and incident: a value that changes when it is to be posted again."""
         self._last_ids: dict[Key, tuple[str, str]] = {}
         """For each key: what its newest notice was about, and its id."""
         self._looks: dict[tuple[Key, object], int] = {}
@@ -166,9 +173,15 @@ class Conditions:
         is_planned = self._is_shut_down or look.is_absence_planned
         unposted = (SHUT_DOWN, *(_OF_VEHICLES if is_planned else ()))
         alerts = {key: one for key, one in alerts.items() if one.code not in unposted}
+        incidents = {
+            _incident_key(x): x
+            for x in look.incidents
+            if not x.alerts or any(_key(one) in alerts for one in x.alerts)
+        }
         stopped = sorted(filter(self._is_status_fresh, look.stopped))
         changes: list[tuple[Key, object]] = [
             *((key, x.at) for key, x in alerts.items() if self._raised_at.get(key) != x.at),
+            *((k, _gist(x)) for k, x in incidents.items() if self._raised_at.get(k) != _gist(x)),
             *(((x, STOP), True) for x in stopped if (x, STOP) not in self.active),
             *((key, None) for key in self.active if self.has_ended(key)),
         ]
@@ -181,6 +194,8 @@ class Conditions:
                 self._close(key)
             elif key in alerts:
                 notices.append(self._of_alert(alerts[key]))
+            elif key in incidents:
+                notices.append(self._of_incident(incidents[key]))
             else:
                 notices.append(self._of_state(key))
         return notices
@@ -192,6 +207,9 @@ class Conditions:
             return robot in look.fit and self._is_status_fresh(robot)
         if code == LOSS:
             return look.is_led and robot in look.alive & look.heard
+        if code.startswith(INCIDENT):
+            is_open = key in map(_incident_key, look.incidents)
+            return look.is_led and look.is_settled and not is_open
         if key in map(_key, look.alerts):
             return False
         if code in OF_THE_LEADER and not look.is_led:
@@ -207,6 +225,9 @@ class Conditions:
         robot, code = key
         if code in _ENDS:
             event = Event(id='', kind=_ENDS[code], at=self.now, robot=robot)
+        elif code.startswith(INCIDENT):
+            data = {'id': alert_id(code.removeprefix(INCIDENT), robot)}
+            event = Event(id='', kind=INCIDENT_CLOSED, at=self.now, data=data)
         else:
             data = {'code': code, 'id': alert_id(code, robot or TEAM.name)}
             robot = self._raiser(key, raiser or robot)
@@ -254,6 +275,12 @@ class Conditions:
         )
         return self._open(key, event, alert.at)
 
+    def _of_incident(self, incident: Incident) -> Notice:
+        key, data = _incident_key(incident), msgspec.to_builtins(incident)
+        self._raised_at[key] = _gist(incident)
+        event = Event(id='', kind=INCIDENT_OPENED, at=self.now, detail=incident.title, data=data)
+        return self._open(key, event, (incident.since or time.time(), _gist(incident)))
+
     def _of_state(self, key: Key) -> Notice:
         """A stop whose event this server has missed, or the silence of the whole team."""
         if key[1] == STOP:
@@ -291,6 +318,15 @@ class Conditions:
 
 def _key(alert: Alert) -> Key:
     return '' if alert.subject_kind == TEAM.kind else alert.subject or alert.robot, alert.code
+
+
+def _incident_key(incident: Incident) -> Key:
+    return incident.subject, INCIDENT + incident.cause
+
+
+def _gist(incident: Incident) -> object:
+    """A further alert in an incident pages nobody, unless it makes the incident more urgent."""
+    return incident.priority, incident.next_step
 
 
 def end_id(beginning: str) -> str:

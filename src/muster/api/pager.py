@@ -19,6 +19,7 @@ import msgspec
 from muster.api.notices import STOP, Conditions, Key, Notice, end_id
 from muster.core.coordinator.requests.intake import MAX_NOTICES_BYTES
 from muster.core.types import NOTICES, SKIPPED, UNREADABLE, Delivery
+from muster.runtime.access.webhook_kinds import ON_REQUEST
 
 STEP_S = 1.0
 """[s] of posting after which the progress is recorded."""
@@ -133,7 +134,8 @@ class Pager:
         await self._write_record()
 
     def _wants(self, notice: Notice) -> bool:
-        return not self._kinds or notice.event.kind in self._kinds
+        kind = notice.event.kind
+        return kind in self._kinds or not (self._kinds or kind in ON_REQUEST)
 
     def _may_be_open(self, key: Key) -> bool:
         is_queued = any(one.notice.key == key for one in self._pending)

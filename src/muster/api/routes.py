@@ -21,6 +21,7 @@ import msgspec
 from muster.api import inputs
 from muster.api.problems import ProblemError, refused
 from muster.client import models, wire
+from muster.client.incidents import read_incidents
 from muster.client.patching import send_all
 from muster.client.remedies import apply_remedy
 from muster.client.sites import SiteChange, SiteEdit, SiteFile, rollback_edit
@@ -326,6 +327,12 @@ async def get_time(call: Call) -> wire.Time:
 async def list_alerts(call: Call) -> wire.Alerts:
     """List the active alerts."""
     return wire.Alerts(await read_alerts(call.team))
+
+
+@_route('GET', '/incidents', wire.Incidents)
+async def list_incidents(call: Call) -> wire.Incidents:
+    """List the causes that need a person, with their alerts, most urgent first."""
+    return wire.Incidents(await read_incidents(call.team))
 
 
 @_route(

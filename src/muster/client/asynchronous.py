@@ -25,6 +25,7 @@ from muster.client.errors import (
     WaitTimeoutError,
 )
 from muster.client.identity import account, new_request_id
+from muster.client.incidents import Incident, read_incidents
 from muster.client.patching import send_all
 from muster.client.remedies import apply_remedy
 from muster.client.sites import (
@@ -673,6 +674,10 @@ class AsyncClient:
     async def alerts(self) -> list[Alert]:
         """The active alerts, and who has acknowledged each. It needs no leader."""
         return list(await read_alerts(self._transport))
+
+    async def incidents(self) -> list[Incident]:
+        """The causes that need a person, with their alerts, most urgent first."""
+        return list(await read_incidents(self._transport))
 
     async def vehicles(self) -> list[VehicleView]:
         """The wheeled vehicles that the team commands or watches."""

@@ -211,6 +211,7 @@ class Client:
     status = _blocking(AsyncClient.status)
     expected_ends = _blocking(AsyncClient.expected_ends)
     alerts = _blocking(AsyncClient.alerts)
+    incidents = _blocking(AsyncClient.incidents)
     vehicles = _blocking(AsyncClient.vehicles)
     closures = _blocking(AsyncClient.closures)
     places = _blocking(AsyncClient.places)

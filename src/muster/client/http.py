@@ -23,6 +23,7 @@ from yarl import URL
 
 from muster.client import errors, wire
 from muster.client.identity import account
+from muster.client.incidents import Incident, incidents_by_status
 from muster.client.sites import S_PER_MB, SiteChange, SiteEdit, SiteFile, SiteRecord
 from muster.client.transport import (
     Alert,
@@ -263,6 +264,12 @@ class HttpTransport:
             return tuple((await asyncio.wait_for(reading, None if waits else 1.0)).alerts)
         except asyncio.TimeoutError:
             return ()
+
+    async def incidents(self) -> tuple[Incident, ...]:
+        try:
+            return (await self._read('/incidents', wire.Incidents)).incidents
+        except errors.NotFoundError:  # The server is of release 0.6 or older.
+            return await incidents_by_status(self)
 
     async def status(self) -> Status:
         return await self._read('/team', Status)

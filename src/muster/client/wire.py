@@ -18,6 +18,7 @@ from typing import Annotated, Any, TypeVar
 import msgspec
 from msgspec import inspect
 
+from muster.client.incidents import Incident
 from muster.client.sites import SiteRecord
 from muster.client.transport import Alert, Closure
 from muster.core.coordinator.status.loads import LoadRecord
@@ -210,6 +211,12 @@ class Alerts(msgspec.Struct, frozen=True):
     """The alerts that are active."""
 
     alerts: tuple[Alert, ...]
+
+
+class Incidents(msgspec.Struct, frozen=True):
+    """The causes that need a person, most urgent first."""
+
+    incidents: tuple[Incident, ...]
 
 
 class Deliveries(msgspec.Struct, frozen=True):

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from muster.client.incidents import Incident, TeamState, incidents_of
-from muster.client.jobs.link import Observer
+from muster.client.jobs.link import Job, Link, Observer
 from muster.client.transport import Alert
 from muster.core.alerts import OF_THE_LEADER, TEAM, Cause, OpenAlert, Subject
 from muster.core.coordinator.base.views import Controls
-from muster.core.types import RobotId
-from muster.runtime.site_listing import PlaceRecord
+from muster.core.types import MusterError, RobotId
+from muster.runtime.site_listing import PlaceRecord, SiteListing
 
 
 def active_alerts(observer: Observer) -> tuple[Alert, ...]:
@@ -35,6 +35,31 @@ def active_incidents(
     heard = frozenset(observer.heard)
     state = TeamState(observer.team, observer.robots, observer.controls, places, is_led, heard)
     return incidents_of(active_alerts(observer), state)
+
+
+class IncidentWatch:
+    """Follows the incidents without ever waiting. It fetches the places when it needs them."""
+
+    def __init__(self) -> None:
+        self._places: Sequence[PlaceRecord] = ()
+        self._version: object = None
+        self._fetching: Job[SiteListing] | None = None
+
+    def look(self, link: Link) -> tuple[Incident, ...]:
+        """Call it on the link's thread."""
+        sites = link.observer.controls.sites
+        try:
+            if self._fetching is not None:
+                next(self._fetching)
+        except StopIteration as end:
+            self._places, self._fetching = end.value.places, None
+        except MusterError:
+            self._version = self._fetching = None
+        found = active_incidents(link.observer, self._places, link.is_led)
+        version = link, sites.current if sites else None
+        if found and link.is_led and version != self._version:
+            self._version, self._fetching = version, link.site()
+        return found
 
 
 def alert_of(alert: OpenAlert, controls: Controls) -> Alert:

@@ -108,6 +108,11 @@ class Link(abc.ABC):
         return self.monotonic() - self.observer.team_heard_at
 
     @property
+    def is_led(self) -> bool:
+        """A leader has been heard lately."""
+        return self.observer.team is not None and self.silence < FIND_S
+
+    @property
     def commit_index(self) -> int:
         """Of the team's ledger, as its leader last reported it."""
         return self.observer.team.commit_index if self.observer.team is not None else 0

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Sequence
 
 from muster.client.errors import (
@@ -13,7 +14,8 @@ from muster.client.errors import (
     NoTeamError,
     NotFoundError,
 )
-from muster.client.jobs.alerts import active_alerts
+from muster.client.incidents import Incident
+from muster.client.jobs.alerts import active_alerts, active_incidents
 from muster.client.jobs.archive_reader import (
     has_left_ledger,
     read_actions,
@@ -71,6 +73,17 @@ def alerts(link: Link, waits: bool) -> Job[tuple[Alert, ...]]:
         if link.observer.heard and (known := active_alerts(link.observer)):
             return known
         raise
+
+
+def incidents(link: Link) -> Job[tuple[Incident, ...]]:
+    """The incidents. Without a leader the site is not known, so places are coordinates."""
+    yield from alerts(link, True)
+    found = active_incidents(link.observer, (), link.is_led)
+    if found and link.is_led:
+        with contextlib.suppress(NoTeamError):
+            places = (yield from link.site()).places
+            return active_incidents(link.observer, places, link.is_led)
+    return found
 
 
 def expected_ends(link: Link) -> Job[dict[TaskId, float]]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from muster.client.incidents import Incident
 from muster.client.jobs import queries, site_change
 from muster.client.jobs.runner import JobRunner, SomeLink
 from muster.client.sites import SiteChange, SiteEdit, SiteFile, SiteRecord
@@ -78,6 +79,9 @@ class JobTransport(JobRunner[SomeLink]):
 
     async def alerts(self, waits: bool = True) -> tuple[Alert, ...]:
         return await self.run(lambda link: queries.alerts(link, waits))
+
+    async def incidents(self) -> tuple[Incident, ...]:
+        return await self.run(queries.incidents)
 
     async def status(self) -> Status:
         return await self.run(queries.status)

@@ -26,6 +26,7 @@ from muster.dashboard.markers import MarkerStream
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.parcels import ParcelObserver
 from muster.dashboard.resources import ResourceObserver
+from muster.dashboard.server.incident_topic import IncidentTopic, has_messages
 from muster.dashboard.server.past_events import recall_events
 from muster.dashboard.server.site_follower import SiteFollower
 from muster.dashboard.server.site_watch import SiteWatch
@@ -116,6 +117,8 @@ class Follower:
         )
         self._knows_lanes = False
         self._site_watch = SiteWatch(node)
+        publishes = self._on_markers is None and has_messages()
+        self._incidents = IncidentTopic(link) if publishes else None
         self._recall = recall_events(link, self._document.recall_events)
         self._parcels = ParcelObserver(node, self._document.hear_objects)
         if self._on_markers is None:
@@ -131,6 +134,8 @@ class Follower:
         if time.monotonic() - self._shown_at < pause_s:
             return
         shown = self._write(link)
+        if self._incidents is not None:
+            self._incidents.publish()
         if shown['sight']['state'] != 'nobody':
             self._last = shown
             self._show(shown)

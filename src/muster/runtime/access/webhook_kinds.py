@@ -12,9 +12,11 @@ from muster.core.catalogue.ledger_events import LEDGER_EVENTS
 
 LEDGER_KINDS = frozenset(LEDGER_EVENTS)
 """The changes of the team's ledger."""
+INCIDENT_OPENED, INCIDENT_CLOSED = ON_REQUEST = 'incident_opened', 'incident_closed'
+"""A webhook gets these only if it names them."""
 NOTICE_KINDS = frozenset(
     ('alert_raised', 'alert_cleared', 'robot_stopped', 'robot_released', 'events_lost')
-)
+).union(ON_REQUEST)
 """What a server adds to them."""
 _OF_ONE_SQUAD = ('tasks_traded', 'trade_void', 'robot_admitted', 'robot_described')
 _SENT_AS = {

@@ -1,0 +1,174 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""One cause is one incident, for every kind of client."""
+
+import json
+
+import pytest
+from click.testing import CliRunner
+
+from muster.api.notices import STEADY_LOOKS, Conditions, Look
+from muster.api.pager import Pager
+from muster.cli.main import cli
+from muster.client import Client
+from muster.client.incidents import TeamState, incidents_of, place_of
+from muster.client.transport import Alert
+from muster.core.alerts import Episode, alert_id
+from muster.core.catalogue.alerts import MEMBER_ALERTS, TEAM_ALERTS
+from muster.core.catalogue.incidents import ALTERNATIVES, INHIBITIONS, KINDS, STATES
+from muster.core.coordinator.base.views import Controls, RobotSummary, TeamView
+from muster.core.operations.table import OPERATIONS
+from muster.core.remedies import Remedy
+from muster.core.types import HelpRequest, Pose2D
+from muster.runtime.brake import STOPPED
+from muster.runtime.site_listing import PlaceRecord
+
+PLACES = [
+    PlaceRecord(name=name, kind=kind, x=x, y=0.0, yaw=0.0, level='')
+    for name, kind, x in (('pharmacy', 'station', 0.0), ('way_129', 'waypoint', 5.0))
+]
+
+
+def team(lost=(), **reasons):
+    common = {'squad': 's', 'battery': 1.0, 'silent_s': 0.0, 'task_id': '', 'queued': 0}
+    robots = tuple(
+        RobotSummary(
+            robot=x,
+            is_alive=x not in lost,
+            is_fit=x not in reasons,
+            unfit_reason=reasons.get(x, ''),
+            **common,
+        )
+        for x in ('r1', 'r2', 'r3')
+    )
+    states = ('pending', 'awarded', 'executing', 'done', 'failed', 'cancelled')
+    counts = {f'tasks_{state}': 0 for state in states}
+    return TeamView(
+        team='t', leader='r3', term=1, commit_index=1, has_quorum=True, robots=robots, **counts
+    )
+
+
+def alert(code, subject, text='it stands; see to it', kind='robot', **more):
+    robot = 'r3' if code in TEAM_ALERTS else subject
+    names = {'id': alert_id(code, subject), 'subject': subject, 'subject_kind': kind}
+    return Alert(robot=robot, code=code, text=text, at=5.0, since=5.0, **names, **more)
+
+
+NO_LEADER = alert('no_leader', 'r1', 'no leader; nothing is heard of r2, r3')
+
+
+def test_the_table_knows_every_alert_and_names_nothing_unknown():
+    assert KINDS.keys() == {*TEAM_ALERTS, *MEMBER_ALERTS, *STATES}
+    assert {x for rule in INHIBITIONS for x in (*rule.sources, *rule.targets)} <= KINDS.keys()
+    assert {x.operation for row in ALTERNATIVES.values() for x in row.values()} <= {
+        '',
+        *OPERATIONS,
+    }
+
+
+@pytest.mark.parametrize('state', [TeamState(), TeamState(team(['r1'], r2='fallen'))])
+def test_no_alert_is_lost_or_shown_twice(state):
+    codes = (*TEAM_ALERTS, *MEMBER_ALERTS, 'of_a_{user}')
+    alerts = [alert(code, robot, 'r1 r2') for code in codes for robot in ('r1', 'r2')]
+    found = incidents_of(alerts, state)
+    assert sorted(x.id for one in found for x in one.alerts) == sorted(x.id for x in alerts)
+    assert all(one.title and one.next_step for one in found)
+
+
+def test_a_robot_without_radio_is_one_incident():
+    spot = alert('dead_spot', '5,0', 'r1 fell silent', 'area', where=Pose2D(5.0, 0.0))
+    alerts = [NO_LEADER, spot, alert('robot_down', 'r1')]
+    (found,) = incidents_of(alerts, TeamState(team(['r1']), places=PLACES))
+    assert (found.id, found.place, found.view_of) == ('silent:r1', '5 m from pharmacy', '')
+    assert 'dead spot' not in found.title + found.detail
+
+
+def test_no_leader_is_the_view_of_one_robot_only_while_the_team_has_one():
+    (view,) = incidents_of([NO_LEADER], TeamState(team()))
+    assert (view.id, view.view_of) == ('silent:r1', 'r1')
+    alerts = [NO_LEADER, alert('robot_down', 'r2')]
+    (fact,) = incidents_of(alerts, TeamState(team(['r2']), is_led=False))
+    assert (fact.id, fact.view_of) == ('no_leader:team', '')
+
+
+def test_two_causes_stay_apart_and_a_fall_comes_first():
+    found = incidents_of([alert('robot_down', 'r1')], TeamState(team(['r1'], r2='fallen')))
+    assert [(x.id, x.priority) for x in found] == [
+        ('fallen:r2', 'critical'),
+        ('silent:r1', 'high'),
+    ]
+
+
+def test_an_alert_that_outlasts_a_fall_is_no_new_incident():
+    get_up = Remedy('Let r1 get up', 'get_up', {'robot': 'r1'})
+    (found,) = incidents_of([alert('floor_blocked', 'r1', remedies=(get_up,))], TeamState(team()))
+    assert found.id == 'fallen:r1'
+
+
+def test_a_stop_of_all_is_one_incident():
+    stopped = dict.fromkeys(('r1', 'r2', 'r3'), STOPPED)
+    (found,) = incidents_of(
+        [alert('tasks_blocked', x) for x in stopped], TeamState(team(**stopped))
+    )
+    assert found.cause == 'team_stopped'
+
+
+def test_unlabelled_places_are_named_only_in_commands():
+    text = 'r1, near way_129, waits; run `muster lane open way_129 pharmacy`'
+    (found,) = incidents_of([alert('robot_stuck', 'r1', text)], TeamState(team(), places=PLACES))
+    assert found.detail == text.replace('near way_129', '5 m from pharmacy')
+    assert place_of(Pose2D(1.0, 0.0), PLACES) == 'at pharmacy'
+
+
+@pytest.mark.parametrize(
+    ('returns', 'operation'), [(0, 'help_take'), (1, 'take_back'), (3, 'help_give_up')]
+)
+def test_a_request_for_help_that_comes_back_offers_something_else(returns, operation):
+    request = HelpRequest(
+        id='h',
+        robot='r1',
+        task_id='task_0003',
+        attempt=1,
+        number=1,
+        cause='stuck',
+        reason='no way',
+    )
+    controls = Controls(help=(request,), episodes={'needs_help:r1': Episode(1.0, returns)})
+    (found,) = incidents_of([alert('robot_stuck', 'r1')], TeamState(team(), controls=controls))
+    assert (found.returns, [x.operation for x in found.remedies]) == (returns, [operation])
+    assert ('come back' in found.next_step) == bool(returns)
+
+
+def test_only_a_webhook_that_asks_is_told_of_incidents():
+    conditions, fall = Conditions(), incidents_of([], TeamState(team(r1='fallen')))
+    looks = [Look(is_led=True, is_settled=True, incidents=x) for x in (fall, ())]
+    notices = [x for look in looks for _ in range(2 * STEADY_LOOKS) for x in conditions.take(look)]
+    told = [(x.event.kind, x.event.data['id']) for x in notices]
+    assert told == [('incident_opened', 'fallen:r1'), ('incident_closed', 'fallen:r1')]
+    for kinds, is_wanted in (((), False), (('incident_opened',), True)):
+        pager = Pager('hook', 'me', kinds, conditions, None, None, 1.0, (1.0, 1.0))
+        assert pager._wants(notices[0]) == is_wanted
+
+
+def test_a_fall_is_shown_at_once_and_a_second_one_gets_another_step(server, call):
+    def run(*words):
+        environment = {'MUSTER_TOKEN': server.owner_token}
+        return CliRunner().invoke(cli, ['alerts', *words, '--url', server.url], env=environment)
+
+    server.team.inject('push', 'r1')
+    server.team.run(2.0)
+    (found,) = call('GET', '/incidents').json()['incidents']
+    assert (found['id'], found['alerts'], bool(found['since'])) == ('fallen:r1', [], True)
+    assert found['place']
+    assert [one['id'] for one in json.loads(run('--json').stdout)] == ['fallen:r1']
+    assert 'muster alerts remedy r1 fallen' in run().stdout
+    assert run('remedy', 'r1', 'fallen').exit_code == 0
+    server.team.run(15.0)
+    with Client(server.url, token=server.owner_token) as remote:
+        assert not remote.incidents()
+        server.team.inject('push', 'r1')
+        server.team.run(2.0)
+        (again,) = remote.incidents()
+    assert again.returns == 1
+    assert again.remedies == (Remedy('I have carried r1 away', 'clear_floor', {'robot': 'r1'}),)
