@@ -100,6 +100,11 @@ class Alerts:
         listed = self._stated.keys() & {(x.code, x.subject) for x in active_alerts(self._observer)}
         return any(robot in self._subjects(key[0], self._stated[key]) for key in listed)
 
+    def subjects_of(self, code: str, subject: str) -> set[str]:
+        """Return what an alert that has been checked is truly about."""
+        cause = self._stated.get((code, subject))
+        return self._subjects(code, cause) if cause is not None else set()
+
     def _subjects(self, code: str, cause: Cause) -> set[str]:
         """What a cause is about; nothing if it is false."""
         truth, name, facts = self._truth, cause.subject.name, cause.facts or Facts()

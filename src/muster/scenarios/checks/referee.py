@@ -43,7 +43,7 @@ class ProgressChecker(Checker):
         causes = Causes(truth)
         self.waits = StatedWaits(truth, causes)
         neglect = Neglect(truth, causes, lambda name: name in self.waits.stated)
-        alerts = Alerts(observer, truth, causes, self.waits, neglect)
+        self.alerts = alerts = Alerts(observer, truth, causes, self.waits, neglect)
         self._checks = self.waits, neglect, alerts, Silence(truth, self.waits, alerts)
         """Each uses the results of those before it."""
         self._active: set[tuple[str, str]] = set()

@@ -1,0 +1,232 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Plays a shift, and compares its incidents and banners with the simulation's truth.
+
+It uses neither the table of inhibitions nor the texts of incidents. An incident stands for the
+first true cause on the chain of true blockers that begins at its subject.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from muster.client.incidents import Incident
+from muster.client.jobs.alerts import active_incidents
+from muster.dashboard.banners import banners_of
+from muster.scenarios.checks import causes
+from muster.scenarios.checks.finding import FALSE_ALERT, SILENT_STALL
+from muster.scenarios.checks.silence import ALERT_S
+from muster.scenarios.checks.truth import PERIOD_S, STALE_S, UNSEEN_S, Fact
+from muster.scenarios.shifts.run import ShiftRun
+from muster.scenarios.shifts.shift import Shift
+
+LOOK_S = 0.1
+FALL_S = 3.0
+"""[s] after which a fall of a robot that is in contact must be an incident."""
+Key = tuple[str, str]
+"""The kind of a cause and its subject, which is empty for the team."""
+FAMILIES = {
+    'dismissed': (Fact.DISMISSED,),
+    'fallen': (Fact.FALLEN,),
+    'silent': (Fact.SILENT, Fact.NO_RADIO, Fact.CUT_OFF, Fact.OFF_THE_FLOOR),
+    'stopped': (Fact.STOPPED,),
+    'defective': (Fact.DEFECTIVE, Fact.INPUT_FAILED),
+    'displaced': (Fact.DISPLACED,),
+    'paused': (Fact.PAUSED,),
+    'sent_home': (Fact.SENT_HOME,),
+    'shut_down': (Fact.SHUT_DOWN,),
+    'evacuating': (Fact.EVACUATING,),
+    'team_paused': (Fact.TEAM_PAUSED,),
+    'broker': (Fact.BROKER_DISTURBED,),
+    'closed': (Fact.CLOSED,),
+    'keep_out': (Fact.KEEP_OUT,),
+    'broken': (Fact.BROKEN,),
+    'unavailable': (Fact.UNAVAILABLE,),
+    'held': (Fact.INTERRUPTED, Fact.UNCONFIRMED),
+}
+"""The facts that are one cause while any of them holds of a subject."""
+CLAIMS = {
+    **{x: (x,) for x in ('fallen', 'silent', 'stopped', 'paused', 'evacuating', 'team_paused')},
+    'team_stopped': ('team_stopped',),
+    'no_leader': ('no_majority',),
+    'shut_down': ('shut_down',),
+    'left_team': ('dismissed',),
+    'broker_unreachable': ('broker',),
+    'broker_disconnected': ('broker',),
+}
+"""An incident with such a cause is false unless one of these holds of its subject."""
+_OF_THE_TEAM = {
+    causes.PAUSE: 'team_paused',
+    causes.EVACUATION: 'evacuating',
+    causes.BROKER: 'broker',
+}
+
+
+@dataclass(eq=False)
+class Cause:
+    """One stretch of time in which a cause has held."""
+
+    key: Key
+    began: float
+    seen_at: float
+    due_s: float = 0.0
+    """[s] in a row for which the team could have told of it."""
+    is_due: bool = False
+    shown: list[str] = field(default_factory=list)
+
+
+@dataclass
+class Verdict:
+    seed: int
+    incidents: int = 0
+    causes: int = 0
+    missed: list[str] = field(default_factory=list)
+    false: list[str] = field(default_factory=list)
+    repeated: list[str] = field(default_factory=list)
+    banner_s: list[float] = field(default_factory=list)
+    violation: str = ''
+
+
+class JudgedShift(ShiftRun):
+    """A shift with a client that always watches."""
+
+    def __init__(self, shift: Shift) -> None:
+        super().__init__(shift)
+        self._verdict, self._truth = Verdict(shift.seed), self.referee.truth
+        self._all: list[Cause] = []
+        self._newest: dict[Key, Cause] = {}
+        self._shown: dict[str, Cause | None] = {}
+        self._heard_at: dict[Key, float] = {}
+        """When the team heard of each state that needs a banner; nan once that has been shown."""
+        self.team.agenda.after(LOOK_S, self._look_at_banners)
+
+    def judge(self) -> Verdict:
+        verdict, found = self._verdict, self.referee.found
+        verdict.violation = self.run().violation
+        verdict.causes = sum(bool(one.shown) or one.is_due for one in self._all)
+        for one in self._all:
+            text = f'{" ".join(one.key)} from {one.began:.0f} s'
+            verdict.missed += [text] * (one.is_due and not one.shown)
+            verdict.repeated += [f'{text}: {", ".join(one.shown)}'] * (len(one.shown) > 1)
+        verdict.missed += [verdict.violation] * found[SILENT_STALL]
+        verdict.false += [verdict.violation] * found[FALSE_ALERT]
+        verdict.causes += found[SILENT_STALL]
+        return verdict
+
+    def _tick(self) -> None:
+        super()._tick()
+        for key in self._true_causes():
+            cause = self._note(key, 2 * PERIOD_S)
+            cause.due_s = cause.due_s + PERIOD_S if self._can_be_told(key) else 0.0
+            cause.is_due |= cause.due_s > (FALL_S if key[0] == 'fallen' else ALERT_S)
+        self._link.observer.look()
+        before, self._shown = self._shown, {}
+        for one in active_incidents(self._link.observer, (), self._link.is_led):
+            cause = self._shown[one.id] = before.get(one.id) or self._cause_of(one)
+            text = f'{one.id} at {self._truth.now:.0f} s'
+            if one.id not in before:
+                self._verdict.incidents += 1
+                (cause.shown if cause else self._verdict.false).append(text)
+            for other in self._also_told_by(one):
+                other.shown = other.shown or [text]
+
+    def _note(self, key: Key, gap_s: float) -> Cause:
+        now, cause = self._truth.now, self._newest.get(key)
+        if cause is None or now - cause.seen_at > gap_s:
+            cause = self._newest[key] = Cause(key, now, now)
+            self._all.append(cause)
+        cause.seen_at = now
+        return cause
+
+    def _true_causes(self) -> Iterator[Key]:
+        truth = self._truth
+        for family, facts in FAMILIES.items():
+            yield from ((family, name) for name in truth.subjects(*facts, within_s=0.0))
+        if all(truth.holds(name, Fact.CUT_OFF, Fact.SILENT) for name in truth.run.robots):
+            yield 'no_majority', ''
+        running = [x for x in truth.bodies if not truth.holds(x, Fact.SILENT, Fact.DISMISSED)]
+        if running and all(truth.holds(name, Fact.STOPPED) for name in running):
+            yield 'team_stopped', ''
+
+    def _can_be_told(self, key: Key) -> bool:
+        """Return whether a robot's trouble needs a person even if it holds no work up."""
+        (kind, name), truth = key, self._truth
+        if name not in truth.bodies or truth.holds(name, Fact.OFF_THE_FLOOR, Fact.DISMISSED):
+            return False
+        if kind == 'silent':
+            is_led = not all(truth.holds(x, Fact.CUT_OFF, Fact.SILENT) for x in truth.run.robots)
+            is_planned = truth.holds('', Fact.SHUT_DOWN) or truth.held(name, Fact.CROSSING)
+            return is_led and not is_planned
+        is_down = kind == 'fallen' or (kind == 'defective' and truth.holds(name, Fact.DEFECTIVE))
+        return is_down and not truth.holds(name, *FAMILIES['silent'])
+
+    def _also_told_by(self, incident: Incident) -> Iterator[Cause]:
+        """Yield the troubles that have begun in a robot to which an incident sends a person."""
+        for kind in ('silent', 'defective'):
+            cause = self._newest.get((kind, incident.subject))
+            if cause is not None and cause.is_due and cause.seen_at == self._truth.now:
+                yield cause
+
+    def _recent(self, kind: str, subject: str) -> Cause | None:
+        cause, within_s = self._newest.get((kind, subject)), STALE_S
+        within_s = UNSEEN_S if kind == 'broken' else within_s
+        if cause is None or self._truth.now - cause.seen_at > within_s:
+            return None
+        is_of_all = kind == 'stopped' and (everybody := self._newest.get(('team_stopped', '')))
+        return everybody if is_of_all and cause.began <= everybody.began else cause
+
+    def _cause_of(self, incident: Incident) -> Cause | None:
+        """Return the true cause for which an incident stands; None if it is false."""
+        subject = '' if incident.subject_kind == 'team' else incident.subject
+        if incident.cause in CLAIMS:
+            return next(
+                filter(None, (self._recent(x, subject) for x in CLAIMS[incident.cause])), None
+            )
+        chain = [incident.subject]
+        for one in incident.alerts:
+            if one.subject == incident.subject:
+                chain += sorted(self.referee.alerts.subjects_of(one.code, one.subject) - {*chain})
+        for name in chain:
+            chain += sorted(self.referee.waits.blockers.get(name, set()) - {*chain})
+        for name in chain:
+            keys = [(_OF_THE_TEAM[name], '')] if name in _OF_THE_TEAM else []
+            keys += ((kind, name) for kind in FAMILIES)
+            if found := [x for key in keys if (x := self._recent(*key))]:
+                return max(found, key=lambda one: one.seen_at)
+        if incident.cause == 'unfit' and not self._truth.held(subject, Fact.RUN_DOWN):
+            return None
+        # The referee of the shift checks the facts of such alerts, and finds the false ones.
+        things = (x for x in chain if x.startswith((causes.CRATES, causes.PERSON)))
+        return self._note(('other', next(things, incident.subject)), UNSEEN_S)
+
+    def _look_at_banners(self) -> None:
+        run, now = self.team, self.team.agenda.now
+        run.agenda.after(LOOK_S, self._look_at_banners)
+        heard = set(self._banner_states())
+        for key in self._heard_at.keys() - heard:
+            if (late_s := now - self._heard_at.pop(key)) > 0:  # It has ended without a banner.
+                self._verdict.banner_s.append(late_s)
+        self._heard_at = {key: self._heard_at.get(key, now) for key in sorted(heard)}
+        if awaited := [key for key, at in self._heard_at.items() if not math.isnan(at)]:
+            observer = self._link.observer
+            observer.look()
+            banners = banners_of(observer, observer.controls)
+            for kind, name in awaited:
+                if any(x.kind == kind and name in ('', *x.robots) for x in banners):
+                    self._verdict.banner_s.append(now - self._heard_at[kind, name])
+                    self._heard_at[kind, name] = math.nan
+
+    def _banner_states(self) -> Iterator[Key]:
+        """Yield what is true of bodies that are in contact, and an evacuation that is in force."""
+        truth = self._truth
+        linked = [x for x in self._link.observer.hosts if not truth.holds(x, Fact.CUT_OFF)]
+        for name in (
+            x for x in linked if x in truth.bodies and not truth.holds(x, Fact.DISMISSED)
+        ):
+            yield from [('fall', name)] * truth.bodies[name].has_fallen
+            yield from [('stop', name)] * truth.bodies[name].is_stopped
+        if linked and self.team.ledger.duty.is_evacuating:
+            yield 'evacuation', ''
