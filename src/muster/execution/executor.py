@@ -416,7 +416,10 @@ class SkillExecutor:
             guard.begin_step(floor, view, work_now)
         if guard is not None and people is not None:
             guard.heed_people(people.standing, people.stood_s, people.wait_at, view.top_speed)
-            guard.pass_people(people.to_pass, people.delay_s, view.top_speed)
+            # A waiting spot was chosen for the straight walk to it, so no route need avoid them.
+            guard.pass_people(
+                None if people.wait_at else people.to_pass, people.delay_s, view.top_speed
+            )
         return Situation(
             parts,
             view,

@@ -99,6 +99,8 @@ class FloorGuard:
         self._obstacles = RouteObstacles()
         self._waits_for_person_at: Pose2D | None = None
         self._people: Strip | None = None
+        self._is_kept_off = False
+        """Somebody who stands has stopped the body, and lets it follow its floor no further."""
         self._ahead: tuple[object, ...] = ()
         self._reported_at = 0j
         """The route ahead of the body, and its position, when the strips were last made."""
@@ -175,10 +177,13 @@ class FloorGuard:
         """Take those from whom the body keeps a distance. If somebody new delays the walk over its
         floor, it gives that back, so that a route round them can begin close by."""
         is_new, self._people, held = people is not self._people, people, self.held
-        if not is_new or held is None or held.is_wide or self.load.is_stated:
+        self._is_kept_off = False
+        if held is None or held.is_wide or self.load.is_stated or self.retreat.speed < math.inf:
             return
-        if self.retreat.speed == math.inf and delay_s(held.line, top_speed) > WORTH_A_DETOUR_S:
+        if is_new and delay_s(held.line, top_speed) > WORTH_A_DETOUR_S:
             held.cut(self._config.stopping_m(top_speed))
+        is_stopped = self._obstacles.stood_s > STOPS_S
+        self._is_kept_off = is_stopped and delay_s(held.line, top_speed) == math.inf
 
     def steer(
         self, step: SkillStep, view: BodyView, zone: tuple[str, str], now: float
@@ -229,7 +234,7 @@ class FloorGuard:
         obstacle = self._obstacles.while_led(view, line, is_pressing, now)
         gives_way = self._obstacles.stood_s > STOPS_S and self._obstacles.is_person_on(line)
         if obstacle is not None or (
-            (self._obstacles.skill_steers or gives_way) and not load.is_stated
+            (self._obstacles.skill_steers or gives_way or self._is_kept_off) and not load.is_stated
         ):
             held.shrink(here)  # Otherwise every later route would begin through the obstacle.
         if obstacle is not None or self._obstacles.is_blocked:

@@ -252,6 +252,8 @@ class PeopleKeeper:
         if not (self._stopped and self.stood_s > YIELDS_S and self._config.separation_m):
             return False
         walk = self._stopped[0]
+        if self.wait_at and (offset := complex(self.wait_at.x, self.wait_at.y) - walk.at):
+            walk = dataclasses.replace(walk, heading=offset / abs(offset), yaw=cmath.phase(offset))
         is_same = abs(walk.at - complex(view.pose.x, view.pose.y)) < IN_WAY_M
         return (
             is_same
