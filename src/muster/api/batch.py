@@ -10,24 +10,30 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Iterator
+from itertools import islice
 from typing import Any
 
 import msgspec
 import pydantic
 from msgspec import inspect
 
+from muster.api.background import paced
 from muster.api.inputs import Batch
-from muster.api.problems import ProblemError, flawed
-from muster.client import models
+from muster.api.limits import size_flaw
+from muster.api.problems import MOST_FLAWS, ProblemError, flawed
+from muster.client import models, wire
 from muster.client.errors import InvalidRequestError
+from muster.core import refusals
 from muster.core.operations.table import operation_of
 from muster.core.patches import NO_FIELDS
-from muster.core.types import Request, TaskSpec
+from muster.core.types import Request, Response, TaskSpec
 from muster.runtime.files.moments import as_stated
 
 Path = tuple[str | int, ...]
 _WITH_SPEC = ('submit', 'check', 'amend', 'patch')
 _LEDGER_ONLY = {'deadline_s', 'earliest_start_s', 'first_step', 'once', 'keeps_load'}
+_PLACEHOLDER = {'type': 'cancel', 'request_id': '', 'task_id': ''}
+"""Is never sent. It keeps the indices in errors about later requests right."""
 _type_info: Any = functools.cache(inspect.type_info)
 
 
@@ -45,17 +51,23 @@ class BatchBody:
         self._flaws: list[tuple[Path, str]] = []
         self._works: list[tuple[Path, dict[str, Any], Any]] = []
         """Specifications in the form of the models, each with the object that holds it."""
+        self.oversized: dict[int, Response] = {}
+        """By index, the refusals of requests that are too large to be validated."""
         listed = value.get('requests') if isinstance(value, dict) else None
-        for index, request in enumerate(listed if isinstance(listed, list) else ()):
-            if isinstance(request, dict):
-                self._read(('requests', index), request)
-        self._flaws += ((path, 'is not a known field') for path in _unknown(value, Batch))
+        listed = listed if isinstance(listed, list) else []
+        if len(listed) > wire.MOST_REQUESTS:
+            limit = f'has more than the limit of {wire.MOST_REQUESTS}; send several batches'
+            raise flawed([(('requests',), limit)])
+        for index, request in enumerate(paced(listed)):
+            if isinstance(request, dict) and len(self._flaws) < MOST_FLAWS:
+                self._take(listed, index)
+        self._note_unknown(value | {'requests': []} if listed else value, Batch, ())
         if self._flaws:
             raise flawed(self._flaws)
         self._requests = self._converted()
 
     def __len__(self) -> int:
-        return len(self._requests)
+        return len(self._requests) + len(self.oversized)
 
     @property
     def is_open_to_all(self) -> bool:
@@ -71,7 +83,7 @@ class BatchBody:
         """The requests at team time `now` [s]."""
         if not self.needs_time:
             return self._requests
-        for path, holder, work in self._works:
+        for path, holder, work in paced(self._works):
             try:
                 _fill(holder, work, now)
             except InvalidRequestError as error:
@@ -80,9 +92,25 @@ class BatchBody:
 
     def _converted(self) -> tuple[Request, ...]:
         try:
-            return msgspec.convert(self._value, Batch, str_keys=True).requests
+            requests = msgspec.convert(self._value, Batch, str_keys=True).requests
         except msgspec.ValidationError as error:
             raise ProblemError('invalid-request', f'the body cannot be read: {error}') from error
+        return tuple(one for index, one in enumerate(requests) if index not in self.oversized)
+
+    def _take(self, listed: list[Any], index: int) -> None:
+        request, path = listed[index], ('requests', index)
+        if flaw := size_flaw(request):
+            given = request.get('request_id')
+            key = given if isinstance(given, str) else ''
+            self.oversized[index] = Response(key, False, reason=flaw, code=refusals.INVALID)
+            listed[index] = _PLACEHOLDER
+        else:
+            self._read(path, request)
+            self._note_unknown(request, Request, path)
+
+    def _note_unknown(self, value: Any, kind: Any, path: Path) -> None:
+        found = islice(_unknown(value, kind), MOST_FLAWS)
+        self._flaws += (((*path, *at), 'is not a known field') for at in found)
 
     def _read(self, path: Path, request: dict[str, Any]) -> None:
         """Give a specification in the form of the models that of the ledger."""

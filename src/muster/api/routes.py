@@ -18,7 +18,7 @@ from typing import Any
 
 import msgspec
 
-from muster.api import inputs
+from muster.api import background, inputs
 from muster.api.problems import ProblemError, refused
 from muster.client import models, wire
 from muster.client.incidents import read_incidents
@@ -157,12 +157,20 @@ async def _ask(call: Call, requests: Sequence[Request]) -> list[Response | None]
     """Send requests under the operator's name, so that two operators' keys never collide."""
     named = []
     for request in requests:
-        key = re.sub(f'^{re.escape(call.operator)}//?', '', request.request_id)
-        fields: dict[str, Any] = {'request_id': key and types.request_id_of(call.operator, key)}
+        fields: dict[str, Any] = {'request_id': _id_of(call, request.request_id)}
         if isinstance(request, types.Submit) and not request.spec.requester:
             fields['spec'] = msgspec.structs.replace(request.spec, requester=call.operator)
         named.append(msgspec.structs.replace(request, **fields))
     return await send_all(call.team, named, lambda response: None, call.query.timeout_s)
+
+
+def _id_of(call: Call, given: str) -> types.RequestId:
+    key = re.sub(f'^{re.escape(call.operator)}//?', '', given)
+    return key and types.request_id_of(call.operator, key)
+
+
+async def _records(make: Callable[[Any], Any], items: Sequence[Any]) -> tuple[Any, ...]:
+    return await background.run(lambda: tuple(map(make, background.paced(items))))
 
 
 async def _now(call: Call) -> float:
@@ -191,7 +199,7 @@ async def list_tasks(call: Call) -> wire.TaskPage:
     tasks = (await call.team.tasks(wanted, query.limit + 1, query.archived))[::-1]
     page = tasks[: query.limit]
     cursor = str(task_number(page[-1].id)) if len(tasks) > len(page) else None
-    return wire.TaskPage(tuple(map(wire.record_of_task, page)), cursor)
+    return wire.TaskPage(await _records(wire.record_of_task, page), cursor)
 
 
 @_request('POST', '/tasks', models.TaskModel, 201)
@@ -245,7 +253,12 @@ async def list_expected_ends(call: Call) -> wire.ExpectedEnds:
 @_route('POST', '/requests', wire.Answers, inputs.AnswerQuery, inputs.Batch, Right.OPERATOR)
 async def send_batch(call: Call) -> wire.Answers:
     """Send several requests of any kind, in order. Each is answered by itself."""
-    return wire.Answers(tuple(await _ask(call, call.body.requests(await _now(call)))))
+    batch, at = call.body, functools.partial(call.body.requests, await _now(call))
+    answers = await _ask(call, await background.run(at) if batch.needs_time else at())
+    for index, refusal in batch.oversized.items():
+        named = msgspec.structs.replace(refusal, request_id=_id_of(call, refusal.request_id))
+        answers.insert(index, named)
+    return wire.Answers(tuple(answers))
 
 
 # Schedules and saved jobs
@@ -254,7 +267,7 @@ async def send_batch(call: Call) -> wire.Answers:
 @_route('GET', '/schedules', wire.Schedules)
 async def list_schedules(call: Call) -> wire.Schedules:
     """List the recurring tasks."""
-    return wire.Schedules(tuple(map(wire.record_of_schedule, await call.team.schedules())))
+    return wire.Schedules(await _records(wire.record_of_schedule, await call.team.schedules()))
 
 
 @_request('PUT', '/schedules/{name}', models.RecurrenceModel)
@@ -272,7 +285,7 @@ async def list_loads(call: Call) -> wire.Loads:
 @_route('GET', '/jobs', wire.Jobs)
 async def list_jobs(call: Call) -> wire.Jobs:
     """List the saved jobs."""
-    return wire.Jobs(tuple(map(wire.record_of_job, await call.team.jobs())))
+    return wire.Jobs(await _records(wire.record_of_job, await call.team.jobs()))
 
 
 @_request('PUT', '/jobs/{name}', models.JobModel)

@@ -20,7 +20,7 @@ import msgspec
 import pydantic
 from aiohttp import web
 
-from muster.api import inputs
+from muster.api import background, inputs, limits
 from muster.api.batch import BatchBody
 from muster.api.openapi import document
 from muster.api.pace import Pace
@@ -44,8 +44,13 @@ HEALTH_S = 1.0
 """[s] within which the health route answers."""
 KEEP_ALIVE_S = 5.0
 """[s] between comments on a quiet stream."""
+SMALL_BYTES = 512
+"""A larger body is validated off the event loop."""
+SMALL_STOP_BYTES = 64 * 1024
+"""Likewise for a stop, which must not queue behind other calls."""
 Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
 _HEADERS = {'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff'}
+_LONG_RESULTS = (wire.TaskPage, wire.Schedules, wire.Jobs, wire.Actions, wire.Loads, wire.Places)
 _LOGGER = logging.getLogger(__name__)
 
 
@@ -98,11 +103,12 @@ class _Server:
     async def call(self, route: Route, request: web.Request) -> web.StreamResponse:
         caller = await self._tokens.caller(request)
         is_allowed = route.right is not Right.OPERATOR or caller.right is Right.OPERATOR
-        with contextlib.nullcontext() if route.is_urgent else self._admitted(caller):
+        with background.stopping() if route.is_urgent else self._admitted(caller):
             body = None if is_allowed else await _open_batch(request, route, caller)
             query = _query(request, route.query)
             if is_allowed and route.body is not None:
-                body = await _body(request, route.body)
+                small_bytes = SMALL_STOP_BYTES if route.is_urgent else SMALL_BYTES
+                body = await _body(request, route.body, small_bytes)
             if isinstance(body, BatchBody):
                 self._count(caller, len(body))
             key = request.headers.get(KEY_HEADER)
@@ -116,8 +122,9 @@ class _Server:
             headers = {**headers, 'Location': f'{wire.PREFIX}/tasks/{result.task_id}'}
         elif isinstance(result, wire.TaskRecord):
             headers = {**headers, 'ETag': f'"{result.revision}"'}
+        encode = functools.partial(wire.encode, result)
         return web.Response(
-            body=wire.encode(result),
+            body=await background.run(encode) if isinstance(result, _LONG_RESULTS) else encode(),
             status=route.status,
             content_type='application/json',
             headers=headers,
@@ -197,14 +204,17 @@ def _if_match(request: web.Request, route: Route) -> tuple[str, ...]:
 
 def _query(request: web.Request, model: type[inputs.Query]) -> Any:
     given: dict[str, Any] = {}
-    for name in request.query:
-        field, values = model.model_fields.get(name), request.query.getall(name)
+    by_name: dict[str, list[str]] = {}
+    for name, value in request.query.items():
+        by_name.setdefault(name, []).append(value)
+    for name, values in by_name.items():
+        field = model.model_fields.get(name)
         is_list = field is not None and typing.get_origin(field.annotation) is list
         given[name] = values if is_list or len(values) > 1 else values[0]
     return model.model_validate(given, context=REMOTE)
 
 
-async def _body(request: web.Request, kind: Any) -> Any:
+async def _body(request: web.Request, kind: Any, small_bytes: int = SMALL_BYTES) -> Any:
     if not request.body_exists:
         data = b'{}'
     elif request.content_type != 'application/json':
@@ -212,12 +222,25 @@ async def _body(request: web.Request, kind: Any) -> Any:
     else:
         is_site = kind is inputs.SiteModel
         data = await _read(request, wire.MOST_SITE_BYTES if is_site else wire.MOST_BODY_BYTES)
+    validate = functools.partial(_validated, request, data, kind)
+    return validate() if len(data) <= small_bytes else await background.run(validate)
+
+
+def _validated(request: web.Request, data: bytes, kind: Any) -> Any:
     try:
+        if flaw := limits.file_flaw(data):
+            raise ProblemError('too-large', flaw)
         value = msgspec.json.decode(data)
         request[BODY] = value
         if kind is inputs.Batch:
             return BatchBody(value)
+        if flaw := limits.size_flaw(value):
+            raise ProblemError('invalid-request', flaw)
         return kind.model_validate(value, context=REMOTE)
+    except pydantic.ValidationError as error:
+        raise invalid(error) from error
+    except RecursionError:
+        raise ProblemError('invalid-request', limits.TOO_DEEP) from None
     except UNREADABLE as error:
         raise ProblemError('invalid-request', f'the body cannot be read: {error}') from error
 
@@ -228,12 +251,14 @@ async def _read(request: web.Request, most_bytes: int) -> bytes:
         raise too_large
 
     async def whole() -> bytes:
-        data = bytearray()
+        chunks, size = [], 0
         while chunk := await request.content.readany():
-            data += chunk
-            if len(data) > most_bytes:
+            chunks.append(chunk)
+            if (size := size + len(chunk)) > most_bytes:
                 raise too_large
-        return bytes(data)
+        if size > wire.MOST_BODY_BYTES:
+            return await background.run(lambda: b''.join(chunks))
+        return b''.join(chunks)
 
     try:
         return await (whole() if request.content.is_eof() else asyncio.wait_for(whole(), BODY_S))

@@ -12,7 +12,9 @@ import enum
 import functools
 import json
 import math
+import re
 from collections.abc import Mapping
+from itertools import accumulate
 from typing import Annotated, Any, TypeVar
 
 import msgspec
@@ -51,6 +53,8 @@ MOST_IDS = 100
 """In one query."""
 MOST_WAIT_S = 30.0
 """[s] that a call may wait for an answer, a task's end or an event."""
+MOST_LEVELS = 900
+"""Parameters that are nested more deeply are listed as JSON text: a reader would fail on them."""
 FILE_TYPE = 'application/octet-stream'
 PROBLEM_TYPE = 'urn:muster:problem:'
 Value = TypeVar('Value')
@@ -343,8 +347,20 @@ def _readable(fields: dict[str, Any]) -> dict[str, Any]:
     if 'task' in fields:
         fields['task'] = _work(msgspec.convert(fields['task'], TaskSpec), '_in_s')
     if 'parameters' in fields:
-        fields['parameters'] = json.loads(fields['parameters'])
+        fields['parameters'] = _parsed(fields['parameters'])
     return fields
+
+
+def _parsed(parameters: str) -> Any:
+    """The object in stored parameters, or their text if not every reader could parse it."""
+    if parameters.count('{') + parameters.count('[') > MOST_LEVELS:
+        brackets = re.sub(r'"(?:[^"\\]|\\.)*"|[^"\[\]{}]+', '', parameters)
+        if max(accumulate(1 if one in '[{' else -1 for one in brackets), default=0) > MOST_LEVELS:
+            return parameters
+    try:
+        return json.loads(parameters)
+    except (ValueError, RecursionError):
+        return parameters
 
 
 def _spec(work: Mapping[str, Any], suffix: str = '') -> TaskSpec:
@@ -358,7 +374,8 @@ def _spec(work: Mapping[str, Any], suffix: str = '') -> TaskSpec:
 
 def _stored(fields: Mapping[str, Any]) -> dict[str, Any]:
     stops = [stop if 'place' in stop else {'pose': stop} for stop in fields.get('stops', ())]
-    parameters = json.dumps(fields['parameters']) if 'parameters' in fields else ''
+    given = fields.get('parameters', '')
+    parameters = given if isinstance(given, str) else json.dumps(given)
     task = {'task': _spec(fields['task'], '_in_s')} if 'task' in fields else {}
     return {**fields, **task, 'stops': stops, 'parameters': parameters}
 
@@ -378,7 +395,10 @@ def _with_names(value: Any) -> Any:
     if isinstance(value, tuple):
         return [_with_names(one) for one in value]
     if isinstance(value, dict):
-        return {key: _with_names(one) for key, one in value.items()}
+        try:
+            return {key: _with_names(one) for key, one in value.items()}
+        except RecursionError:  # Only users' own JSON is that deep, and it has no enumerations.
+            return value
     return value
 
 

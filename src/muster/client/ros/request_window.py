@@ -14,10 +14,18 @@ from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+import msgspec
+
 from muster.client.jobs.runner import WINDOW, typed_request
 from muster.client.ros.team_link import TeamLink
 from muster.core import refusals
-from muster.core.types import Request, RequestId, Response
+from muster.core.coordinator.requests.intake import MAX_REQUEST_BYTES, flaw_in_form
+from muster.core.types import UNREADABLE, Request, RequestId, Response
+
+SMALL_BYTES = 512
+LARGE_BYTES = 2 * MAX_REQUEST_BYTES
+"""Of the unanswered requests that are not small. To convert and to read them takes the threads
+that also pass on emergency stops."""
 
 
 @dataclass
@@ -39,6 +47,7 @@ class _Sent:
     index: int
     request: Request
     deadline: float
+    large_bytes: int
 
 
 class RequestWindow:
@@ -99,24 +108,42 @@ class RequestWindow:
             link.send_due()
 
     def _fill(self, link: TeamLink, now: float) -> None:
-        passed = 0
+        passed, large_bytes = 0, sum(one.large_bytes for one in self._sent.values())
         while len(self._sent) < WINDOW and passed < len(self._batches):
             batch = self._batches.popleft()
             index, request = batch.unsent[0]
             # Answers carry only the id, so a second use of one waits for the first's answer.
-            if request.request_id in self._sent:
+            size = _large_bytes(request)
+            must_wait = size and (link.stops_under_way or large_bytes + size > LARGE_BYTES)
+            if request.request_id in self._sent or (must_wait and size <= LARGE_BYTES):
                 passed += 1
-            elif isinstance(checked := typed_request(request), str):
+            elif isinstance(checked := _checked(request, size), str):
                 batch.unsent.popleft()
                 refusal = Response(request.request_id, False, '', checked, refusals.INVALID)
                 batch.deliver(index, refusal)
             else:
-                passed = 0
+                passed, large_bytes = 0, large_bytes + size
                 batch.unsent.popleft()
-                self._sent[request.request_id] = _Sent(batch, index, checked, now + batch.timeout)
+                self._sent[request.request_id] = _Sent(
+                    batch, index, checked, now + batch.timeout, size
+                )
                 link.desk.ask(checked)
             if batch.unsent:
                 self._batches.append(batch)
+
+
+def _large_bytes(request: Request) -> int:
+    """The size of a request, or 0 if it is small or malformed."""
+    try:
+        size = len(msgspec.msgpack.encode(request))
+    except (*UNREADABLE, TypeError, OverflowError):
+        return 0
+    return size if size > SMALL_BYTES else 0
+
+
+def _checked(request: Request, size: int) -> Request | str:
+    """What is far too large for the leader is refused here, in the leader's words."""
+    return flaw_in_form(request) if size > LARGE_BYTES else typed_request(request)
 
 
 def _give_up(batch: Batch) -> None:

@@ -240,8 +240,8 @@ class RosTransport(JobTransport[TeamLink]):
         look_at = time.monotonic() + LOOK_S
         while not self._closing.is_set():
             link.spin_until_woken(TURN_S)
+            self._step_jobs(link)  # first, because one may be an emergency stop
             self._window.work(link, time.monotonic())
-            self._step_jobs(link)
             link.shed_tasks()
             if self._watcher is not None:
                 self._watcher.turn(link)

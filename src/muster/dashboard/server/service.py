@@ -44,6 +44,10 @@ from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.addresses import CHECK_S, AddressWatch
 from muster.runtime.processes.dds_profile import address_watch
 
+SWITCH_S = 0.0005
+"""[s] for which a busy thread keeps the others waiting. A stop waits so long at each of its many
+system calls, and Python's default is ten times as much."""
+
 
 async def serve(
     host: str,
@@ -68,6 +72,7 @@ async def serve(
     assert task is not None
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, task.cancel)
     address = address_watch(os.environ)
+    sys.setswitchinterval(SWITCH_S)
     audience = Audience()
     follower = Follower(audience, lambda team: given or _floor_here(team) or shipped_floor(team))
     folder = own_folder()

@@ -11,6 +11,7 @@ from typing import Any
 import msgspec
 from aiohttp import web
 
+from muster.api.limits import TOO_DEEP, file_flaw
 from muster.core.types import UNREADABLE
 
 
@@ -30,7 +31,11 @@ class RefusalError(Exception):
 def understood(body: bytes, kind: Any) -> Any:
     """What somebody sent, as a value of that type; RefusalError says where it is none."""
     try:
+        if flaw := file_flaw(body):
+            raise RefusalError(flaw, 413)
         return msgspec.json.decode(body, type=kind)
+    except RecursionError:
+        raise RefusalError(f'not understood: {TOO_DEEP}', 400) from None
     except UNREADABLE as error:
         raise RefusalError(f'not understood: {error}', 400) from error
 

@@ -69,7 +69,11 @@ class Deeds:
             refusal=refusal,
         )
         log = self._refused if refusal else self._done
-        log.info(msgspec.json.encode(deed).decode())
+        try:
+            line = msgspec.json.encode(deed)
+        except RecursionError:
+            line = msgspec.json.encode(msgspec.structs.replace(deed, wanted='(nested too deeply)'))
+        log.info(line.decode())
 
 
 def _log(path: Path | None) -> logging.Logger:

@@ -18,6 +18,7 @@ from typing import Literal
 import msgspec
 from aiohttp import web
 
+from muster.api import background
 from muster.api.pace import Pace
 from muster.client.patching import send_all
 from muster.client.transport import ANSWER_S
@@ -130,7 +131,8 @@ class Desk:
         else:
             self._check(request, wanted)
         name = request[VISITOR].name
-        report = await self._contact.transport.estop(wanted.robots, wanted.is_stopped, name)
+        with background.stopping():
+            report = await self._contact.transport.estop(wanted.robots, wanted.is_stopped, name)
         return answer({'troubles': report.troubles})
 
     async def body(self, request: web.Request) -> web.StreamResponse:

@@ -119,7 +119,9 @@ class _Server:
 
     async def live(self, request: web.Request) -> web.StreamResponse:
         """The document, and what changes of it, for as long as the browser listens."""
-        socket = web.WebSocketResponse(heartbeat=HEARTBEAT_S, compress=False)
+        socket = web.WebSocketResponse(
+            heartbeat=HEARTBEAT_S, compress=False, max_msg_size=BODY_BYTES
+        )
         await socket.prepare(request)
         self._sockets.add(socket)
         visitor = request[VISITOR]

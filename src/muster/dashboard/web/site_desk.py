@@ -7,10 +7,12 @@ from __future__ import annotations
 
 import asyncio
 import uuid
+from typing import Any
 
 import msgspec
 from aiohttp import web
 
+from muster.api import background
 from muster.client.sites import DEFAULT_NAME, SiteEdit, rollback_edit
 from muster.client.transport import ANSWER_S, Transport
 from muster.dashboard.editor.draft import draft_of
@@ -68,7 +70,7 @@ class _SiteDesk:
     async def change(self, request: web.Request) -> web.StreamResponse:
         if refusal := reason_not_to_act(request[VISITOR]):
             self._deeds.note(request, None, refusal)
-        wanted = understood(await _file_body(request), Change)
+        wanted = await _file_body(request, Change)
         if not wanted.dry_run:
             self._deeds.note(request, msgspec.structs.replace(wanted, text=''), '')
         edit = SiteEdit(text=wanted.text, name=wanted.name, renames=wanted.renames)
@@ -80,16 +82,17 @@ class _SiteDesk:
 
     async def edit(self, request: web.Request) -> web.StreamResponse:
         """Change a text that the browser holds. The team is not asked, so nothing is noted."""
-        wanted = understood(await _file_body(request), Editing)
+        wanted = await _file_body(request, Editing)
         async with self._editing:
             return answer(await asyncio.to_thread(_state_of, wanted))
 
 
-async def _file_body(request: web.Request) -> bytes:
+async def _file_body(request: web.Request, kind: type) -> Any:
     """Only operators may send as much as a world file."""
     if refusal := reason_not_to_act(request[VISITOR]):
         raise RefusalError(refusal)
-    return await body_of(request.clone(client_max_size=MAX_BYTES))
+    body = await body_of(request.clone(client_max_size=MAX_BYTES))
+    return await background.run(lambda: understood(body, kind))
 
 
 def _state_of(wanted: Editing) -> Document:

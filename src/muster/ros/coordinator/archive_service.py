@@ -26,6 +26,9 @@ from muster.runtime.backup.ledger_copies import LEDGER, LedgerCopies, Piece, Pie
 from muster.runtime.storage.archive import Found, Query
 from muster.runtime.storage.archive_writer import ArchiveWriter
 
+MOST_QUERY_BYTES = 4 * 1024 * 1024
+"""Enough to name as many tasks as a team can have open."""
+
 
 class ArchiveService:
     """One robot's archive. The node's thread goes on while a query is answered.
@@ -79,6 +82,8 @@ class ArchiveService:
         query: Query | PieceQuery
         found: Found | Piece
         try:
+            if sum(map(len, words)) > MOST_QUERY_BYTES:
+                raise msgspec.DecodeError(f'it is over the limit of {MOST_QUERY_BYTES:,} bytes')
             if words[:1] == [LEDGER]:
                 query = msgspec.json.decode(''.join(words[1:]), type=PieceQuery)
             else:

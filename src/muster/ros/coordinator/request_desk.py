@@ -38,6 +38,14 @@ NO_OPERATORS = (
     'in the team file; see `muster operators keygen --help`'
 )
 NO_ID = 'request_id is empty: give each request a text of its own, such as "order-1"'
+MOST_BYTES = 1024 * 1024
+"""Of a serialized request. A larger one is not decoded: it cannot fit the leader's limit."""
+_MOST_ID_BYTES = 1024
+
+
+def _id_of(serialized: bytes) -> str:
+    """The request id with which a serialized TaskRequest begins; see `is_check`."""
+    return serialized[8:_MOST_ID_BYTES].partition(b'\0')[0].decode(errors='replace')
 
 
 def is_check(serialized: bytes) -> bool:
@@ -124,9 +132,22 @@ class RequestDesk:
                 'oldest are dropped: send fewer at once, and repeat those that get no answer'
             )
             self._warn(Warn('too_many_requests', True, text))
+        if len(serialized) > MOST_BYTES:
+            self._refuse_oversized(serialized, is_signed)
+            return
         self._pile.append((serialized, is_signed))
         if len(self._pile) == 1:
             self._take_up_later()
+
+    def _refuse_oversized(self, serialized: bytes, is_signed: bool) -> None:
+        if self._is_leader():
+            # A SignedRequest begins with its header, and the length of the request within it.
+            request_id = _id_of(serialized[8 * is_signed : _MOST_ID_BYTES])
+            reason = (
+                f'the message has {len(serialized):,} bytes, but the limit is {MOST_BYTES:,}; '
+                'hand large data to the skill by reference'
+            )
+            self.reply(Reply(Response(request_id, False, reason=reason, code=refusals.INVALID)))
 
     def _take_up_later(self) -> None:
         if self._node.executor is not None:
