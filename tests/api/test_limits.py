@@ -28,7 +28,7 @@ def test_an_oversized_request_is_refused_with_its_limit(call):
         follow_ups = {'steps': [{'kind': 'follow_up', 'task': follow_ups}]}
     cases = (
         ('/tasks', TASK | {'stops': [1] * 300_000}, '16,384'),
-        ('/tasks', {f'{n:x}': 1 for n in range(70_000)}, '65,536'),
+        ('/tasks', {f'{n:x}': 1 for n in range(70_000)}, '32,768'),
         ('/missions', {'steps': [{'kind': 'confirm'}] * 3000}, '2,048'),
         ('/missions', follow_ups, 'follow-up'),
         ('/estop', {'robots': [1] * 20_000}, '16,384'),

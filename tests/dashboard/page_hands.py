@@ -48,6 +48,12 @@ def open_browser() -> Iterator[Any]:
         browser.close()
 
 
+def open_tab(page: Any, name: str) -> None:
+    """Open a view that is behind the tab More."""
+    page.locator('#tab-more').click()
+    page.locator(f'#tab-{name}').click()
+
+
 def click_map(page: Any, bounds: tuple[float, float, float, float], x: float, y: float) -> None:
     """Click on a point of the floor."""
     page.mouse.click(*pixel_of(page, bounds, x, y))
@@ -57,7 +63,7 @@ def pixel_of(
     page: Any, bounds: tuple[float, float, float, float], x: float, y: float
 ) -> tuple[float, float]:
     """Where a point of the floor is; the whole floor is in view, and in the middle."""
-    box = page.locator('#map').bounding_box()
+    box = page.locator('#map-team').bounding_box()
     x_min, y_min, x_max, y_max = bounds
     scale = min((box['width'] - 56) / (x_max - x_min), (box['height'] - 56) / (y_max - y_min))
     return (

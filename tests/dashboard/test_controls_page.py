@@ -36,7 +36,7 @@ from muster.core.types import (
     Submit,
 )
 
-from .page_hands import playwright
+from .page_hands import open_tab, playwright
 from .page_stage import KEY, PageStage
 from .test_help_page import STUCK, ask
 from .test_page import Show, browser, complaints, page, stage  # noqa: F401
@@ -94,7 +94,9 @@ def show_down(show, names, at, seen=(), remedies=()):
 def test_alerts_lead_with_their_subjects_on_every_tab_and_are_acknowledged_apart(page, stage):
     show, names = Show(stage), ['g1_3', 'g1_4']
     show_down(show, names, at := show.team.now)
-    expect(page.locator('.alert .headline')).to_have_text([f'{x}: robot down' for x in names])
+    expect(page.locator('.alert .headline')).to_contain_text(names)
+    page.locator('.alert summary').first.click()
+    expect(page.get_by_text('g1_3 has fallen')).to_be_visible()
     for tab in ('Robots', 'Events', 'Help', 'Tasks'):
         page.get_by_role('tab', name=tab).click()
         expect(page.locator('.alert').first).to_be_in_viewport()
@@ -205,7 +207,7 @@ def test_a_job_is_saved_and_started_at_a_time_in_the_name_of_the_operator(page, 
     (saved,) = stage.contact.asked
     show.document.hear_jobs((SavedJob(saved.name, saved.spec),))
     show.go_on()
-    page.get_by_role('tab', name='Schedules').click()
+    open_tab(page, 'schedules')
     page.locator('.job', has_text='<b>Round').get_by_role('button', name='Start').click()
     for hours in (-2, 2):
         start = datetime.fromtimestamp(time.time() + 3600 * hours)
@@ -237,6 +239,6 @@ def test_rows_and_the_traffic_tab_say_who_waits_for_what(page, stage):
     page.get_by_role('tab', name='Robots').click()
     expect(page.locator('#robot-row-g1_1')).to_contain_text('aisle_a (behind g1_2)')
     expect(page.locator('#robot-row-g1_3')).to_contain_text('paused')
-    page.get_by_role('tab', name='Traffic').click()
+    open_tab(page, 'traffic')
     expect(page.locator('.traffic')).to_contain_text('g1_1 → g1_2 → g1_3: paused')
     expect(page.locator('.traffic')).to_contain_text('exit door, unknown')

@@ -10,7 +10,7 @@ import pytest
 from muster.core.coordinator.base.views import Controls
 from muster.core.demand.history import History, Minute, view_of
 
-from .page_hands import playwright
+from .page_hands import open_tab, playwright
 from .test_page import Show, browser, complaints, page, stage  # noqa: F401
 
 
@@ -22,7 +22,7 @@ def test_expected_and_actual_orders_are_shown(page, stage):
         history = history.after(minute, (3.0,) * 10, {origin: 30.0})
     show.document.hear_controls(Controls(demand=view_of(history)))
     show.go_on()
-    page.locator('#tab-traffic').click()
+    open_tab(page, 'traffic')
     groups = page.locator('.traffic .group')
     playwright.expect(groups.filter(has_text='30 orders')).to_contain_text('40 came')
     row = groups.locator('.wait-row', has_text='<b>inbound')

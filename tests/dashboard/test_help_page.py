@@ -16,7 +16,7 @@ from muster.core.coordinator.base.views import Controls
 from muster.core.ledger.history import Event
 from muster.core.types import AnswerHelp, HelpRequest
 
-from .page_hands import assert_accessible, playwright
+from .page_hands import assert_accessible, open_tab, playwright
 from .page_stage import picture
 from .test_page import Show, browser, complaints, page, stage  # noqa: F401
 from .test_shift_page import DAY_S, fill_archive, history
@@ -163,7 +163,7 @@ def test_requests_for_help_are_counted_for_a_day_and_a_week(page, stage):
     day, week = (history(stage)[period]['help'] for period in ('day', 'week'))
     assert dict(day['outcomes']) == {'retry': 1, 'unanswered': 1, 'open': 1}
     assert (week['causes'], week['median_s']) == ([['stuck', 3], ['fallen', 1]], 30.0)
-    page.locator('#tab-history').click()
+    open_tab(page, 'history')
     expect(page.locator('.wait-row', has_text='stuck').locator('.number')).to_have_text('2')
 
 

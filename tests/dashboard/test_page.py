@@ -54,7 +54,7 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import SkillEntry, Team, read_team
 
 from .invented_team import InventedTeam
-from .page_hands import click_map, open_browser, playwright
+from .page_hands import click_map, open_browser, open_tab, playwright
 from .page_stage import PageStage
 
 pytestmark = pytest.mark.browser
@@ -674,7 +674,7 @@ def test_a_load_shows_its_history_and_its_name_stays_text(page: Any, stage: Page
     history = (LoadEntry('picked', 1.0, 'task_0001', 'g1_1', 'pick_north'),)
     show.document.hear_loads((LoadRecord(name, history),))
     show.go_on()
-    page.click('#tab-loads')
+    open_tab(page, 'loads')
     page.get_by_text(name).click()
     history += (LoadEntry('delivered', 9.0, 'task_0001', 'g1_1', 'station_1', is_assumed=True),)
     show.document.hear_loads((LoadRecord(name, history),))

@@ -26,7 +26,7 @@ from muster.runtime.brake import STOPPED
 
 from . import test_traffic
 from .invented_team import InventedTeam
-from .page_hands import playwright
+from .page_hands import open_tab, playwright
 from .test_page import WORLD, Show, browser, complaints, page, stage, unconfirmed_mission  # noqa: F401
 
 pytestmark = pytest.mark.browser
@@ -194,7 +194,7 @@ def test_robots_on_other_levels_are_found(page, stage):
 
 def test_a_day_and_a_week_are_summed_up(page, stage):
     fill_archive(stage, Show(stage).team)
-    page.locator('#tab-history').click()
+    open_tab(page, 'history')
     rows = page.locator('.history .wait-row')
     for period, done, failed in (('24 hours', 155, 18), ('7 days', 1089, 121)):
         page.locator('.chip', has_text=period).click()
@@ -207,7 +207,7 @@ def test_a_day_and_a_week_are_summed_up(page, stage):
 
 def test_the_history_says_when_it_cannot_be_read(page, stage, complaints):
     Show(stage)
-    page.locator('#tab-history').click()
+    open_tab(page, 'history')
     expect(page.locator('.history')).to_contain_text('no team was found')
     complaints[:] = [one for one in complaints if '409' not in one]
 
@@ -240,7 +240,7 @@ def test_axe_finds_no_violation(page, stage, scheme):
     page.locator('#task-row-task_0002').click()
     expect(page.locator('.offers')).to_be_visible()
     found = {}
-    for tab in page.get_by_role('tab').all():
+    for tab in page.get_by_role('tab', include_hidden=True).all():  # More reveals the last ones.
         tab.click()
         if tab.inner_text() == 'History':
             expect(page.locator('.history .group').first).to_be_visible()

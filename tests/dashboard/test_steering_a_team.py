@@ -24,7 +24,7 @@ from tests.forking import MUSTER
 from muster.runtime.files.team_file import read_team
 
 from . import prometheus
-from .page_hands import click_map, open_browser, playwright
+from .page_hands import click_map, open_browser, open_tab, playwright
 
 pytestmark = [
     pytest.mark.browser,
@@ -244,7 +244,7 @@ def test_an_operator_changes_the_site_and_helps_a_robot(serve: Serve) -> None:
         page.keyboard.up('ArrowUp')
         press('Mark done …', 'Mark done')
         expect(page.locator('.request')).to_have_count(0)
-        page.locator('#tab-history').click()
+        open_tab(page, 'history')
         expect(page.locator('.wait-row', has_text='marked done')).to_contain_text('1')
 
         ask(

@@ -11,7 +11,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[2]))
 
-from page import save
+from page import open_tab, save
 from tests.dashboard.invented_team import InventedTeam
 from tests.dashboard.page_hands import open_browser
 from tests.dashboard.page_stage import PageStage
@@ -44,7 +44,7 @@ def main() -> None:
         page.goto(stage.address)
         page.locator('.task-row').first.wait_for()
         for tab in ('Consensus', 'Events'):
-            page.get_by_role('tab', name=tab).click()
+            open_tab(page, tab)
             page.wait_for_timeout(500)
             save(page.locator('.panel').screenshot(), f'dashboard_{tab.lower()}')
 

@@ -50,8 +50,13 @@ TABS = {
 }
 
 
+def open_tab(page: Page, name: str) -> None:
+    page.get_by_role('tab', name='More').click()
+    page.get_by_role('tab', name=name).click()
+
+
 def edit_site(page: Page) -> None:
-    page.locator('#tab-site').click()
+    open_tab(page, 'Site')
     page.get_by_role('button', name='Edit the site').click()
     page.get_by_role('button', name='Add access rule').wait_for()
 
@@ -113,7 +118,7 @@ def main(address: str, *names: str) -> None:
                 page.set_viewport_size({'width': 1280, 'height': 720})
                 page.keyboard.press('Escape')
             elif name in TABS:
-                page.get_by_role('tab', name=TABS[name]).click()
+                open_tab(page, TABS[name])
                 page.get_by_role('tab', name=TABS[name], selected=True).wait_for()
                 page.locator('.view:visible :is(.row, .group)').first.wait_for()
                 save(page.locator('.panel').screenshot(), name)

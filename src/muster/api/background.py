@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import TypeVar
 
-PRECEDENCE_S = 0.5
+PRECEDENCE_S = 1.0
 """[s] for which a stop holds up other work. After that it only waits for silent robots."""
 _POLL_S = 0.01
 Item = TypeVar('Item')

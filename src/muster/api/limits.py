@@ -18,7 +18,7 @@ from muster.core.step_checks import NESTED_FOLLOW_UPS
 
 MOST_ENTRIES = 16_384
 """Of all lists of one request together."""
-MOST_FIELDS = 65_536
+MOST_FIELDS = 32_768
 """Of all objects of one request together."""
 MOST_STEPS = 2048
 """Of one request, with its clean-ups and follow-ups."""

@@ -10,17 +10,19 @@ and when, so a client that has missed one still shows the banner.
 from __future__ import annotations
 
 import math
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Literal, Protocol, TypeAlias
 
 import msgspec
 
+from muster.client.incidents import place_of
 from muster.client.transport import Alert, missing_voters
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.stops.requests import FOR_ALL
 from muster.core.stops.table import OpenStop
-from muster.core.types import FALLEN, STOPPED, Pause, Pose2D, RobotId, person_of, separation
+from muster.core.types import FALLEN, STOPPED, Pause, RobotId, person_of
 from muster.invariants.record import Record
+from muster.runtime.site_listing import PlaceRecord
 
 Kind: TypeAlias = Literal['stop', 'fall', 'evacuation', 'silence', 'majority', 'pause']
 Onsets: TypeAlias = dict[tuple[str, RobotId], Record]
@@ -80,7 +82,7 @@ def banners_of(
     *,
     unled_since: float | None = None,
     silent_since: float | None = None,
-    places: Mapping[str, Pose2D] | None = None,
+    places: Sequence[PlaceRecord] = (),
 ) -> tuple[Banner, ...]:
     """Return the banners that a client shows, the most urgent first.
 
@@ -89,12 +91,11 @@ def banners_of(
     records : the events that it has heard.
     unled_since, silent_since : [s] team time at which the leader, or any robot, was last heard, if
         that is too long ago.
-    places : those that people know by name.
     """
     onsets = newest_onsets(records)
     return (
         *_stop(heard, controls, onsets),
-        *_fall(heard, controls, onsets, places or {}),
+        *_fall(heard, controls, onsets, places),
         *_evacuation(controls, onsets),
         *_contact(heard.team, controls, alerts, unled_since, silent_since),
         *_pause(heard.team, controls, onsets, missing_voters(alerts)),
@@ -167,7 +168,7 @@ def _stop_text(unconfirmed: list[RobotId], is_committed: bool) -> str:
 
 
 def _fall(
-    heard: Reports, controls: Controls, onsets: Onsets, places: Mapping[str, Pose2D]
+    heard: Reports, controls: Controls, onsets: Onsets, places: Sequence[PlaceRecord]
 ) -> Iterator[Banner]:
     reasons = _unfit_reasons(heard)
     falls = {
@@ -181,7 +182,7 @@ def _fall(
     if not fallen:
         return
     poses = {name: heard.robots[name].pose for name in fallen if name in heard.robots}
-    where = [f'{x} lies near {at}.' for x, pose in poses.items() if (at := _near(pose, places))]
+    where = [f'{name} lies {place_of(pose, places)}.' for name, pose in poses.items()]
     yield Banner(
         kind='fall',
         title=f'FALLEN: {_named(fallen)}',
@@ -195,11 +196,6 @@ def _fall(
 
 def _tells_of_fall(unfit_reason: str) -> bool:
     return unfit_reason in (FALLEN, f'it has {FALLEN}')
-
-
-def _near(pose: Pose2D, places: Mapping[str, Pose2D]) -> str:
-    on_level = (name for name, at in places.items() if pose.level in ('', at.level))
-    return min(on_level, key=lambda name: separation(places[name], pose), default='')
 
 
 def _evacuation(controls: Controls, onsets: Onsets) -> Iterator[Banner]:

@@ -67,16 +67,21 @@ class SiteListing(msgspec.Struct, frozen=True):
     text: str = ''
 
 
-def site_listing(
-    team: Team, world: World, name: str = '', sha256: str = '', text: str = ''
-) -> SiteListing:
-    """The listing of the files that a robot works with."""
-    places = tuple(
+def places_of(world: World) -> tuple[PlaceRecord, ...]:
+    """All places of a world, with its waypoints."""
+    return tuple(
         PlaceRecord(
             name=key, kind=at.kind, x=at.x, y=at.y, yaw=at.yaw, level=world.level_of(at.level)
         )
         for key, at in world.places.items()
     )
+
+
+def site_listing(
+    team: Team, world: World, name: str = '', sha256: str = '', text: str = ''
+) -> SiteListing:
+    """The listing of the files that a robot works with."""
+    places = places_of(world)
     skills = tuple(
         SkillRecord(
             kind=kind,

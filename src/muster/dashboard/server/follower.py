@@ -152,7 +152,7 @@ class Follower:
         else:
             sight = {'state': 'nobody', 'advice': reason}
         self._metrics.alerts = ()
-        self._show({**self._last, 'sight': sight, 'alerts': {}})
+        self._show({**self._last, 'sight': sight, 'alerts': {}, 'incidents': []})
 
     def _show(self, document: Document) -> None:
         self._loop.call_soon_threadsafe(self._audience.show, document)

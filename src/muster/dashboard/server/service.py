@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import gc
 import os
 import signal
 import sys
@@ -96,6 +97,7 @@ async def serve(
         app, shutdown_timeout=1.0, access_log=None, keepalive_timeout=IDLE_S, logger=LOGGER
     )
     await runner.setup()
+    gc.freeze()  # A full collection holds up every thread, and large requests bring many about.
     try:
         site = web.TCPSite(runner, host, port, ssl_context=context)
         try:

@@ -22,6 +22,7 @@
     loads      by `#` and name, with their histories
     parcels    by name: where each was last seen, or else where the world file puts it
     controls   the evacuation, paused robots, requests for help, site versions
+    incidents  the most urgent first, each with the ids of its alerts
     alerts     that have not ended, by id, with their subjects, remedies and acknowledgements
     events     the newest, by a number of the page's own; see `EventList`
     walked     where each robot has been lately
@@ -42,6 +43,7 @@ from typing import Any, Protocol
 
 import msgspec
 
+from muster.client.incidents import TeamState, incidents_of
 from muster.client.transport import Alert, missing_voters
 from muster.core.alerts import OF_THE_LEADER
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
@@ -76,6 +78,7 @@ from muster.dashboard.web.rows import (
     alert_row,
     banner_row,
     controls_row,
+    incident_row,
     job_row,
     member_row,
     point_of,
@@ -334,10 +337,14 @@ class TeamDocument:
         bodies = {name: view for name, view in heard.robots.items() if not view.is_witness}
         traffic = self._traffic.write(bodies, heard.heard_at, queues or {}, self._now, steady)
         sight = _sight(heard, steady, self._told_alerts.values())
+        banners = self._banners(heard, sight['state'], steady)
+        for name in (name for one in banners if one['kind'] == 'fall' for name in one['robots']):
+            robots[name]['has_fallen'] = True
         return {
             'now': round(self._now, 1),
             'sight': sight,
-            'banners': self._banners(heard, sight['state'], steady),
+            'banners': banners,
+            'incidents': self._incidents(heard, sight['state'], steady),
             'team': team_row(team, steady - heard.team_heard_at) if team is not None else {},
             'floor': self._floor_drawn,
             'closed': self._closed,
@@ -382,9 +389,17 @@ class TeamDocument:
             self._told_alerts.values(),
             unled_since=self._lost_at.get('leaderless'),
             silent_since=self._lost_at.get('silent'),
-            places=self._floor.landmarks if self._floor is not None else None,
+            places=self._floor.places if self._floor is not None else (),
         )
         return [*map(banner_row, banners)]
+
+    def _incidents(self, heard: Heard, sight: str, steady: float) -> list[Document]:
+        places = self._floor.places if self._floor is not None else ()
+        current = {name for name, at in heard.heard_at.items() if steady - at <= UNHEARD_S}
+        state = TeamState(
+            heard.team, heard.robots, self._controls, places, sight == 'led', current
+        )
+        return [*map(incident_row, incidents_of(self._told_alerts.values(), state))]
 
     def _mark_areas(self) -> None:
         areas = self._floor_drawn.get('areas')

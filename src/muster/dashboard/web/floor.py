@@ -24,6 +24,7 @@ from muster.execution.skill_parameters import Parameter, declared_parameters
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.world_file import World
+from muster.runtime.site_listing import places_of
 
 Way = list[list[Any]]
 """Points [x, y], metres in the map frame; in a world with levels, [x, y, level]."""
@@ -36,12 +37,7 @@ class Floor:
         self._team = team
         self._world = world
         self._roadmap = world.roadmap()
-        self.landmarks = {
-            name: world.pose_of(name)
-            for name, one in world.places.items()
-            if one.kind != 'waypoint'
-        }
-        """The places that the map labels."""
+        self.places = places_of(world)
         self.capacities: dict[str, float] = {}
         """[J] of each robot's battery."""
         if team is not None:

@@ -13,6 +13,7 @@ from typing import Any
 
 import msgspec
 
+from muster.client.incidents import Incident
 from muster.client.transport import Alert
 from muster.core.coordinator.base.views import (
     Controls,
@@ -49,6 +50,10 @@ from muster.ros.base.diagnostics import judge
 from muster.runtime.brake import STOPPED
 
 _OF_HELP = ('id', 'robot', 'task_id', 'cause', 'reason', 'step', 'asked_at', 'helper')
+_OF_INCIDENT = (
+    *('id', 'title', 'priority', 'subject', 'subject_kind', 'place', 'since', 'next_step'),
+    *('view_of', 'is_acknowledged'),
+)
 UNHEARD_S = 4.0
 """[s] of silence after which a robot's own word is old; it speaks twice a second."""
 _ALERT_SEVERITY = (Severity.INFO, Severity.WARNING, Severity.ERROR)
@@ -88,6 +93,15 @@ def banner_row(banner: Banner) -> Document:
     """A banner, without what is not known."""
     fields = msgspec.json.decode(msgspec.json.encode(banner))
     return {name: value for name, value in fields.items() if value is not None}
+
+
+def incident_row(incident: Incident) -> Document:
+    """An incident, with the ids of its alerts."""
+    return {
+        **{name: getattr(incident, name) for name in _OF_INCIDENT},
+        'remedies': [*msgspec.to_builtins(incident.remedies)],
+        'alerts': [one.id for one in incident.alerts],
+    }
 
 
 def controls_row(controls: Controls) -> Document:

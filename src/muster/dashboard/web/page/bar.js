@@ -20,7 +20,7 @@ export function bar(team, open) {
     waiting: figure('waiting', 'waiting', 'tasks'),
     confirm: figure('to confirm', 'confirm', 'tasks'),
     failed: figure('failed', 'failed', 'tasks'),
-    alerts: figure('alerts', '', 'events'),
+    incidents: figure('incidents', '', 'events'),
   };
   byId('team-figures').append(...Object.values(figures).map((one) => one.node));
 
@@ -45,7 +45,7 @@ export function bar(team, open) {
     if (!patch || patch.team || patch.sight) {
       const { name = 'muster', leader } = now.team;
       say(byId('team-name'), name);
-      say(byId('team-leader'), leader ? `${leader} leads` : '');
+      say(byId('team-leader'), leader && now.sight.state === 'led' ? `${leader} leads` : '');
     }
     if (!patch || patch.robots || patch.vehicles) {
       const robots = Object.values({ ...now.robots, ...now.vehicles });
@@ -62,18 +62,14 @@ export function bar(team, open) {
       figures.confirm.node.hidden = !unconfirmed;
       set('failed', tasks.filter((task) => task.state === 'FAILED').length, 'bad');
     }
-    if (!patch || patch.alerts) {
-      const alerts = Object.keys(now.alerts).length;
-      set('alerts', alerts, 'bad');
-      figures.alerts.node.hidden = !alerts;
+    if (!patch || patch.incidents) {
+      set('incidents', now.incidents.length, 'bad');
+      figures.incidents.node.hidden = !now.incidents.length;
     }
     const asking = new Set((now.controls.help ?? []).map((one) => one.robot));
     if (!patch || patch.controls) {
       set('help', asking.size, 'bad');
       figures.help.node.hidden = !asking.size;
     }
-    const trouble = Object.entries({ ...now.robots, ...now.vehicles }).filter(([name, one]) => asking.has(name) || needsSomebody(one)).length;
-    const title = `${trouble ? `(${trouble}) ` : ''}${now.team.name ?? 'muster'}`;
-    if (document.title !== title) document.title = title;
   });
 }

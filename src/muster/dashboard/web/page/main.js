@@ -3,17 +3,18 @@
 
 /** Puts the page together: one team, one choice, and everything that shows them. */
 
+import { banners } from './banners.js';
 import { bar } from './bar.js';
 import { details } from './details/details.js';
 import { keys } from './keys.js';
 import { connect } from './live/connection.js';
 import { Team } from './live/team.js';
 import { TeamMap } from './map/map.js';
-import { alertList } from './panel/alerts.js';
 import { consensusView } from './panel/consensus.js';
 import { eventsView } from './panel/events.js';
 import { helpView } from './panel/help.js';
 import { historyView } from './panel/history.js';
+import { incidentList } from './panel/incidents.js';
 import { loadsView } from './panel/loads.js';
 import { modelsView } from './panel/models.js';
 import { Panel } from './panel/panel.js';
@@ -77,7 +78,8 @@ bar(team, (view, kind) => {
   if (view === 'robots') robots.filterBy(kind);
   panel.show(view);
 });
-alertList(team, choose, steering);
+const states = banners(team, choose);
+incidentList(team, choose, steering);
 emergency(team, steering);
 pause(team, steering);
 evacuation(team, steering);
@@ -118,5 +120,6 @@ connect({
   change(isLive) {
     if (!isLive) help.letGo();
     seen.connection(isLive);
+    states.connection(isLive);
   },
 });

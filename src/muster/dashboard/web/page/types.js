@@ -36,6 +36,7 @@
  * @property {number} [speed] 0 to 1
  * @property {boolean} [is_stopped] by an operator
  * @property {boolean} [is_sent_home] likewise
+ * @property {boolean} [has_fallen]
  * @property {string[]} [capabilities]
  * @property {string[]} [lacks]
  * @property {number} [unheard_s] for which this page has not heard it
@@ -141,6 +142,31 @@
  * @property {Remedy[]} remedies
  * @property {string} seen_by
  * @property {Point} [where]
+ *
+ * @typedef {object} Incident
+ * @property {string} id
+ * @property {string} title
+ * @property {'critical' | 'high' | 'medium' | 'low'} priority
+ * @property {string} subject
+ * @property {string} subject_kind
+ * @property {string} place
+ * @property {number} since 0 if it is not known
+ * @property {string} next_step
+ * @property {string} view_of the cut-off robot that alone reports it
+ * @property {boolean} is_acknowledged
+ * @property {Remedy[]} remedies
+ * @property {string[]} alerts their ids
+ *
+ * @typedef {object} Banner as `muster.dashboard.banners.Banner`
+ * @property {string} kind
+ * @property {string} title
+ * @property {string} headline
+ * @property {string} text
+ * @property {string} way_back
+ * @property {string} by
+ * @property {number} [since]
+ * @property {string[]} robots
+ * @property {string[]} [unconfirmed]
  *
  * @typedef {object} Event
  * @property {number} at
@@ -266,6 +292,8 @@
  * @property {number} now
  * @property {{state: 'waiting' | 'nobody' | 'silent' | 'leaderless' | 'led', advice?: string,
  *   switch_on?: string[], silent_s?: number}} sight
+ * @property {Banner[]} banners
+ * @property {Incident[]} incidents
  * @property {Leadership} team
  * @property {Floor} floor
  * @property {Record<string, [string, string]>} closed

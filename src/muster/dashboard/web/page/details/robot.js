@@ -120,7 +120,7 @@ export function robotDetails(team, name, steering) {
         has: (robot.capabilities ?? []).map(plain).join(', '),
       });
       halts.update(robot);
-      getUp.hidden = !robot.reason?.includes('fallen');
+      getUp.hidden = !robot.has_fallen && !robot.reason?.includes('fallen');
       home.hidden = Boolean(robot.is_sent_home);
       back.hidden = !robot.is_sent_home;
       breaking.hidden = breaking.length < 2;

@@ -13,6 +13,8 @@ function blank() {
   return {
     now: 0,
     sight: { state: 'waiting' },
+    banners: [],
+    incidents: [],
     team: {},
     floor: {},
     closed: {},

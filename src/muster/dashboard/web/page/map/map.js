@@ -22,7 +22,7 @@ import { forgetNames } from './names.js';
 import { drawParcels } from './parcels.js';
 import { drawStations } from './stations.js';
 import { past } from './past.js';
-import { drawNames, drawRobot } from './robots.js';
+import { drawFallen, drawNames, drawRobot } from './robots.js';
 import { drawOrder, drawVehicle } from './vehicles.js';
 import { Viewport } from './viewport.js';
 import { drawWaiting, placesOfWaiting, pointOf } from './waiting.js';
@@ -343,15 +343,17 @@ export class TeamMap {
     }
     for (const vehicle of vehicles) drawOrder(ink, view, vehicle, colours);
     this.#drawChosen(ink);
+    const upright = robots.filter(({ robot }) => !robot.has_fallen);
+    for (const one of robots) if (one.robot.has_fallen) drawFallen(ink, view, one, colours);
     for (const vehicle of vehicles) drawVehicle(ink, view, vehicle, colours);
-    for (const robot of robots) drawRobot(ink, view, robot, colours);
+    for (const robot of upright) drawRobot(ink, view, robot, colours);
     const parcels = Object.entries(this.#past?.parcels ?? now.parcels).filter(([, one]) => levels.has(one.at[2]));
     drawParcels(ink, view, parcels, robots.map((one) => one.pose), colours);
     const waiting = this.#waiting.filter((one) => levels.has(one.at[2]));
     if (!this.#past) drawWaiting(ink, view, waiting, colours);
     drawWaits(canvas, [...robots, ...vehicles]);
-    drawNames(ink, view, [...robots, ...vehicles], colours);
-    if (!this.#past) drawAlerts(canvas, now, [...robots, ...vehicles]);
+    drawNames(ink, view, [...upright, ...vehicles], colours);
+    if (!this.#past) drawAlerts(canvas, now, [...upright, ...vehicles]);
     this.#drawMarks(ink);
     if (!this.#past && this.#motion.isUnderWay(time)) this.#soon();
   }

@@ -69,6 +69,47 @@ export function drawRobot(ink, view, { robot, pose, isLeader, isChosen }, colour
   ink.restore();
 }
 
+/**
+ * A fallen robot: a large disc with a cross, and its name in a label. It is drawn before the other
+ * robots, so that it covers none.
+ *
+ * @param {CanvasRenderingContext2D} ink
+ * @param {Viewport} view
+ * @param {{name: string, pose: {x: number, y: number}}} one
+ * @param {Colours} colours
+ */
+export function drawFallen(ink, view, { name, pose }, colours) {
+  const radius = Math.max(2 * robotRadius(view), 18);
+  const [left, top] = view.toScreen(pose.x, pose.y);
+  ink.save();
+  ink.translate(left, top);
+  ink.fillStyle = colours.bad;
+  for (const [size, alpha] of [[1.6, 0.25], [1, 1]]) {
+    ink.globalAlpha = alpha;
+    disc(ink, size * radius);
+    ink.fill();
+  }
+  ink.strokeStyle = colours.surface;
+  ink.lineWidth = radius / 4;
+  ink.beginPath();
+  for (const arm of [-radius / 2, radius / 2]) {
+    ink.moveTo(-radius / 2, arm);
+    ink.lineTo(radius / 2, -arm);
+  }
+  ink.stroke();
+  const label = `${name} FALLEN`;
+  ink.font = LABEL.replace('500 11px', '700 13px');
+  const half = ink.measureText(label).width / 2 + 6;
+  const x = left < 0 || left > view.width ? 0 : Math.min(Math.max(0, half - left), view.width - left - half);
+  const y = (top < radius + 26 ? 1 : -1) * (radius + 14);
+  ink.fillRect(x - half, y - 10, 2 * half, 20);
+  ink.fillStyle = colours.surface;
+  ink.textAlign = 'center';
+  ink.textBaseline = 'middle';
+  ink.fillText(label, x, y + 1);
+  ink.restore();
+}
+
 /** @param {CanvasRenderingContext2D} ink @param {number} radius */
 function disc(ink, radius) {
   ink.beginPath();

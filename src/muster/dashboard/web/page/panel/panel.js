@@ -20,7 +20,13 @@ import { byId, element } from '../parts/elements.js';
  * @property {(isOpen: boolean) => void} [toggle] called when a view is opened
  */
 
+/** The other views are behind the tab More. */
+const DAILY = ['tasks', 'robots', 'help', 'stations', 'events'];
+
 export class Panel {
+  /** The view that More opens. */
+  #further = 'schedules';
+  #more = tab('more', 'More', () => this.show(this.#further));
   /** @type {Choice | null} */
   #choice = null;
 
@@ -31,19 +37,18 @@ export class Panel {
   constructor(team, views) {
     this.views = views;
     this.open = views[0];
-    this.tabs = views.map((view, index) => {
-      const tab = element(
-        'button.tab',
-        { type: 'button', role: 'tab', id: `tab-${view.name}`, title: `${view.title} (${view.key?.toUpperCase() ?? index + 1})` },
-        view.title,
-      );
-      tab.addEventListener('click', () => this.show(view.name));
-      tab.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => this.#press(event, index));
-      view.node.setAttribute('role', 'tabpanel');
-      view.node.setAttribute('aria-labelledby', tab.id);
-      return tab;
-    });
-    byId('tabs').append(...this.tabs);
+    this.tabs = new Map(
+      views.map((view, index) => {
+        const key = view.key?.toUpperCase() ?? (index < 9 ? index + 1 : '');
+        const node = tab(view.name, view.title, () => this.show(view.name));
+        if (key) node.title = `${view.title} (${key})`;
+        view.node.setAttribute('role', 'tabpanel');
+        view.node.setAttribute('aria-labelledby', node.id);
+        return [view.name, node];
+      }),
+    );
+    byId('tabs').append(...DAILY.map((name) => this.tabs.get(name)), this.#more);
+    byId('more-tabs').append(...[...this.tabs].filter(([name]) => !DAILY.includes(name)).map(([, node]) => node));
     byId('views').append(...views.map((view) => view.node));
     this.show(views[0].name);
     team.listen((patch) => this.open.update(patch));
@@ -52,13 +57,16 @@ export class Panel {
   /** @param {string} name */
   show(name) {
     this.open = this.views.find((view) => view.name === name) ?? this.open;
-    this.views.forEach((view, index) => {
+    for (const view of this.views) {
       const isOpen = view === this.open;
       view.node.hidden = !isOpen;
       view.toggle?.(isOpen);
-      this.tabs[index].setAttribute('aria-selected', String(isOpen));
-      this.tabs[index].tabIndex = isOpen ? 0 : -1;
-    });
+      select(this.tabs.get(view.name), isOpen);
+    }
+    const isFurther = !DAILY.includes(this.open.name);
+    if (isFurther) this.#further = this.open.name;
+    select(this.#more, isFurther);
+    byId('more-tabs').hidden = !isFurther;
     this.open.update(null);
     this.open.mark(this.#choice);
   }
@@ -68,13 +76,24 @@ export class Panel {
     this.#choice = choice;
     this.open.mark(choice);
   }
+}
 
-  /** @param {KeyboardEvent} event @param {number} index */
-  #press(event, index) {
+/** The arrow keys go along the tabs of its row. @param {string} name @param {string} title @param {() => void} onclick */
+function tab(name, title, onclick) {
+  const node = element('button.tab', { type: 'button', role: 'tab', id: `tab-${name}`, onclick }, title);
+  node.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => {
     const step = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
     if (!step) return;
-    const next = (index + step + this.views.length) % this.views.length;
-    this.show(this.views[next].name);
-    this.tabs[next].focus();
-  }
+    const row = [...node.parentElement.children];
+    const next = row[(row.indexOf(node) + step + row.length) % row.length];
+    next.click();
+    next.focus();
+  });
+  return node;
+}
+
+/** @param {HTMLElement} node @param {boolean} isSelected */
+function select(node, isSelected) {
+  node.setAttribute('aria-selected', String(isSelected));
+  node.tabIndex = isSelected ? 0 : -1;
 }

@@ -36,7 +36,8 @@ export class Rows {
    * @param {(id: string) => void} how.choose
    */
   constructor({ label, height, kind, make, fill, choose }) {
-    this.height = height;
+    const target = parseFloat(getComputedStyle(document.documentElement).getPropertyValue('--target'));
+    this.height = Math.max(height, target || 0);
     this.make = make;
     this.fill = fill;
     this.choose = choose;
@@ -49,7 +50,7 @@ export class Rows {
       this.spacer,
       this.nothing,
     );
-    this.node.style.setProperty('--row', `${height}px`);
+    this.node.style.setProperty('--row', `${this.height}px`);
     this.node.addEventListener('scroll', () => this.#soon(), { passive: true });
     this.node.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => this.#press(event));
     new ResizeObserver(() => this.#soon()).observe(this.node);

@@ -18,7 +18,7 @@ export function emergency(team, steering) {
     if (await confirm('Let all robots go on?', text, 'Let them go on')) await steering.stop(false);
   });
   team.listen((patch) => {
-    if (patch && !patch.robots) return;
-    goOn.hidden = !Object.values(team.now.robots).some((robot) => robot.is_stopped);
+    if (patch && !patch.banners) return;
+    goOn.hidden = !team.now.banners.some(({ kind }) => kind === 'stop');
   });
 }

@@ -1,7 +1,7 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
-/** Short messages over the map: what became of what somebody asked for. */
+/** Short messages over the panel: what became of what somebody asked for. */
 
 import { byId, element } from '../parts/elements.js';
 

@@ -15,6 +15,7 @@ const WARNINGS = {
   get_up: ({ robot }) => `${robot} moves at once, by its maker's routine. See that nobody is near it.`,
   confirm_pose: ({ robot }) => `${robot} must really stand where the map shows it. ${MAY_MOVE}`,
   help_take: ({ robot }) => `Only you can then answer or drive ${robot}, under Help.`,
+  help_give_up: ({ robot }) => `${robot} gives its task up. ${MAY_MOVE}`,
   take_back: () => 'Robots that are at it stop and hold, and do not get it again.',
   confirm: ({ outcome }) =>
     outcome === 'repeat' ? `If the step did run, it now runs twice. A machine may start at once. ${MAY_MOVE}` : MAY_MOVE,

@@ -34,6 +34,18 @@ export class Steering {
     return this.#report(batch.responses ? batch.responses[0] : batch, words, () => this.ask(request, words, id));
   }
 
+  /**
+   * Several requests with one message: that of the first that was not accepted, if there is one.
+   *
+   * @param {Record<string, any>[]} requests
+   * @param {() => string} words
+   */
+  async askAll(requests, words, id = newId()) {
+    const batch = await post('api/v1/requests', { requests: requests.map((one, index) => ({ ...one, request_id: `${id}-${index}` })) });
+    const failed = batch.responses?.findIndex((/** @type {Response | null} */ one) => !one?.accepted);
+    this.#report(batch.responses ? batch.responses.at(failed) : batch, words, () => this.askAll(requests, words, id));
+  }
+
   /** @param {import('../types.js').Remedy} remedy @returns {Promise<Response | null>} */
   async remedy(remedy, id = newId()) {
     const answer = await post('api/v1/remedies', remedy, undefined, { 'Idempotency-Key': id });
