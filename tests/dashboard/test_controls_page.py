@@ -28,11 +28,13 @@ from muster.core.remedies import Remedy
 from muster.core.types import (
     AcknowledgeAlert,
     Acknowledgement,
+    ChargeNow,
     ClearFloor,
     Pause,
     PauseRobot,
     SavedJob,
     SetEvacuation,
+    SetInOrder,
     Submit,
 )
 
@@ -81,6 +83,10 @@ def test_a_robot_is_paused_and_resumed(page, stage):
     expect(page.locator('.message')).to_have_count(2)
     orders = [(one.robot, one.is_paused) for one in asked(stage, PauseRobot)]
     assert orders == [('g1_3', True), ('g1_3', False)]
+    for text in ('Charge now', 'Work in order of arrival'):
+        with page.expect_response('**/requests'):
+            page.get_by_text(text).click()
+    assert [one.robot for one in asked(stage, ChargeNow | SetInOrder)] == ['g1_3', 'g1_3']
 
 
 def show_down(show, names, at, seen=(), remedies=()):

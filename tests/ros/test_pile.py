@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
+from array import array
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from muster_msgs.msg import TaskRequest
+from muster_msgs.msg import SignedRequest, TaskRequest, TaskResponse
 from rclpy.serialization import serialize_message
 
 from muster.core.types import Request
@@ -92,3 +93,22 @@ def test_a_follower_answers_a_request_without_an_id(monkeypatch, tmp_path):
     subscribed[0](serialize_message(TaskRequest()))
     later.pop()()
     assert (told[-1].accepted, told[-1].answered_by) == (False, 'r2')
+
+
+def test_an_oversized_message_is_refused_by_its_id_without_being_decoded(monkeypatch, tmp_path):
+    published, subscribed = [], []
+    monkeypatch.setattr(request_desk.names, 'of_team', lambda node, topic: topic)
+    monkeypatch.setattr(request_desk.qos, 'try_publish', lambda _, one: published.append(one))
+    monkeypatch.setattr(request_desk, 'deserialize_message', pytest.fail)
+    node = SimpleNamespace(
+        create_publisher=lambda *_: None,
+        create_subscription=lambda *args, **_: subscribed.append(args[2]),
+    )
+    fuse = Fuse(SimpleNamespace(fatal=pytest.fail), tmp_path / 'crash.txt')
+    request_desk.RequestDesk(node, 'r1', fuse, pytest.fail, lambda: True, verifier=object())
+    plain = serialize_message(TaskRequest(request_id='q1', task_id='x' * request_desk.MOST_BYTES))
+    subscribed[0](serialize_message(SignedRequest(request=array('B', plain))))
+    subscribed[1](plain)
+    answers = [one for one in published if isinstance(one, TaskResponse)]
+    assert [(one.request_id, one.accepted) for one in answers] == [('q1', False)] * 2
+    assert all('1,048,576' in one.reason for one in answers)

@@ -3,12 +3,13 @@
 
 """Takes pictures of the dashboard for docs/images, of a team that runs and is given some tasks.
 
-    muster up three_squads --dashboard
+    muster up warehouse --dashboard
     python tools/reference/page.py $(muster operators link) dashboard
 
 `dashboard_consensus` and `dashboard_events` show one tab each. The others are taken of the team
 `warehouse` with `help: {when: [fallen]}`, in this order: `dashboard_why`, `dashboard_robot`,
-`dashboard_editor`, `dashboard_history`, `dashboard_help`. `report` takes a report's file URL.
+`dashboard_editor`, `dashboard_history`, `dashboard_help`, `dashboard_stop`. `report` takes a
+report's file URL.
 """
 
 from __future__ import annotations
@@ -81,7 +82,13 @@ def knock_over(page: Page) -> None:
     page.wait_for_timeout(WALKING_S * 1000)  # for the camera picture
 
 
+def stop_all(page: Page) -> None:
+    page.locator('#stop-all').click()
+    page.locator('.banner', has_text='The stop is committed').wait_for()
+
+
 PREPARED = {
+    'dashboard_stop': stop_all,
     'dashboard_editor': edit_site,
     'dashboard_history': finish_tasks,
     'dashboard_help': knock_over,

@@ -895,6 +895,9 @@ def _board(
             stops=tuple((replica.ledger.duty.stops or NO_STOPS).open.values()),
             fallen=fallen,
             episodes=episodes,
+            in_order=tuple(
+                name for name, one in replica.ledger.duty.robot_orders.items() if one.is_in_order
+            ),
             without_radio=motion_bounds(replica.ledger),
             demand=view_of(replica.ledger.demand) if config.idle == 'forecast' else None,
         ),

@@ -115,6 +115,7 @@ def controls_row(controls: Controls) -> Document:
             else {}
         ),
         'paused': list(controls.paused),
+        **({'in_order': list(controls.in_order)} if controls.in_order else {}),
         'help': [{name: getattr(one, name) for name in _OF_HELP} for one in controls.help],
         'sites': [
             {'version': one.number, 'name': one.file.name, 'by': one.by, 'at': one.at}

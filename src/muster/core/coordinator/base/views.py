@@ -249,6 +249,8 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     """Of falls, and of alerts and requests for help that have come back, by id."""
     stops: tuple[OpenStop, ...] = ()
     """The committed emergency stops."""
+    in_order: tuple[RobotId, ...] = ()
+    """Robots that do their tasks in the order of arrival."""
     fallen: tuple[RobotId, ...] | None = None
     """Robots that lie on the floor; None from a leader that does not hear each robot itself."""
 

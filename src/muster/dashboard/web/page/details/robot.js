@@ -60,8 +60,18 @@ export function robotDetails(team, name, steering) {
   const home = element('button.button', { type: 'button', onclick: () => send(true) }, 'Send home');
   const back = element('button.button', { type: 'button', onclick: () => send(false) }, 'Call back');
   const getUp = element('button.button', { type: 'button', onclick: haveItGetUp }, 'Have it get up …');
-  if (!steering.mayNot) choices.append(...halts.buttons, getUp, home, back, leave, breaking);
+  const charging = order('Charge now', { type: 'charge_now' }, 'finishes its task, and then charges');
+  const inOrder = order('Work in order of arrival', { type: 'set_in_order', is_in_order: true }, 'does its tasks in the order of their arrival');
+  const asPlanned = order('Work as planned', { type: 'set_in_order', is_in_order: false }, 'works as planned');
+  const control = order('Take control', { type: 'take_control' }, 'stops for you. Drive it, and let it resume, under Help');
+  if (!steering.mayNot) choices.append(...halts.buttons, getUp, control, charging, inOrder, asPlanned, home, back, leave, breaking);
   const locating = locateForm(team, name, steering);
+
+  /** @param {string} text @param {Record<string, any>} request @param {string} said */
+  function order(text, request, said) {
+    const onclick = () => steering.ask({ ...request, robot: name }, () => `${name} ${said}.`);
+    return element('button.button', { type: 'button', onclick }, text);
+  }
 
   async function haveItGetUp() {
     const text = "It moves at once, by its maker's routine. See that nobody is near it.";
@@ -121,6 +131,9 @@ export function robotDetails(team, name, steering) {
       });
       halts.update(robot);
       getUp.hidden = !robot.has_fallen && !robot.reason?.includes('fallen');
+      inOrder.hidden = Boolean(team.now.controls.in_order?.includes(name));
+      asPlanned.hidden = !inOrder.hidden;
+      control.hidden = isLost || !(robot.task in team.now.tasks) || Boolean(team.now.controls.help?.some((one) => one.robot === name));
       home.hidden = Boolean(robot.is_sent_home);
       back.hidden = !robot.is_sent_home;
       breaking.hidden = breaking.length < 2;

@@ -58,10 +58,11 @@ export function taskDetails(team, id, steering) {
   const back = element('button.button', { type: 'button', onclick: takeBack }, 'Give it to others …');
   const cancel = element('button.button.grave', { type: 'button', onclick: callOff }, 'Cancel task …');
   const again = element('button.button', { type: 'button', onclick: repeat }, 'Do it again');
+  const revive = element('button.button', { type: 'button', onclick: bringBack }, 'Revive …');
   const goOn = button('.primary', 'Confirm', { type: 'confirm' }, 'goes on');
   const interrupt = button('', 'Interrupt', { type: 'interrupt' }, 'is interrupted');
   const resume = button('.primary', 'Resume task', { type: 'interrupt', is_interrupted: false }, 'is resumed');
-  if (!steering.mayNot) choices.append(goOn, resume, priority, interrupt, back, cancel, again);
+  if (!steering.mayNot) choices.append(goOn, resume, priority, interrupt, back, cancel, revive, again);
 
   /** @param {string} look @param {string} text @param {Record<string, any>} request @param {string} said */
   function button(look, text, request, said) {
@@ -96,6 +97,12 @@ export function taskDetails(team, id, steering) {
     await steering.ask({ type: 'submit', spec: wanted }, ({ task_id }) => `${task_id} does ${id} again.`);
   }
 
+  async function bringBack() {
+    const text = 'It goes on as a new task, with the tasks that waited for it. No step that runs only once is repeated unasked.';
+    if (!(await confirm(`Revive ${id}?`, text, 'Revive'))) return;
+    await steering.ask({ type: 'revive', task_id: id }, ({ task_id }) => `${id} goes on as ${task_id}.`);
+  }
+
   async function prioritise() {
     const value = Number(priority.value);
     const isHeld = team.now.tasks[id]?.state === 'AWARDED';
@@ -118,7 +125,7 @@ export function taskDetails(team, id, steering) {
   }
 
   async function callOff() {
-    const text = 'Robots that are at it stop and hold. A cancelled task does not come back.';
+    const text = 'Robots that are at it stop and hold. Tasks that wait for it end too.';
     if (!(await confirm(`Cancel ${id}?`, text, 'Cancel task'))) return;
     await steering.ask({ type: 'cancel', task_id: id }, () => `${id} is cancelled.`);
   }
@@ -187,6 +194,7 @@ export function taskDetails(team, id, steering) {
       priority.hidden = cancel.hidden = !isOpen(task);
       back.hidden = !isOpen(task) || task.state === 'PENDING';
       again.hidden = isOpen(task);
+      revive.hidden = isOpen(task) || task.state === 'DONE';
       if (!isOpen(task) && !hasResult) {
         hasResult = true;
         result(id).then((nodes) => outcome.replaceChildren(...nodes));

@@ -41,7 +41,7 @@ export function requestCard(team, { id, robot, task_id, cause, step }, steering,
   const takeOver = button('Take over', 'take_over', `You help ${robot}.`, () => `${helper} can no longer drive or answer.`);
   const release = button('Release', 'release', `Anybody can help ${robot} again.`);
   const answers = [
-    button('Retry', 'retry', `${robot} tries again.`),
+    cause === 'taken_over' ? button('Let it resume', 'retry', `${robot} resumes.`) : button('Retry', 'retry', `${robot} tries again.`),
     ...(step ? [button('Skip the step', 'skip', `${robot} goes on without step ${step}.`)] : []),
     button('Mark done', 'done', `${task_id} is done.`, () => 'The whole task counts as done, and tasks that wait for it can start.'),
     button('Give up', 'give_up', `${task_id} has failed.`, () => 'The task fails, and is not tried again.', '.grave'),

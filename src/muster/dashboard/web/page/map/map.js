@@ -343,14 +343,14 @@ export class TeamMap {
     }
     for (const vehicle of vehicles) drawOrder(ink, view, vehicle, colours);
     this.#drawChosen(ink);
+    const waiting = this.#waiting.filter((one) => levels.has(one.at[2]));
+    if (!this.#past) drawWaiting(ink, view, waiting, colours);
     const upright = robots.filter(({ robot }) => !robot.has_fallen);
     for (const one of robots) if (one.robot.has_fallen) drawFallen(ink, view, one, colours);
     for (const vehicle of vehicles) drawVehicle(ink, view, vehicle, colours);
     for (const robot of upright) drawRobot(ink, view, robot, colours);
     const parcels = Object.entries(this.#past?.parcels ?? now.parcels).filter(([, one]) => levels.has(one.at[2]));
     drawParcels(ink, view, parcels, robots.map((one) => one.pose), colours);
-    const waiting = this.#waiting.filter((one) => levels.has(one.at[2]));
-    if (!this.#past) drawWaiting(ink, view, waiting, colours);
     drawWaits(canvas, [...robots, ...vehicles]);
     drawNames(ink, view, [...upright, ...vehicles], colours);
     if (!this.#past) drawAlerts(canvas, now, [...upright, ...vehicles]);

@@ -150,7 +150,7 @@ export function dated(at) {
 }
 
 /** @type {Record<string, string>} */
-export const HELP_CAUSES = { asked: 'asks for help', stuck: 'is stuck', fallen: 'has fallen', out_of_retries: 'is out of retries' };
+export const HELP_CAUSES = { asked: 'asks for help', stuck: 'is stuck', fallen: 'has fallen', out_of_retries: 'is out of retries', taken_over: 'is taken over' };
 
 export const MODES = {
   well: 'well',

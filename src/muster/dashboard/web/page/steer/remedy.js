@@ -19,7 +19,7 @@ const WARNINGS = {
   take_back: () => 'Robots that are at it stop and hold, and do not get it again.',
   confirm: ({ outcome }) =>
     outcome === 'repeat' ? `If the step did run, it now runs twice. A machine may start at once. ${MAY_MOVE}` : MAY_MOVE,
-  cancel: () => 'A cancelled task does not come back.',
+  cancel: () => 'Robots that are at it stop and hold. Tasks that wait for it end too.',
   remove_load: ({ name }) => `The team forgets where ${name} was left.`,
   skip_delivery: () => 'The receiver never gets what it has refused. Later events are sent.',
 };
