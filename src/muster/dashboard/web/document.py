@@ -399,7 +399,7 @@ class TeamDocument:
         state = TeamState(
             heard.team, heard.robots, self._controls, places, sight == 'led', current
         )
-        return [*map(incident_row, incidents_of(self._told_alerts.values(), state))]
+        return [*map(incident_row, incidents_of([*self._told_alerts.values()], state))]
 
     def _mark_areas(self) -> None:
         areas = self._floor_drawn.get('areas')
