@@ -241,7 +241,7 @@ def _equal(label: str, source: _Sign, target: _Sign, state: TeamState) -> bool:
             )
         case 'awaited' if wait is not None:
             return source.subject in wait.blocked_by.replace(LANE_MARK, ' to ').split(', ')
-        case 'place' if own and wait and wait.kind is WaitKind.OBSTACLE and source.alert:
+        case 'place' if own and source.alert and (not wait or wait.kind is WaitKind.OBSTACLE):
             at = source.alert.where
             return at is not None and separation(at, own.pose) < SAME_PLACE_M
     return label == 'any'
