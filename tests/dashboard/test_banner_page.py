@@ -25,7 +25,7 @@ def test_a_stop_and_a_fall_fill_banners_on_a_tablet(page, stage):
     page.set_viewport_size({'width': 820, 'height': 1100})
     page.reload()
     page.evaluate(COUNT_TONES)
-    show = Show(stage)
+    show = Show(stage, open_tasks=0)
     show.team.change('g1_2', is_fit=False, unfit_reason=FALLEN)
     show.go_on()
     expect(page.locator('.banner:visible')).to_contain_text('g1_2')

@@ -4,10 +4,13 @@
 """The banners that a client computes from what it hears of a team in virtual time."""
 
 import contextlib
+from types import SimpleNamespace
 
 import pytest
 
 from muster.client import OutcomeUnknownError
+from muster.client.jobs.alerts import active_alerts
+from muster.core.coordinator.base.views import Controls
 from muster.dashboard.banners import banners_of
 from muster.testing import VirtualTeam
 
@@ -61,6 +64,21 @@ def test_a_stop_without_a_majority_is_not_committed(watched):
         watched.client.estop()
     stop = watched.banners()['stop']
     assert (stop.is_committed, stop.unconfirmed) == (False, absent)
+
+
+def test_a_client_that_has_heard_no_leader_names_the_absent_robots_too(watched):
+    absent = tuple(sorted((watched.team.leader, watched.follower)))
+    for robot in absent:
+        watched.team.cut_power(robot)
+    with contextlib.suppress(OutcomeUnknownError):
+        watched.client.estop()
+    watched.banners(15.0)
+    robots = {name: x for name, x in watched.observer.robots.items() if name not in absent}
+    heard, alerts = SimpleNamespace(team=None, robots=robots), active_alerts(watched.observer)
+    stop, majority = banners_of(heard, Controls(), watched.records, alerts)
+    assert (stop.is_committed, stop.unconfirmed) == (False, absent)
+    assert (majority.kind, majority.robots) == ('majority', absent)
+    assert stop.since < majority.since < stop.since + 15.0
 
 
 def test_a_stop_does_not_hide_a_fall(watched):

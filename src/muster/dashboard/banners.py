@@ -17,6 +17,7 @@ import msgspec
 
 from muster.client.incidents import place_of
 from muster.client.transport import Alert, missing_voters
+from muster.core.alerts import NO_LEADER
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.stops.requests import FOR_ALL
 from muster.core.stops.table import OpenStop
@@ -92,21 +93,24 @@ def banners_of(
     unled_since, silent_since : [s] team time at which the leader, or any robot, was last heard, if
         that is too long ago.
     """
-    onsets = newest_onsets(records)
+    onsets, missing = newest_onsets(records), missing_voters(alerts)
     return (
-        *_stop(heard, controls, onsets),
+        *_stop(heard, controls, onsets, missing),
         *_fall(heard, controls, onsets, places),
         *_evacuation(controls, onsets),
-        *_contact(heard.team, controls, alerts, unled_since, silent_since),
-        *_pause(heard.team, controls, onsets, missing_voters(alerts)),
+        *_contact(heard, controls, alerts, unled_since, silent_since),
+        *_pause(heard.team, controls, onsets, missing),
     )
 
 
-def _stop(heard: Reports, controls: Controls, onsets: Onsets) -> Iterator[Banner]:
+def _stop(
+    heard: Reports, controls: Controls, onsets: Onsets, missing: list[RobotId]
+) -> Iterator[Banner]:
     reasons = _unfit_reasons(heard)
     stopped = {name for name, why in reasons.items() if _is_stopped(name, why, onsets)}
     vehicles = {one.name: one for one in controls.vehicles if one.is_commanded}
-    members = sorted({*reasons, *vehicles})
+    # Only a leader lists the members. Without one, the robots say whom they miss.
+    members = sorted({*reasons, *vehicles, *(missing if heard.team is None else ())})
     told = [onsets[_STOP, name] for name in sorted(stopped) if (_STOP, name) in onsets]
     ids = {one.data.get('request_id', '') for one in told}
     uncommitted = ids - {one.request_id for one in controls.stops}
@@ -118,13 +122,14 @@ def _stop(heard: Reports, controls: Controls, onsets: Onsets) -> Iterator[Banner
     stopped |= {name for name, one in vehicles.items() if one.is_stopped}
     unconfirmed = sorted(wanted - stopped)
     is_committed = all(any(stop.holds(name) for stop in controls.stops) for name in wanted)
-    whom = 'all robots' if wanted >= {*members} else _named(wanted)
+    is_for_all = heard.team is not None or any(one.is_for_all for one in stops)
+    whom = 'all robots' if is_for_all and wanted >= {*members} else _named(wanted)
     ids |= {stop.request_id for stop, names in held if names}
     yield Banner(
         kind='stop',
         title='STOP NOT CONFIRMED' if unconfirmed else 'STOPPED',
         headline=f'Emergency stop of {whom}.',
-        text=_stop_text(unconfirmed, is_committed),
+        text=_stop_text(unconfirmed, is_committed, knows_members=heard.team is not None),
         way_back='See that nobody is near the robots, then let them go on.',
         by=', '.join(sorted({person_of(one) for one in ids if '/' in one})),
         since=min((one.at for one in told), default=None),
@@ -155,14 +160,15 @@ def _held_by(stop: OpenStop, members: Iterable[RobotId], onsets: Onsets) -> set[
     return {one for one in members if stop.holds(one) and _time_of(onsets, _RELEASE, one) <= began}
 
 
-def _stop_text(unconfirmed: list[RobotId], is_committed: bool) -> str:
+def _stop_text(unconfirmed: list[RobotId], is_committed: bool, knows_members: bool) -> str:
     commit = (
         'The stop is committed.'
         if is_committed
         else 'The stop is not committed: an absent robot may work until a teammate tells it.'
     )
     if not unconfirmed:
-        return f'Confirmed by each robot. {commit}'
+        others = '' if knows_members else ' that is heard; others may still move'
+        return f'Confirmed by each robot{others}. {commit}'
     names = ', '.join(unconfirmed)
     return f"NOT CONFIRMED by {names}, which may still move: use the robot's own stop. {commit}"
 
@@ -213,12 +219,13 @@ def _evacuation(controls: Controls, onsets: Onsets) -> Iterator[Banner]:
 
 
 def _contact(
-    team: TeamView | None,
+    heard: Reports,
     controls: Controls,
-    alerts: Iterable[Alert],
+    alerts: Collection[Alert],
     unled_since: float | None,
     silent_since: float | None,
 ) -> Iterator[Banner]:
+    team = heard.team
     if controls.is_shut_down and not controls.is_evacuating:
         return
     if silent_since is not None:
@@ -228,9 +235,11 @@ def _contact(
             headline='The team is silent.',
             text='This is the last that was heard of it. A stop from here may not reach it.',
             way_back="Check that the robots are on, and the network of this page's server.",
-            since=silent_since,
+            since=silent_since if team is not None else None,
         )
-    elif unled_since is not None or (team is not None and not team.has_quorum):
+    elif unled_since is not None or (not team.has_quorum if team else heard.robots):
+        # A client learns the team's time from a leader.
+        told = (one.since for one in alerts if one.code == NO_LEADER)
         missing = missing_voters(alerts)
         if not missing and team is not None:
             missing = [one.robot for one in team.robots if one.robot and not one.is_alive]
@@ -240,7 +249,7 @@ def _contact(
             headline='No leader with a majority is heard.',
             text='Robots end what they may, and hold. A stop still works.',
             way_back=f'Switch on or reconnect {_named(missing) or "the missing robots"}.',
-            since=unled_since,
+            since=unled_since if team is not None else min(told, default=None),
             robots=tuple(missing),
         )
 

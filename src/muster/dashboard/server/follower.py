@@ -137,6 +137,8 @@ class Follower:
         if self._incidents is not None:
             self._incidents.publish()
         if shown['sight']['state'] != 'nobody':
+            if not shown['team']:  # Only a leader names the site, so keep the last one in view.
+                shown['floor'] = self._last.get('floor', {})
             self._last = shown
             self._show(shown)
         else:

@@ -376,7 +376,7 @@ class TeamDocument:
 
     def _banners(self, heard: Heard, sight: str, steady: float) -> list[Document]:
         heard_at = {
-            'leaderless': heard.team_heard_at if heard.team is not None else steady,
+            'leaderless': heard.team_heard_at,
             'silent': max([heard.team_heard_at, *heard.heard_at.values()]),
         }
         if sight not in self._lost_at:

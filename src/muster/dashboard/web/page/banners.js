@@ -42,7 +42,7 @@ export function banners(team, choose) {
     const { now } = team;
     const shown = [...(lostAt ? [{ ...LOST, since: lostAt }] : []), ...now.banners];
     room.hidden = !shown.length;
-    for (const one of all) one.show(shown.find(({ kind }) => kind === one.kind), lostAt ? 0 : now.now);
+    for (const one of all) one.show(shown.find(({ kind }) => kind === one.kind), lostAt || !now.team.name ? 0 : now.now);
     sound(shown.map(({ title }) => title));
     const asking = new Set((now.controls.help ?? []).map((one) => one.robot));
     const bodies = Object.entries({ ...now.robots, ...now.vehicles });

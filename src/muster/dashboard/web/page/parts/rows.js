@@ -70,6 +70,7 @@ export class Rows {
     this.#places = new Map(ids.map((id, place) => [id, place]));
     this.spacer.style.height = `${ids.length * this.height}px`;
     this.nothing.hidden = ids.length > 0;
+    this.node.setAttribute('role', ids.length ? 'listbox' : 'group');
     if (!ids.length) this.nothing.textContent = nothing;
     const place = this.#places.get(first);
     if (growsOnTop && top > 0 && place !== undefined) {
