@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -21,7 +22,8 @@ PRECEDENCE_S = 1.0
 _POLL_S = 0.01
 Item = TypeVar('Item')
 Result = TypeVar('Result')
-_thread = ThreadPoolExecutor(1, thread_name_prefix='background')
+_NAME = 'api_background'
+_thread = ThreadPoolExecutor(1, thread_name_prefix=_NAME)
 _stops: list[float] = []
 """[s] steady times at which the stops under way began."""
 
@@ -30,23 +32,16 @@ async def run(work: Callable[[], Result]) -> Result:
     """Return the result of some work, after all that was handed in before it."""
 
     def begin() -> Result:
-        _give_way()
+        give_way()
         return work()
 
     return await asyncio.get_running_loop().run_in_executor(_thread, begin)
 
 
 def paced(items: Iterable[Item]) -> Iterator[Item]:
-    """Yield the items. On any thread but an event loop's, stops go first between them."""
-    try:
-        asyncio.get_running_loop()
-    except RuntimeError:
-        may_wait = True
-    else:
-        may_wait = False
+    """Yield the items, and let stops go first between them."""
     for item in items:
-        if may_wait:
-            _give_way()
+        give_way()
         yield item
 
 
@@ -60,7 +55,10 @@ def stopping() -> Iterator[None]:
         _stops.remove(began)
 
 
-def _give_way() -> None:
+def give_way() -> None:
+    """Wait for the stops under way. It does nothing on any thread but that of `run`."""
+    if not threading.current_thread().name.startswith(_NAME):
+        return
     until = max(_stops, default=0.0) + PRECEDENCE_S
     while _stops and time.monotonic() < until:
         time.sleep(_POLL_S)

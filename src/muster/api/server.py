@@ -230,7 +230,9 @@ def _validated(request: web.Request, data: bytes, kind: Any) -> Any:
     try:
         if flaw := limits.file_flaw(data):
             raise ProblemError('too-large', flaw)
+        background.give_way()
         value = msgspec.json.decode(data)
+        background.give_way()
         request[BODY] = value
         if kind is inputs.Batch:
             return BatchBody(value)

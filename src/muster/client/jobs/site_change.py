@@ -58,8 +58,8 @@ async def change_site(
     team: JobRunner[Any], edit: SiteEdit, request_id: RequestId, timeout: float
 ) -> SiteChange:
     """Check a world file, and apply it unless this is a dry run; RefusedError on a conflict."""
-    data = edit.text.encode(errors='replace')
-    file = describe_bytes(edit.name, data)[0]
+    data = await team.compute(partial(edit.text.encode, errors='replace'))
+    file = (await team.compute(partial(describe_bytes, edit.name, data)))[0]
     timeout += S_PER_MB * file.size / 1e6
     history = (await team.run(lambda link: link.controls())).sites
     try:
