@@ -35,7 +35,8 @@ def _keep_waits(state: LedgerState, correction: Correction) -> None:
             shift_s = command.clock_shift_s + step.after - step.before
             station = replace(station, command=replace(command, clock_shift_s=shift_s))
         until = correction.shift(station.valid_until, station.valid_until - station.valid_s)
-        state.stations[name] = replace(station, valid_until=until)
+        emptied_at = station.emptied_at and correction.shift(station.emptied_at)
+        state.stations[name] = replace(station, valid_until=until, emptied_at=emptied_at)
     for task_id, job in state.job_records.items():
         state.job_records[task_id] = replace(job, wait=job.wait and moved(job.wait))
     state.adjust_duty(
