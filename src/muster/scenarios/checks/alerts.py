@@ -157,11 +157,6 @@ class Alerts:
                 has_met = truth.has_person_stood(truth.tracks[name].pose, AT_PLACE_M, UNSEEN_S)
                 is_held_up = truth.held(name, Fact.STALLED, Fact.STANDING)
                 return only_if(has_met and is_held_up, name, PERSON)
-            case 'driver_fault' if truth.run.has_crew:
-                is_held = truth.now - truth.bodies[name].bumped_at < STALE_S
-                return only_if(
-                    is_held or truth.held(name, Fact.INPUT_FAILED, Fact.DEFECTIVE), name
-                )
             case 'clock_differs':
                 return only_if(truth.orders.has('set_time'), code)
             case _ if not truth.run.has_crew:
