@@ -104,3 +104,12 @@ def test_a_stalled_body_is_tried_again_ever_more_rarely_until_it_moves():
         assert not stalls_at(monitor, STANDS, [now]) and monitor.problem
     monitor.update(STANDS, pose(0), now, 3.0)
     assert not monitor.problem
+
+
+def test_a_long_push_against_an_obstacle_does_not_fault_the_first_step_after_a_rest():
+    monitor = MotionMonitor()
+    for tick in range(600):
+        now = tick / 20
+        is_commanded = now < 19.0 or now > 28.0
+        monitor.update(WALKS if is_commanded else STANDS, pose(min(now, 1.0)), now, 5.0)
+    assert not monitor.is_stalled

@@ -73,6 +73,8 @@ class MotionMonitor:
         turns = abs(command.wz) > LEAST_TURN
         moves = turns or math.hypot(command.vx, command.vy) > LEAST_SPEED
         self._ignored_s = max(0.0, self._ignored_s + (step_s if moves else -step_s))
+        # A long push against an obstacle must not count against the first command after a rest.
+        self._ignored_s = min(self._ignored_s, timeout_s + LONGEST_STEP_S)
         self._turn_ignored_s = max(0.0, self._turn_ignored_s + (step_s if turns else -step_s))
         may_be_blocked = now - self._moved_at < BLOCKED_S
         # A body that was blocked, and is no longer told to move, has shown no fault of its own.
