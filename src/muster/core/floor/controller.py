@@ -152,7 +152,7 @@ class TrafficController:
         if request.people != before.people:
             walker.state.schedule_check()
             is_hindered |= self._is_delayed(walker, [x.b for x in self._table.plans[robot]])
-            walker.state.has_new_routes = True
+            self.dispatcher.note_new_routes(walker)
         if is_hindered or has_lost_zone or has_refused:
             self.dispatcher.drop_plan(walker)
 

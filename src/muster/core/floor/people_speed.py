@@ -9,7 +9,6 @@ them to the walks ahead, so they use the speed that the body will have.
 
 from __future__ import annotations
 
-import cmath
 import math
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -48,7 +47,7 @@ class Walk:
 
     def sees(self, direction: complex, config: PeopleConfig) -> bool:
         """Return whether a direction is within the body's field of view."""
-        bearing = cmath.phase(direction / cmath.rect(1.0, self.yaw))
+        bearing = math.remainder(math.atan2(direction.imag, direction.real) - self.yaw, math.tau)
         return abs(bearing) <= math.radians(config.view_deg) / 2
 
     def speed_before(self, at: complex, near_m: float, age_s: float, body: FloorConfig) -> float:
@@ -104,15 +103,15 @@ def speed_within_sight(
             if (cosine := walk.towards(at)) >= 0.0 or walk.sees(at - walk.at, config)
         )
     else:
-        hidden = (at + cmath.rect(BEHIND_CORNER_M, cmath.phase(at - walk.at)) for at in unseen)
+        hidden = (at + BEHIND_CORNER_M * _unit(at - walk.at) for at in unseen)
         speeds = (walk.speed_before(at, _touch_m(body), age_s, body) for at in hidden)
     return max(min(speeds), CREEP_SPEED)
 
 
 def walks_along(a: complex, b: complex, speed: float, step_m: float = SAMPLE_M) -> list[Walk]:
     """Return the middles of equal parts of a straight walk."""
-    count, yaw = max(1, math.ceil(abs(b - a) / step_m)), cmath.phase(b - a)
-    heading = cmath.rect(1.0, yaw)
+    count, heading = max(1, math.ceil(abs(b - a) / step_m)), _unit(b - a)
+    yaw = math.atan2(heading.imag, heading.real)
     return [Walk(a + (b - a) * (n + 0.5) / count, yaw, heading, speed) for n in range(count)]
 
 
@@ -141,6 +140,10 @@ def seconds_lost(
                 return math.inf
             lost_s += abs(b - a) / len(walks) * max(1 / allowed - 1 / speed, 0.0)
     return lost_s
+
+
+def _unit(offset: complex) -> complex:
+    return offset / abs(offset) if offset else 1 + 0j
 
 
 def _touch_m(body: FloorConfig) -> float:

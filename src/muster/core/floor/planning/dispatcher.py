@@ -99,9 +99,9 @@ class Dispatcher:
         if has_new_routes:
             self.note_new_routes()
 
-    def note_new_routes(self) -> None:
-        """Floor has become free, so look at all plans in the next rounds."""
-        for walker in filter(self.serves_goals, self._walkers.values()):
+    def note_new_routes(self, *walkers: Walker) -> None:
+        """Floor has become free, so look at the plans of these robots or of all very soon."""
+        for walker in filter(self.serves_goals, walkers or self._walkers.values()):
             walker.state.has_new_routes = True
             walker.state.schedule(min(walker.state.plans_at, self._now))
 
