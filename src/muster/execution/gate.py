@@ -103,7 +103,9 @@ class ZoneGuard:
         ahead = speed_limit.ahead(here, step.command, max(LOOKS_S * speed, LOOKS_M * walks))
         zone, metres = self._zones.at(here), math.inf
         # A body whose walk was broken off stands wherever that happened, perhaps on the edge.
-        is_under_way = walks or step.path or step.outcome not in (None, Outcome.SUCCEEDED)
+        # One that waits for a door or a lift has stopped where it was meant to.
+        is_broken_off = step.outcome not in (None, Outcome.SUCCEEDED) and not awaits_building
+        is_under_way = walks or step.path or is_broken_off
         if is_under_way and not zone and self._is_at_edge(here, ahead, word.zone):
             zone = word.zone
         is_inside = bool(zone)
