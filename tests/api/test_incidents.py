@@ -141,7 +141,8 @@ def test_a_request_for_help_that_comes_back_offers_something_else(returns, opera
 
 
 def test_only_a_webhook_that_asks_is_told_of_incidents():
-    conditions, fall = Conditions(), incidents_of([], TeamState(team(r1='fallen')))
+    conditions = Conditions(with_incidents=True)
+    fall = incidents_of([], TeamState(team(r1='fallen')))
     looks = [Look(is_led=True, is_settled=True, incidents=x) for x in (fall, ())]
     notices = [x for look in looks for _ in range(2 * STEADY_LOOKS) for x in conditions.take(look)]
     told = [(x.event.kind, x.event.data['id']) for x in notices]

@@ -137,7 +137,8 @@ class Listener:
 class Conditions:
     """The alerts, stops and losses that have begun and not ended."""
 
-    def __init__(self) -> None:
+    def __init__(self, with_incidents: bool = False) -> None:
+        self._with_incidents = with_incidents
         self.active: dict[Key, Notice] = {}
         self.look = Look()
         self._raised_at: dict[Key, object] = {}
@@ -175,7 +176,7 @@ class Conditions:
         alerts = {key: one for key, one in alerts.items() if one.code not in unposted}
         incidents = {
             _incident_key(x): x
-            for x in look.incidents
+            for x in (look.incidents if self._with_incidents else ())
             if not x.alerts or any(_key(one) in alerts for one in x.alerts)
         }
         stopped = sorted(filter(self._is_status_fresh, look.stopped))

@@ -68,7 +68,7 @@ async def serve_webhooks(team: Transport, file: WebhooksFile, me: str = '') -> N
     me = me or f'{socket.gethostname()[:48]}:{os.getpid()}'
     running: dict[tuple[str, Webhook], asyncio.Task[None]] = {}
     pagers: dict[tuple[str, Webhook], Pager] = {}
-    conditions, problem = Conditions(), ''
+    conditions, problem = Conditions(with_incidents=True), ''
     watching = asyncio.create_task(_watch(team, conditions, pagers))
     async with aiohttp.ClientSession(cookie_jar=aiohttp.DummyCookieJar()) as session:
         try:
