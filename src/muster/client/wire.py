@@ -12,9 +12,7 @@ import enum
 import functools
 import json
 import math
-import re
 from collections.abc import Mapping
-from itertools import accumulate
 from typing import Annotated, Any, TypeVar
 
 import msgspec
@@ -26,6 +24,7 @@ from muster.client.transport import Alert, Closure
 from muster.core.coordinator.status.loads import LoadRecord
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
+from muster.core.parameters import is_too_deep
 from muster.core.stations import StationStatus
 from muster.core.types import (
     Delivery,
@@ -53,8 +52,6 @@ MOST_IDS = 100
 """In one query."""
 MOST_WAIT_S = 30.0
 """[s] that a call may wait for an answer, a task's end or an event."""
-MOST_LEVELS = 900
-"""Parameters that are nested more deeply are listed as JSON text: a reader would fail on them."""
 FILE_TYPE = 'application/octet-stream'
 PROBLEM_TYPE = 'urn:muster:problem:'
 Value = TypeVar('Value')
@@ -353,10 +350,8 @@ def _readable(fields: dict[str, Any]) -> dict[str, Any]:
 
 def _parsed(parameters: str) -> Any:
     """The object in stored parameters, or their text if not every reader could parse it."""
-    if parameters.count('{') + parameters.count('[') > MOST_LEVELS:
-        brackets = re.sub(r'"(?:[^"\\]|\\.)*"|[^"\[\]{}]+', '', parameters)
-        if max(accumulate(1 if one in '[{' else -1 for one in brackets), default=0) > MOST_LEVELS:
-            return parameters
+    if is_too_deep(parameters):
+        return parameters
     try:
         return json.loads(parameters)
     except (ValueError, RecursionError):

@@ -8,7 +8,6 @@ A condition is data: one value, one comparison and one operand. No text is ever 
 
 from __future__ import annotations
 
-import json
 import operator
 from collections.abc import Sequence
 from typing import Any
@@ -79,11 +78,6 @@ def value_of(reference: str, steps: Sequence[Step], result: TaskResult | None) -
             known = ', '.join([key for key, one in members.items() if one is not None][:8])
             raise MissingValueError(f'there is no value {reference}; found: {known or "none"}')
     return value
-
-
-def with_parameters(parameters: str, more: dict[str, Any]) -> str:
-    """Return a JSON object with further members."""
-    return json.dumps(json.loads(parameters or '{}') | more) if more else parameters
 
 
 def _index(steps: Sequence[Step], reference: str) -> int:

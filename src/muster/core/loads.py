@@ -12,6 +12,7 @@ from itertools import dropwhile
 
 import msgspec
 
+from muster.core.parameters import is_too_deep, read_parameters
 from muster.core.types import LEVEL_MARK, WAITS, Cargo, ConfigurationError, Step, Stop, TaskSpec
 
 PICK, DROP = 'pick', 'drop'
@@ -120,7 +121,7 @@ class _Granted(msgspec.Struct, rename={'access': ACCESS}):
 
 def access_in(parameters: str) -> Access:
     """Return what the ledger has added to a step's parameters."""
-    if ACCESS not in parameters:
+    if ACCESS not in parameters or is_too_deep(parameters):
         return NO_ACCESS
     try:
         return msgspec.json.decode(parameters, type=_Granted).access
@@ -130,13 +131,7 @@ def access_in(parameters: str) -> Access:
 
 def with_access(parameters: str, access: Access = NO_ACCESS) -> str:
     """Return a step's parameters with this access in place of any other."""
-    if access == access_in(parameters):
-        return parameters
-    try:
-        given = json.loads(parameters or '{}')
-    except (ValueError, RecursionError):
-        return parameters  # The skill says what is wrong with them.
-    if not isinstance(given, dict):
+    if access == access_in(parameters) or (given := read_parameters(parameters)) is None:
         return parameters
     given.pop(ACCESS, None)
     given |= {} if access == NO_ACCESS else {ACCESS: msgspec.to_builtins(access)}
@@ -163,9 +158,9 @@ def split_hint(spec: TaskSpec) -> tuple[TaskSpec, LastSeen | None]:
         hint = last_seen(spec) if LAST_SEEN in spec.parameters else None
     except ConfigurationError:
         hint = None  # A user's skill may take any text.
-    if hint is None:
+    if hint is None or (given := read_parameters(spec.parameters)) is None:
         return spec, None
-    given = {key: one for key, one in json.loads(spec.parameters).items() if key != LAST_SEEN}
+    given.pop(LAST_SEEN, None)
     return msgspec.structs.replace(spec, parameters=json.dumps(given)), hint
 
 
@@ -193,11 +188,7 @@ def capacity_of(quantities: Mapping[str, float]) -> int:
 @lru_cache(maxsize=256)
 def named_load(parameters: str) -> str:
     """Return the load that a task's or step's parameters name, or '' if they name none."""
-    try:
-        given = json.loads(parameters or '{}')
-    except (ValueError, RecursionError):
-        return ''  # The skill says what is wrong with them.
-    return str(given.get(PARCEL) or '') if isinstance(given, dict) else ''
+    return str((read_parameters(parameters) or {}).get(PARCEL) or '')
 
 
 def open_picks(steps: Sequence[Step], index: int) -> tuple[int, ...]:

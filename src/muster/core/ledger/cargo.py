@@ -40,6 +40,7 @@ from muster.core.loads import (
     open_picks,
 )
 from muster.core.missions import PICK, step_spec
+from muster.core.parameters import read_parameters, with_parameters
 from muster.core.types import Cargo, Step, Stop, TaskId, TaskSpec, TaskState
 
 NOT_PARCELS = 'not_parcels'
@@ -127,9 +128,9 @@ def spec_for_attempt(state: LedgerState, task: Task) -> TaskSpec:
 def _with_last_seen(state: LedgerState, spec: TaskSpec) -> TaskSpec:
     name = named_load(spec.parameters) if spec.kind in SEARCHERS and spec.stops else ''
     known = load_history.table_of(state).outermost(name) if name else None
-    if known is None:
+    if known is None or (given := read_parameters(spec.parameters)) is None:
         return spec
-    given, report = json.loads(spec.parameters), known.report
+    report = known.report
     if known.location == Location.STATION and (
         known.holder != report.place or not known.was_moved
     ):
@@ -161,11 +162,8 @@ def _with_names(state: LedgerState, task: Task) -> TaskSpec:
         return spec
     name = own.name if own is not None and own.source == spec.stops[0] else ''
     others = set() if name else set(_parcels_of_others(state, task))
-    try:
-        given = json.loads(spec.parameters or '{}') if name or others else None
-    except (ValueError, RecursionError):
-        return spec  # the skill says what is wrong with them
-    if not isinstance(given, dict) or given.get(PARCEL):
+    given = read_parameters(spec.parameters) if name or others else None
+    if given is None or given.get(PARCEL):
         return spec
     if isinstance(given.get(NOT_PARCELS), list):
         others.update(map(str, given[NOT_PARCELS]))
@@ -201,13 +199,10 @@ def _with_first_picked(task: Task, index: int) -> Step:
         return step
     taken = taken_in(task, pick)
     name = taken.name if taken is not None else named_load(steps[pick].parameters)
-    try:
-        given = json.loads(step.parameters or '{}')
-    except (ValueError, RecursionError):
-        return step  # The skill says what is wrong with them.
-    if not (name and isinstance(given, dict)) or name.startswith(UNNAMED):
+    if not name or name.startswith(UNNAMED):
         return step
-    return msgspec.structs.replace(step, parameters=json.dumps(given | {PARCEL: name}))
+    parameters = with_parameters(step.parameters, {PARCEL: name})
+    return msgspec.structs.replace(step, parameters=parameters)
 
 
 def taken_in(task: Task, index: int) -> Cargo | None:

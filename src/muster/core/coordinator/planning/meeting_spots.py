@@ -8,7 +8,6 @@ Bodies hold floor, so the humanoid stands clear of all lanes, and reaches over t
 
 from __future__ import annotations
 
-import json
 import math
 
 from msgspec.structs import replace
@@ -25,6 +24,7 @@ from muster.core.ledger.hand_over.parts import (
 )
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
+from muster.core.parameters import with_parameters
 from muster.core.types import Pose2D, Step, Stop, TaskState, separation
 
 OFF_SPOT_M = 0.3
@@ -100,7 +100,7 @@ def step_for_body(
 
 
 def _with(step: Step, parameters: dict[str, object]) -> Step:
-    return replace(step, parameters=json.dumps(json.loads(step.parameters or '{}') | parameters))
+    return replace(step, parameters=with_parameters(step.parameters, parameters))
 
 
 def meeting_ahead(

@@ -15,7 +15,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from muster.core.conditions import MissingValueError, holds, value_of, with_parameters
+from muster.core.conditions import MissingValueError, holds, value_of
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.features import Feature
 from muster.core.ledger.hand_over.meetings import make_tasks
@@ -36,6 +36,7 @@ from muster.core.loads import (
     takes_from_hands,
 )
 from muster.core.missions import replayed_step, step_in_words
+from muster.core.parameters import MOST_LEVELS, is_too_deep, with_parameters
 from muster.core.stations import StationCommand, Visit
 from muster.core.types import WAITS, Step, StepStatus, TaskState
 from muster.core.waits import Wait, WaitKind
@@ -141,6 +142,11 @@ def _instruct(state: LedgerState, task: Task, action: Step, is_cleared: bool) ->
 
 
 def _inputs(task: Task, step: Step) -> dict[str, Any]:
+    if step.inputs and is_too_deep((step.task or step).parameters):
+        raise MissingValueError(
+            f'inputs cannot be added to parameters that are nested more than {MOST_LEVELS} '
+            'levels deep; flatten them'
+        )
     return {key: value_of(one, task.spec.steps, task.result) for key, one in step.inputs.items()}
 
 
