@@ -10,6 +10,7 @@ from concurrent.futures import ProcessPoolExecutor
 
 from harness import Report, exit_status, parser, publish
 from incidents_judge import JudgedShift, Verdict
+from incidents_stop import stop_loaded_vs_calm
 
 from muster.scenarios.shifts.generator import draw_shift
 
@@ -21,6 +22,7 @@ def main() -> int:
     options.add_argument('--first', type=int, default=FIRST, help='the first seed')
     options.add_argument('--shifts', type=int, help=f'by default {SHIFTS}')
     options.add_argument('--jobs', type=int, default=1, help='worker processes')
+    options.add_argument('--no-stop', action='store_true', help='leave out the real team')
     given = options.parse_args()
     count = (QUICK if given.quick else SHIFTS) if given.shifts is None else given.shifts
     if count < 1 or given.jobs < 1 or given.first < 0:
@@ -32,6 +34,10 @@ def main() -> int:
         with ProcessPoolExecutor(given.jobs) as pool:
             verdicts = list(pool.map(play, seeds))
     report = report_of(verdicts)
+    if not given.no_stop:
+        for name, seconds in stop_loaded_vs_calm(2 if given.quick else 5).items():
+            report.figures[name] = seconds
+            report.row(name, f'{seconds:.3f}')
     publish(report, given.json)
     return exit_status([f'seed {x.seed}: {x.violation}' for x in verdicts if x.violation])
 

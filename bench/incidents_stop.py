@@ -147,7 +147,3 @@ def stop_loaded_vs_calm(rounds: int = 5) -> dict[str, float]:
         'loaded_s': worst_s,
         'stop_loaded_vs_calm': worst_s - calm_s,
     }
-
-
-if __name__ == '__main__':
-    print(json.dumps(stop_loaded_vs_calm(), indent=2))
