@@ -125,10 +125,11 @@ class StuckTasks:
         elif task.state is TaskState.EXECUTING and robots.has_stood(task.robot):
             waits += (Wait(WaitKind.AREA), *route_waits(task, config, ledger, Obstructions()))
             waits += (halt,) * (ledger.duty.team_pause is Pause.HOLDING)
-            state = robots.hindered.get(task.robot)
-            if state in (Immobility.STOPPED, Immobility.PAUSED) and task.robot not in robots.named:
-                found.append((_about_robot(task.robot, state, ledger), alert_s - STALL_S))
+            found += ((x, alert_s - STALL_S) for x in _of_held_robot(task.robot, ledger, robots))
         for wait in waits:
+            if wait.kind is WaitKind.LOAD:
+                held = _of_held_robot(wait.blocked_by, ledger, robots)
+                found += ((x, alert_s - STALL_S) for x in held)
             lines = _of_wait(wait, task, config, ledger)
             found += [
                 (replace(x, facts=Facts(wait=wait, robot=task.robot)), alert_s) for x in lines
@@ -182,6 +183,13 @@ def _of_wait(wait: Wait, task: Task, config: CoordinatorConfig, ledger: Ledger) 
         case WaitKind.CONFIRMATION:
             text = f'{task.robot} waits for the confirmation of {task.id}; run `muster confirm`'
             yield _about_task(task, text, 'Confirm', 'confirm')
+
+
+def _of_held_robot(name: RobotId, ledger: Ledger, robots: Robots) -> Iterator[Line]:
+    """The cause of a task that waits for one robot, if an operator has stopped or paused that."""
+    state = robots.hindered.get(name)
+    if state in (Immobility.STOPPED, Immobility.PAUSED) and name not in robots.named:
+        yield _about_robot(name, state, ledger)
 
 
 def _of_robots(
