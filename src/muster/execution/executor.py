@@ -456,7 +456,7 @@ class SkillExecutor:
         if is_idle or (self._parts.building.is_riding and step.wait is None):
             self._standstill.cause = None
             return None
-        cause, hindrance = _hindrances(situation)
+        cause, hindrance = _hindrances(situation, step)
         here, now = situation.view.pose, situation.site_now
         wait = self._standstill.update(step, cause, here, now, hindrance)
         if wait is None or wait.kind is WaitKind.FLOOR:
@@ -512,12 +512,13 @@ def _has_limited_view(view: BodyView, parts: Safeguards) -> bool:
     return bool(view.seen_floor or view.remembered or (parts.people and parts.people.sees_part))
 
 
-def _hindrances(situation: Situation) -> tuple[Wait | None, Wait]:
+def _hindrances(situation: Situation, step: SkillStep) -> tuple[Wait | None, Wait]:
     """Return what has held the body back in this step, and what would if its walk is resisted."""
     people, guard = situation.parts.people, situation.floor_guard
     cause = situation.parts.zone_guard.queue or (guard.cause if guard is not None else None)
     cause = cause or (OBSTACLE if situation.is_hindered else None)
-    hindrance = PERSON if people is not None and people.is_cause(situation.view) else OBSTACLE
+    path = step.path if situation.is_hindered else ()
+    hindrance = PERSON if people and people.is_cause(situation.view, path) else OBSTACLE
     if cause is OBSTACLE or (cause is None and people is not None and people.is_slowed):
         return hindrance, hindrance
     return cause, hindrance

@@ -15,6 +15,7 @@ from collections.abc import Sequence
 from functools import partial
 
 from muster.core.floor.config import FloorConfig
+from muster.core.floor.geometry import to_line
 from muster.core.floor.messages import Strip
 from muster.core.floor.people import PeopleConfig
 from muster.core.floor.people_speed import corners_matter_m, seconds_lost
@@ -23,7 +24,7 @@ from muster.core.traffic.spots import Spots
 from muster.core.types import Outcome, Pose2D, separation
 from muster.core.waits import Wait, WaitKind
 from muster.execution.people.giving_way import GivingWay
-from muster.execution.people.memory import KEEP_S
+from muster.execution.people.memory import KEEP_S, PATH_M
 from muster.execution.people.precedence import IN_WAY_M, ROOM_M, Situation
 from muster.execution.people.speed import (
     Walk,
@@ -152,13 +153,17 @@ class PeopleKeeper:
         seen = tuple(at for at in view.people.poses if complex(at.x, at.y) not in places)
         return SensedPeople(seen, view.people.age_s)
 
-    def is_cause(self, view: BodyView) -> bool:
-        """Whether a person, and not a thing, is what hinders the body."""
+    def is_cause(self, view: BodyView, path: Sequence[Pose2D] = ()) -> bool:
+        """Whether a person, and not a thing, is what hinders the body. Give the path of a skill
+        that holds back by itself, because it may do so for somebody who is still far ahead."""
         if self.is_slowed or self.wait_at is not None:
             return True
         people = view.people.poses if view.people else ()
         metres = min((separation(view.pose, at) for at in people), default=math.inf)
-        return metres < NEAR_M and all(separation(view.pose, x) >= metres for x in view.neighbours)
+        way = [complex(at.x, at.y) for at in (view.pose, *path)] if path else []
+        is_on_way = bool(way) and any(to_line(complex(x.x, x.y), way) < PATH_M for x in people)
+        is_near = metres < NEAR_M or is_on_way
+        return is_near and all(separation(view.pose, x) >= metres for x in view.neighbours)
 
     def plan(
         self, step: SkillStep, view: BodyView, spots: Spots | None, stay_s: float = 0.0
