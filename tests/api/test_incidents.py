@@ -173,3 +173,10 @@ def test_a_fall_is_shown_at_once_and_a_second_one_gets_another_step(server, call
         (again,) = remote.incidents()
     assert again.returns == 1
     assert again.remedies == (Remedy('I have carried r1 away', 'clear_floor', {'robot': 'r1'}),)
+
+
+def test_a_task_that_no_stopped_robot_takes_is_part_of_the_stop():
+    stopped = dict.fromkeys(('r1', 'r2', 'r3'), STOPPED)
+    untaken = alert('tasks_blocked', 'task_0002', kind='task')
+    (found,) = incidents_of([untaken], TeamState(team(**stopped)))
+    assert (found.cause, found.alerts) == ('team_stopped', (untaken,))

@@ -205,6 +205,7 @@ INHIBITIONS = (
     Inhibition(('floor_blocked',), ('robot_stuck', 'obstacle_hidden'), 'place'),
     Inhibition(('floor_blocked', 'robot_down'), ('tasks_blocked', 'evacuation_incomplete')),
     Inhibition(('robot_stuck',), ('tasks_blocked', 'evacuation_incomplete')),
+    Inhibition(('team_stopped',), ('tasks_blocked',), 'any'),
 )
 """The first rule that matches counts. A source may itself be the target of another rule."""
 
