@@ -107,6 +107,7 @@ def read_setup(
                 camera=robot.camera,
                 has_ladders=bool(described.ladders_of(robot)),
                 camera_topics=_camera_topics(described.ladders_of(robot), team_file),
+                has_lidar=robot.lidar,
             )
             for robot in described.robots
         ),

@@ -64,6 +64,8 @@ class RobotStart:
     camera_topics: frozenset[str] = frozenset()
     """Those of `neighbours` and `sightings` that its camera ladders feed. With the first, the
     simulator tells it of no people; with the second, of no sightings."""
+    has_lidar: bool = False
+    """It gets `scan` in place of `neighbours`."""
 
     def __post_init__(self) -> None:
         if self.gait is not None and not self.policy_address:

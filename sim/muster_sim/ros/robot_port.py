@@ -132,6 +132,7 @@ class RobotPort:
             )
             for name, topic in TOPICS.items()
             if (name != 'objects' or body.setup.handling.recognises_loads)
+            and (name != 'neighbours' or not body.setup.robots[body.robot].has_lidar)
             and (topic.kind is not WrenchStamped or not why_not(body.setup.simulator, FOOT_FORCES))
         ]
         node.create_subscription(

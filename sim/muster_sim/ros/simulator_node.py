@@ -20,6 +20,7 @@ from muster_sim.ros.building_port import BuildingPort
 from muster_sim.ros.camera_port import CameraPort
 from muster_sim.ros.conversions import stamp
 from muster_sim.ros.fleet_port import FleetPort
+from muster_sim.ros.lidar_port import LidarPort
 from muster_sim.ros.people_port import PeoplePort
 from muster_sim.ros.robot_port import Body, RobotPort
 from muster_sim.ros.viewer_port import ViewerPort
@@ -62,7 +63,7 @@ class SimulatorNode(BaseNode):
         self._setup = setup
         self._sensors = SensorSuite(len(setup.robots), setup.seed)
         self._model_news = ModelNews(self)
-        self._ports: list[RobotPort | FleetPort | BuildingPort | PeoplePort] = []
+        self._ports: list[RobotPort | FleetPort | BuildingPort | PeoplePort | LidarPort] = []
         if (setup.site and setup.site.lifts) or any(door.automatic for door in setup.world.doors):
             self._ports.append(BuildingPort(self, setup, link.send))
         self.cameras: CameraPort | None = None
@@ -72,6 +73,8 @@ class SimulatorNode(BaseNode):
             return
         if setup.people is not None:
             self._ports.append(PeoplePort(self, setup, setup.people))
+        if any(robot.has_lidar for robot in setup.robots):
+            self._ports.append(LidarPort(self, setup))
         self._viewers = ViewerPort(self, setup, link.ready.joint_names)
         self.cameras = CameraPort(self, setup, switch(self, ROBOTS_DETECT))
         self._ports += [
