@@ -63,6 +63,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'walks_by': "muster's own navigator walks",
         'gait': _NO_PHYSICS,
         'camera': _NO_PICTURES,
+        'lidar': "no rays are cast; a scenario's `sensors` gives a scanner",
         'ladders': _NO_MODELS,
         'tier': _NO_PHYSICS,
         'sensors': 'bodies have no drivers',
