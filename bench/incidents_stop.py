@@ -44,12 +44,14 @@ def _loads() -> dict[str, tuple[str, Callable[[], Any], int]]:
     places = ''.join(f'  p{n}: {{x: {n % 250}, y: {n // 250}}}\n' for n in range(20_000))
     site = {'text': f'places:\n{places}', 'dry_run': True}
     padded = b'{"dry_run": true, "text": "%s"}' % (b'\\n' * (wire.MOST_SITE_BYTES // 2 - 50))
+    comment = b'{"dry_run": true, "text": "#%s"}' % (b'a' * (wire.MOST_SITE_BYTES - 100))
     return {
         'too_long': ('/tasks', lambda: task | {'stops': [1] * 300_000}, 400),
         'all_wrong': ('/tasks', lambda: task | {'stops': [1] * limits.MOST_ENTRIES}, 400),
         'missions': ('/requests?timeout_s=30', lambda: batch(100, mission), 200),
         'site': ('/site', lambda: site, 200),
         'longest_body': ('/site', lambda: padded, 200),
+        'longest_line': ('/site', lambda: comment, 200),
     }
 
 

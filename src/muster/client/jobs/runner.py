@@ -8,7 +8,7 @@ from __future__ import annotations
 import abc
 import asyncio
 from collections.abc import Callable, Sequence
-from concurrent.futures import Future
+from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Generic, TypeVar
 
 import msgspec
@@ -16,12 +16,15 @@ import msgspec
 from muster.client.jobs.link import Job, Link, Result
 from muster.client.transport import OnAnswer
 from muster.core.types import UNREADABLE, Request, Response
+from muster.runtime.processes.one_call import call_in_child
 
 TURN_S = 0.05
 """[s] between two steps of the jobs, unless one is woken."""
 WINDOW = 64
 """Unanswered requests. Fewer: each commit carries less. More: heartbeats wait longer."""
 SomeLink = TypeVar('SomeLink', bound=Link)
+_children = ThreadPoolExecutor(1, thread_name_prefix='child_calls')
+"""It has one thread, so that many large requests do not start many processes."""
 
 
 class JobRunner(abc.ABC, Generic[SomeLink]):
@@ -40,8 +43,11 @@ class JobRunner(abc.ABC, Generic[SomeLink]):
         """The result of a job."""
         return await asyncio.wrap_future(await self.start(job))
 
-    async def compute(self, work: Callable[[], Result]) -> Result:
-        """Do long work without holding up the jobs."""
+    async def compute(self, work: Callable[[], Result], *, in_child: bool = False) -> Result:
+        """Do long work without holding up the jobs; in a child process if it would hold Python's
+        global lock for long."""
+        if in_child:
+            return await asyncio.wrap_future(_children.submit(call_in_child, work))
         return await asyncio.to_thread(work)
 
 

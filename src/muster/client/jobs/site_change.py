@@ -26,6 +26,8 @@ from muster.runtime.files.text_file import decode
 
 ALL_S = 5.0
 """[s] after the leader's answer for which all robots are awaited. Then a majority is enough."""
+LARGE_CHARACTERS = 200_000
+"""Longer world files are compared in a child process. For shorter ones its start costs more."""
 
 
 def versions(link: Link) -> Job[list[SiteRecord]]:
@@ -68,7 +70,10 @@ async def change_site(
         current = SiteFile(**asdict((await team.run(versions))[-1]), text=edit.text)
     former_names = history.former_names if history is not None else {}
     is_known = history is not None and any(x.file.sha256 == file.sha256 for x in history.versions)
-    change = await team.compute(partial(compare, current, edit, former_names, is_known))
+    change = await team.compute(
+        partial(compare, current, edit, former_names, is_known),
+        in_child=len(current.text) + len(edit.text) > LARGE_CHARACTERS,
+    )
     if not change.conflicts:
         is_current = file.sha256 == current.sha256
         request = ApplySite(request_id, file)

@@ -68,7 +68,7 @@ class VirtualTransport(JobTransport[VirtualLink]):
         finally:
             future.cancel()
 
-    async def compute(self, work: Callable[[], Result]) -> Result:
+    async def compute(self, work: Callable[[], Result], *, in_child: bool = False) -> Result:
         return work()
 
     async def request_all(
