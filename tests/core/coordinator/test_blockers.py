@@ -124,3 +124,19 @@ def test_a_robot_off_the_roadmap_raises_an_alert_and_one_mid_lane_does_not():
         team['r1'].report = RobotReport(pose=pose)
         team.run(5.0)
         assert alerts() == expected
+
+
+def test_a_robot_is_not_off_the_roadmap_before_the_team_counts_on_it():
+    team = started()
+    for name in team.robots:
+        team.kill(name)
+    team['r1'].report = RobotReport(pose=Pose2D(10, 50))
+    team.boot('r1')
+
+    def alerts():
+        return [one.is_active for one in team['r1'].asked_for(Warn) if one.code == 'off_roadmap']
+
+    team.run(10.0)
+    assert alerts() == []
+    team.boot('r2')
+    team.run_until(lambda: alerts() == [True])

@@ -631,7 +631,9 @@ class Coordinator:
         if is_news or event.cargo is not None:
             self._work_due = -math.inf
         self._poll_work(now.steady)
-        self._position_alert.sensed(report, now.work)
+        # A robot that was dismissed while it was off learns that late, but gets no lease.
+        is_member = self.lease.expires_at() > -math.inf and not self.replica.has_left
+        self._position_alert.sensed(report, now.work, is_member)
 
     def _on_own_event(self, event: Event, now: Instant) -> None:
         match event:

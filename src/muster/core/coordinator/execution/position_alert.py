@@ -29,13 +29,14 @@ class PositionAlert:
         self._off_since = math.inf
         self._is_raised = False
 
-    def sensed(self, report: RobotReport, now: float) -> None:
-        """Check a report. An unfit robot may not know where it is, and is not judged."""
+    def sensed(self, report: RobotReport, now: float, is_member: bool = True) -> None:
+        """Check a report. An unfit robot may not know where it is, and is not judged. One that the
+        team does not count on may be anywhere, such as in a workshop."""
         if now < self._due or not report.is_fit or not self.roadmap.lanes:
             return
         self._due = now + self._period_s
         pose = report.pose
-        is_on = self.roadmap.is_reachable(pose)
+        is_on = not is_member or self.roadmap.is_reachable(pose)
         self._off_since = math.inf if is_on else min(self._off_since, now)
         is_off = now - self._off_since >= PATIENCE_S
         if is_off == self._is_raised:
