@@ -4,6 +4,7 @@
 """One cause is one incident, for every kind of client."""
 
 import json
+from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
@@ -21,6 +22,7 @@ from muster.core.coordinator.base.views import Controls, RobotSummary, TeamView
 from muster.core.operations.table import OPERATIONS
 from muster.core.remedies import Remedy
 from muster.core.types import HelpRequest, Pose2D
+from muster.core.waits import Wait, WaitKind
 from muster.runtime.brake import STOPPED
 from muster.runtime.site_listing import PlaceRecord
 
@@ -104,6 +106,24 @@ def test_an_alert_that_outlasts_a_fall_is_no_new_incident():
     get_up = Remedy('Let r1 get up', 'get_up', {'robot': 'r1'})
     (found,) = incidents_of([alert('floor_blocked', 'r1', remedies=(get_up,))], TeamState(team()))
     assert found.id == 'fallen:r1'
+
+
+def test_an_alert_that_outlasts_a_repair_is_no_new_incident():
+    states = TeamState(team(r1='sensor dropout')), TeamState(team())
+    ids = [[x.id for x in incidents_of([alert('robot_down', 'r1')], one)] for one in states]
+    assert ids == [['unfit:r1'], ['unfit:r1']]
+
+
+def test_robots_that_are_stuck_at_a_door_are_one_incident_from_the_start():
+    own = SimpleNamespace(
+        wait=Wait(WaitKind.DOOR, 'gate'), unfit_reason='', is_witness=False, pose=Pose2D(1.0, 0.0)
+    )
+    state = TeamState(team(), {'r1': own, 'r2': own}, places=PLACES)
+    stuck = [alert('robot_stuck', x, f'{x} waits for gate; check the door') for x in ('r1', 'r2')]
+    (early,) = incidents_of(stuck, state)
+    (late,) = incidents_of([*stuck, alert('floor_blocked', 'gate', kind='door')], state)
+    assert early.id == late.id == 'floor_blocked:gate'
+    assert (early.place, early.next_step) == ('at pharmacy', 'Check the door')
 
 
 def test_a_stop_of_all_is_one_incident():

@@ -27,6 +27,24 @@ def strays(team):
     return [one for one in team.client.alerts() if one.code == 'stray_load']
 
 
+def test_the_remedy_for_a_load_that_a_stopped_robot_holds_is_its_release(tmp_path):
+    with plant(tmp_path, {'a': 'conveyor'}, starts=['s0', 'n1']) as team:
+        task = move(team, 'conveyor', 'rack')
+        carried_past(team, 'a', 6)
+        holder = team.client.task(task.id).robot
+        team.client.estop(holder)
+        task.cancel()
+        team.run(20)
+        (alert,) = strays(team)
+        assert [(x.operation, x.arguments) for x in alert.remedies] == [
+            ('release_estop', {'robot': holder})
+        ]
+        assert [one.id for one in team.client.incidents()] == [f'stopped:{holder}']
+        team.client.release_estop(holder)
+        team.run(20)
+        assert events(team) == {'a': ['picked', 'left']}
+
+
 @pytest.mark.parametrize(('squads', 'remedy'), [(1, 'remove'), (2, 'find'), (2, 'fetch')])
 def test_a_stray_load_has_an_alert_until_it_is_dealt_with(squads, remedy, tmp_path):
     with plant(tmp_path, {'a': 'conveyor'}, starts=['s0', 'n1'], squads=squads) as team:

@@ -30,6 +30,7 @@ from muster.core.catalogue.incidents import (
     Priority,
 )
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
+from muster.core.progress.alerts import BARRIER_KINDS
 from muster.core.remedies import Remedy
 from muster.core.types import FALLEN, WITNESS, Pose2D, RobotId, separation
 from muster.core.waits import LANE_MARK, WaitKind
@@ -41,6 +42,7 @@ AT_PLACE_M = 2.0
 SAME_PLACE_M = 4.0
 """[m] within which a robot is held up by an obstacle."""
 _UNLABELLED = 'waypoint'
+_PASSAGES = (WaitKind.DOOR, WaitKind.LIFT)
 _BUTTONS = {
     FALLEN: ('Let {name} get up', 'get_up'),
     'stopped': ('Release {name}', 'release_estop'),
@@ -138,7 +140,7 @@ async def incidents_by_status(transport: Transport) -> tuple[Incident, ...]:
 def incidents_of(alerts: Sequence[Alert], state: TeamState) -> tuple[Incident, ...]:
     """Return the incidents, by priority and then oldest first."""
     signs = [_Sign(x.code, x.subject or x.robot, x.subject_kind, x, x.text) for x in alerts]
-    signs += _states(alerts, state)
+    signs += (*_states(alerts, state), *_barriers(alerts, state))
     by_cause: dict[str, list[_Sign]] = {}
     for sign in signs:
         by_cause.setdefault(sign.cause, []).append(sign)
@@ -212,6 +214,18 @@ def _stated(alerts: Iterable[Alert], members: Container[RobotId]) -> Iterator[tu
     for alert in (x for x in alerts if x.code in STANDS and x.subject in members):
         own = (x.operation for x in alert.remedies if x.arguments.get('robot') == alert.subject)
         yield from ((causes[one], alert.subject) for one in own if one in causes)
+        if alert.code == 'robot_down' and not alert.remedies:  # Only a repair has no button.
+            yield 'unfit', alert.subject
+
+
+def _barriers(alerts: Sequence[Alert], state: TeamState) -> Iterator[_Sign]:
+    """Yield the doors and lifts at which robots are stuck. The leader reports one only when it has
+    found no other route, which is some seconds later."""
+    for alert in (one for one in alerts if one.code == 'robot_stuck'):
+        own = state.robots.get(alert.subject)
+        if own and own.wait and own.wait.blocked_by and own.wait.kind in _PASSAGES:
+            kind = BARRIER_KINDS[own.wait.kind]
+            yield _Sign('floor_blocked', own.wait.blocked_by, kind, detail=alert.text)
 
 
 def _source_of(
@@ -235,6 +249,8 @@ def _equal(label: str, source: _Sign, target: _Sign, state: TeamState) -> bool:
             return (source.subject, _is_body(source)) == (target.subject, _is_body(target))
         case 'raiser':
             return target.alert is not None and target.alert.robot == source.subject
+        case 'remedy' if target.alert is not None:
+            return any(x.arguments.get('robot') == source.subject for x in target.alert.remedies)
         case 'named':
             return bool(
                 re.search(rf'(?<![\w-]){re.escape(source.subject)}(?![\w-])', target.detail)
@@ -265,7 +281,7 @@ def _incident(key: str, group: Sequence[_Sign], state: TeamState) -> Incident:
     kind, alerts = _kind_of(root.cause), tuple(one.alert for one in group if one.alert)
     ranks = [kind.priority, *(_kind_of(x.cause).priority for x in group if x.cause in AT_ONCE)]
     ranks += ('critical' if x.level > 1 else _kind_of(x.code).priority for x in alerts)
-    own = [x for x in alerts if x is root.alert or (not root.alert and x.subject == subject)]
+    own = [root.alert] if root.alert else [x for x in alerts if _tells_of(x, root, subject)]
     keys = [key] if root.cause in (FALLEN, NEEDS_HELP) else [one.id for one in own]
     episodes = [state.controls.episodes.get(one, Episode(0.0)) for one in keys]
     returns = max((one.returns for one in episodes), default=0)
@@ -294,6 +310,11 @@ def _incident(key: str, group: Sequence[_Sign], state: TeamState) -> Incident:
         returns=returns,
         is_acknowledged=bool(alerts) and all(one.is_acknowledged for one in alerts),
     )
+
+
+def _tells_of(alert: Alert, state: _Sign, subject: str) -> bool:
+    """Return whether an alert is about a state's subject, or is what the state is known from."""
+    return alert.subject == subject or alert.text == state.detail
 
 
 def _next_step(root: _Sign, own: Sequence[Alert]) -> tuple[str, tuple[Remedy, ...]]:

@@ -30,9 +30,9 @@ class IncidentKind(NamedTuple):
 class Inhibition(NamedTuple):
     sources: tuple[str, ...]
     targets: tuple[str, ...]
-    equal: Literal['subject', 'raiser', 'named', 'awaited', 'place', 'any'] = 'subject'
-    """The source's subject is the target's subject, has raised it, is named by it, or is what its
-    robot waits for. Or both are at one place, or any source will do."""
+    equal: Literal['subject', 'raiser', 'named', 'remedy', 'awaited', 'place', 'any'] = 'subject'
+    """The source's subject is the target's subject, has raised it, is named by it or its remedy,
+    or is what its robot waits for. Or both are at one place, or any source will do."""
 
 
 class Alternative(NamedTuple):
@@ -185,6 +185,7 @@ INHIBITIONS = (
     Inhibition(('stop_restored',), ('team_stopped',), 'any'),
     Inhibition(('team_stopped',), ('stopped',), 'any'),
     Inhibition(('stopped',), (*STANDS, 'vehicle_unfit')),
+    Inhibition(('stopped',), ('stray_load',), 'remedy'),
     Inhibition(('paused',), STANDS),
     Inhibition(('pose_doubted',), ('off_roadmap',)),
     Inhibition(('input_incompatible', 'driver_fault'), ('sensor_failed', 'member_unheard')),

@@ -13,6 +13,7 @@ from muster.core.ledger.task import Task
 from muster.core.loads import HANDLING, IN_HANDS, PICK, LoadEvent, in_words
 from muster.core.remedies import Remedy
 from muster.core.stations import steps_of
+from muster.core.stops.table import NO_STOPS
 from muster.core.types import Cargo, TaskState
 
 OVER = 'no load is astray, or another robot leads'
@@ -35,8 +36,11 @@ class StrayAlert:
             [x for x in unattended(ledger) if not _has_arrived(*x)] if ledger is not None else []
         )
         self._since = {report: self._since.get(report, now) for _, report in found}
+        stops = (ledger.duty.stops if ledger is not None else None) or NO_STOPS
         causes = (
-            _cause(task, report)
+            _held(task, report)
+            if report.event in IN_HANDS and stops.holds(report.robot)
+            else _cause(task, report)
             for task, report in found
             if report.event == LoadEvent.MISSING
             or now - self._since[report] >= (ENDED_S if task.state.is_final else WAITING_S)
@@ -57,6 +61,18 @@ def _has_arrived(task: Task, report: Cargo) -> bool:
     goals = {stop.place for one in deliveries for stop in one.stops[-1:] if stop.place}
     # The report may name no place for a load on a vehicle, or one for two with an end there.
     return report.place in goals or bool(task.hand_over) or task.spec.robots_needed > 1
+
+
+def _held(task: Task, report: Cargo) -> Cause:
+    """A stopped robot keeps its hands closed, so nobody can fetch its load."""
+    robot = report.robot
+    text = (
+        f'{report.name} of {task.id} was last in the hands of {robot}, which is stopped; run '
+        f'`muster estop {robot} --release`'
+    )
+    release = Remedy(f'Release {robot}', 'release_estop', {'robot': robot})
+    facts = Facts(robot=robot, near=report.place)
+    return Cause(Subject('load', report.name), text, (release,), report.at, facts)
 
 
 def _cause(task: Task, report: Cargo) -> Cause:
