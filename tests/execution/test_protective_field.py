@@ -13,6 +13,8 @@ from muster.core.floor.config import FloorConfig
 from muster.core.floor.people import CREEP_SPEED, PeopleConfig
 from muster.core.floor.people_speed import Walk, speed_within_sight
 from muster.core.types import TaskState
+from muster.execution.people.speed import speed_near_people
+from muster.execution.people.tracks import Track
 from muster.runtime.files.team_file import read_team
 from muster.sites.people_checks import people_notes
 
@@ -57,6 +59,20 @@ def test_a_robot_stands_before_it_would_walk_at_somebody_who_crosses_its_field(t
             closing = ((where(team) - before) * (at - before).conjugate()).real / STEP_S
             assert metres > 1.0 or closing < 0.05 * metres
         assert nearest_m < 2.0
+
+
+@pytest.mark.parametrize('seed', range(40))
+def test_a_body_can_stop_outside_the_field_of_somebody_who_strays_from_their_course(seed):
+    draw, body, age_s = random.Random(seed).uniform, FloorConfig(), 0.2
+    velocity = cmath.rect(draw(0.5, 1.5), draw(0, math.tau))
+    at = cmath.rect(draw(1.1, 1.5), draw(-1.4, 1.4)) + 0.4 - velocity * 1.2
+    walk, person = Walk(0j, 0.0, 1, 0.6), Track(at, velocity, at, 0.0)
+    speed = min(0.6, speed_near_people(walk, [person], age_s, body, PeopleConfig(**FIELD)))
+    stop_s = body.reaction_s + speed / body.deceleration
+    for seconds in (stop_s * number / 20 for number in range(20) if speed):
+        braked_m = body.deceleration * max(seconds - body.reaction_s, 0.0) ** 2 / 2
+        offset = at + velocity * (age_s + seconds) - speed * seconds + braked_m
+        assert offset.real < 0.0 or abs(offset) - 0.2 * (age_s + seconds) > 1.0
 
 
 def test_a_robot_creeps_up_to_somebody_beside_its_stop(tmp_path):

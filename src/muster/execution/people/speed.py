@@ -116,7 +116,7 @@ def _speed_outside_field(
     walk: Walk, person: Track, age_s: float, body: FloorConfig, field_m: float
 ) -> float:
     """Return the speed from which a body stands before it would be walking towards somebody within
-    its field, whether they walk on or stop."""
+    its field, whether they walk on, stray from their course or stop."""
     near_m = field_m + body.pose_error_m + person.scatter_m
     start = (person.at - walk.at + person.velocity * age_s) / walk.heading
     velocity, most = (
@@ -125,7 +125,9 @@ def _speed_outside_field(
     )
     for speed in (min(share * walk.speed, most) for share in SHARES):
         stop_s = body.reaction_s + max(speed, walk.present) / body.deceleration
-        offsets = _offsets(start, velocity, speed, stop_s, body)
-        if not any(abs(at) < near_m and at.real > -ABEAM * abs(at) for _, at in offsets):
+        if not any(
+            abs(at) < near_m + SWERVE * (age_s + seconds) and at.real > -ABEAM * abs(at)
+            for seconds, at in _offsets(start, velocity, speed, stop_s, body)
+        ):
             return speed
     return 0.0
