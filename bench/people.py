@@ -25,7 +25,6 @@ from aims import Aim, Bound
 from campaign_speed import environment_for, prepared_source
 from floors import FLOORS, Floor, load_floor
 from harness import Peer, Report, parser, publish
-from people_judge import COUNTS
 from people_run import CASES, play
 from people_walkers import RecordedCrowd
 
@@ -54,6 +53,13 @@ RATIOS = {
 }
 OF_THE_WORST_FLOOR = {'default_empty': min, 'default_among_people': min, 'announced_vs_true': max}
 ANNOUNCED = {'announced_vs_true': 'default_empty', 'announced_separated': 'separated_empty'}
+COUNTS = (
+    'walked_into',
+    'touched_while_walking',
+    'separation_broken',
+    'field_broken',
+    'failed_tasks',
+)
 SHIPPED = 'shipped'
 """The warehouse that comes with muster."""
 ROBOTS, PEOPLE = 4, 3
@@ -78,11 +84,7 @@ def figures_of(runs: Sequence[Run]) -> Iterator[tuple[str, float]]:
         if len(ratios := [one for x in cases[case] for one in x['true_vs_announced']]) > 1:
             yield name, statistics.quantiles(ratios, n=10, method='inclusive')[-1]
     if own := [x for x in runs if x['case'] != 'stop']:
-        for name in (
-            *COUNTS[: None if cases['separated'] or cases['default'] else 2],
-            'failed_tasks',
-        ):
-            yield name, sum(x[name] for x in own)
+        yield from ((name, sum(x[name] for x in own)) for name in COUNTS if name in own[0])
         yield 'longest_standstill_s', max(x['longest_standstill_s'] for x in own)
     if near := [x['nearest_m'] for x in cases['crowd'] if x['nearest_m'] is not None]:
         yield 'nearest_m', min(near)

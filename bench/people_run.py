@@ -21,7 +21,7 @@ from typing import Any
 from unittest import mock
 
 from floors import Floor
-from people_judge import AGE_S, Judge
+from people_judge import Judge
 from people_walkers import STEP_S, Crowd, Mover, OrcaCrowd, RecordedCrowd
 from traffic_run import START_S, TrafficRun
 
@@ -43,6 +43,8 @@ CASES: dict[str, dict[str, float] | None] = {
 """The section `people` in each. Nobody is on the floor in those whose names end with `empty`."""
 ROBOT_SPEED = 0.6
 """[m/s] the top speed of the included skills."""
+AGE_S = 0.25
+"""[s] of the oldest detection of the simulated sensor."""
 WARM_UP_S = 20.0
 """[s] before tasks count. People and their counts begin at once."""
 
@@ -69,8 +71,9 @@ class PeopleRun(TrafficRun):
         self.failed = 0
         self.breaches: list[str] = []
         self._floor, self._people = floor_of(self.world), dict[str, Pose2D]()
-        rule = rule or {}
-        self.judge = Judge(rule.get('separation_m', 0.0), self._is_open, rule.get('field_m', 0.0))
+        self.judge = Judge(self._excuse)
+        self.encounters: Any = self.run.checks.people.encounters if knows_people else None
+        """The checker of I22, which releases up to 0.5.0 do not have."""
         self.lateness: list[float] = []
         """Of each task: its true duration over the one that was announced as it began."""
         self._ends: dict[str, float] = {}
@@ -88,7 +91,9 @@ class PeopleRun(TrafficRun):
         if knows_people:
             self._people = terrain.people
             # A breach of I22 is counted, and does not end the run.
-            self.run.checks.people.encounters._report = lambda _, text: self.breaches.append(text)
+            self.encounters._report = lambda _, text: self.breaches.append(
+                f'{self.run.agenda.now:.1f} s: {text}'
+            )
         elif self.crowd is not None:  # Releases up to 0.5.0 take no people from outside.
             terrain._person_poses, terrain._people_levels = self._people.values, ['']
 
@@ -118,8 +123,11 @@ class PeopleRun(TrafficRun):
             began, end = self._announced.pop(news.task_id)
             self.lateness += [(now - began) / max(end - began, 1.0)] * (kind == 'task_done')
 
-    def _is_open(self, a: complex, b: complex) -> bool:
-        return self._floor.is_clear(Pose2D(a.real, a.imag), Pose2D(b.real, b.imag), 0.0)
+    def _excuse(self, number: int, person: str) -> str:
+        if not hasattr(self.encounters, 'excuse'):
+            return ''  # An older release is playing.
+        found = self.encounters.excuse(list(self.run.robots)[number], person, 'walked_into')
+        return found.name.lower() if found else ''
 
     def _move_people(self) -> None:
         assert self.crowd is not None
@@ -173,14 +181,15 @@ def play(
         'robot_contacts': result.contacts,
         'longest_standstill_s': result.longest_standstill_s,
         'robot_seconds': dict(result.shares),
-        **run.judge.counts,
+        **(run.encounters.counts if run.encounters else {}),
+        'touched_while_walking': len(run.judge.touches),
         'nearest_m': run.judge.nearest_m if math.isfinite(run.judge.nearest_m) else None,
         'fast_and_near_s': round(run.judge.fast_and_near_s, 1),
         'walked_s': round(walked_s, 1),
         'walked_alone_s': round(alone_s, 1),
         'squeezes': sum(one.squeezes for one in crowd),
         'true_vs_announced': [round(one, 3) for one in run.lateness],
-        'events': run.judge.events,
+        'touches': run.judge.touches,
         'breaches_of_i22': run.breaches,
     }
 

@@ -8,8 +8,10 @@ from pathlib import Path
 
 import pytest
 
+from muster.execution.skills import SensedPeople
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import World
+from muster.simulation.bodies.terrain import Terrain
 
 
 @pytest.fixture
@@ -31,41 +33,37 @@ def test_each_floor_has_room_at_its_starts_and_stops(bench):
 
 
 @pytest.mark.parametrize(
-    ('speed', 'separation_m', 'is_open', 'person', 'counted'),
+    ('speed', 'person', 'touches'),
     [
-        (0.6, 0.0, True, lambda s: 3.0, {'walked_into', 'touched_while_walking'}),
-        (0.6, 0.0, False, lambda s: 3.0, {'touched_while_walking'}),
-        (0.6, 0.0, True, lambda s: 3.0 + 0.9j * (s < 4.5), {'touched_while_walking'}),
-        (0.6, 0.0, True, lambda s: 3.0 + 0.9j, set()),
-        (0.6, 1.0, False, lambda s: 3.0 + 0.9j, {'separation_broken'}),
-        (0.15, 1.0, True, lambda s: 1.5, {'separation_broken'}),
-        (0.15, 1.0, False, lambda s: 1.5, {'surprised_while_creeping'}),
-        (0.15, 1.0, True, lambda s: -0.6, set()),
-        (0.0, 1.0, True, lambda s: 3.0 - s, set()),
+        (0.6, lambda s: 3.0, 1),
+        (0.6, lambda s: 3.0 + 0.9j * (s < 4.5), 1),
+        (0.6, lambda s: 3.0 + 0.9j, 0),
+        (0.15, lambda s: -0.4, 0),
+        (0.0, lambda s: 3.0 - s, 0),
     ],
 )
-def test_the_judge_blames_a_robot_for_what_it_could_avoid(
-    bench, speed, separation_m, is_open, person, counted
+def test_every_touch_by_a_walking_robot_is_listed_once_with_its_excuse(
+    bench, speed, person, touches
 ):
     mover = bench('people_walkers').Mover
-    judge = bench('people_judge').Judge(separation_m, lambda a, b: is_open)
+    judge = bench('people_judge').Judge(lambda robot, name: f'{robot} and {name}')
     for now in (step / 10 for step in range(50)):
         judge.look(now, [mover(speed * now + 0j, speed + 0j)], {'a': mover(person(now) + 0j, 0j)})
-    assert {kind: n for kind, n in judge.counts.items() if n} == dict.fromkeys(counted, 1)
+    assert [one['excuse'] for one in judge.touches] == ['0 and a'] * touches
 
 
-@pytest.mark.parametrize(('behind_m', 'is_to_blame'), [(0.6, False), (1.8, True)])
-def test_the_judge_gives_a_creeping_robot_time_to_stop_for_somebody_who_sets_off(
-    bench, behind_m, is_to_blame
-):
-    mover = bench('people_walkers').Mover
-    judge = bench('people_judge').Judge(1.0, lambda a, b: True)
-    for now in (step / 10 - 4 for step in range(42)):
-        walks = 1.2 * now > -behind_m
-        person = mover(1.2 * now + 0j, 1.2 + 0j) if walks else mover(-behind_m + 0j, 0j)
-        judge.look(now, [mover(0.15 * now + 0j, 0.15 + 0j)], {'a': person})
-    assert judge.counts['touched_while_walking'] == 1
-    assert judge.counts['walked_into'] == judge.counts['separation_broken'] == is_to_blame
+def test_a_run_counts_what_the_checker_of_i22_finds(bench, tmp_path, monkeypatch):
+    monkeypatch.setattr(Terrain, 'people_near', lambda *_: SensedPeople())
+    floor = bench('floors').load_floor('dense', 1)
+    floor['picks'] = floor['drops'] = floor['picks'][-1:]
+    at = floor['world']['places'][floor['picks'][0]]
+    rows = (f'{second},a,{at["x"]},{at["y"]}' for second in range(60))
+    (walks := tmp_path / 'walks.csv').write_text('\n'.join(('time,id,x,y', *rows)))
+    monkeypatch.setattr('gc.set_threshold', lambda *_: None)
+    found = bench('people_run').play(floor, 'default', 1, 24.0, 1, str(walks))
+    assert found['walked_into'] == found['field_broken'] == 1
+    assert len(found['breaches_of_i22']) == 2
+    assert [one['excuse'] for one in found['touches']] == ['']
 
 
 def test_a_recorded_walk_is_interpolated_and_a_gap_is_an_absence(bench, tmp_path):

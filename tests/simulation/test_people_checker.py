@@ -57,6 +57,7 @@ def judge(person, speed=0.5, separation_m=0.0, sensed_from_s=0.0, seconds=4.0, f
             {'field_m': 1},
             Exemption.PERSON_STEPPED_IN,
         ),
+        (lambda now: (4.3 - now, min(1.1, 4.7 - now)), {'field_m': 1}, FIELD_BROKEN),
         (lambda now: (0, 0.9), {'separation_m': 1.0}, SEPARATION_BROKEN),
         (lambda now: (0.9, 0), {'separation_m': 1.0, 'speed': 0.1}, SEPARATION_BROKEN),
         (lambda now: (-0.9, 0), {'separation_m': 1.0, 'speed': 0.1}, None),

@@ -11,6 +11,7 @@ reaction and deceleration. Then it must not
   unless it creeps and they stand;
 - walk, or creep towards a person, within the separation, if they kept to the stated speed.
 
+A steady walk is straight, or strays from its course as slowly as the manual allows.
 A robot may creep away from somebody who stands. Its time to stop begins when they set off.
 """
 
@@ -45,6 +46,10 @@ ESTIMATES_S = 0.7
 """[s] before a stop begins, in which a robot learns how somebody moves."""
 STEADY_M = 0.1
 """[m] by which a steady walk may differ from a straight line at one speed."""
+STRAYS_SPEED = 0.2
+"""[m/s] at which a steady walk may also leave the course that a robot has sensed."""
+SENSED_AFTER_S = 0.2
+"""[s] age of a detection from which a robot takes that course."""
 STANDS_SPEED = 0.2
 """[m/s] below which a person stands."""
 STEP_S = 0.2
@@ -131,7 +136,7 @@ class Encounters:
         )
 
     def _judge(self, robot: RobotId, name: str, kind: str, text: str) -> None:
-        found, counted = self._exemption(robot, name, kind) or kind, self._open[robot, name]
+        found, counted = self.excuse(robot, name, kind) or kind, self._open[robot, name]
         if found in counted:
             return
         counted.add(found)
@@ -142,7 +147,8 @@ class Encounters:
         at = self._history[-1].robots[robot].pose
         self._report(robot, f'{robot} {text} at ({at.x:.2f}, {at.y:.2f})')
 
-    def _exemption(self, robot: RobotId, name: str, kind: str) -> Exemption | None:
+    def excuse(self, robot: RobotId, name: str, kind: str) -> Exemption | None:
+        """Return why a robot would not be to blame for a kind of breach at the last look."""
         stop, watched = self._last_stop(robot, 0.0), self._last_stop(robot, ESTIMATES_S)
         now, motions = stop[0], [one.robots[robot] for one in stop]
         is_carried = any(
@@ -160,11 +166,11 @@ class Encounters:
             way = [motions[0].pose, motions[-1].pose]
             touch_m = self._bodies[robot].radius_m + PERSON_RADIUS_M
             is_in_way = all(to_path(one.sensed[name], way) < touch_m for one in motions)
-            is_foreseen = is_in_way or _is_steady(watched, robot, name)
+            is_foreseen = is_in_way or _is_steady(watched, robot, name, stop[-1].at_s)
             return None if is_foreseen else Exemption.PERSON_STEPPED_IN
         if kind == FIELD_BROKEN:
             is_foreseen = _was_ahead(motions, name, self._field_m) or _is_steady(
-                watched, robot, name
+                watched, robot, name, stop[-1].at_s
             )
             return None if is_foreseen else Exemption.PERSON_STEPPED_IN
         there = now.people[name]
@@ -179,12 +185,16 @@ class Encounters:
         return Exemption.SEPARATION_BEGAN if is_new else None
 
     def _last_stop(self, robot: RobotId, more_s: float) -> list[_Moment]:
-        """Return the moments back to the last one from which a robot would be standing now."""
-        body, moments, speed = self._bodies[robot], [], 0.0
+        """Return the moments back to the last one from which a robot would be standing now, and
+        for some time before that."""
+        body, moments, speed, first_s = self._bodies[robot], [], 0.0, -math.inf
         for one in reversed(self._history):
             moments.append(one)
             speed = max(speed, abs(one.robots[robot].velocity))
-            if moments[0].at_s - one.at_s >= body.reaction_s + speed / body.deceleration + more_s:
+            stop_s = body.reaction_s + speed / body.deceleration
+            if moments[0].at_s - one.at_s >= stop_s:
+                first_s = max(first_s, one.at_s - more_s)
+            if one.at_s <= first_s:
                 break
         return moments
 
@@ -278,14 +288,21 @@ def _was_ahead(motions: Sequence[Motion], name: str, field_m: float) -> bool:
     return all(abs(at) < field_m and (at * velocity.conjugate()).real > 0.0 for at in offsets)
 
 
-def _is_steady(moments: Sequence[_Moment], robot: RobotId, name: str) -> bool:
-    """Whether a robot has sensed a person throughout, who kept their direction and speed."""
+def _is_steady(moments: Sequence[_Moment], robot: RobotId, name: str, stop_at_s: float) -> bool:
+    """Whether a robot has sensed a person throughout, who walked straight, or kept near the course
+    that the robot knew when it had to begin its stop."""
     if any(name not in one.people or name not in one.robots[robot].sensed for one in moments):
         return False
-    last, first = moments[0], moments[-1]
-    start = point_of(first.people[name])
-    velocity = (point_of(last.people[name]) - start) / (last.at_s - first.at_s)
+    way = [(one.at_s, point_of(one.people[name])) for one in moments]
+    (first_s, start), (last_s, end) = way[-1], way[0]
+    velocity = (end - start) / (last_s - first_s)
+    if all(abs(at - start - velocity * (at_s - first_s)) < STEADY_M for at_s, at in way):
+        return True
+    known_s, known = min(way, key=lambda one: abs(one[0] - stop_at_s + SENSED_AFTER_S))
+    if known_s == first_s or abs(known - start) < STANDS_SPEED * (known_s - first_s):
+        return False
+    velocity = (known - start) / (known_s - first_s)
     return all(
-        abs(point_of(one.people[name]) - start - velocity * (one.at_s - first.at_s)) < STEADY_M
-        for one in moments
+        abs(at - known - velocity * (at_s - known_s)) <= STRAYS_SPEED * abs(at_s - known_s)
+        for at_s, at in way
     )
