@@ -161,7 +161,7 @@ def main() -> int:
     )
     options.add_argument('--only', nargs='+', choices=CASES, default=CASES, help='cases to play')
     options.add_argument('--against', default='', help='a commit or checkout, such as 6677e5e0')
-    options.add_argument('--walks', default='', help='a CSV file (time,id,x,y) in place of pyrvo')
+    options.add_argument('--walks', default='', help='a CSV, ETH or UCY file in place of pyrvo')
     options.add_argument('--jobs', type=int, default=1, help='processes')
     chosen = options.parse_args()
     if chosen.seconds is not None and not 0.0 < chosen.seconds < 1e9:

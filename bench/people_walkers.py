@@ -9,16 +9,15 @@ They use nothing of muster but the world's geometry, so they are the same for ev
 from __future__ import annotations
 
 import cmath
-import csv
 import math
 import random
 from bisect import bisect_right
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
 import numpy as np
+from people_recordings import GAP_S, read_walks
 from scipy.sparse.csgraph import shortest_path
 
 from muster.runtime.files.world_file import World
@@ -37,8 +36,6 @@ AT_M, TAKEN_M, BESIDE_M = 0.2, 0.6, 1.0
 """A person works at a place, or beside it if somebody else has taken it."""
 KEEPS_RIGHT = cmath.rect(1.0, -0.03)
 """Turns the preferred velocity, since ORCA cannot resolve an exactly head-on meeting."""
-GAP_S = 2.0
-"""[s] without a sample after which a recorded person has left."""
 
 
 class Mover(NamedTuple):
@@ -174,25 +171,10 @@ class OrcaCrowd:
 
 
 class RecordedCrowd:
-    """Replays a CSV file with the columns time, id, x and y, over and over."""
+    """Replays recorded walks, over and over."""
 
     def __init__(self, path: Path) -> None:
-        tracks: dict[str, dict[float, complex]] = defaultdict(dict)
-        try:
-            with path.open(encoding='utf-8-sig', newline='') as file:
-                rows = csv.DictReader(file, skipinitialspace=True)
-                for row in rows:
-                    time, x, y = (float(row[name]) for name in ('time', 'x', 'y'))
-                    if not math.isfinite(time + x + y):
-                        raise ValueError(f'line {rows.line_num} has a number that is not finite')
-                    tracks[row['id']][time] = complex(x, y)
-            if all(len(one) < 2 for one in tracks.values()):
-                raise ValueError('nobody has two samples')
-        except (OSError, ValueError, KeyError, TypeError, csv.Error) as error:
-            raise SystemExit(
-                f'{path}: {error!r}; give a CSV file with the header time,id,x,y, in seconds and '
-                'metres'
-            ) from error
+        tracks = read_walks(path)
         self._tracks = {name: (sorted(one), one) for name, one in tracks.items()}
         self._first_s = min(times[0] for times, _ in self._tracks.values())
         self._length_s = max(times[-1] for times, _ in self._tracks.values()) - self._first_s

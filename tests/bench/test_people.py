@@ -74,7 +74,33 @@ def test_a_recorded_walk_is_interpolated_and_a_gap_is_an_absence(bench, tmp_path
     assert seen[4] == seen[104] == [(0.5 + 1j, 1 + 2j)] and not seen[50]
 
 
-@pytest.mark.parametrize('text', ['', 't,id,x,y\n0,a,0,0', 'time,id,x,y\n0,a,0,0\n1,a,nan,0'])
+@pytest.mark.parametrize(
+    'text',
+    [
+        'Time, ID, X, Y\n0,7,1,2\n0.4,7,1.4,2',
+        'time;id;x;y\n0;7;1;2\n;;;\n0.4;7;1.4;2',
+        '0.0\t7\t1\t2\n10.0\t7\t1.4\t2\n',
+        ' 0e0 7 1 0 2 1 0 0\n 6e0 7 1.4 0 2 1 0 0\n',
+    ],
+    ids=['csv', 'semicolons', 'frames', 'obsmat'],
+)
+def test_the_common_formats_give_the_same_walk(bench, tmp_path, text):
+    (file := tmp_path / 'walks.txt').write_text(text)
+    assert bench('people_recordings').read_walks(file) == {'7': {0.0: 1 + 2j, 0.4: 1.4 + 2j}}
+
+
+@pytest.mark.parametrize(
+    'text',
+    [
+        '',
+        't,id,x,y\n0,a,0,0',
+        'time,id,x,y\n0,a,0,0\n1,a,nan,0',
+        'time,id,x,y\n0,a,0,0\n400,a,0.4,0',
+        '0 1 323 430\n10 1 334 430',
+        '148 - the number of splines',
+    ],
+    ids=['empty', 'header', 'nan', 'milliseconds', 'pixels', 'splines'],
+)
 def test_a_bad_recording_is_refused(bench, tmp_path, text):
     (tmp_path / 'walks.csv').write_text(text)
     with pytest.raises(SystemExit, match='time,id,x,y'):
