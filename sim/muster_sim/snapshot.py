@@ -84,6 +84,8 @@ class Snapshot(Whereabouts):
     loads: dict[str, LoadState] = field(default_factory=dict)
     """All parcels on the site, in the world file's coordinates. Unlike `parcel_position`, it
     includes those that were brought during the run."""
+    brought: Array = field(default_factory=lambda: np.empty((0, 7)))
+    """(k, 7) the position [m] and the orientation of each parcel that the world file lacks."""
 
     def is_silent(self, robot: int, sensor: str) -> bool:
         """Whether a sensor tells nothing."""

@@ -303,9 +303,7 @@ class World:
         if self._kinematics is not None and with_joints:
             self._kinematics.animate()
             self._seats.animate()
-        parcel_position, parcel_orientation = (
-            one[: len(self.hands.names)] for one in self.hands.poses()
-        )
+        (parcel_position, parcel_orientation), listed = self.hands.poses(), len(self.hands.names)
         is_holding = np.zeros(len(robots), bool)
         is_holding[self.hands.holders + self.beams.holders] = True
         joints = slice(None) if with_joints else slice(0)
@@ -324,8 +322,9 @@ class World:
             is_fallen=self.is_down,
             is_holding=is_holding,
             is_sitting=np.array([self._seats.is_sitting(one) for one in range(len(robots))]),
-            parcel_position=parcel_position,
-            parcel_orientation=parcel_orientation,
+            parcel_position=parcel_position[:listed],
+            parcel_orientation=parcel_orientation[:listed],
+            brought=np.hstack((parcel_position[listed:], parcel_orientation[listed:])),
             loads=self.loads(),
             voltage=batteries.voltage,
             current=batteries.current,

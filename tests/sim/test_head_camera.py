@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from contextlib import closing
 from dataclasses import replace
 
 import numpy as np
@@ -56,3 +57,14 @@ def test_a_robot_sees_people_robots_parcels_and_what_blocks_its_way() -> None:
     assert seen_at_m(people=state.people) == pytest.approx(2.0, abs=0.4)
     assert seen_at_m(obstacles=np.array([(3.0, 0.0)])) == pytest.approx(2.7, abs=0.4)
     camera.close()
+
+
+def test_a_parcel_that_is_brought_later_is_in_the_picture() -> None:
+    floor = World(name='studio', bounds=(-8, -8, 8, 8), places={'here': Place(x=2, y=0)})
+    with closing(SimulatedWorld(Setup(floor, (RobotStart('a', (0.0, 0.0, 0.0)),)))) as world:
+        before = world.snapshot()
+        world.hands.put('tote', floor.pose_of('here'), 0.0)
+        after = world.snapshot()
+    with closing(HeadCamera(floor, robots=1)) as camera:
+        empty, brought, restored = (camera.look(0, one).color for one in (before, after, before))
+    assert (empty != brought).any(axis=2).sum() > 50 and (empty == restored).all()

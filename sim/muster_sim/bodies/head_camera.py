@@ -95,6 +95,7 @@ class HeadCamera:
             state.doors,
             state.obstacles,
         )
+        self.props.place_brought(state.brought)
         for number, (body, at, turn) in enumerate(
             zip(self.figures, state.position, state.orientation, strict=True)
         ):

@@ -11,7 +11,7 @@ from pathlib import Path
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.runtime.files.world_file import World
+from muster.runtime.files.world_file import Parcel, Place, World
 from muster_sim import rotations
 from muster_sim.colors import DOOR_COLOR, PERSON_COLOR
 from muster_sim.physics.bullet import Bullet
@@ -47,6 +47,7 @@ class Props:
         self.parcels = [
             build_parcel(engine, parcel, world.places[parcel.place]) for parcel in world.parcels
         ]
+        self._brought: list[int] = []
         self.people = [
             build_cutout(engine.client, Path(person.picture))
             if shows_pictures and person.picture
@@ -84,6 +85,16 @@ class Props:
         for body, (x, y) in zip(self._crates, points, strict=False):
             self._put(body, (x, y, CRATE_M[2] / 2), UPRIGHT)
         for body in self._crates[len(points) :]:
+            self._put(body, (0.0, 0.0, -BELOW_M), UPRIGHT)
+
+    def place_brought(self, poses: Array) -> None:
+        """Put the parcels that the world file lacks where they are; see `Snapshot.brought`."""
+        while len(self._brought) < len(poses):
+            parcel = Parcel(name='', place='')
+            self._brought.append(build_parcel(self._engine, parcel, Place(x=0.0, y=0.0)))
+        for body, pose in zip(self._brought, poses.tolist(), strict=False):
+            self._put(body, pose[:3], pose[3:])
+        for body in self._brought[len(poses) :]:
             self._put(body, (0.0, 0.0, -BELOW_M), UPRIGHT)
 
     def _put(self, body: int, at: Vector, turn: Vector) -> None:
