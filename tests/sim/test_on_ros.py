@@ -27,7 +27,7 @@ from rcl_interfaces.msg import Parameter, ParameterType, ParameterValue
 from rcl_interfaces.srv import SetParameters
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy, qos_profile_sensor_data
 from rosgraph_msgs.msg import Clock
-from sensor_msgs.msg import BatteryState, Imu, JointState
+from sensor_msgs.msg import BatteryState, Imu, JointState, LaserScan
 from std_msgs.msg import Bool, Float32MultiArray, UInt8MultiArray
 from std_srvs.srv import SetBool, Trigger
 from tests.waiting import wait_until
@@ -46,7 +46,7 @@ world: warehouse
 skills: {}
 robots:
   - {name: one, squad: alpha, start: [4.0, 0.0, 0.0]}
-  - {name: two, squad: alpha, start: [0.2, 0.0, 0.0], battery: 0.5}
+  - {name: two, squad: alpha, start: [0.2, 0.0, 0.0], battery: 0.5, lidar: true}
 """
 DEADLINE_S = 240.0
 LATCHED = QoSProfile(depth=1, durability=DurabilityPolicy.TRANSIENT_LOCAL)
@@ -185,6 +185,15 @@ def test_every_sensor_is_published_in_the_robots_namespace(probe: Probe) -> None
     assert names == ['parcel_1', 'parcel_2', 'parcel_3']
     (other,) = probe.newest['neighbours'].poses
     assert other.position.x == pytest.approx(0.2, abs=0.3)
+    # The other robot has a lidar in place of exact neighbours.
+    probe._listen('scan', LaserScan, '/two/scan')
+    probe.wait(lambda: 'scan' in probe.newest, 'a scan')
+    scan = probe.newest['scan']
+    assert scan.header.frame_id == 'two/base_link'
+    ahead = round(-scan.angle_min / scan.angle_increment)
+    assert min(scan.ranges[ahead - 3 : ahead + 4]) == pytest.approx(3.6, abs=0.4), 'robot one'
+    assert probe.node.count_publishers('/two/neighbours') == 0
+    assert probe.node.count_publishers('/one/scan') == 0
 
 
 def test_the_clock_ticks_fifty_times_a_simulated_second(probe: Probe) -> None:
