@@ -32,7 +32,7 @@ HONOURED = {
     'RequestEntry': 'at operation arguments',
     'Move': 'at robot to',
     'Sensors': 'only_odometry pose_error_m pose_lag_s scanner camera',
-    'SimulatedCamera': 'height x pitch view_deg period_s delay_s',
+    'SimulatedCamera': 'height x pitch view_deg load_height period_s delay_s',
     'BodyEntry': 'speed battery_j idle_w walking_w charge_w gauge_step taper_above dead_docks',
     'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
     'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '

@@ -4,6 +4,8 @@
 """Robots whose sense of people is a simulated camera, and the checker of I23."""
 
 import json
+import math
+from functools import partialmethod
 from itertools import accumulate
 
 import pytest
@@ -12,6 +14,7 @@ from tests.simulation.test_failing_inputs import alerts, unfit_reason, walked, w
 
 from muster.execution import limits
 from muster.execution.seen_floor import View
+from muster.models.vision.camera_reader import CameraReader
 from muster.scenarios.shifts.features import exercised, features_of
 from muster.scenarios.shifts.generator import draw_shift
 from muster.scenarios.shifts.run import run_shift
@@ -85,6 +88,69 @@ def test_a_robot_creeps_back_on_granted_floor_to_see_that_somebody_has_left(tmp_
         team.run_until(lambda: track.append(team.pose('r1').x) or track[-1] > 9)
         assert max(a - b for a, b in zip(accumulate(track, max), track, strict=True)) > 0.3
         assert not alerts(team)
+
+
+def with_tote(folder, scanner):
+    """A G1 with the camera of a real one has only that, and perhaps a scanner."""
+    sensors = {'sensors': {'camera': G1, 'scanner': scanner, 'only_odometry': True}}
+    file = write_scenario(folder, sensors, edition=2, people={'field_m': 1.0})
+    return VirtualTeam(scenario=file, strict=True)
+
+
+def pick_up(team):
+    team.client.submit('carry_parcel', ['a', 'b'])
+    team.run(6)
+
+
+def test_a_load_hides_the_floor_from_a_steep_camera(tmp_path):
+    with with_tote(tmp_path, scanner=False) as team:
+        pick_up(team)
+        team.run(10)
+        assert walked(team, 5) == approx(0, abs=0.05) and team.pose('r1').x < 3
+        assert 'sensor_failed' in alerts(team)
+
+
+def test_a_scanner_shows_the_floor_that_a_load_hides(tmp_path):
+    with with_tote(tmp_path, scanner=True) as team:
+        pick_up(team)
+        team.run(3)
+        assert walked(team, 10) > 5 and not alerts(team)
+
+
+def test_a_loaded_robot_stops_before_somebody_whom_only_its_scanner_shows(tmp_path):
+    with with_tote(tmp_path, scanner=True) as team:
+        pick_up(team)
+        team.place_person('ann', (6, 0))
+        gaps = []
+        team.run_until(
+            lambda: (
+                gaps.append(math.dist((6, 0), (team.pose('r1').x, team.pose('r1').y)))
+                or team.pose('r1').x > 9
+            )
+        )
+        assert min(gaps) > 0.55
+
+
+def test_a_scanner_does_not_excuse_a_turned_camera(tmp_path):
+    with with_tote(tmp_path, scanner=True) as team:
+        set_out(team)
+        team.inject('camera_turned', 'r1')
+        team.run(7)
+        assert walked(team, 8) == approx(0, abs=0.1) and 'sensor_failed' in alerts(team)
+
+
+def test_the_checker_catches_a_loaded_robot_that_trusts_its_hidden_camera(tmp_path, monkeypatch):
+    monkeypatch.setattr(CameraReader, 'read', partialmethod(without_things, CameraReader.read))
+    with (
+        pytest.raises(InvariantViolationError, match='I23'),
+        with_tote(tmp_path, scanner=False) as team,
+    ):
+        pick_up(team)
+        team.run(15)
+
+
+def without_things(reader, read, *arguments, others):
+    return read(reader, *arguments)
 
 
 PLANTED = {

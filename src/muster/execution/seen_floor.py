@@ -20,6 +20,7 @@ from muster.core.floor.people import PERSON_RADIUS_M, PeopleConfig
 from muster.core.floor.sight import Mask, inside, reach_m
 from muster.core.segments import Points, feet
 from muster.core.types import Pose2D
+from muster.execution.scanned_floor import ScannedFloor
 from muster.runtime.files.floor import Floor
 from muster.runtime.files.site_entries import Box
 
@@ -88,13 +89,13 @@ class View:
         return self.half_rad - abs(cmath.phase(direction / self.axis))
 
 
-def shown_by(views: Sequence[View], points: Points) -> Mask:
-    """Return which places any of some views shows."""
-    shown = np.zeros(len(points), np.bool_)
+def shown_by(views: Sequence[View], points: Points, scanned: ScannedFloor | None = None) -> Mask:
+    """Return which places a scan or any of some views shows."""
+    shown = np.zeros(len(points), np.bool_) if scanned is None else scanned.shows(points)
     for view in views:
-        shown[~shown] = view.shows(points[~shown])
         if shown.all():
             break
+        shown[~shown] = view.shows(points[~shown])
     return shown
 
 
@@ -129,6 +130,8 @@ class SeenFloor:
     """Of the oldest among the newest views."""
     is_turned_away: bool = False
     """Every camera has looked elsewhere for longer than a glance."""
+    scanned: ScannedFloor | None = None
+    """The floor that a laser scanner shows besides."""
 
 
 @dataclass(frozen=True)

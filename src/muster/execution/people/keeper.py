@@ -230,7 +230,9 @@ class PeopleKeeper:
             within_m = corners_matter_m(walk.speed, self._body, config)
             corners = blind_corners(floor_of(world, here.level), walk.at, within_m)
             if view.seen_floor is not None:
-                is_shown = partial(shown_by, view.seen_floor.newest)
+                # A scan prevents contact, but cannot tell from whom a separation is to be kept.
+                scanned = None if config.separation_m else view.seen_floor.scanned
+                is_shown = partial(shown_by, view.seen_floor.newest, scanned=scanned)
                 sight_m = reach_m(is_shown, walk.at, heading, config.sight_m)
                 config = dataclasses.replace(config, sight_m=sight_m)
             seen = speed_within_sight(walk, corners, view.people.age_s, self._body, config)

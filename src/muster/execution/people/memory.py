@@ -3,9 +3,10 @@
 
 """Remembers the people whom one source no longer sees.
 
-Somebody on the robot's path, or right beside the robot, is forgotten only when the source sees
-their place free. Anybody else lapses after a stated time. A bound never replaces a measured
-place, so somebody whose feet leave the picture stays where they were last seen, or nearer.
+Somebody on the robot's path, or right beside the robot, is forgotten only when the source or a
+laser scan shows their place free. Anybody else lapses after a stated time. A bound never replaces
+a measured place, so somebody whose feet leave the picture stays where they were last seen, or
+nearer.
 
 A bound that reaches up to the camera is vague: a box in a picture's corner tells no more. Such a
 person is no nearer than they can have walked from their last known place. That place is the one
@@ -25,6 +26,7 @@ from muster.core.floor import geometry
 from muster.core.people_reading import SeenPerson
 from muster.core.segments import foot
 from muster.execution.people.tracks import STILL_M, STILL_S
+from muster.execution.scanned_floor import ScannedFloor
 from muster.execution.seen_floor import View
 
 KEEP_S = 15.0
@@ -93,8 +95,14 @@ class PeopleMemory:
         self.unseen: list[Place] = []
         self._misses, self._keep_s = misses, keep_s
 
-    def update(self, people: Sequence[SeenPerson], view: View, robot: complex) -> None:
-        """Take the people of a reading, its view, and where the robot was then."""
+    def update(
+        self,
+        people: Sequence[SeenPerson],
+        view: View,
+        robot: complex,
+        scanned: ScannedFloor | None = None,
+    ) -> None:
+        """Take the people of a reading, its view, the robot's place then, and the newest scan."""
         now, way = view.taken_at, [robot, *view.around.way]
         new = [_place_of(one, view) for one in people]
         lost = [one for one in self.unseen if not any(_replaces(x, one, SAME_M) for x in new)]
@@ -113,6 +121,7 @@ class PeopleMemory:
         for place, is_shown, is_hidden in zip(lost, shown, hidden, strict=True):
             at, place.is_hidden = place.person.at, bool(is_hidden)
             is_free = is_shown and view.spare_rad(place.spot - view.eye) > EDGE_RAD
+            is_free = is_free or (scanned is not None and scanned.is_clear(place.spot))
             bounds = [x for x in new if _may_be_at(x, place, view.eye)]
             if bounds or geometry.is_within(at, way, PATH_M):
                 place.kept_at = now

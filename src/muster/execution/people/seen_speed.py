@@ -1,13 +1,15 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Holds a body to the floor that its cameras have shown (invariant I23). Turning stays free.
+"""Holds a body to the floor that its cameras and its laser scanner have shown (invariant I23).
 
 With I23, a body walks only so fast that it can stop within seen floor, and elsewhere creeps.
+Turning stays free.
 
 In every edition, a body creeps ahead while no camera shows the way. It stands once it has left the
 floor that it has seen, except on the last steps up to something that it faces. It also stands once
-its cameras have looked elsewhere for longer than a glance.
+its cameras have looked elsewhere for longer than a glance. While it holds a load, a scanner may
+show the way in their place.
 """
 
 from __future__ import annotations
@@ -36,7 +38,8 @@ def seen_speed(command: Twist2D, here: Pose2D, seen: SeenFloor, body: FloorConfi
     if not is_blind and (speed <= CREEP_SPEED or not seen.is_binding):
         return speed
     heading = velocity / speed * cmath.rect(1.0, here.yaw + command.wz * body.reaction_s / 2)
-    allowed = speed_on_seen_floor(partial(shown_by, seen.views), at, heading, speed, body)
+    is_seen = partial(shown_by, seen.views, scanned=seen.scanned)
+    allowed = speed_on_seen_floor(is_seen, at, heading, speed, body)
     if not is_blind:
         return max(allowed, CREEP_SPEED)
     return CREEP_SPEED if allowed or seen.ahead is Ahead.SHORT else 0.0

@@ -10,6 +10,9 @@ also has a fast tracker.
 Each camera is a source of its own, by the name of its ladder, and states the floor that it shows.
 So is each driver on a topic, where its identity is known. One of `people` has the view that the
 team file states.
+
+A laser scan adds to the floor that cameras have shown, and stands in for them while a load hides
+the way.
 """
 
 from __future__ import annotations
@@ -26,6 +29,7 @@ from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.core.types import Pose2D, separation
 from muster.execution.people.memory import PeopleMemory
 from muster.execution.safeguards.pose_check import Shift
+from muster.execution.scanned_floor import ScannedFloor
 from muster.execution.seen_floor import Ahead, Remembered, SeenFloor, Surroundings
 from muster.execution.senses.detector_watch import PERIOD_S, REPEATS_S, SLOWEST, DetectorWatch
 from muster.execution.senses.inputs import (
@@ -59,6 +63,10 @@ CAMERA_MISSES = 2
 NO_FLOOR_AHEAD = (
     'its camera shows no floor ahead: turn the head forward, or take away what hides the floor'
 )
+LOAD_HIDES_FLOOR = (
+    'its camera shows no floor ahead while it holds a load: carry that lower, or publish a `scan` '
+    'that looks past the load'
+)
 
 
 class Detections:
@@ -87,6 +95,8 @@ class Detections:
         self._around = Surroundings()
         self._held_up_since = math.inf
         """Since when the body has stood because no camera shows floor ahead."""
+        self._scanned: ScannedFloor | None = None
+        self._is_loaded = False
 
     def require(self, inputs: Collection[str]) -> None:
         """Take the silence of these inputs for a failure."""
@@ -126,6 +136,10 @@ class Detections:
             self._held_up_since = math.inf
         if self._driver is not None and not watch.is_expected and watch.has_paused(now):
             self._remember(self._bodies[PEOPLE], 0.0)  # Its silence says that nothing has changed.
+
+    def take_scan(self, scanned: ScannedFloor | None, is_loaded: bool) -> None:
+        """Take the floor that a laser scanner shows now, and whether the hands hold a load."""
+        self._scanned, self._is_loaded = scanned, is_loaded
 
     def forget(self) -> None:
         """Drop the seen floor and the remembered people, as when an operator has looked."""
@@ -229,7 +243,7 @@ class Detections:
             nearer = tuple(_nearer(one, walked_m) for one in reading.people)
             reading = dataclasses.replace(reading, people=nearer)
         others = self._bodies.get(NEIGHBOURS, ())
-        camera.hear(reading, robot, now - watch.age_s, self._around, others)
+        camera.hear(reading, robot, now - watch.age_s, self._around, others, self._scanned)
         self._bodies[
             name
         ] = ()  # It was heard. Where its people are depends on where the robot is.
@@ -362,13 +376,21 @@ class Detections:
         people = _without_doubles(map(self._people_of, self._cameras))
         age_s = max((now - one.taken_at for one in newest), default=0.0)
         is_away = all(now - one.averted_since > GLANCE_S for one in cameras)
+        ahead, scanned = self._ahead, self._scanned
         return SeenFloor(
-            tuple(views), newest, self._ahead, width_rad, is_binding, people, age_s, is_away
+            tuple(views), newest, ahead, width_rad, is_binding, people, age_s, is_away, scanned
         )
 
     @property
     def _ahead(self) -> Ahead:
+        """With empty hands, a camera that does not show the way has a fault that must be told."""
+        if self._is_loaded and self._scanned is not None and self._scanned.watches_way:
+            return Ahead.SHOWN
         return max((one.ahead for one in self._cameras.values()), default=Ahead.SHOWN)
+
+    @property
+    def _no_floor_ahead(self) -> str:
+        return LOAD_HIDES_FLOOR if self._is_loaded else NO_FLOOR_AHEAD
 
     @property
     def problem(self) -> str:
@@ -379,7 +401,7 @@ class Detections:
             failed = [name for name in failed if name in for_long or name not in self._cameras]
             is_for_long = self._setup.time() - self._held_up_since > CAMERA_GRACE_S
             if is_for_long and self._ahead is Ahead.AVERTED and not failed:
-                return NO_FLOOR_AHEAD
+                return self._no_floor_ahead
         return '; '.join(map(self._problem_of, failed))
 
     @property
@@ -387,7 +409,7 @@ class Detections:
         """The same for an alert, which also tells of a camera ladder that is still waited for."""
         failures = '; '.join(map(self._problem_of, self.failed(GRACE_S)))
         is_held_up = self._setup.time() - self._held_up_since > GRACE_S
-        return failures or (NO_FLOOR_AHEAD if is_held_up else '')
+        return failures or (self._no_floor_ahead if is_held_up else '')
 
     def doubts(self) -> Iterator[str]:
         """Describe the detectors whose delays cannot be told from their stamps."""

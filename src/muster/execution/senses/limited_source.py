@@ -17,6 +17,7 @@ from muster.core.people_reading import PeopleReading, SeenPerson
 from muster.core.segments import Points
 from muster.core.types import Pose2D, separation
 from muster.execution.people.memory import PeopleMemory
+from muster.execution.scanned_floor import ScannedFloor
 from muster.execution.seen_floor import Ahead, Remembered, Surroundings, View
 
 KEPT_APART_S = 0.2
@@ -57,8 +58,10 @@ class LimitedSource:
         taken_at: float,
         around: Surroundings,
         bodies: Sequence[Pose2D] = (),
+        scanned: ScannedFloor | None = None,
     ) -> None:
-        """Take a reading, with the robot's pose at its time, and the others who stand nearby."""
+        """Take a reading, with the robot's pose at its time, the others who stand nearby, and the
+        floor that a laser scanner shows."""
         if robot.level != self._level:
             self.forget()
             self._memory.seen, self._level = [], robot.level
@@ -84,7 +87,7 @@ class LimitedSource:
             SeenPerson(origin + turn * x.at, origin + turn * x.farthest if x.farthest else None)
             for x in reading.people
         ]
-        self._memory.update(people, view, origin)
+        self._memory.update(people, view, origin, scanned)
         if not reading.is_delay_unknown:
             self._keep(view)
 

@@ -26,6 +26,7 @@ from muster.execution.safeguards.range_memory import (
     RangeMemory,
     flat,
 )
+from muster.execution.scanned_floor import Beams, ScannedFloor, scanned_floor
 from muster.execution.senses.inputs import POINTS, SCAN, Delay, Setup, Stamps
 from muster.execution.senses.odometry import OdometryTrack
 from muster.execution.senses.posture import Posture
@@ -49,6 +50,8 @@ class RangeReading:
     """The transform from the sensor's frame to the base frame, as a 4 by 4 matrix."""
     covers: Callable[[Cloud], Mask] | None = None
     """Which points lie in the field of view of a scan. That of a cloud is learned."""
+    beams: Beams | None = None
+    """Of a scan."""
 
 
 @dataclass(frozen=True)
@@ -80,6 +83,8 @@ class RangeSensor:
     memory: RangeMemory = field(default_factory=RangeMemory)
     load: Load = field(default_factory=Load)
     stamps: Stamps = field(default_factory=Stamps)
+    floor: ScannedFloor | None = None
+    """That of its newest reading, in the map."""
 
 
 class RangeInputs:
@@ -138,6 +143,13 @@ class RangeInputs:
         settings = self._settings
         return Ranges(points, age_s, settings.clearance_m(), _outside(hidden, settings.radius_m))
 
+    @property
+    def scanned(self) -> ScannedFloor | None:
+        """The floor that the scanner shows free, while it works."""
+        scanner = self.sensors[SCAN]
+        is_fresh = self._setup.time() - scanner.heard_at <= self._setup.timeout_s()
+        return scanner.floor if is_fresh else None
+
     def hear_unreadable(self, name: str, why: str) -> None:
         """Take a reading that cannot be used, which counts as silence."""
         sensor = self.sensors[name]
@@ -152,7 +164,8 @@ class RangeInputs:
         except ValueError as error:
             self.hear_unreadable(SCAN, str(error))
             return
-        self.hear(SCAN, RangeReading(points, is_near, mount(), self._scanner.covers), stamp_s)
+        reading = RangeReading(points, is_near, mount(), self._scanner.covers, self._scanner.beams)
+        self.hear(SCAN, reading, stamp_s)
 
     def hear(self, name: str, reading: RangeReading, stamp_s: float) -> None:
         """Take a reading of `SCAN` or `POINTS`."""
@@ -162,7 +175,8 @@ class RangeInputs:
             return
         turn, origin = reading.mount[:3, :3], reading.mount[:3, 3]
         seen, old = reading.points @ turn.T + origin, sensor.memory.around(self._odometry.pose)
-        counts = np.abs(flat(seen)) < REACH_M
+        is_in_reach = np.abs(flat(seen)) < REACH_M
+        counts = is_in_reach.copy()
         for low, high in settings.own_parts:
             counts &= ((seen < low) | (seen > high)).any(axis=1)
         if reading.covers is not None:
@@ -172,14 +186,21 @@ class RangeInputs:
             self._cloud_view.learn(seen[is_beyond_body], origin if origin.any() else HEAD)
             is_covered, (lowest_m, highest_m) = self._cloud_view.covers(old), settings.heights_m()
             counts &= (seen[:, 2] >= lowest_m) & (seen[:, 2] <= highest_m)
-        self._take(sensor, seen[counts], reading.is_near[counts], is_covered)
+        counts[counts.copy()] = self._take(
+            sensor, seen[counts], reading.is_near[counts], is_covered
+        )
         now = self._setup.time()
         late_s = sensor.delay.of(stamp_s, now)
         sensor.heard_at, sensor.is_late = now - late_s, late_s > self._setup.timeout_s() / 2
         sensor.problem, sensor.is_used = '', True
+        if reading.beams is not None and self._odometry.was_heard:
+            beams = reading.beams._replace(far_m=min(reading.beams.far_m, REACH_M))
+            own = flat(seen[is_in_reach & ~counts])
+            floor = scanned_floor(beams, reading.mount, flat(seen[counts]), own)
+            sensor.floor = floor and floor.seen_from(self._odometry.pose_before(late_s))
 
-    def _take(self, sensor: RangeSensor, seen: Cloud, is_near: Mask, is_covered: Mask) -> None:
-        """Keep the points that are neither the body nor its load."""
+    def _take(self, sensor: RangeSensor, seen: Cloud, is_near: Mask, is_covered: Mask) -> Mask:
+        """Keep the points that are neither the body nor its load, and return which those are."""
         posture, pose, now = self._posture, self._odometry.pose, self._setup.time()
         reach_m = self._settings.load_reach_m() if posture.is_holding else 0.0
         counts = is_near | (np.abs(flat(seen)) > self._settings.radius_m)
@@ -189,6 +210,7 @@ class RangeInputs:
         if sensor.load.is_lifting or posture.is_fallen:  # A falling sensor takes floor for things.
             sensor.memory.forget(pose, math.inf if posture.is_fallen else reach_m)
         sensor.points = _outside(flat(seen[counts]), self._settings.radius_m)
+        return np.asarray(counts)
 
 
 def _outside(points: Points, radius_m: float) -> Points:

@@ -12,6 +12,7 @@ from typing import NamedTuple
 import numpy as np
 
 from muster.execution.safeguards.range_memory import Cloud, Mask
+from muster.execution.scanned_floor import Beams
 
 OWN_RAD = 0.8
 """[rad] of a scan that one part of the body covers at most."""
@@ -70,6 +71,14 @@ class ScanReader:
         )
         points = metres * np.cos(angles), metres * np.sin(angles), np.zeros_like(metres)
         return np.column_stack(points), is_near[is_hit]
+
+    @property
+    def beams(self) -> Beams:
+        """Where the newest scan has looked."""
+        scan = self._scan
+        is_valid = self._was_valid & (np.asarray(scan.ranges) > 0.0)
+        far_m = scan.range_max if scan.range_max > 0.0 else math.inf
+        return Beams(scan.angle_min, scan.angle_increment, is_valid, scan.range_min, far_m)
 
     def covers(self, points: Cloud) -> Mask:
         """Which points lay in the field of view of the newest scan."""

@@ -225,6 +225,7 @@ class Senses:
         bodily = self.handicaps.together(setup.work_time(), without=HEALTH)
         silent, ranges, now = seen.failed(), self.ranges, setup.time()
         fault = self.lost or (seen.problem if silent else '') or self._range_problem
+        seen.take_scan(ranges.scanned if ranges is not None else None, posture.is_holding)
         return BodyView(
             now_s=now_s,
             pose=odometry.pose,

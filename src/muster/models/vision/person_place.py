@@ -100,7 +100,10 @@ def place_person(view: Viewpoint, box: Array, others: Sequence[Array] = ()) -> S
 
 
 def foot_range(view: Viewpoint, box: Array) -> float:
-    """Return the range at which the thing in a box would stand on the floor."""
+    """Return the range at which the thing in a box would stand on the floor. One that reaches
+    below the picture may be right before the lens, as a load is."""
+    if _figure(view, box).lacks_feet:
+        return 0.0
     return view.floor_range(float(view.directions(outline(box))[1].min()))
 
 

@@ -360,6 +360,8 @@ class SimulatedCamera(Strict):
     """[s] Between two pictures."""
     delay_s: float = Field(default=0.2, ge=0, le=2)
     """[s] From a picture to its result."""
+    load_height: float = Field(default=0.94, ge=0, le=2.5)
+    """[m] Of the middle of a held load, which hides what is behind it."""
 
 
 class Sensors(Strict):
@@ -385,7 +387,9 @@ class Sensors(Strict):
         others = (
             'but no robots, people or' if self.only_odometry else 'and nearby robots, people and'
         )
-        camera = ' People were sensed only by a camera.' if self.camera else ''
+        camera = ' People were recognised only by a camera.' if self.camera else ''
+        if self.scanner and self.only_odometry:
+            return f'The robots sensed their own pose {error}{lag}, and had a scanner.{camera}'
         return f'The robots sensed their own pose {error}{lag}, {others} obstacles.{camera}'
 
 

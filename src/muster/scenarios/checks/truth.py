@@ -283,7 +283,8 @@ class Truth:
         # A body that was carried off but doubts nothing has no excuse.
         is_carried_off = name in self.orders.taken_from and (not check or bool(check.problem))
         # Many faults of an input leave a robot able to work. The checker of I7 judges which.
-        is_blind = body.sensors.camera is not None and body.sensors.camera.is_black
+        camera = body.sensors.camera
+        is_blind = camera is not None and camera.is_blind(body.has_scanner)
         is_blind = is_blind or body.sensors.lacks_people
         lacks_news = is_blind or any(x.withholds_news for x in body.input_faults)
         is_impaired = lacks_news and bool(body.unfit_reason)

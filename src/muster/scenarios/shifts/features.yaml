@@ -294,11 +294,10 @@ cameras:
   share: 0.04
   shift:
     sensors:
-      camera:
-        any:
-          - {}
-          - {height: 1.26, x: 0.05, pitch: 0.831, view_deg: 55}
-          - {height: 1.6, pitch: 0.5, view_deg: 90, period_s: 0.2, delay_s: 0.4}
+      any:
+        - {camera: {}}
+        - {camera: {height: 1.26, x: 0.05, pitch: 0.831, view_deg: 55}, scanner: true}  # A load hides its view.
+        - {camera: {height: 1.6, pitch: 0.5, view_deg: 90, period_s: 0.2, delay_s: 0.4}}
 camera failures:
   is_drawn_apart: true
   needs: [neighbours, people, cameras]

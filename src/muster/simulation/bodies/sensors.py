@@ -11,6 +11,8 @@ silence of each is a failure.
 from __future__ import annotations
 
 import io
+import math
+from collections import deque
 from collections.abc import Mapping
 from functools import cache
 from typing import Any
@@ -19,8 +21,9 @@ import numpy as np
 
 from muster.core.editions import SIMULATED_LIMITS
 from muster.core.floor.people import PeopleConfig
-from muster.core.types import Pose2D, RobotId
+from muster.core.types import Pose2D, RobotId, separation
 from muster.execution.safeguards.range_memory import Cloud, Mask
+from muster.execution.scanned_floor import Beams
 from muster.execution.senses.detections import Detections
 from muster.execution.senses.inputs import (
     IS_HOLDING,
@@ -33,14 +36,19 @@ from muster.execution.senses.inputs import (
 from muster.execution.senses.ranges import RangeInputs, RangeReading, RangeSettings
 from muster.execution.senses.senses import Senses
 from muster.execution.skills import CAMERA
+from muster.runtime.files.floor import floor_of
 from muster.runtime.separation import keeps_separation
-from muster.simulation.bodies.camera import Camera
+from muster.simulation.bodies.camera import KEPT_S, Camera
 from muster.simulation.bodies.inputs import Input
-from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.bodies.terrain import BEAMS, Terrain
 
 Poses = tuple[Pose2D, ...]
 Things = tuple[tuple[str, Pose2D], ...]
 Objects = tuple[Mapping[str, Pose2D], tuple[str, ...]]
+
+SCANNER = Beams(
+    -math.pi, math.tau / len(BEAMS), np.ones(len(BEAMS), np.bool_), 0.0, float(np.abs(BEAMS).max())
+)
 
 
 class Sensors:
@@ -70,6 +78,8 @@ class Sensors:
         self._sources = False, False
         """Whether the robot senses neighbours, and people."""
         self._pictured_s: float | None = None
+        self._scans: deque[tuple[float, Pose2D]] = deque()
+        """When and from where the scanner has truly looked, newest first."""
         self.lacks_people = False
         """It must keep a separation, but has no source of people."""
 
@@ -118,7 +128,7 @@ class Sensors:
         is_needed = is_needed or bool(held)
         if self.camera is not None:
             self.camera.is_black = not can_see
-            self.camera.step(now, terrain.bodies[robot].pose)
+            self.camera.step(now, terrain.bodies[robot].pose, held)
             is_needed = is_needed or bool(self.camera.sensed)
         if people is not None:
             self._people.send(self._hear_people, people.poses, now - people.age_s, now)
@@ -151,8 +161,25 @@ class Sensors:
             senses.ranges.require([SCAN])
         hits = self._terrain.scan(self._robot).points
         points = np.column_stack((hits.real, hits.imag, np.zeros(len(hits))))
-        reading = RangeReading(points, np.zeros(len(hits), np.bool_), np.eye(4), _covers_all)
+        is_near = np.zeros(len(hits), np.bool_)
+        reading = RangeReading(points, is_near, np.eye(4), _covers_all, SCANNER)
         self._scan.send(self._hear_scan, reading, now, now)
+        if not any(one.is_silent or one.is_frozen for one in self._scan.faults):
+            self._scans.appendleft((now, self._terrain.bodies[self._robot].pose))
+            while now - self._scans[-1][0] > KEPT_S:
+                self._scans.pop()
+
+    def has_shown(self, at: Pose2D, since: float) -> bool:
+        """Return whether a picture or a scan since a time would have shown somebody at a place."""
+        if self.camera is not None and self.camera.has_shown(at, since):
+            return True
+        floor = floor_of(self._terrain.world, at.level)
+        return any(
+            separation(eye, at) <= SCANNER.far_m
+            and not floor.between(*np.array(((eye.x, eye.y), (at.x, at.y))))
+            for taken_at, eye in self._scans
+            if taken_at >= since
+        )
 
     def _hear_neighbours(self, poses: Poses, stamp_s: float) -> None:
         self._senses.detections.hear_bodies(NEIGHBOURS, poses, stamp_s)

@@ -1,10 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Checks I23 by true poses and velocities, and by the record of where each camera truly looked.
+"""Checks I23 by true poses and velocities, and by the record of where each robot truly looked.
 
 A body that is faster than it may creep, and is not told to slow down to that, must be able to stop
-on floor where a recent picture would have shown a person. Nothing that the robot believes is read.
+on floor where a recent picture or laser scan would have shown a person. Nothing that the robot
+believes is read.
 """
 
 from __future__ import annotations
@@ -62,15 +63,14 @@ class SightChecker(Checker):
                 crowd.exemptions[Exemption.POSE_UNKNOWN] += 1
 
     def _judge(self, body: KinematicBody, speed: float) -> None:
-        camera, here, command = body.sensors.camera, body.pose, body.last.command
-        assert camera is not None
+        here, command = body.pose, body.last.command
         self.judged += 1
         size = self._run.robots[body.robot].config.body or FloorConfig()
         bearing = here.yaw + math.atan2(command.vy, command.vx) + command.wz * size.reaction_s / 2
         since = self._run.agenda.now - SEEN_S - STEP_S
         for metres in (PERSON_RADIUS_M, max(size.stopping_m(speed), PERSON_RADIUS_M)):
             at = complex(here.x, here.y) + cmath.rect(size.radius_m + metres, bearing)
-            if not camera.has_shown(Pose2D(at.real, at.imag, 0.0, here.level), since):
+            if not body.sensors.has_shown(Pose2D(at.real, at.imag, 0.0, here.level), since):
                 text = f'towards ({at.real:.2f}, {at.imag:.2f}), where it has not looked'
                 self._report(body.robot, f'{body.robot} walks at {speed:.2f} m/s {text}')
                 return
