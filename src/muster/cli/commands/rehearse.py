@@ -72,7 +72,7 @@ def rehearse(
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
     from muster.scenarios.play.rehearsal import RehearsalResult
-    from muster.scenarios.play.rehearsal_fields import ignored_in
+    from muster.scenarios.play.rehearsal_fields import ignored_in, sensors_of
     from muster.scenarios.play.slow_heartbeats import require_no_faults
     from muster.scenarios.shifts.run import rehearse_stage
     from muster.simulation.campaign import sum_up
@@ -117,7 +117,7 @@ def rehearse(
         return run
 
     result = sum_up(map(note, results_of(play, played, processes, scheduler)), shown.after)
-    sensed = stage.scenario.sensors.describe()
+    sensed = (sensors_of(stage) or stage.scenario.sensors).describe()
     shown.close()
     took_s = time.monotonic() - began
     failure = result.failure

@@ -216,7 +216,8 @@ class RobotEntry(MemberEntry):
     """In a simulation, its [head camera](docs/reference/files.md#camera), such as `{width: 320,
     height: 240}`."""
     lidar: bool = False
-    """In PyBullet, a lidar on `scan` takes the place of its exact sense of `neighbours`."""
+    """In PyBullet, a lidar on `scan` takes the place of its exact sense of `neighbours`. If all
+    robots have one, rehearsals simulate it and their camera too."""
     ladders: tuple[str, ...] | None = None
     """Replaces the team's `ladders`; `[]` starts no inference node."""
     sensors: tuple[

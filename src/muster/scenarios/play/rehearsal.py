@@ -34,7 +34,7 @@ from muster.scenarios.checks.orders import Orders
 from muster.scenarios.checks.referee import ProgressChecker
 from muster.scenarios.checks.truth import PERIOD_S, Truth
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
-from muster.scenarios.play.rehearsal_fields import runnable_skills
+from muster.scenarios.play.rehearsal_fields import runnable_skills, sensors_of
 from muster.scenarios.play.requests import RequestLine, RequestPlayer, cancelled_by
 from muster.scenarios.play.slow_heartbeats import POLL_SCALE, with_slow_heartbeats
 from muster.scenarios.virtual.link import VirtualLink
@@ -141,14 +141,14 @@ class Rehearsal:
         )
         self.start_s = team.start_s
         """[s] since 1970 at which team time begins."""
-        if 'sensors' in scenario.model_fields_set:
+        if (sensors := sensors_of(stage)) is not None:
             team = replace(
                 team,
-                has_neighbours=not scenario.sensors.only_odometry,
-                has_scanner=scenario.sensors.scanner,
-                camera=scenario.sensors.camera,
-                pose_error_m=scenario.sensors.pose_error_m,
-                pose_lag_s=scenario.sensors.pose_lag_s,
+                has_neighbours=not sensors.only_odometry,
+                has_scanner=sensors.scanner,
+                camera=sensors.camera,
+                pose_error_m=sensors.pose_error_m,
+                pose_lag_s=sensors.pose_lag_s,
             )
         self.team_run = self._run = GivenTeamRun(team, seed, scenario.time_limit_s, faults)
         """The simulated team, to look at."""

@@ -22,12 +22,13 @@ A rehearsal approximates the robots as follows.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping
 
 from pydantic import BaseModel
 
 from muster.execution.skills import SkillFactory, installed_skills
-from muster.runtime.files.scenario_file import Stage
+from muster.runtime.files.scenario_file import Sensors, SimulatedCamera, Stage
 from muster.runtime.files.team_file import Team
 from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.injector import FALLS, STOPS
@@ -63,7 +64,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'walks_by': "muster's own navigator walks",
         'gait': _NO_PHYSICS,
         'camera': _NO_PICTURES,
-        'lidar': "no rays are cast; a scenario's `sensors` gives a scanner",
+        'lidar': 'a simpler scanner stands in, if all robots have one',
         'ladders': _NO_MODELS,
         'tier': _NO_PHYSICS,
         'sensors': 'bodies have no drivers',
@@ -84,6 +85,31 @@ def runnable_skills(team: Team) -> dict[str, SkillFactory]:
     """The installed skills, without those that the team file replaces by a server or policy."""
     remote = {kind for kind, entry in team.skills.items() if entry.is_declared}
     return {kind: skill for kind, skill in installed_skills().items() if kind not in remote}
+
+
+def sensors_of(stage: Stage) -> Sensors | None:
+    """What all robots sense, if the files say so. A team whose robots all have a lidar keeps the
+    senses that it has in PyBullet: that, and the camera by which its first robot sees people."""
+    team = stage.team
+    if 'sensors' in stage.scenario.model_fields_set:
+        return stage.scenario.sensors
+    if not (team.robots and all(one.lidar for one in team.robots)):
+        return None
+    from muster.models.serving.ladder_file import camera_ladders  # Most teams need no model code.
+
+    robot = team.robots[0]
+    ladders = camera_ladders(team.ladders_of(robot), stage.team_file.parent)
+    ladder = next((one for one in ladders if one.camera and one.camera.neighbours), None)
+    if ladder is None:
+        return Sensors(scanner=True)
+    lens = robot.camera
+    half_width = math.tan(math.radians(lens.vertical_fov_deg) / 2) * lens.width / lens.height
+    camera = SimulatedCamera.model_construct(  # PyBullet allows wider ranges than a scenario.
+        pitch=lens.pitch,
+        view_deg=2 * math.degrees(math.atan(half_width)),
+        period_s=max(ladder.period_s, 1.0 / lens.rate_hz),
+    )
+    return Sensors(only_odometry=True, scanner=True, camera=camera)
 
 
 def ignored_in(stage: Stage) -> list[str]:
