@@ -87,10 +87,7 @@ def test_a_scaled_picture_keeps_its_lens():
         ({'k': BARREL.k.T}, False, 'K that is no camera matrix'),
         ({'k': BARREL.k * [[2], [2], [1]]}, False, 'principal point'),
         ({'roi': (400, 0, 320, 240), 'width': 640}, False, 'roi'),
-        ({'distortion_model': 'double_sphere'}, False, 'double_sphere'),
-        ({'d': [0.0] * 8 + [0.1] * 4}, False, '12 coefficients'),
-        ({'distortion_model': 'equidistant', 'd': [0.1] * 5}, False, '5 coefficients'),
-        ({'d': [-3.0, 0, 0, 0, 0]}, False, 'folds'),
+        ({'distortion_model': 'omni', 'd': [1.7, -0.1, 0.3, 0.0, 0.0]}, False, 'omni'),
     ],
 )
 def test_what_cannot_be_read_is_refused_with_its_topic_and_cause(fields, is_rectified, cause):
@@ -126,6 +123,7 @@ def pinhole():
         ({'roi': (8, 8, 300, 200), 'do_rectify': True}, ''),
         ({'roi': (8, 8, 0, 0)}, ''),
         ({'binning': (2, 1)}, ''),
+        ({'k': pinhole()[0].k + np.array([[0, 40, 0], [0, 0, 0], [0, 0, 0]])}, 'skew'),
     ],
 )
 def test_nonsense_beside_a_sound_k_is_left_out(fields, warning, is_rectified):
@@ -159,6 +157,39 @@ def test_an_unknown_model_with_mild_coefficients_places_nobody_too_far(name, mod
         assert 0.6 * abs(at) < abs(reading.people[0].at) < abs(at) and reading.floor
 
 
+@pytest.mark.parametrize('is_rectified', [True, False, None])
+@pytest.mark.parametrize(
+    'fields',
+    [
+        {'distortion_model': 'Inverse Brown Conrady', 'd': [0.14, -0.45, 0.0, 0.0, 0.4]},
+        {'distortion_model': 'rational_polynomial', 'd': [0.0] * 8 + [0.1] * 4},
+        {'distortion_model': 'equidistant', 'd': [0.33, 0.13, 0.05, 0.02, 0.1]},
+        {'distortion_model': 'double_sphere', 'd': [-0.05, 0.55]},
+        {'d': [-8.0, 0.0, 0.0, 0.0, 0.0]},
+        {'roi': (8, 8, WIDTH, HEIGHT)},
+        {'roi': (0, 0, 1, 1), 'do_rectify': True},
+    ],
+)
+def test_a_camera_that_k_alone_describes_is_not_refused(fields, is_rectified):
+    camera, calibration = pinhole()
+    reader = CameraReader('people', CameraSource(topic='head/left', rectified=is_rectified))
+    picture = np.full((HEIGHT // 2, WIDTH // 2, 3), 90, np.uint8)
+    for at in 2.5 + 0j, 4 + 1j:
+        box = camera.box(Person(at, radius=0.05))
+        reading = reader.read(
+            [box], replace(calibration, **fields), camera.to_base, picture=picture
+        )
+        assert abs(reading.people[0].at - at) < 0.3 + 0.1 * abs(at)
+        assert inside(np.array(reading.floor), np.array([2.2 + 0j])).all()
+    assert reader.warning or is_rectified or 'do_rectify' in fields
+
+
+def test_a_rectified_picture_without_p_needs_no_readable_distortion():
+    _, calibration = pinhole()
+    omni = replace(calibration, p=[0.0] * 12, distortion_model='omni', d=[1.7, 0.1])
+    assert read_lens(omni, None, True) == read_lens(calibration, None, True)
+
+
 @pytest.mark.parametrize('share', [1.0, 0.75], ids=['stretched', 'cut'])
 def test_a_picture_of_another_shape_places_nobody_too_far(share):
     (camera, calibration), at = pinhole(), 3 + 0j
@@ -173,6 +204,8 @@ def test_the_principal_point_may_lie_at_the_edge_of_a_picture_that_the_driver_ha
     camera, calibration = pinhole()
     k = camera.k - [[0, 0, 0], [0, 0, camera.k[1, 2]], [0, 0, 0]]
     assert read_lens(replace(calibration, k=k, height=120), (WIDTH, 120), False).cy == 0.0
+    k[0, 2] = 80.0
+    assert read_lens(replace(calibration, k=k, height=120), (WIDTH, 120), False).cx == 0.25
 
 
 @pytest.mark.parametrize('pitch', [0.1, 0.831])

@@ -28,12 +28,18 @@ from muster.models.vision.lens import NO_ROTATION, WHOLE, Calibration, Lens, Win
 PLUMB_BOB = ('plumbbob', 'radtan', 'radialtangential', 'brownconrady', 'rationalpolynomial')
 FISHEYE = ('equidistant', 'fisheye', 'kannalabrandt', 'kannalabrandt4')
 """The letters of the names that drivers give the models of `sensor_msgs/distortion_models.hpp`."""
+SPHERES = re.compile('sphere|omni|unified|^(ds|mei|ucm)$')
+"""The names of models whose focal length is that of K, divided by 1 plus the first coefficient."""
+LARGEST_XI = 0.35
+"""Of that coefficient. Beyond it, K is too far from the truth to be one of the possible lenses."""
 SLIGHT = 0.05
 """Up to which further coefficients, such as those of a thin prism, are ignored."""
 MILD = 0.1
-"""Up to which the coefficients of an unknown model are taken as radial ones of either sign."""
+"""Up to which coefficients that are not understood are taken as radial ones of either sign."""
 SKEW = 0.05
-"""The share of the focal length up to which a skew is ignored."""
+"""The share of the focal length up to which a skew is ignored without a warning."""
+LEAST_ROI = 16
+"""The pixels across the smallest region that can be a picture."""
 SAME_RAD = 0.02
 """Within which two possible lenses need not be told apart."""
 LARGEST = 1e7
@@ -72,7 +78,7 @@ def read_lenses(
     calibration = _without_nonsense(calibration, size)[0]
     if is_rectified is False:
         lenses = _raw(calibration)
-    elif is_rectified and calibration.p[0]:
+    elif is_rectified and (calibration.p[0] or abs(_xi(calibration)) > LARGEST_XI):
         lenses = [_rectified(calibration)]
     else:
         raw, rectified = _raw(calibration), _rectified(calibration)
@@ -99,7 +105,8 @@ def flaw_of(
             f'is for pictures of {own[0]:.0f} x {own[1]:.0f}, but they have {size[0]} x {size[1]}'
         )
     if not is_rectified and len(_raw(calibration)) > 1:
-        return f'has the unknown distortion model {calibration.distortion_model!r}'
+        model, count = calibration.distortion_model, len(calibration.d)
+        return f'has a D of {count} coefficients that is no usable {model or "lens"} model'
     return flaw
 
 
@@ -118,34 +125,52 @@ def rotation_of(calibration: Calibration) -> tuple[float, ...]:
 
 def _raw(calibration: Calibration) -> list[Lens]:
     """The lenses that D may describe."""
-    model, d = calibration.distortion_model, calibration.d
-    name = re.sub('[^a-z]', '', model.lower())
+    model, name, d = calibration.distortion_model, _name(calibration), calibration.d
     lens = replace(
         _pinhole(calibration, calibration.k, _region(calibration)), rotation=calibration.r
     )
     plain = replace(lens, distortion=(*d, *[0.0] * 8)[:8]) if any(d[:8]) else lens
     fisheye = replace(lens, distortion=(*d, *[0.0] * 4)[:4], is_fisheye=True)
     largest = max(map(abs, d), default=0.0)
-    if name in (*FISHEYE, *PLUMB_BOB) or not (name or len(d) == 4):
-        if any(abs(one) > SLIGHT for one in d[4 if name in FISHEYE else 8 :]):
-            raise ConfigurationError(
-                f'has {len(d)} coefficients in D, which is no {model or "plumb_bob"} model; '
-                f'{_AGAIN}, or {_RECTIFY}'
-            )
-        if name not in FISHEYE and not plain.shows(outline((0.25, 0.25, 0.75, 0.75))).all():
-            raise ConfigurationError(f'has a distortion that folds the picture over; {_AGAIN}')
-        return [fisheye if name in FISHEYE else plain]
-    if not largest:
-        return [lens]
-    if not name:
-        return [plain, fisheye]
-    if largest > MILD:
+    if abs(xi := _xi(calibration)) > LARGEST_XI:
         raise ConfigurationError(
             f'has the distortion model {model!r}; calibrate with plumb_bob, rational_polynomial '
             f'or equidistant, or {_RECTIFY}'
         )
-    bent = [replace(lens, distortion=(k1, *[0.0] * 7)) for k1 in (largest, -largest)]
-    return [lens, *bent, *[fisheye] * (len(d) == 4)]
+    if name in FISHEYE:
+        return [fisheye, *_bent(fisheye, d[4:], SLIGHT)]
+    if not largest:
+        return [lens]
+    if not name and len(d) == 4:
+        return [plain, fisheye]
+    # A distortion that folds the middle of the picture over cannot be true.
+    is_sound = plain.shows(outline((0.25, 0.25, 0.75, 0.75))).all()
+    if is_sound and name in ('', *PLUMB_BOB):
+        return [plain, *_bent(plain, d[8:], SLIGHT)]
+    lenses = [lens, *_bent(lens, d), *[plain] * bool(is_sound and not xi)]
+    if name in PLUMB_BOB or (len(d) > 4 and not xi):
+        return lenses
+    if len(d) == 4 and not xi:
+        return [*lenses, fisheye]
+    wide = replace(fisheye, fx=lens.fx / (1 + xi), fy=lens.fy / (1 + xi), distortion=(0.0,) * 4)
+    return [*lenses, wide] if largest > MILD else lenses
+
+
+def _bent(lens: Lens, coefficients: Iterable[float], ignored: float = 0.0) -> list[Lens]:
+    """The lenses that bound the effect of coefficients that are not understood."""
+    largest = max(map(abs, coefficients), default=0.0)
+    if largest <= ignored:
+        return []
+    k1, *others = lens.distortion or (0.0,) * 8
+    return [replace(lens, distortion=(k1 + x * min(largest, MILD), *others)) for x in (1, -1)]
+
+
+def _name(calibration: Calibration) -> str:
+    return re.sub('[^a-z]', '', calibration.distortion_model.lower())
+
+
+def _xi(calibration: Calibration) -> float:
+    return calibration.d[0] if calibration.d and SPHERES.search(_name(calibration)) else 0.0
 
 
 def _rectified(calibration: Calibration) -> Lens:
@@ -209,7 +234,7 @@ def _region(calibration: Calibration) -> Window:
     left, top, width, height = calibration.roi
     if not any(calibration.roi):
         return 0, 0, calibration.width, calibration.height
-    if not (0 < width <= calibration.width - left and 0 < height <= calibration.height - top):
+    if not _has_roi_inside(calibration):
         raise ConfigurationError(
             f'has a roi of {width} x {height} at ({left}, {top}), which is no part of its '
             f"{calibration.width} x {calibration.height} pixels; check the camera's driver"
@@ -218,17 +243,15 @@ def _region(calibration: Calibration) -> Window:
 
 
 def _check_k(calibration: Calibration) -> None:
-    (fx, skew, cx, shear, fy, cy, *last), size = (
-        calibration.k,
-        (calibration.width, calibration.height),
-    )
+    (fx, _, cx, _, fy, cy, *last), size = calibration.k, (calibration.width, calibration.height)
     if not (_is_finite(calibration.k) and min(fx, fy, *size) > 0):
         raise ConfigurationError('has no valid focal length or size; calibrate the camera')
-    if max(abs(skew), abs(shear)) > SKEW * fx or (any(last[:2]) and not (cx or cy)):
+    if any(last[:2]) and not (cx or cy):
         raise ConfigurationError(f'has a K that is no camera matrix; {_AGAIN}')
-    # A picture that is cut from one side has the point off its middle along one axis only.
-    less, more = sorted((abs(cx / size[0] - 0.5), abs(cy / size[1] - 0.5)))
-    if more > 0.48 and less > 0.1:
+    # The point of a picture that is cut may lie anywhere. But these are the marks of a K for
+    # larger pictures, and of one that is not in pixels.
+    less, more = sorted((cx / size[0], cy / size[1]))
+    if (more > 0.98 and less > 0.6) or max(-less, more) < 0.02:
         raise ConfigurationError(
             f'has its principal point at ({cx:g}, {cy:g}), which does not fit its '
             f'{size[0]} x {size[1]} pixels; {_AGAIN}'
@@ -242,6 +265,8 @@ def _without_nonsense(
     p, r, d, flaws = list(calibration.p), rotation_of(calibration), calibration.d, []
     if any(calibration.r) and r != calibration.r:
         flaws.append('an R that is no rotation')
+    if max(abs(calibration.k[1]), abs(calibration.k[3])) > SKEW * calibration.k[0]:
+        flaws.append('a skew in K')
     if not _is_finite(d):
         d, flaws = (), [*flaws, 'a D that is not finite']
     if any(p) and not _is_projection(calibration):
@@ -251,9 +276,23 @@ def _without_nonsense(
     calibration = replace(calibration, p=tuple(p), r=r, d=d)
     if size == (calibration.width, calibration.height):  # The picture is neither cut nor binned.
         calibration = replace(calibration, roi=(0, 0, 0, 0), binning=(0, 0))
-    elif not all(calibration.roi[2:]):
+    elif min(calibration.roi[2:]) < LEAST_ROI:
         calibration = replace(calibration, roi=(0, 0, 0, 0))
+    elif not _has_roi_inside(calibration) and not _looks_cut(calibration, size):
+        calibration = replace(calibration, roi=(0, 0, 0, 0))
+        flaws.append('a roi beyond its pixels')
     return calibration, f'has {" and ".join(flaws)}' if flaws else ''
+
+
+def _has_roi_inside(calibration: Calibration) -> bool:
+    left, top, width, height = calibration.roi
+    return left + width <= calibration.width and top + height <= calibration.height
+
+
+def _looks_cut(calibration: Calibration, size: tuple[int, int] | None) -> bool:
+    """Whether the picture has the shape of the roi, and not that of the whole sensor."""
+    whole = calibration.width, calibration.height
+    return size is not None and has_shape(size, calibration.roi[2:]) and not has_shape(size, whole)
 
 
 def _is_projection(calibration: Calibration) -> bool:
