@@ -18,6 +18,7 @@ from muster.runtime.files.scenario_file import Scenario
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import read_yaml
+from muster.testing import VirtualTeam
 
 KINDS = {'scenario': Scenario, 'team': Team, 'world': World}
 
@@ -72,6 +73,17 @@ def test_colcon_installs_the_launch_file_beside_the_team(tmp_path):
     share = tmp_path / 'install' / 'lab' / 'share' / 'lab'
     assert (share / 'launch' / 'team.launch.py').is_file()
     assert muster('check', share / 'scenario.yaml').exit_code == 0
+
+
+def test_the_robots_of_a_new_project_charge_by_themselves(project):
+    with VirtualTeam(project / 'team.yaml', strict=True, slow_heartbeats=True) as team:
+        team.swap_battery('robot_3', 0.15)
+        team.run_until(lambda: team.battery('robot_3') > 0.16, timeout=150)
+
+
+def test_the_verdict_names_a_skill_that_was_not_run(project):
+    result = muster('rehearse', project / 'scenario.yaml', '--seeds', 0, '--jobs', 1)
+    assert (result.exit_code, 'look_around' in result.stdout.splitlines()[0]) == (0, True)
 
 
 def test_no_file_of_the_user_is_replaced(tmp_path):

@@ -69,6 +69,7 @@ def rehearse(
     """
     if trace and len(seeds) > 1:
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
+    from muster.dashboard.fallbacks import STAND_IN
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
     from muster.scenarios.play.rehearsal import RehearsalResult
@@ -106,12 +107,14 @@ def rehearse(
     warned: dict[int, tuple[str, ...]] = {}
 
     idle: Counter[str] = Counter()
+    replaced: set[str] = set()
 
     def note(run: RehearsalResult) -> RehearsalResult:
         missed.update(run.missed_deadlines)
         idle.update(run.idle_schedules)
         requests.update(list(dict.fromkeys(map(str, run.requests))))
         fallbacks.update(one.cause for one in run.fallbacks)
+        replaced.update(one.name for one in run.fallbacks if one.kind == STAND_IN)
         if run.warnings:
             warned[run.seed] = run.warnings
         return run
@@ -131,6 +134,8 @@ def rehearse(
     else:
         held = 'but see the WARNINGS' if warned else 'all checked invariants held'
         done = 'a schedule made NO task, every other task done' if idle else 'every task done'
+        if skills := ', '.join(sorted(replaced & stage.team.skills.keys())):
+            held += f'; NOT tried: the code of {skills}'
         verdict = f'{done}, {held}' if failure is None else 'one FAILED'
         runs = '1 run' if result.runs == 1 else f'{result.runs} runs'
         echo(f'{scenario}: {runs} in {took_s:.1f} s: {verdict}')
@@ -152,6 +157,8 @@ def rehearse(
                 f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed}{flag} --trace'
             )
             faults = [line.strip() for line in failure.trace if FAULT_MARK in line]
-            text = failure_text(failure.seed, failure.violation, faults, failure.trace, repeat)
+            text = failure_text(
+                failure.seed, failure.violation, faults, failure.trace, repeat, 'faults'
+            )
             echo(text, err=True)
     sys.exit(ExitCode.OK if failure is None else ExitCode.FAILED)

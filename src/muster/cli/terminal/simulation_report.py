@@ -66,19 +66,25 @@ def headline(runs: int, seconds: float, took_s: float, is_broken: bool) -> str:
 
 
 def failure_text(
-    seed: int, violation: str, faults: Sequence[object], trace: Sequence[str], repeat: str
+    seed: int,
+    violation: str,
+    faults: Sequence[object],
+    trace: Sequence[str],
+    repeat: str,
+    heading: str = 'faults that reproduce it',
 ) -> str:
     """How a run failed, as briefly as that can be said.
 
     Parameters
     ----------
     repeat : the command that runs it again.
+    heading : of the faults. The default is true only if they were reduced to those that matter.
     """
     shown = '\n'.join(f'  {fault}' for fault in faults) or '  none'
     ending = '\n'.join(f'  {line}' for line in trace[-TRACE_LINES:])
     return (
         f'\nseed {seed}: {violation}\n'
-        f'faults that reproduce it:\n{shown}\n'
+        f'{heading}:\n{shown}\n'
         f'end of the trace ({len(trace)} lines in all):\n{ending}\n'
         f'repeat the whole run: {repeat}'
     )
