@@ -132,6 +132,8 @@ def test_without_a_team_commands_say_so(run, arguments):
     ('arguments', 'complaint'),
     [
         (('dance',), "No such command 'dance'"),
+        (('revive', 'task_0001'), "mean 'task revive'?"),
+        (('take-control', 'g1_1'), "mean 'robot take-control'?"),
         (('submit', 'inspect'), "Missing argument 'STOP...'"),
         (('submit', 'go_to', '1,2,3,4'), 'neither the name of a place nor x,y'),
         (('submit', 'go_to', '1,nan'), 'neither the name of a place nor x,y'),

@@ -205,6 +205,13 @@ def test_the_team_pauses_until_it_may_go_on(muster):
     assert 'PAUSED' not in muster('status').stdout
 
 
+def test_resuming_names_the_robots_that_are_still_stopped(team, muster):
+    team.client.estop('g1_2')
+    team.run(2.0)
+    said = muster('resume').stdout
+    assert ('g1_2' in said, 'g1_1' in said, '--release' in said) == (True, False, True)
+
+
 def test_a_robot_is_sent_home_and_called_back(muster):
     assert 'goes home, and stays there' in muster('home', 'g1_2').stdout
     assert 'sent home' in muster('status').stdout

@@ -77,6 +77,8 @@ GROUPS = {
 }
 COMMANDS = tuple(name for names in GROUPS.values() for name in names)
 """In the order of `muster --help-all`."""
+OF_ONE_THING = ('task', 'robot', 'assist')
+"""The groups whose commands people also try without the group's name."""
 FIRST_COMMANDS = {
     'demo': 'Watch a simulated team work and survive a failure.',
     'init': 'Write a project of your own.',
@@ -191,7 +193,13 @@ class Commands(click.Group):
             prepare_at_first_use(simulates=args[0] in SIMULATING)
         if args[0] in known or args[0].startswith('-') or ctx.resilient_parsing:
             return super().resolve_command(ctx, args)
-        alike = ' or '.join(map(repr, get_close_matches(args[0].lower(), known, n=2)))
+        word = args[0].lower()
+        grouped = [
+            f'{name} {word}'
+            for name in OF_ONE_THING
+            if word in getattr(self.get_command(ctx, name), 'commands', ())
+        ]
+        alike = ' or '.join(map(repr, grouped or get_close_matches(word, known, n=2)))
         hint = f' Did you mean {alike}?' if alike else ''
         raise click.UsageError(f'No such command {args[0]!r}.{hint}', ctx)
 

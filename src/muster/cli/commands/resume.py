@@ -5,11 +5,15 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
 from muster.cli.client.order import order_options, perform
+from muster.core.types import STOPPED, MusterError
+
+if TYPE_CHECKING:
+    from muster.client import Client
 
 
 @click.command()
@@ -20,4 +24,14 @@ def resume(robot: str, **how: Any) -> None:
     if robot:
         perform('resume_robot', {'robot': robot}, **how)
     else:
-        perform('resume', {}, **how)
+        perform('resume', {}, sequel=_still_stopped, **how)
+
+
+def _still_stopped(team: Client, _: str) -> str:
+    try:
+        robots = team.status().robots
+    except MusterError:
+        return ''  # The team has resumed all the same.
+    stopped = sorted(name for name, one in robots.items() if STOPPED in one.unfit_reason)
+    remedy = '`muster estop --all --release` releases them'
+    return f', but these robots are still stopped: {", ".join(stopped)}; {remedy}' * bool(stopped)
