@@ -117,3 +117,36 @@ def test_a_mistake_in_a_file_that_two_others_name_is_printed_once(shop, monkeypa
     result = CliRunner().invoke(cli, ['check', 'team.yaml', 'scenario.yaml'])
     assert (result.exit_code, result.stdout.count('stations.prss')) == (2, 1)
     assert 'scenario.yaml: 2 errors' in result.stdout
+
+
+def test_an_order_list_is_checked_without_a_running_team(tmp_path):
+    team, orders = find_config('trio', 'teams'), tmp_path / 'orders.csv'
+    orders.write_text('id;kind;to;after\nA;inspect;Shelf_A_North;\nB;inspect;shelf_b_south;A\n')
+    assert check(orders, team) == (0, [])
+    code, (hint,) = check(orders)
+    assert (code, 'team file' in hint) == (0, True)
+    change(orders, 'shelf_b_south', 'moon')
+    code, (message,) = check(orders, team)
+    assert (code, 'line 3' in message, 'moon' in message) == (2, True, True)
+
+
+def test_a_folder_is_answered_with_the_command_for_its_files(shop):
+    code, (message,) = check(shop)
+    assert (code, str(shop / '*.yaml') in message) == (2, True)
+
+
+@pytest.mark.parametrize(('stops', 'count'), [('', 1), ('stops: [2, 2]', 0), ('stops: [1, 8]', 0)])
+def test_a_delivery_skill_must_allow_two_stops(tmp_path, stops, count):
+    CliRunner().invoke(cli, ['init', str(tmp_path), '--name', 'lab'])
+    change(tmp_path / 'team.yaml', 'skills:\n', f'skills:\n  carry_parcel: {{{stops}}}\n')
+    code, messages = check(tmp_path / 'team.yaml')
+    assert (code, ['[2, 2]' in one for one in messages]) == (0, [True] * count)
+
+
+def test_a_misspelt_argument_of_a_request_gets_the_right_name(tmp_path):
+    schedule = {'name': 'round', 'every': 60, 'task': {'kind': 'go_to', 'stops': ['north_mid']}}
+    request = {'at': 1, 'operation': 'set_schedule', 'arguments': schedule}
+    scenario = {'title': 't', 'team': 'trio', 'time_limit_s': 20, 'requests': [request]}
+    (file := tmp_path / 'scenario.yaml').write_text(json.dumps(scenario))
+    _, (message,) = check(file)
+    assert 'every_s' in message

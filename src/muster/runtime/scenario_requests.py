@@ -51,6 +51,7 @@ def check_request(operation: str, arguments: dict[str, Any], tasks: Collection[s
             OPERATIONS[operation].build('', **arguments)
     except msgspec.ValidationError as error:
         names = ', '.join(one[0] for one in CALLS[operation])
+        names += ", and the options of the client's method" * (operation in OF_WORK)
         raise ValueError(f'arguments: {error}; {operation} takes {names}') from None
     except ValueError as error:
         raise ValueError(f'arguments: {error}') from None

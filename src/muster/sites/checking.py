@@ -43,7 +43,7 @@ The findings, by their `rule` and severity:
 - `unguarded_command`: warning. A machine's command cannot be withdrawn, or has no `done`.
 - `no_walking_policy`: warning. A `dynamic` robot's model has no policy.
 - `team_too_large`: warning. The team has more robots than one leader serves.
-- `skill_unusable`: warning. No robot has what a skill requires.
+- `skill_unusable`: warning. No robot has what a skill requires, or its `stops` fit no task.
 - `view_too_short`: warning. A camera that is a robot's only sense of people lets it only creep.
 - `left_out`: warning. An import omits this.
 
@@ -56,7 +56,7 @@ from __future__ import annotations
 
 import warnings
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -137,9 +137,17 @@ class FileReport:
 
 def check_file(path: Path, **options: Any) -> FileReport:
     """Every problem that can be found in a file; `options` are those of `load_site`."""
+    if path.is_dir():
+        message = f'is a folder; name its files, as in `muster check {path / "*.yaml"}`'
+        return FileReport(str(path), '', (Finding(Severity.ERROR, 'invalid', message, str(path)),))
+    return with_doubts(lambda: _check(path, options))
+
+
+def with_doubts(check: Callable[[], FileReport]) -> FileReport:
+    """Run a check, and add the warnings of the readers to its findings."""
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter('always', InputWarning)
-        report = _check(path, options)
+        report = check()
     messages = dict.fromkeys(str(one.message) for one in caught if one.category is InputWarning)
     doubts = (
         Finding(Severity.WARNING, 'doubtful_input', message, file)

@@ -35,6 +35,8 @@ from muster.sites.world_checks import Finding, Severity
 
 ROUNDING_M = 0.005
 """[m] by which two starts may be too close without a warning."""
+FROM_AND_TO = ('carry_parcel', 'carry_together')
+"""The built-in skills that cannot work with the default of one stop."""
 LARGEST_TEAM = 128
 """The most robots whose traffic one leader plans in real time, as `bench/planner.py` measures."""
 
@@ -98,6 +100,13 @@ def check_team(team: Team, world: World) -> Iterator[Finding]:
                 f'skills.{kind}: no robot has {_demands(skill.requires, skill.needs)}; give that '
                 'to one, unless such a robot joins later',
             )
+        fewest, most = skill.stops
+        if kind in FROM_AND_TO and not skill.is_declared and not fewest <= 2 <= most:
+            message = (
+                f'skills.{kind}: `stops` is [{fewest}, {most}], but a delivery has two, so each '
+                'would be refused; add `stops: [2, 2]`'
+            )
+            yield Finding(Severity.WARNING, 'skill_unusable', message)
 
 
 def _against_rules(

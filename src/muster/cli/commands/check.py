@@ -31,17 +31,17 @@ def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) 
     Each of FILES is checked with the files that it names, and may also be any file that `muster
     import` reads. Nothing is started. The checks find lanes through walls, openings narrower than
     a robot, places that cannot be reached or left, stacked places without levels, robots that
-    start in a wall or off the roadmap, and tasks that no robot can do. A mission is compared
-    with the team file among FILES. Each rung of a ladder that takes pictures or has a sample is
-    tried on this computer, which runs the Python files that the ladder names. For a camera
-    that finds people, it draws the floor in view, and states the speed that this allows.
+    start in a wall or off the roadmap, and tasks that no robot can do. A mission or an order list
+    is compared with the team file among FILES. Each rung of a ladder that takes pictures or has a
+    sample is tried on this computer, which runs the Python files that the ladder names. For a
+    camera that finds people, it draws the floor in view, and states the speed that this allows.
 
     The exit status is 0 if there are at most warnings, and 2 if there is an error.
 
     \b
     Examples:
       muster check scenario.yaml
-      muster check team.yaml mission.yaml
+      muster check team.yaml mission.yaml orders.csv
       muster check config/worlds/*.yaml --strict --json
     """
     from muster.scenarios.runs.work_checks import check_files

@@ -24,7 +24,9 @@ if TYPE_CHECKING:
 
 @click.command('submit-all')
 @click.argument('scenario', metavar='FILE')
-@click.option('--dry-run', is_flag=True, help='Check the order list, and send nothing.')
+@click.option(
+    '--dry-run', is_flag=True, help='Have the running team check the list; send nothing.'
+)
 @click.option(
     '--ignore-column',
     'ignored',

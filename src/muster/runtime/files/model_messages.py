@@ -112,7 +112,7 @@ def _locate(error: ErrorDetails, value: Any) -> Location:
 def _words(error: ErrorDetails, model: type[BaseModel]) -> str:
     kind, given, context = error['type'], error['input'], error.get('ctx', {})
     if kind == 'extra_forbidden':
-        return _unknown_field(error['loc'], model)
+        return unknown_field(error['loc'], model)
     if given is None and error['loc']:
         return 'is empty; give it a value, or remove it'
     if kind == 'string_pattern_mismatch' and context['pattern'] in PATTERNS:
@@ -127,7 +127,8 @@ def _words(error: ErrorDetails, model: type[BaseModel]) -> str:
     return words
 
 
-def _unknown_field(location: Location, model: type[BaseModel]) -> str:
+def unknown_field(location: Location, model: type[BaseModel]) -> str:
+    """Say that a model lacks a field, and name the most similar one."""
     *parents, name = location
     for step in parents:
         if step in model.model_fields:

@@ -1,21 +1,24 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Checks mission files, and the work in scenarios, as a leader would. Nothing is started."""
+"""Checks missions, order lists and the work in scenarios as a leader would. Nothing is started."""
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
 from msgspec import structs
 from pydantic import ValidationError
 
+from muster.client.errors import InvalidRequestError
 from muster.client.models import MissionModel, ScheduleModel, flaws_of, model_of_work
+from muster.client.orders.reading import SUFFIXES, WORKBOOKS, in_words, read_orders
 from muster.core.coordinator.requests.job_checks import schedule_flaws
 from muster.core.coordinator.requests.spelling import Spelling
 from muster.core.coordinator.requests.team_view import CheckedTeam
@@ -27,6 +30,7 @@ from muster.core.step_checks import load_warnings, transfer_notes
 from muster.core.types import ConfigurationError, SetSchedule, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config
 from muster.runtime.equipment_file import equipment_path, read_equipment
+from muster.runtime.files.model_messages import unknown_field
 from muster.runtime.files.scenario_file import Stage, read_scenario
 from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.world_file import World
@@ -34,7 +38,7 @@ from muster.runtime.files.yaml_document import dotted
 from muster.runtime.files.yaml_file import file_error, read_yaml
 from muster.runtime.scenario_requests import OF_WORK, is_call
 from muster.scenarios.runs.mapping_checks import mapping_flaws
-from muster.sites.checking import FileReport, check_file, findings_of, kind_of
+from muster.sites.checking import FileReport, check_file, findings_of, kind_of, with_doubts
 from muster.sites.world_checks import Finding, Severity
 
 CHECKED_ROWS = ('close_lane', 'open_lane', 'find_load')
@@ -76,15 +80,17 @@ class WorkChecker:
 
     def call_flaws(self, operation: str, arguments: dict[str, Any]) -> Iterator[str]:
         """Check the arguments of `submit`, `submit_mission` or `set_schedule`."""
+        model = ScheduleModel if operation == 'set_schedule' else model_of_work(arguments)
         try:
-            if operation == 'set_schedule':
-                yield from self._schedule_flaws(ScheduleModel.model_validate(arguments))
+            work = model.model_validate(arguments)
+            if isinstance(work, ScheduleModel):
+                yield from self._schedule_flaws(work)
             else:
-                work = model_of_work(arguments).model_validate(arguments)
                 yield from self.task_flaws(work.to_spec(0.0))
         except ValidationError as error:
-            for path, text in flaws_of(error):
-                for line in text.splitlines():
+            for (path, text), detail in zip(flaws_of(error), error.errors(), strict=True):
+                is_unknown = detail['type'] == 'extra_forbidden'
+                for line in (unknown_field(path, model) if is_unknown else text).splitlines():
                     has_path = line.startswith(('steps[', 'on_cancel[', 'on_failure['))
                     yield ('.' if has_path else ': ').join(filter(None, (dotted(path), line)))
 
@@ -156,8 +162,9 @@ def scenario_flaws(stage: Stage) -> list[str]:
 
 
 def check_files(paths: Sequence[Path], **options: Any) -> list[FileReport]:
-    """Check files of any kind. Missions are compared with each valid team file among them."""
-    reports = {path: check_file(path, **options) for path in paths if kind_of(path) != 'mission'}
+    """Check files of any kind. Work is compared with each valid team file among them."""
+    work = {path: kind for path in paths if (kind := _kind_of_work(path))}
+    reports = {path: check_file(path, **options) for path in paths if path not in work}
     teams = []
     for path, report in reports.items():
         if report.count(Severity.ERROR):
@@ -176,20 +183,48 @@ def check_files(paths: Sequence[Path], **options: Any) -> list[FileReport]:
             reports[path] = replace(
                 report, findings=(*report.findings, *doubts), notes=(*report.notes, *notes)
             )
-    return [reports.get(path) or _check_mission(path, teams) for path in paths]
+    for path, kind in work.items():
+        reports[path] = with_doubts(partial(_check_work, path, kind, teams))
+    return [reports[path] for path in paths]
 
 
-def _check_mission(path: Path, teams: Sequence[Path]) -> FileReport:
+def _kind_of_work(path: Path) -> str:
+    kind = kind_of(path)
+    if kind or path.suffix.lower() not in (*SUFFIXES, *WORKBOOKS):
+        return kind if kind == 'mission' else ''
+    # A site may be saved as text too.
+    is_site = path.suffix.lower() == '.txt' and check_file(path).kind
+    return '' if is_site else 'order list'
+
+
+def _check_work(path: Path, kind: str, teams: Sequence[Path]) -> FileReport:
+    check = _check_mission if kind == 'mission' else _check_orders
     try:
-        spec = read_yaml(path, MissionModel).to_spec(0.0)
-        checkers = (WorkChecker(*read_team(file), file) for file in teams)
-        if flaws := [flaw for one in checkers for flaw in one.task_flaws(spec)]:
-            raise file_error(path, flaws)
+        report = check(path, [WorkChecker(*read_team(file), file) for file in teams])
     except ConfigurationError as error:
-        return FileReport(str(path), 'mission', tuple(findings_of(path, error)))
+        return FileReport(str(path), kind, tuple(findings_of(path, error)))
     hint = 'only its form was checked; name a valid team file too, for its stations and skills'
     findings = () if teams else (Finding(Severity.WARNING, 'no_team', hint, str(path)),)
+    return replace(report, findings=(*findings, *report.findings))
+
+
+def _check_mission(path: Path, checkers: Sequence[WorkChecker]) -> FileReport:
+    spec = read_yaml(path, MissionModel).to_spec(0.0)
+    if flaws := [flaw for one in checkers for flaw in one.task_flaws(spec)]:
+        raise file_error(path, flaws)
     doubts = (Finding(Severity.WARNING, 'loads', x, str(path)) for x in load_warnings(spec.steps))
-    return FileReport(
-        str(path), 'mission', (*findings, *doubts), tuple(transfer_notes(spec.steps))
-    )
+    return FileReport(str(path), 'mission', tuple(doubts), tuple(transfer_notes(spec.steps)))
+
+
+def _check_orders(path: Path, checkers: Sequence[WorkChecker]) -> FileReport:
+    flaws: list[tuple[int, str]] = []
+    for order in read_orders(path):
+        try:
+            spec = order.spec(time.time())
+        except InvalidRequestError as error:
+            flaws.append((order.line, str(error)))
+        else:
+            flaws += ((order.line, flaw) for one in checkers for flaw in one.task_flaws(spec))
+    if flaws:
+        raise ConfigurationError(in_words(path, flaws))
+    return FileReport(str(path), 'order list', ())
