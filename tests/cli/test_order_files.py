@@ -139,6 +139,34 @@ def test_parameters_keep_their_text(read):
     assert order.work.parameters == {'a': '007', 'b': 1.5, 'c': '12'}
 
 
+@pytest.mark.parametrize('cell', ['1,250.25', '1.250,25', '1\u00a0250,25', "1'250.25"])
+def test_a_parameter_among_numbers_may_have_separators_of_thousands(read, cell):
+    orders = read(f'kind;parameter.litres\nwater;2\nwater;{cell}\n')
+    assert [one.work.parameters for one in orders] == [{'litres': 2}, {'litres': 1250.25}]
+
+
+@pytest.mark.parametrize(('other', 'cell'), [('2', 'n/a'), ('2', 'about 3'), ('', '3,100.5')])
+def test_a_parameter_that_may_be_meant_as_a_number_is_text_only_with_a_warning(read, other, cell):
+    with pytest.warns(InputWarning, match='line 3: parameter.litres'):
+        orders = read(f'kind;parameter.litres\nwater;{other}\nwater;{cell}\n')
+    assert orders[1].work.parameters == {'litres': cell}
+
+
+def test_codes_may_stand_among_numbers(read):
+    orders = read('kind;parameter.bin\nk;12\nk;007\nk;A-12\n')
+    assert [one.work.parameters['bin'] for one in orders] == [12, '007', 'A-12']
+
+
+def test_a_unit_may_follow_a_no_break_space(read):
+    (order,) = read('kind;deadline;duration\nk;20\u00a0min;5\u202fs\n')
+    assert (order.spec(0.0).deadline_s, order.spec(0.0).duration_s) == (1200, 5)
+
+
+def test_a_row_without_a_skill_may_be_a_total(read):
+    with pytest.raises(ConfigurationError, match=r'line 3: kind.*total'):
+        read('id;kind;priority\nA;k;200\nTotal;;400\n')
+
+
 def test_rows_without_an_id_keep_their_keys_when_the_file_is_sorted_or_saved_anew(read):
     first = read('kind,stops,duration\ngo_to,a,1.5\ngo_to,b,\ngo_to,a,1.5\n')
     again = read('Duration;Kind;Stops\n;go_to;c\n;GO_TO;b\n1,5;go_to;a\n1,50;go_to;a\n')

@@ -16,7 +16,7 @@ from typing import Any
 from muster.core.types import MISSION
 from muster.runtime.files.moments import When
 from muster.runtime.files.stops import PLACE_PREFIX, stop_of
-from muster.runtime.files.table import Row, Table, is_error, plain_digits
+from muster.runtime.files.table import Row, Table, has_thousands, is_error, plain_digits
 from muster.runtime.files.units import parse_angle
 
 ALIASES = {
@@ -56,6 +56,8 @@ _YES, _NO = (
 _LIST = re.compile(r'[\s,;|]+')
 _SCIENTIFIC = re.compile(r'-?\d(?:[.,]\d+)?e[-+]\d{1,3}', re.IGNORECASE)
 """As spreadsheets write it. Without the sign, `12E3` is more likely a code."""
+_NUMBER = re.compile(r'-?(?:0|[1-9]\d{0,14})(?:[.,]\d+)?')
+_CODE = re.compile(r'[\w-]*\d[\w-]*')
 _BETWEEN_STOPS = re.compile(r'\s*(?:->|[;|>\n→])\s*')
 
 
@@ -76,15 +78,16 @@ class LocalTime:
 
 
 @dataclass(frozen=True)
-class Scientific:
-    """A parameter such as `2.5E+00`."""
+class WrittenNumber:
+    """A parameter such as `2.5E+00` or `1,250.5`."""
 
     text: str
+    value: float
 
     @property
     def number(self) -> float:
-        number = float(self.text.replace(',', '.'))
-        return int(number) if number.is_integer() and abs(number) < 1e15 else number
+        is_whole = self.value.is_integer() and abs(self.value) < 1e15
+        return int(self.value) if is_whole else self.value
 
     def __str__(self) -> str:
         """Part of a row's request id, which must be the same in every release."""
@@ -120,6 +123,7 @@ class Columns:
         self.labelled: list[str] = []
         self.doubts: list[tuple[int, str]] = []
         self._table = table
+        self._has_numbers: dict[int, bool] = {}
         self._replays, self._is_export = replays, False
         left_out = set(map(column_name, ignored))
         if replays and _EXPORTED.issubset(map(column_name, table.header.cells)):
@@ -174,7 +178,10 @@ class Columns:
                     field, read = self._readers[name]
                     fields[field] = read(text)
                 else:
-                    groups.setdefault(group, {})[name] = self._value(group, name, text)
+                    value = self._value(group, name, text)
+                    if group == 'parameter' and name != 'parcel' and isinstance(value, str):
+                        value = self._among_numbers(row, index, value)
+                    groups.setdefault(group, {})[name] = value
             except ValueError as error:
                 mistakes.append(
                     f'{self._table.header.cells[index]}: is {text[:70]!r}, but {error}'
@@ -195,6 +202,20 @@ class Columns:
         if 'pose' in groups:
             fields['stops'].append(groups['pose'])
         return fields, mistakes
+
+    def _among_numbers(self, row: Row, index: int, text: str) -> str | WrittenNumber:
+        """`1,250.5` could also be a position or a code, so the rest of its column decides."""
+        if index not in self._has_numbers:
+            cells = (one.cells[index] for one in self._table.rows if index < len(one.cells))
+            self._has_numbers[index] = any(_NUMBER.fullmatch(plain_digits(x)) for x in cells)
+        if self._has_numbers[index] and has_thousands(text):
+            return WrittenNumber(text, self._table.number(text))
+        # Codes such as `007` and `A12` stand among numbers for good reason.
+        if has_thousands(text) or (self._has_numbers[index] and not _CODE.fullmatch(text)):
+            heading = self._table.header.cells[index]
+            doubt = f'{heading}: {text[:40]!r} is kept as text; write a number as in 1250.5'
+            self.doubts.append((row.line, doubt))
+        return text
 
     def _check_formula(self, row: Row, index: int, text: str) -> None:
         """A spreadsheet's error is refused where it would steer a robot, and else kept as text."""
@@ -235,7 +256,11 @@ class Columns:
             return self._stops(text, is_one=name != 'stops')
         if group == 'parameter':
             is_scientific = name != 'parcel' and _SCIENTIFIC.fullmatch(text)
-            return Scientific(str(text)) if is_scientific else self._parameter(text)
+            return (
+                WrittenNumber(str(text), float(text.replace(',', '.')))
+                if is_scientific
+                else self._parameter(text)
+            )
         if (group, name) == ('pose', 'yaw') and re.search('deg|rad|°', text, re.IGNORECASE):
             return parse_angle(text.replace(',', '.'))[0]
         return self._table.number(text)
@@ -257,7 +282,7 @@ class Columns:
         """A number or a truth value if it is written as one; `007` stays text."""
         if text.lower() in ('true', 'false'):
             return text.lower() == 'true'
-        if not re.fullmatch(r'-?(?:0|[1-9]\d{0,14})(?:[.,]\d+)?', plain := plain_digits(text)):
+        if not _NUMBER.fullmatch(plain := plain_digits(text)):
             return str(text)
         return int(plain) if plain.lstrip('-').isdigit() else self._table.number(text)
 

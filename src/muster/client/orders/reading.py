@@ -29,7 +29,7 @@ import msgspec
 
 from muster.client.errors import InvalidRequestError
 from muster.client.models import MissionModel, TaskModel, parse_work
-from muster.client.orders.columns import Columns, LocalTime, Scientific, is_header
+from muster.client.orders.columns import Columns, LocalTime, WrittenNumber, is_header
 from muster.core.ledger.receipts import task_number
 from muster.core.types import ConfigurationError, TaskSpec
 from muster.runtime.files.limits import MAX_ITEMS, MAX_MISTAKES
@@ -132,7 +132,10 @@ def _table_lines(path: Path, table: Table, columns: Columns) -> Iterator[_Line]:
     if columns.labelled:
         warn(f'{path.name}: these columns become labels: {", ".join(columns.labelled)}')
     for row in table.rows:
-        yield row.line, *columns.fields(row)
+        fields, mistakes = columns.fields(row)
+        if 'kind' not in fields and not mistakes:
+            mistakes.append('kind: is empty; name a skill, or remove a row with a total or a note')
+        yield row.line, fields, mistakes
     if columns.doubts:
         warn(in_words(path, columns.doubts))
 
@@ -215,7 +218,7 @@ def _order(
     if given_id and isinstance(fields.get('labels', {}), dict):
         fields['labels'] = {'id': given_id, **fields.get('labels', {})}
     if isinstance(parameters := fields.get('parameters'), dict):
-        parameters |= {k: x.number for k, x in parameters.items() if isinstance(x, Scientific)}
+        parameters |= {k: x.number for k, x in parameters.items() if isinstance(x, WrittenNumber)}
     work = parse_work(fields)
     for name in times.keys() & work.times.keys():
         plain = name.removesuffix('_s')

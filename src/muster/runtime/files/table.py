@@ -164,12 +164,17 @@ class Table:
 
 
 def plain_digits(cell: str) -> str:
-    """A cell with ASCII in place of other scripts' digits, full-width signs and the minus sign."""
+    """A cell with ASCII in place of other scripts' digits, full-width signs, minus and spaces."""
     if cell.isascii():
         return cell
     cell = re.sub(r'\d', lambda one: str(unicodedata.decimal(one[0])), cell)
     cell = re.sub('[\uff01-\uff5e]', lambda one: unicodedata.normalize('NFKC', one[0]), cell)
-    return cell.replace('\u2212', '-')
+    return re.sub('[\u00a0\u202f]', ' ', cell).replace('\u2212', '-')
+
+
+def has_thousands(cell: str) -> bool:
+    """Whether a cell may be a number with separators of thousands."""
+    return _GROUPS.fullmatch(plain_digits(cell)) is not None
 
 
 def is_error(cell: str) -> bool:
